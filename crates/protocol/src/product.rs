@@ -1,7 +1,8 @@
 //! The product of a protocol: an equivalent plain [`System`], whose local states are the valuations of each
 //! component's variables. The engines for all sizes work on it, so it is part of the trusted base of their proofs.
 //!
-//! 1. `layout` selects the variables, and assigns each to a component type. One hidden component holds the shared ones.
+//! 1. `cone` selects the variables, and `layout` assigns each to a component type. One hidden component holds the
+//!    shared ones.
 //! 2. `cases` splits a step or an error condition into *cases*, in each of which the participants move
 //!    independently. It does so by running the evaluator of `evaluate` once for each sequence of choices.
 //! 3. `rules` turns each case of a step into ports and interactions.
@@ -10,6 +11,7 @@
 //! `docs/internals/product.md` describes the construction and the finite fragment, for which it exists.
 
 mod cases;
+mod cone;
 mod errors;
 mod evaluate;
 mod layout;
@@ -22,6 +24,7 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use crate::model::{Expr, Protocol};
 use cases::Splitter;
+use cone::Cone;
 use layout::Layout;
 use rules::Builder;
 
@@ -94,7 +97,8 @@ impl Product {
                 |(_, goal)| if let Goal::Condition(condition) = goal { Some(*condition) } else { None },
             )
             .collect();
-        let layout = Layout::new(protocol, &conditions, variables, budget)?;
+        let cone = Cone::new(protocol, &conditions, variables, budget)?;
+        let layout = Layout::new(&cone, &conditions)?;
         let mut splitter = Splitter::new(&layout, budget)?;
         let behavior = splitter.behavior()?;
         let mut builder = Builder::new(splitter, &behavior)?;

@@ -3,7 +3,9 @@
 use paramcheck_certificate::check::{self, Rejection};
 use paramcheck_certificate::data::Certificate;
 use paramcheck_certificate::data::live::{Heading, LivenessCertificate};
-use paramcheck_interface::{Certified, CheckResult, CheckedBy, Extent, Failure, Kind, Proof, Scope};
+use paramcheck_interface::{
+    Certified, CheckResult, CheckedBy, Extent, Failure, Kind, Proof, Property, Scope,
+};
 use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_model::live::print;
 use paramcheck_text::diagnostic::codes::input::BAD_CERTIFICATE;
@@ -33,7 +35,7 @@ pub(super) fn write(result: &CheckResult) -> Option<String> {
 }
 
 /// A certificate for a safety or liveness property.
-enum Document {
+pub(super) enum Document {
     Safety(Box<Certificate>),
     Liveness(Box<LivenessCertificate>),
 }
@@ -49,10 +51,8 @@ pub(super) fn certify(core: &Core, file: &SourceFile, budget: &Budget) -> Result
     let mut core = core.clone();
     let declared = core.find(name);
     let definition = SourceFile::new(&file.name, format!("{name} = {formula}"));
-    let Some(id) = declared.or_else(|| core.define(&definition, Some(kind)).property) else {
-        let message = format!("the certificate is about `{name}`, which the model does not define");
-        return Err(Failure::input(&BAD_CERTIFICATE, message, "check that this is the right model"));
-    };
+    let id =
+        declared.or_else(|| core.define(&definition, Some(kind)).property).ok_or_else(|| undefined(name))?;
     let (system, (property, goal)) = (&*core.system, core.get(id)?);
     let (outcome, mut result) = match (&document, goal) {
         (Document::Safety(certificate), Goal::Error(error)) => {
@@ -72,10 +72,7 @@ pub(super) fn certify(core: &Core, file: &SourceFile, budget: &Budget) -> Result
         }
         _ => return Ok(Certified::Rejected(format!("the model's `{name}` is a different kind of property"))),
     };
-    if declared.is_none() {
-        let (name, formula) = (&property.name, &property.formula);
-        result.remarks.push(format!("`{name} = {formula}` is defined by the certificate, not by the model"));
-    }
+    result.remarks.extend(declared.is_none().then(|| self_defined(property)));
     match outcome {
         Ok(()) => Ok(Certified::Accepted(Box::new(result))),
         Err(Rejection::Stopped(stop)) if stop != Stop::Work => Err(stop.into()),
@@ -83,7 +80,18 @@ pub(super) fn certify(core: &Core, file: &SourceFile, budget: &Budget) -> Result
     }
 }
 
-fn read(file: &SourceFile) -> Result<Document, Failure> {
+/// The failure for a certificate whose property has no valid definition.
+pub(super) fn undefined(name: &str) -> Failure {
+    let message = format!("the certificate is about `{name}`, which the model does not define");
+    Failure::input(&BAD_CERTIFICATE, message, "check that this is the right model")
+}
+
+/// The remark that the definition of `property` comes from the certificate.
+pub(super) fn self_defined(property: &Property) -> String {
+    format!("`{} = {}` is defined by the certificate, not by the model", property.name, property.formula)
+}
+
+pub(super) fn read(file: &SourceFile) -> Result<Document, Failure> {
     // Strings from the file are quoted in messages, so they must not contain control characters.
     let json = printable::blank_json(&file.text);
     let document = match serde_json::from_str(&json) {
@@ -101,7 +109,7 @@ fn read(file: &SourceFile) -> Result<Document, Failure> {
     })
 }
 
-fn proof(certificate: &Certificate) -> Proof {
+pub(super) fn proof(certificate: &Certificate) -> Proof {
     let sets = certificate.proofs().flat_map(|proof| &proof.sets);
     let kinds = InvariantChoice::only(sets.filter_map(|set| set.kind.parse().ok())).kinds();
     let has_pairs = certificate.tables().next().is_some();

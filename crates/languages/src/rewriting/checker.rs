@@ -58,15 +58,7 @@ impl<'a> AllSizesChecker<'a> {
         engine: &str,
         options: &Options<'_>,
     ) -> Result<Self, Failure> {
-        let engine = match engine {
-            DIRECT => EngineChoice::Direct,
-            MONA => EngineChoice::Mona(mona_setup(options)?),
-            _ => {
-                let message = format!("the engine `{engine}` does not check all sizes");
-                return Err(Failure::unsupported(message, "select an instance, as in `--size 4`"));
-            }
-        };
-        let tuning = Tuning { engine, ..Tuning::new(options)? };
+        let tuning = tuning(engine, options)?;
         Ok(AllSizesChecker { core, results, decider: Decider::new(&core.system), tuning })
     }
 
@@ -109,6 +101,19 @@ impl Checker for AllSizesChecker<'_> {
         self.tuning.budget = Budget { max_grace_period: Some(EVIDENCE_TIME), ..budget.clone() };
         Ok(properties.iter().map(|&id| self.decide_one(id)).collect())
     }
+}
+
+/// Configures the engine with this name.
+pub(super) fn tuning(engine: &str, options: &Options<'_>) -> Result<Tuning, Failure> {
+    let engine = match engine {
+        DIRECT => EngineChoice::Direct,
+        MONA => EngineChoice::Mona(mona_setup(options)?),
+        _ => {
+            let message = format!("the engine `{engine}` does not check all sizes");
+            return Err(Failure::unsupported(message, "select an instance, as in `--size 4`"));
+        }
+    };
+    Ok(Tuning { engine, ..Tuning::new(options)? })
 }
 
 /// Configures MONA, which runs in a second process of this program. That process's `main` calls

@@ -20,6 +20,11 @@ const MONA: Output = Output {
 pub(super) const FORMATS: [Output; 2] =
     [MONA, Output::new("formula", Needs::Nothing, "The same WSkS formula, in mathematical notation")];
 
+/// The failure for a selection of properties that has no formula.
+pub(super) fn no_error() -> Failure {
+    Failure::unsupported("a formula needs exactly one error condition", "select one with `--error`")
+}
+
 /// Prints the formula for the selected error condition, or for `deadlock` if none is selected.
 pub(super) fn emit(core: &Core, format: &str, about: &About<'_>) -> Result<String, Failure> {
     let selected = match about.properties {
@@ -28,10 +33,7 @@ pub(super) fn emit(core: &Core, format: &str, about: &About<'_>) -> Result<Strin
         _ => None,
     };
     let Some((property, Goal::Error(error))) = selected else {
-        return Err(Failure::unsupported(
-            "a formula needs exactly one error condition",
-            "select one with `--error`",
-        ));
+        return Err(no_error());
     };
     let kinds = match about.options.invariants.map(parse_invariants).transpose()? {
         // By default, use the invariants of the original paper.

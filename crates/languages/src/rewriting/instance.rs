@@ -36,13 +36,13 @@ use super::sizes::of_net;
 use semantics::Reference;
 
 pub(super) use crosscheck::{CROSSCHECK_STATES, crosscheck, describe};
-pub(super) use emit::{FORMATS, not_safety};
+pub(super) use emit::{FORMATS, emit, not_safety};
 pub(super) use explore::{REDUCTIONS, search_limits, unexplored, withdraw};
 pub(super) use grow::grow;
 pub(super) use list::list;
 pub(super) use marking::Target;
 pub(super) use record::{Recorder, extent, starvation};
-pub(super) use select::{Instance, MAX_SIZE, Selected, sizes};
+pub(super) use select::{Instance, MAX_SIZE, Selected, not_unfolded, sizes};
 
 /// The model of one instance, or of all instances in a range of sizes.
 struct InstanceModel {

@@ -8,6 +8,7 @@ mod emit;
 mod explore;
 mod foreign;
 mod pictures;
+mod product;
 mod programs;
 mod semantics;
 mod temporal;
@@ -40,7 +41,7 @@ use paramcheck_text::source::{SourceFile, Span};
 use paramcheck_verdict::protocol::Violation;
 use paramcheck_verdict::verifiers::{EXPLICIT, engine_names};
 
-use super::checker::DIRECT;
+use super::checker::{DIRECT, MONA};
 use super::instance::{self, Selected};
 use super::loaded::{Core, lower_any_kind, redefinition, well_formed};
 use super::{Dialect, cubicle, model};
@@ -247,7 +248,7 @@ impl Model for ProtocolModel {
         if self.selected.is_some() {
             return engine_names();
         }
-        vec![DIRECT] // PRODUCT: mona
+        vec![DIRECT, MONA]
     }
 
     fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
@@ -257,7 +258,8 @@ impl Model for ProtocolModel {
                 return crate::concrete::checker(self, engine, options);
             }
         }
-        Ok(Box::new(check::Sweep { model: self, options: *options }))
+        let prover = self.selected.is_none().then(|| product::Prover::new(engine, options)).transpose()?;
+        Ok(Box::new(check::Sweep { model: self, options: *options, prover }))
     }
 
     fn explore(
@@ -324,12 +326,12 @@ impl Family for ProtocolModel {
         instance::grow(&self.core.system, text, partial, budget)
     }
 
-    fn certificate(&self, _: &CheckResult) -> Option<String> {
-        None // PRODUCT
+    fn certificate(&self, result: &CheckResult) -> Option<String> {
+        product::write_certificate(result)
     }
 
-    fn certify(&self, _: &SourceFile, _: &Budget) -> Result<Certified, Failure> {
-        Ok(Certified::Rejected("the model has variables".to_owned())) // PRODUCT
+    fn certify(&self, certificate: &SourceFile, budget: &Budget) -> Result<Certified, Failure> {
+        product::certify(self, certificate, budget)
     }
 
     fn advise(&self, result: &mut CheckResult, _: &Options<'_>, _: &Budget) {
@@ -343,7 +345,8 @@ impl Family for ProtocolModel {
         _: bool,
         _: &Budget,
     ) -> Result<Explanation, Failure> {
-        Ok(Explanation { remarks: check::explain(result), ..Explanation::default() }) // PRODUCT
+        let remarks = product::explain(result).unwrap_or_else(|| check::explain(result));
+        Ok(Explanation { remarks, ..Explanation::default() })
     }
 
     fn crosscheck(

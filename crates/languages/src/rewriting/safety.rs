@@ -74,7 +74,7 @@ pub(super) fn kind_names(kinds: &[InvariantKind], has_pairs: bool) -> Vec<String
     kinds.iter().map(InvariantKind::to_string).chain(has_pairs.then(|| "pairs".to_owned())).collect()
 }
 
-fn proof(proved: &Proved) -> Proof {
+pub(super) fn proof(proved: &Proved) -> Proof {
     let invariants = kind_names(&proved.invariants, proved.exclusive > 0);
     let method = invariants_phrase(&invariants).unwrap_or_else(|| "no invariant needed".to_owned());
     match proved.certificate {
@@ -83,7 +83,7 @@ fn proof(proved: &Proved) -> Proof {
     }
 }
 
-fn proof_details(proved: &Proved) -> Vec<Detail> {
+pub(super) fn proof_details(proved: &Proved) -> Vec<Detail> {
     let mut details = Vec::from_iter(dropped(proved.dropped));
     if proved.exclusive > 0 {
         details.push(Detail::verbose("lemmas", grouped(proved.exclusive)).with_value(proved.exclusive));

@@ -443,15 +443,15 @@ impl<'r, 'a> Run<'r, 'a> {
     /// The choices that succeed cover exactly the states with that value, and those that fail with [`Exit::Fault`]
     /// the states with a fault. In an error condition, the former may include states with a fault.
     pub(super) fn satisfy(&mut self, condition: &Expr, truth: bool) -> Running<()> {
-        let (mut size, mut is_plain) = (0, true);
+        let (mut size, mut is_plain, mut can_fault) = (0, true, false);
         condition.visit(&mut |part| {
             size += 1;
+            can_fault |= self.splitter.layout.protocol.is_unsafe_read(part);
             is_plain &= !matches!(part.kind, ExprKind::Quantified(..) | ExprKind::Related(..));
             is_plain &= compared_sort(part).is_none();
         });
         self.splitter.spend(size)?;
-        let (can_fault, is_error) =
-            (self.splitter.layout.can_fault(condition), self.purpose == Purpose::Error);
+        let is_error = self.purpose == Purpose::Error;
         match &condition.kind {
             _ if is_plain => require(self.holds(condition)? == truth),
             ExprKind::Not(inner) => self.satisfy(inner, !truth),
@@ -547,7 +547,7 @@ impl<'r, 'a> Run<'r, 'a> {
         blocks.into_iter().try_for_each(|ready| {
             let (who, block) = ready?;
             self.locals.insert(LocalId::new(0), who as i64);
-            self.execute(&layout.slice(block))
+            self.execute(block)
         })
     }
 
@@ -570,7 +570,7 @@ impl<'r, 'a> Run<'r, 'a> {
         self.satisfy(&action.body.guard, true)?;
         self.take_ports(&ports)?;
         self.locals = arguments;
-        self.execute(&self.splitter.layout.slice(&action.body.block))
+        self.execute(&action.body.block)
     }
 
     /// Takes the start step, which chooses the references that start as `any`, and tests the `init` conditions.

@@ -1,21 +1,21 @@
-//! Selects the variables of a product, and distributes them over the component types as *cells*.
+//! Distributes the variables of a product over the component types as *cells*.
 //!
 //! - A shared array over a component type is stored in the components of that type.
 //! - A shared reference has a bit in each component of its type, which is set in the *holder*, and a bit in the hidden
 //!   component, which is set unless the reference is `none`.
 //! - An opaque or ordered type has one value, or two if a goal compares its values.
 
+use std::collections::BTreeSet;
+
 use itertools::Itertools;
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::rule::{InstanceAtom, Rule};
 use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Budget;
 use rustc_hash::FxHashSet;
 
-use super::{NoProduct, Variables};
-use crate::model::{
-    Domain, Expr, ExprKind, Initial, NONE, Protocol, Relation, SortId, Statement, Type, VariableId,
-};
+use super::NoProduct;
+use super::cone::Cone;
+use crate::model::{Domain, Expr, ExprKind, Initial, NONE, Protocol, Relation, SortId, Type, VariableId};
 
 /// The maximum number of states of a component type.
 pub(super) const MAX_STATES: usize = 1_000;
@@ -47,19 +47,14 @@ pub(super) struct Layout<'a> {
     /// Whether a step or a goal tests the position of a component.
     pub(super) has_positions: bool,
     /// The variables that have cells.
-    pub(super) kept: FxHashSet<VariableId>,
+    pub(super) kept: &'a BTreeSet<VariableId>,
     /// The sorts that have two values.
     compared: FxHashSet<SortId>,
 }
 
 impl<'a> Layout<'a> {
     /// Lays out the variables for the error conditions `goals`.
-    pub(super) fn new(
-        protocol: &'a Protocol,
-        goals: &[&Expr],
-        variables: Variables,
-        budget: &Budget,
-    ) -> Result<Self, NoProduct> {
+    pub(super) fn new(Cone { protocol, kept }: &'a Cone, goals: &[&Expr]) -> Result<Self, NoProduct> {
         let mut cells: IndexVec<TypeId, _> = protocol.states.iter().map(|_| Vec::new()).collect();
         let shared = cells.push(vec![Cell::Started]);
         let (mut has_positions, mut compared) = (false, FxHashSet::default());
@@ -69,63 +64,9 @@ impl<'a> Layout<'a> {
             has_positions |= goal.contains(&is_position);
             goal.visit(&mut |part| compared.extend(compared_sort(part)));
         }
-        // A reference that cannot be `none` has no value at all in an instance without its type.
-        let is_needed = |id: &VariableId| {
-            let ty = &protocol.variables[*id].ty;
-            variables == Variables::All
-                || protocol.is_state(*id)
-                || (ty.component().is_some() && !ty.is_optional)
-        };
-        let kept = protocol.variables.indices().filter(is_needed).collect();
         let mut layout = Layout { protocol, shared, cells, has_positions, kept, compared };
-        let guards = protocol.bodies().map(|body| &body.guard);
-        guards.chain(&protocol.initial).chain(goals.iter().copied()).for_each(|read| layout.keep(read));
-        let mut count = None;
-        while count.replace(layout.kept.len()) != Some(layout.kept.len()) {
-            budget.check()?;
-            for body in protocol.bodies() {
-                Statement::visit(&layout.slice(&body.block), &mut |statement| {
-                    statement.expressions().into_iter().for_each(|read| layout.keep(read));
-                });
-            }
-        }
-        layout.kept.iter().copied().sorted().try_for_each(|variable| layout.add_cells(variable))?;
+        kept.iter().try_for_each(|variable| layout.add_cells(*variable))?;
         Ok(layout)
-    }
-
-    fn keep(&mut self, expression: &Expr) {
-        expression.visit(&mut |part| {
-            if let ExprKind::Read(place) = &part.kind {
-                self.kept.insert(place.variable);
-            }
-        });
-    }
-
-    /// Returns `block` without the statements that neither assign a kept variable nor can have a fault.
-    pub(super) fn slice(&self, block: &[Statement]) -> Vec<Statement> {
-        let sliced = block.iter().map(|statement| match statement {
-            Statement::If(test, then, otherwise) => {
-                Statement::If(test.clone(), self.slice(then), self.slice(otherwise))
-            }
-            Statement::For(local, body) => Statement::For(local.clone(), self.slice(body)),
-            Statement::Assign { .. } | Statement::Let(..) => statement.clone(),
-        });
-        let has_effect = |statement: &Statement| match statement {
-            Statement::Assign { place, .. } => self.kept.contains(&place.variable),
-            Statement::Let(..) => true,
-            Statement::If(_, then, otherwise) => !then.is_empty() || !otherwise.is_empty(),
-            Statement::For(_, body) => !body.is_empty(),
-        };
-        let can_fault = |statement: &Statement| {
-            self.protocol.is_unsafe_assignment(statement)
-                || statement.expressions().into_iter().any(|read| self.can_fault(read))
-        };
-        sliced.filter(|statement| has_effect(statement) || can_fault(statement)).collect()
-    }
-
-    /// Whether the types leave room for a fault in `expression`.
-    pub(super) fn can_fault(&self, expression: &Expr) -> bool {
-        expression.contains(&|part| self.protocol.is_unsafe_read(part))
     }
 
     fn add_cells(&mut self, id: VariableId) -> Result<(), NoProduct> {

@@ -39,7 +39,7 @@ pub(in crate::rewriting) const FORMATS: [Output; 13] = [
 ];
 
 /// Implements [`paramcheck_interface::Model::emit`] for one instance.
-pub(super) fn emit(
+pub(in crate::rewriting) fn emit(
     core: &Core,
     instance: &Instance,
     format: &str,

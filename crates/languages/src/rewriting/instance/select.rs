@@ -59,7 +59,12 @@ impl Instance {
         Scope::new(extent(&core.system, &self.tree), &core.settings)
     }
 
-    fn unfold(system: &System, tree: RewritingTree, budget: &Budget) -> Result<Instance, NotUnfolded> {
+    /// Builds the instance of `tree`.
+    pub(in crate::rewriting) fn unfold(
+        system: &System,
+        tree: RewritingTree,
+        budget: &Budget,
+    ) -> Result<Instance, NotUnfolded> {
         let net = try_unfold(system, &tree, MAX_TRANSITIONS, budget)?;
         Ok(Instance { tree, net, marking: None })
     }
@@ -292,7 +297,7 @@ pub(super) fn too_large(max_transitions: usize) -> Failure {
     Failure::input(&NO_INSTANCE, message, "select a smaller instance")
 }
 
-fn not_unfolded(reason: NotUnfolded) -> Failure {
+pub(in crate::rewriting) fn not_unfolded(reason: NotUnfolded) -> Failure {
     match reason {
         NotUnfolded::TooLarge => too_large(MAX_TRANSITIONS),
         NotUnfolded::Stopped(stop) => stop.into(),

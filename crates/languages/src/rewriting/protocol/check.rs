@@ -23,6 +23,7 @@ use paramcheck_verdict::Status as Found;
 use paramcheck_verdict::protocol::{Violation, search};
 
 use super::explore::Prepared;
+use super::product::Prover;
 use super::semantics::Reference;
 use super::temporal::Temporal;
 use super::{Goal, ProtocolModel};
@@ -50,6 +51,8 @@ const EXPLORED_UP_TO: &str = "explored-up-to";
 pub(super) struct Sweep<'a> {
     pub(super) model: &'a ProtocolModel,
     pub(super) options: Options<'a>,
+    /// The engine for the properties that the search leaves open; `None` for selected instances.
+    pub(super) prover: Option<Prover>,
 }
 
 /// The progress on one property.
@@ -119,7 +122,13 @@ impl Checker for Sweep<'_> {
                 _ if is_typed(&task) && totals.has_initial_state => {
                     self.result(&task, Proof::new("by the types", CheckedBy::None).into())
                 }
-                _ => self.unknown(&task, &selected, allowance.is_some()), // PRODUCT: try to prove it for all sizes first
+                _ => {
+                    let unknown = self.unknown(&task, &selected, allowance.is_some());
+                    match self.prover.as_ref().filter(|_| totals.has_initial_state) {
+                        Some(prover) => prover.prove(self, &task, unknown, budget)?,
+                        None => unknown,
+                    }
+                }
             };
             if let Status::Proved { .. } = result.status {
                 budget.progress.record(&task.property.name, Outcome::Proved);

@@ -3,7 +3,7 @@
 use paramcheck_interface::{About, Failure};
 use paramcheck_text::limits::Budget;
 
-use super::{ProtocolModel, programs};
+use super::{ProtocolModel, product, programs};
 use crate::rewriting::{cubicle, expanded};
 
 pub(super) fn emit(
@@ -20,5 +20,5 @@ pub(super) fn emit(
             false => expanded::emit(&model.core, budget),
         };
     }
-    Err(Failure::unsupported(format!("PRODUCT {format}"), "PRODUCT"))
+    product::emit(model, format, about, budget)
 }

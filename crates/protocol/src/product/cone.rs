@@ -1,0 +1,76 @@
+//! The cone of influence: the variables on which a guard, a fault, an `init` condition or a goal depends.
+//!
+//! Dropping the other variables changes neither the enabled steps nor their faults, so it preserves `deadlock` too.
+
+use std::collections::BTreeSet;
+
+use paramcheck_text::limits::{Budget, Stop};
+
+use super::Variables;
+use crate::model::{Expr, ExprKind, Protocol, Statement, VariableId};
+
+/// A protocol that reads only some of its variables.
+pub(super) struct Cone {
+    /// The protocol, without the statements that neither assign a kept variable nor can have a fault.
+    pub(super) protocol: Protocol,
+    pub(super) kept: BTreeSet<VariableId>,
+}
+
+impl Cone {
+    /// Restricts `protocol` to `variables`, for the error conditions `goals`.
+    pub(super) fn new(
+        protocol: &Protocol,
+        goals: &[&Expr],
+        variables: Variables,
+        budget: &Budget,
+    ) -> Result<Cone, Stop> {
+        // A reference that cannot be `none` has no value in an instance without its type, which disables `any`.
+        let is_needed = |id: &VariableId| {
+            let ty = &protocol.variables[*id].ty;
+            variables == Variables::All
+                || protocol.is_state(*id)
+                || (ty.component().is_some() && !ty.is_optional)
+        };
+        let mut kept: BTreeSet<_> = protocol.variables.indices().filter(is_needed).collect();
+        loop {
+            budget.check()?;
+            let (mut sliced, count) = (protocol.clone(), kept.len());
+            let ports = sliced.port_transitions.iter_mut().map(|transition| &mut transition.body);
+            for body in sliced.actions.iter_mut().map(|action| &mut action.body).chain(ports) {
+                slice(protocol, &kept, &mut body.block);
+            }
+            let mut keep = |part: &Expr| {
+                if let ExprKind::Read(place) = &part.kind {
+                    kept.insert(place.variable);
+                }
+            };
+            sliced.visit(&mut keep);
+            goals.iter().for_each(|goal| goal.visit(&mut keep));
+            if kept.len() == count {
+                return Ok(Cone { protocol: sliced, kept });
+            }
+        }
+    }
+}
+
+fn slice(protocol: &Protocol, kept: &BTreeSet<VariableId>, block: &mut Vec<Statement>) {
+    block.retain_mut(|statement| {
+        let has_effect = match statement {
+            Statement::Assign { place, .. } => kept.contains(&place.variable),
+            Statement::Let(..) => true,
+            Statement::If(_, then, otherwise) => {
+                slice(protocol, kept, then);
+                slice(protocol, kept, otherwise);
+                !then.is_empty() || !otherwise.is_empty()
+            }
+            Statement::For(_, body) => {
+                slice(protocol, kept, body);
+                !body.is_empty()
+            }
+        };
+        let can_fault = |expression: &&Expr| expression.contains(&|part| protocol.is_unsafe_read(part));
+        has_effect
+            || protocol.is_unsafe_assignment(statement)
+            || statement.expressions().iter().any(can_fault)
+    });
+}
