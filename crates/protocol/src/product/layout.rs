@@ -165,11 +165,13 @@ impl<'a> Layout<'a> {
         if all.len() > MAX_STATES { Err(self.too_many_states(ty)) } else { Ok(all) }
     }
 
-    /// Returns the state of a component in the architecture, or `None` if its type has no states.
-    pub(super) fn control_state(&self, ty: TypeId, valuation: &Valuation) -> Option<StateId> {
-        let states = self.protocol.states.get(ty)?.as_ref()?;
-        let value = valuation[self.position(ty, &Cell::Element(states.variable, Vec::new()))];
-        states.values.iter().position(|own| *own == value).map(Idx::new)
+    /// Returns the state of a component in the architecture, in which a type without states has one.
+    pub(super) fn control_state(&self, ty: TypeId, valuation: &Valuation) -> StateId {
+        let position = self.protocol.states[ty].as_ref().and_then(|states| {
+            let value = valuation[self.position(ty, &Cell::Element(states.variable, Vec::new()))];
+            states.values.iter().position(|own| *own == value)
+        });
+        StateId::new(position.unwrap_or(0))
     }
 
     /// Returns a name such as `idle,flag=1`, which no other state of `ty` has.

@@ -142,8 +142,7 @@ impl<'a> Builder<'a> {
     pub(super) fn copies(&self, (ty, state): (TypeId, StateId)) -> Places {
         let control =
             |own: &StateId| self.splitter.layout.control_state(ty, self.splitter.valuation(ty, *own));
-        let copies =
-            self.splitter.states(ty).filter(|own| control(own).is_none_or(|control| control == state));
+        let copies = self.splitter.states(ty).filter(|own| control(own) == state);
         copies.map(|own| (ty, own)).collect()
     }
 
@@ -338,7 +337,7 @@ fn component_type(splitter: &Splitter<'_>, ty: TypeId) -> ComponentType {
     let (layout, types) = (splitter.layout, &splitter.layout.protocol.architecture.types);
     let states = splitter.states(ty).map(|state| splitter.valuation(ty, state)).map(|valuation| State {
         name: layout.state_name(ty, valuation),
-        is_final: layout.control_state(ty, valuation).is_none_or(|state| types[ty].states[state].is_final),
+        is_final: ty == layout.shared || types[ty].states[layout.control_state(ty, valuation)].is_final,
     });
     let shared = || fresh("Shared".to_owned(), types.iter().map(|own| &own.name));
     ComponentType {

@@ -79,20 +79,9 @@ impl Prover {
                 return Ok(unknown);
             }
         };
-        let limit = std::env::var("WORK").map_or(MAX_WORK, |text| text.parse().unwrap_or(0)); // TEMP
-        let bounded = if self.is_bounded { budget.with_work(limit) } else { budget.clone() };
-        let begin = std::time::Instant::now(); // TEMP
-        let tuning = Tuning { budget: bounded.clone(), ..self.tuning.clone() };
+        let bounded = if self.is_bounded { budget.with_work(MAX_WORK) } else { budget.clone() };
+        let tuning = Tuning { budget: bounded, ..self.tuning.clone() };
         let status = decide(&product.system, &product.system.errors.as_slice()[0], &tuning)?.status;
-        if std::env::var("WORK").is_ok() {
-            eprintln!(
-                "WORK {} {:?} {:?} {}",
-                task.property.name,
-                bounded.work,
-                begin.elapsed(),
-                size(&product.system).text
-            );
-        } // TEMP
         let remark = match status {
             Status::Proved(proved) => return Ok(proof(task.property, &product.system, proved, unknown)),
             Status::Violated(reached) => {
