@@ -1,0 +1,95 @@
+//! Models with variables: `cargo bench -p paramcheck-bench --bench protocols`, after `cargo build --release`.
+//!
+//! The first table compares exhaustive checks with Rumur (Debian packages `rumur` and `gcc`; skipped if missing), on
+//! the hand-written Murphi models in `benches/peers`. Both tools check the invariants and deadlock on one thread,
+//! without symmetry reduction, and can report a trace. The state counts must agree. Rumur's compilation is not
+//! counted. The second table gives the time to find the violations in `tests/cases/data`, for all sizes.
+//!
+//! Times are the minimum CPU time of the whole process over several runs. Memory is the peak resident size.
+
+#![allow(clippy::expect_used, clippy::print_stdout, reason = "a benchmark is a standalone program")]
+
+use std::fs::{self, File};
+use std::path::Path;
+use std::process::Command;
+
+use paramcheck_bench::measure::{Run, program, root, time_of_children, watch};
+use serde_json::{Map, Value};
+
+const RUNS: usize = 3;
+const CASES: &str = "tests/cases/data";
+
+fn main() {
+    let folder = std::env::temp_dir().join(format!("paramcheck-protocols-{}", std::process::id()));
+    fs::create_dir_all(&folder).expect("a folder for temporary files");
+    println!("| model | states | ours: s | Rumur: s | ratio | ours: MiB | Rumur: MiB | ratio |");
+    compare(&folder, "german", "--size 4 -p deadlock -p coherent -p fresh");
+    compare(&folder, "flash", "--size 3 -p deadlock -p oneOwner -p known");
+    println!("\n| model | violated properties: s | all properties: s |");
+    violations(&folder);
+    fs::remove_dir_all(folder).expect("the folder can be removed");
+}
+
+/// Returns the run with the least CPU time, and its output.
+fn measured(folder: &Path, command: &mut Command) -> (Run, String) {
+    let output = folder.join("output");
+    let once = |_| {
+        let before = time_of_children();
+        let run = watch(command.stdout(File::create(&output).expect("a file")), "", None);
+        Run { time: time_of_children() - before, ..run }
+    };
+    let best = (0..RUNS).map(once).min_by_key(|run| run.time).expect("a run");
+    (best, fs::read_to_string(output).expect("the output is text"))
+}
+
+/// Checks a model of [`CASES`]. Returns the best run, and the result for each property.
+fn check(folder: &Path, file: &str, arguments: &str) -> (Run, Vec<Value>) {
+    let mut command = Command::new(program());
+    command.arg(root().join(CASES).join(file)).arg("--json").args(arguments.split_whitespace());
+    let (run, output) = measured(folder, &mut command);
+    let output: Value = serde_json::from_str(&output).expect("the output is JSON");
+    (run, output["results"].as_array().expect("there are results").clone())
+}
+
+/// Prints the row that compares the check of a model with that of its Murphi version.
+fn compare(folder: &Path, name: &str, arguments: &str) {
+    fs::copy(root().join(format!("benches/peers/{name}.m")), folder.join("peer.m")).expect("a model");
+    let script = "rumur --quiet --threads 1 --symmetry-reduction off --deadlock-detection stuck -o peer.c peer.m \
+                  && gcc -std=c11 -O3 -march=native -o peer peer.c -lpthread";
+    if !Command::new("sh").args(["-c", script]).current_dir(folder).status().expect("a shell").success() {
+        return;
+    }
+    let (ours, results) = check(folder, &format!("{name}.rws"), &format!("--threads 1 {arguments}"));
+    let (theirs, output) = measured(folder, &mut Command::new(folder.join("peer")));
+    assert_eq!((ours.code, theirs.code), (0, 0), "{name}: all properties hold");
+    let states = results[0]["proof"]["method"].as_str().expect("a proof").trim_end_matches(" states");
+    assert!(
+        output.contains(&format!("\t{} states,", states.replace(',', ""))),
+        "{name}: Rumur counts otherwise"
+    );
+    let cells =
+        |of: fn(Run) -> f64| format!("{:.2} | {:.2} | {:.2}", of(ours), of(theirs), of(ours) / of(theirs));
+    let (time, memory) = (cells(|run| run.time.as_secs_f64()), cells(|run| run.peak_kib as f64 / 1024.0));
+    println!("| {name} | {states} | {time} | {memory} |");
+}
+
+/// Prints a row for each model that violates some property. The traces must be shortest ones.
+fn violations(folder: &Path) {
+    let text = fs::read_to_string(root().join(CASES).join("expected.json")).expect("the expected results");
+    let models: Map<String, Value> = serde_json::from_str(&text).expect("they are JSON");
+    for (file, expected) in &models {
+        let properties = expected.as_object().into_iter().flatten();
+        let violated = properties.filter(|(_, result)| result["verdict"] == "violated");
+        let selection: Vec<_> = violated.map(|(name, _)| format!("-p {name}")).collect();
+        if selection.is_empty() {
+            continue;
+        }
+        let (selected, results) = check(folder, file, &selection.join(" "));
+        for result in results {
+            let steps = result["trace"]["steps"].as_array().expect("a trace").len();
+            assert_eq!(expected[result["property"].as_str().expect("a name")]["steps"], steps, "{file}");
+        }
+        let (all, _) = check(folder, file, "");
+        println!("| {file} | {:.2} | {:.2} |", selected.time.as_secs_f64(), all.time.as_secs_f64());
+    }
+}
