@@ -253,7 +253,7 @@ impl<S: State> Shard<S> {
     }
 }
 
-/// An empty vector that can grow without fragmenting the heap. A thousand vectors that grow in turn waste two
+/// An empty vector that can grow without fragmenting the heap. Vectors that grow in turn waste two
 /// thirds as much as they hold. But glibc maps separate pages for a very large allocation, and keeps it
 /// mapped when it is resized. With other allocators this is an ordinary vector.
 fn mapped<T>() -> Vec<T> {
@@ -522,11 +522,9 @@ impl<S: State> Visited<S> {
                 }
                 let number = Hash(state.hash()).shard(wanted);
                 if new[number].states.capacity() == 0 {
-                    if wanted == SHARDS[SHARDS.len() - 1].1 {
-                        let shard = &mut new[number];
-                        (shard.states, shard.lasts, shard.lasts_before) = (mapped(), mapped(), mapped());
-                    }
-                    new[number].states.reserve_exact(counts[number >> old_bits]);
+                    let shard = &mut new[number];
+                    (shard.states, shard.lasts, shard.lasts_before) = (mapped(), mapped(), mapped());
+                    shard.states.reserve_exact(counts[number >> old_bits]);
                     own.push(number);
                 }
                 new[number].heap_bytes += state.heap_bytes();
