@@ -5,6 +5,7 @@
 //! finds the candidate commands 64 at a time. The action of a step is the number of its command.
 
 mod outcomes;
+pub mod symmetry;
 
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -97,7 +98,7 @@ impl ProtocolSystem {
         for slot in instance.slots.indices() {
             instance.slot_type(slot).sort().into_iter().for_each(|sort| sorts[sort].slots.push(slot));
         }
-        let layout = Layout::new(values.iter().map(|values| match values {
+        let layout = Layout::new(values.enumerate().map(|(slot, values)| match values {
             Values::Range(low, high) => ValueSet::range((*low, *high)),
             // Such a slot has no initial value, so the instance has no state.
             Values::Listed(listed) if listed.is_empty() => ValueSet::range((NONE, NONE)),
@@ -105,11 +106,14 @@ impl ProtocolSystem {
                 let runs = listed.chunk_by(|left, right| left + 1 == *right);
                 ValueSet::of_ranges(&runs.map(|run| (run[0], run[run.len() - 1])).collect_vec())
             }
-            // Unpacking skips a field with one value, so there must be at least two.
-            Values::Sort { sort, is_optional } => ValueSet::range((
-                if *is_optional { NONE } else { 0 },
-                (sorts[*sort].slots.len() as i64 - 1).max(1),
-            )),
+            Values::Sort { sort, is_optional } => {
+                // The number of an opaque value is at most that of the earlier slots of its sort.
+                let SortSlots { is_ordered, slots } = &sorts[*sort];
+                let last =
+                    if *is_ordered { slots.len() - 1 } else { slots.partition_point(|own| *own < slot) };
+                // Unpacking skips a field with one value, so there must be at least two.
+                ValueSet::range((if *is_optional { NONE } else { 0 }, last.max(1) as i64))
+            }
         }));
         let is_sorted = values.iter().map(|values| matches!(values, Values::Sort { .. })).collect();
         let (mut commands, mut compiled, mut conditions) = (Vec::new(), Vec::new(), Vec::new());

@@ -12,10 +12,13 @@ use paramcheck_explore::breadth_first::breadth_first;
 use paramcheck_explore::result::{Incomplete, Limits, Run};
 use paramcheck_explore::system::{Goal, Halt, Packed};
 use paramcheck_interface::{Bug, Reason, Unknown};
+use paramcheck_nets::system::search::Reduction;
+use paramcheck_nets::system::symmetry::Family;
 use paramcheck_protocol::instance::{Instance, NotBuilt, State};
 use paramcheck_protocol::model::{Expr, NONE, SortId};
 use paramcheck_protocol::semantics::{self, Interpreter, Known, Origin, Step, UNIT};
 use paramcheck_protocol_engine::ground::{error_condition, is_final};
+use paramcheck_protocol_engine::system::symmetry::Quotient;
 use paramcheck_protocol_engine::system::{NoSystem, ProtocolSystem};
 use paramcheck_text::limits::Stop;
 
@@ -28,6 +31,13 @@ pub enum Violation {
     Fault,
     /// The states in which an error condition holds or has a fault.
     Condition(Expr),
+}
+
+impl Violation {
+    /// Returns the error condition, if there is one.
+    pub fn condition(&self) -> Option<&Expr> {
+        if let Violation::Condition(error) = self { Some(error) } else { None }
+    }
 }
 
 /// A finite run of the reference semantics.
@@ -73,6 +83,8 @@ pub struct Searched {
     pub depth: usize,
     /// The limit that ended the search, if any.
     pub incomplete: Option<Unknown>,
+    /// The interchangeable components, if symmetry was used. All counts then refer to representatives.
+    pub families: Vec<Family>,
 }
 
 /// Converts the reason why an instance was not built to a result.
@@ -106,10 +118,12 @@ pub fn incomplete(reason: Incomplete, max_states: usize) -> Unknown {
 }
 
 /// Searches for a shortest counterexample to each property. Without properties, it visits all reachable states.
+/// The only reduction that applies is symmetry.
 pub fn search(
     instance: &Instance<'_>,
     system: &ProtocolSystem,
     violations: &[&Violation],
+    reduction: Reduction,
     limits: &Limits<'_>,
 ) -> Searched {
     let conditions = violations.iter().map(|violation| match violation {
@@ -122,7 +136,18 @@ pub fn search(
         None => Goal::of_halt(|halt| matches!(halt, Halt::Fault(..))),
     });
     let terminated = Goal::of_dead(|state| system.holds(&is_final, state)).counted();
-    let reached = breadth_first(system, &[terminated].into_iter().chain(goals).collect_vec(), limits);
+    let goals = [terminated].into_iter().chain(goals).collect_vec();
+    let errors = violations.iter().filter_map(|violation| violation.condition()).collect_vec();
+    // If the budget is exhausted here, the unreduced search reports it.
+    let quotient = reduction.symmetry.then(|| Quotient::new(instance, system, &errors).ok()?).flatten();
+    let reached = match &quotient {
+        Some(quotient) => breadth_first(
+            quotient,
+            &goals,
+            &Limits { job: limits.job.map(|job| job.part("symmetry")), ..*limits },
+        ),
+        None => breadth_first(system, &goals, limits),
+    };
     let limit = reached.incomplete.map(|reason| incomplete(reason, limits.max_states));
     let (mut goals, budget) = (reached.goals[1..].iter(), limits.budget.for_evidence());
     let found = conditions.iter().zip(violations).map(|(condition, violation)| {
@@ -130,12 +155,16 @@ pub fn search(
             return Ok(Status::Unknown(not_built(*reason)));
         }
         let Some(goal) = goals.next() else { unreachable!("every condition has a goal") };
-        match (&goal.run, &limit) {
+        let lifted = quotient.as_ref().map(|quotient| quotient.lift(goal.run.as_ref()?));
+        let limit = limit
+            .clone()
+            .or_else(|| limits.budget.check().err().filter(|_| goal.count > 0).map(Unknown::from));
+        match (lifted.as_ref().unwrap_or(&goal.run), limit) {
             (Some(run), _) => match recheck(&Interpreter::new(instance, &budget), system, run, violation) {
                 Ok(counterexample) => counterexample.map(Status::Violated),
                 Err(stop) => Ok(Status::Unknown(stop.into())),
             },
-            (None, Some(limit)) => Ok(Status::Unknown(limit.clone())),
+            (None, Some(limit)) => Ok(Status::Unknown(limit)),
             (None, None) if goal.count == 0 => Ok(Status::Proved(())),
             (None, None) => Err(Bug::new("an error state was reached without a trace")),
         }
@@ -150,6 +179,7 @@ pub fn search(
         faulty: reached.faulty,
         depth: reached.depth,
         incomplete: limit,
+        families: quotient.map_or_else(Vec::new, |quotient| quotient.families),
     }
 }
 

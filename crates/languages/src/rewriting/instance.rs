@@ -37,7 +37,7 @@ use semantics::Reference;
 
 pub(super) use crosscheck::{CROSSCHECK_STATES, crosscheck, describe};
 pub(super) use emit::{FORMATS, not_safety};
-pub(super) use explore::{REDUCTIONS, search_limits, unexplored, withdraw};
+pub(super) use explore::{REDUCTIONS, reduction, search_limits, symmetry_detail, unexplored, withdraw};
 pub(super) use grow::grow;
 pub(super) use list::list;
 pub(super) use marking::Target;

@@ -28,7 +28,7 @@ use crate::instance::net::{ComponentId, Net};
 use crate::instance::structure::{Signature, SymbolId};
 use paramcheck_explore::pack::Layout;
 use paramcheck_explore::system::State;
-use paramcheck_model::component::StateId;
+use paramcheck_model::component::{PortId, StateId};
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::rule::PatternGroupId;
 use paramcheck_model::system::System;
@@ -66,6 +66,44 @@ pub fn is_symmetric(system: &System, net: &Net, error: &ErrorFormula, budget: &B
     Ok(!Symmetry::new(system, net, &Layout::of_net(net), &[error], budget)?.families().is_empty())
 }
 
+/// Finds families among the components of `net`, inner families first, without regard to its transitions. Their
+/// exchanges preserve `interactions`, given as components with ports, the relations of `signature`, and the patterns of
+/// `errors`.
+///
+/// # Errors
+/// The budget is exhausted.
+pub fn families(
+    system: &System,
+    net: &Net,
+    interactions: impl Iterator<Item = Vec<(ComponentId, PortId)>>,
+    signature: &Signature,
+    errors: &[&ErrorFormula],
+    budget: &Budget,
+) -> Result<Vec<Family>, Stop> {
+    let steps = interactions.map(|ports| {
+        (ItemKind::Step, ports.into_iter().map(|(component, port)| (component, vec![port.index()])).collect())
+    });
+    find(system, net, steps, signature, errors, budget)
+}
+
+fn find(
+    system: &System,
+    net: &Net,
+    steps: impl Iterator<Item = Item>,
+    signature: &Signature,
+    errors: &[&ErrorFormula],
+    budget: &Budget,
+) -> Result<Vec<Family>, Stop> {
+    if signature.has_order() {
+        return Ok(Vec::new());
+    }
+    let mut step = budget.pace();
+    let mut finder = Finder::new(net, steps.chain(conditions(system, net, signature, errors)), &mut step)?;
+    finder.find_single(&mut step)?;
+    finder.find_groups(&mut step)?;
+    Ok(finder.families)
+}
+
 impl Symmetry {
     /// The exchanges found in `net` that no formula of `errors` distinguishes.
     ///
@@ -78,17 +116,12 @@ impl Symmetry {
         errors: &[&ErrorFormula],
         budget: &Budget,
     ) -> Result<Symmetry, Stop> {
-        if Signature::of(errors.iter().copied()).has_order() {
-            return Ok(Symmetry::default());
-        }
-        let mut step = budget.pace();
-        let mut finder = Finder::new(system, net, errors, &mut step)?;
-        finder.find_single(&mut step)?;
-        finder.find_groups(&mut step)?;
+        let mut families =
+            find(system, net, steps(net), &Signature::of(errors.iter().copied()), errors, budget)?;
         let bits = |group: &[ComponentId]| group.iter().map(|id| layout.bits_of(*id)).sum::<u32>();
         // Drop the groups that take no bits or do not fit into a word.
-        finder.families.retain(|family| (1..=MAX_BITS).contains(&bits(&family.groups[0])));
-        Ok(Symmetry { families: finder.families })
+        families.retain(|family| (1..=MAX_BITS).contains(&bits(&family.groups[0])));
+        Ok(Symmetry { families })
     }
 
     /// The families.
@@ -132,7 +165,7 @@ define_index! {
 }
 
 /// An object that exchanges must preserve, with its components in ascending order. Each component has its
-/// matching states (pattern), its position (tuple), two numbers for its move (transition), or three numbers
+/// matching states (pattern), its position (tuple), its port (interaction), two numbers for its move (transition), or three numbers
 /// per move (quantified interaction).
 type Item = (ItemKind, Vec<(ComponentId, Vec<usize>)>);
 
@@ -143,6 +176,46 @@ enum ItemKind {
     Pattern(PatternGroupId),
     /// A tuple of this relation or predicate.
     Tuple(SymbolId),
+}
+
+/// The transitions and the quantified interactions of `net`.
+fn steps(net: &Net) -> impl Iterator<Item = Item> {
+    let transitions = net.transitions().iter().map(|transition| {
+        (
+            ItemKind::Step,
+            transition.moves.iter().map(|m| (m.component, vec![m.from.index(), m.to.index()])).collect(),
+        )
+    });
+    let quantified_interactions = net.roles().iter().map(|roles| {
+        let members = roles.members.iter().map(|member| {
+            let moves =
+                member.moves.iter().flat_map(|(role, m)| [role.picks(), m.from.index(), m.to.index()]);
+            (member.component, moves.collect())
+        });
+        (ItemKind::Step, members.collect())
+    });
+    transitions.chain(quantified_interactions)
+}
+
+/// The patterns that `errors` mention, and the tuples of `signature`.
+fn conditions(system: &System, net: &Net, signature: &Signature, errors: &[&ErrorFormula]) -> Vec<Item> {
+    let patterns =
+        net.patterns().iter().filter(|pattern| errors.iter().any(|formula| mentions(formula, pattern.group)));
+    let patterns = patterns.map(|pattern| {
+        let numbers = |states: &[StateId]| states.iter().map(|state| state.index()).collect();
+        (
+            ItemKind::Pattern(pattern.group),
+            pattern.conditions.iter().map(|(id, states)| (*id, numbers(states))).collect(),
+        )
+    });
+    let tuples = signature.tuples(system, net).into_iter();
+    let tuples = tuples.map(|(relation, tuple)| {
+        (
+            ItemKind::Tuple(relation),
+            tuple.into_iter().map(|member| (member.component, vec![member.position])).collect(),
+        )
+    });
+    patterns.chain(tuples).collect()
 }
 
 /// The cost of comparing an item. A quantified interaction may involve all components.
@@ -167,41 +240,8 @@ struct Finder<'a> {
 }
 
 impl<'a> Finder<'a> {
-    fn new(system: &System, net: &'a Net, errors: &[&ErrorFormula], step: Pace<'_>) -> Result<Self, Stop> {
-        let transitions = net.transitions().iter().map(|transition| {
-            (
-                ItemKind::Step,
-                transition.moves.iter().map(|m| (m.component, vec![m.from.index(), m.to.index()])).collect(),
-            )
-        });
-        let patterns = net
-            .patterns()
-            .iter()
-            .filter(|pattern| errors.iter().any(|formula| mentions(formula, pattern.group)));
-        let patterns = patterns.map(|pattern| {
-            let numbers = |states: &[StateId]| states.iter().map(|state| state.index()).collect();
-            (
-                ItemKind::Pattern(pattern.group),
-                pattern.conditions.iter().map(|(id, states)| (*id, numbers(states))).collect(),
-            )
-        });
-        let quantified_interactions = net.roles().iter().map(|roles| {
-            let members = roles.members.iter().map(|member| {
-                let moves =
-                    member.moves.iter().flat_map(|(role, m)| [role.picks(), m.from.index(), m.to.index()]);
-                (member.component, moves.collect())
-            });
-            (ItemKind::Step, members.collect())
-        });
-        let tuples = Signature::of(errors.iter().copied()).tuples(system, net).into_iter();
-        let tuples = tuples.map(|(relation, tuple)| {
-            (
-                ItemKind::Tuple(relation),
-                tuple.into_iter().map(|member| (member.component, vec![member.position])).collect(),
-            )
-        });
-        let mut items: IndexVec<ItemId, Item> =
-            transitions.chain(patterns).chain(quantified_interactions).chain(tuples).collect();
+    fn new(net: &'a Net, items: impl Iterator<Item = Item>, step: Pace<'_>) -> Result<Self, Stop> {
+        let mut items: IndexVec<ItemId, Item> = items.collect();
         let mut counts = FxHashMap::default();
         let mut items_of: IndexVec<ComponentId, Vec<ItemId>> =
             net.components().iter().map(|_| Vec::new()).collect();

@@ -8,7 +8,7 @@ use paramcheck_explore::system::{Halt, Packed, State};
 use paramcheck_protocol::model::NONE;
 use paramcheck_text::index::Idx;
 
-use super::{Compiled, ProtocolSystem, evaluate};
+use super::{Compiled, ProtocolSystem, SortSlots, evaluate};
 use crate::ground::{Command, Effect, Values};
 
 /// The distance between consecutive ordered values while a command runs. New values bisect the gaps.
@@ -52,6 +52,28 @@ type Flow = ControlFlow<Option<Halt>>;
 
 fn holds(conjuncts: &[Expression], values: &[i64]) -> bool {
     conjuncts.iter().all(|conjunct| evaluate(conjunct, |variable| values[variable]) != 0)
+}
+
+impl SortSlots {
+    /// Numbers opaque values by their first occurrence, and ordered values by their rank. `order` is a buffer.
+    #[inline]
+    pub(super) fn renumber(&self, values: &mut [i64], order: &mut Vec<i64>) {
+        order.clear();
+        if self.is_ordered {
+            order.extend(self.slots.iter().map(|slot| values[slot.index()]).filter(|value| *value != NONE));
+            order.sort_unstable();
+            order.dedup();
+        }
+        for slot in &self.slots {
+            let value = &mut values[slot.index()];
+            if *value != NONE {
+                *value = order.iter().position(|known| known == value).unwrap_or_else(|| {
+                    order.push(*value);
+                    order.len() - 1
+                }) as i64;
+            }
+        }
+    }
 }
 
 impl ProtocolSystem {
@@ -172,24 +194,8 @@ impl ProtocolSystem {
         }
         self.apply(&command.effects, values, next, target.words_mut());
         for sort in self.sorts.iter().filter(|_| compiled.renames) {
-            order.clear();
-            if sort.is_ordered {
-                order.extend(sort.slots.iter().map(|slot| next[slot.index()]).filter(|value| *value != NONE));
-                order.sort_unstable();
-                order.dedup();
-            }
-            for slot in &sort.slots {
-                let value = next[slot.index()];
-                let rank = match order.iter().position(|known| *known == value) {
-                    _ if value == NONE => NONE,
-                    Some(rank) => rank as i64,
-                    None => {
-                        order.push(value);
-                        order.len() as i64 - 1
-                    }
-                };
-                self.set(target.words_mut(), slot.index(), rank);
-            }
+            sort.renumber(next, order);
+            sort.slots.iter().for_each(|slot| self.set(target.words_mut(), slot.index(), next[slot.index()]));
         }
         Some(target)
     }

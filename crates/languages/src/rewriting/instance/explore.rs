@@ -12,6 +12,7 @@ use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::structure::Signature;
 use paramcheck_nets::instance::unfold::NotUnfolded;
 use paramcheck_nets::system::search::{NetExploration, Reduction, Until, explore_net};
+use paramcheck_nets::system::symmetry::Family;
 use paramcheck_text::limits::{Budget, Phase};
 
 use super::select::not_enumerated;
@@ -93,17 +94,19 @@ fn details(net: &Net, found: &NetExploration) -> Vec<Detail> {
             Detail::new("stubborn-sets", "all deadlocks are counted, but not all states").with_value(true),
         );
     }
-    if found.reduction.symmetry {
-        let names = |group: &Vec<_>| group.iter().map(|&id| net.components()[id].name.clone()).collect_vec();
-        let families = found.families.iter().map(|family| family.groups.iter().map(names).collect_vec());
-        details.push(
-            Detail::new("symmetry", "symmetric states are counted once").with_value(families.collect_vec()),
-        );
-    }
+    details.extend(symmetry_detail(net, &found.families));
     let bytes = found.peak_bytes as f64 / found.states.max(1) as f64;
     details.push(Detail::verbose("bits-per-state", found.bits.to_string()).with_value(found.bits));
     details.push(Detail::verbose("bytes-per-state", format!("{bytes:.1}")).with_value(bytes));
     details
+}
+
+/// The detail that lists the interchangeable components, if symmetry was used.
+pub(in crate::rewriting) fn symmetry_detail(net: &Net, families: &[Family]) -> Option<Detail> {
+    let names = |group: &Vec<_>| group.iter().map(|&id| net.components()[id].name.clone()).collect_vec();
+    let families = families.iter().map(|family| family.groups.iter().map(names).collect_vec()).collect_vec();
+    (!families.is_empty())
+        .then(|| Detail::new("symmetry", "symmetric states are counted once").with_value(families))
 }
 
 /// The limits of a search in one instance.
@@ -121,7 +124,7 @@ pub(in crate::rewriting) fn search_limits<'a>(
     }
 }
 
-pub(super) fn reduction(options: &Options<'_>) -> Reduction {
+pub(in crate::rewriting) fn reduction(options: &Options<'_>) -> Reduction {
     Reduction {
         stubborn: matches!(options.reduction, Some("stubborn" | "all")),
         symmetry: matches!(options.reduction, Some("symmetry" | "all")),

@@ -12,6 +12,7 @@ use paramcheck_interface::{
 };
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::enumerate::smallest_size;
+use paramcheck_protocol::instance::signature;
 use paramcheck_protocol::model::{ActionId, Expr, ExprKind};
 use paramcheck_protocol::semantics::{Interpreter, Origin};
 use paramcheck_text::diagnostic::Diagnostic;
@@ -28,7 +29,7 @@ use super::temporal::Temporal;
 use super::{Goal, ProtocolModel};
 use crate::concrete::relevant_scope;
 use crate::rewriting::checker::only_on_instances;
-use crate::rewriting::instance::{Instance, MAX_SIZE, Selected, search_limits, withdraw};
+use crate::rewriting::instance::{Instance, MAX_SIZE, Selected, reduction, search_limits, withdraw};
 use crate::rewriting::{sizes, words};
 
 /// The default number of states that the search for counterexamples visits, over all sizes.
@@ -79,6 +80,8 @@ pub(super) struct Totals {
     pub(super) cost: usize,
     has_initial_state: bool,
     pub(super) has_fault: bool,
+    /// Whether symmetric states were counted once in some instance.
+    is_reduced: bool,
     /// For each action, whether it has been enabled.
     was_enabled: IndexVec<ActionId, bool>,
 }
@@ -132,7 +135,14 @@ impl Checker for Sweep<'_> {
             result.warnings.append(&mut warnings);
             Ok(result)
         };
-        Ok(tasks.into_iter().map(conclude).collect())
+        let remarks = tasks.iter().map(|task| self.unused_reductions(task.goal)).collect_vec();
+        let mut results = tasks.into_iter().map(conclude).collect_vec();
+        for (result, remarks) in results.iter_mut().zip(remarks) {
+            if let Ok(result) = result {
+                result.remarks.extend(remarks);
+            }
+        }
+        Ok(results)
     }
 }
 
@@ -237,8 +247,8 @@ impl<'a> Sweep<'a> {
                 }
             }
         }
-        let searched =
-            search(instance, system, &open.iter().map(|(violation, _)| *violation).collect_vec(), limits);
+        let violations = open.iter().map(|(violation, _)| *violation).collect_vec();
+        let searched = search(instance, system, &violations, reduction(&self.options), limits);
         for ((violation, task), found) in open.into_iter().zip(searched.found) {
             match found {
                 Ok(Found::Proved(())) => {}
@@ -254,6 +264,7 @@ impl<'a> Sweep<'a> {
             }
         }
         totals.instances += 1;
+        totals.is_reduced |= !searched.families.is_empty();
         totals.states += searched.states;
         totals.cost += searched.states + system.commands.len() + instance.slots.len() + INSTANCE_COST;
         totals.has_initial_state |= system.has_initial_state();
@@ -264,6 +275,19 @@ impl<'a> Sweep<'a> {
             }
         }
         Ok(())
+    }
+
+    /// Returns a remark for each requested reduction that does not apply to the search for `goal`.
+    fn unused_reductions(&self, goal: &Goal) -> Vec<String> {
+        let (Goal::Safety(violation), wanted) = (goal, reduction(&self.options)) else { return Vec::new() };
+        let has_order = wanted.symmetry && signature(&self.model.protocol, violation.condition()).has_order();
+        let remarks = [
+            wanted.stubborn.then_some("stubborn sets were not used: the model has variables or actions"),
+            has_order.then_some(
+                "symmetry was not used: the model or the property depends on the order of components",
+            ),
+        ];
+        remarks.into_iter().flatten().map(str::to_owned).collect()
     }
 
     fn result(&self, task: &Task<'_>, status: Status) -> CheckResult {
@@ -321,7 +345,8 @@ impl<'a> Sweep<'a> {
 
 fn exhaustive(totals: &Totals) -> Proof {
     let instances = (totals.instances > 1).then(|| plural(totals.instances, "instance"));
-    Proof::new(instances.into_iter().chain([plural(totals.states, "state")]).join(", "), CheckedBy::None)
+    let states = plural(totals.states, "state") + if totals.is_reduced { " up to symmetry" } else { "" };
+    Proof::new(instances.into_iter().chain([states]).join(", "), CheckedBy::None)
 }
 
 /// The size of the largest instance, if no rule is recursive.

@@ -27,7 +27,7 @@ pub(super) fn crosscheck(
     options: &Options<'_>,
     budget: &Budget,
 ) -> Crosscheck {
-    let sweep = Sweep { model, options: *options };
+    let sweep = Sweep { model, options: Options { reduction: None, ..*options } };
     let id = |result: &CheckResult| model.properties.iter().position(|own| own.name == result.property.name);
     let mut rows: Vec<Row> = results.iter().map(|_| Row::default()).collect();
     let (mut crosscheck, max_states) =

@@ -14,7 +14,7 @@ use paramcheck_text::source::Span;
 use paramcheck_verdict::protocol::{no_system, not_built, search};
 
 use super::ProtocolModel;
-use crate::rewriting::instance::{self, Selected, search_limits, withdraw};
+use crate::rewriting::instance::{self, Selected, reduction, search_limits, symmetry_detail, withdraw};
 use crate::rewriting::sizes;
 
 /// An instance that is ready to be searched.
@@ -96,7 +96,7 @@ pub(super) fn explore(
             Ok(unfolded) => {
                 let limits = search_limits(options, &unfolded, budget);
                 match model.prepare(&unfolded, &limits)? {
-                    Ok(prepared) => state_space(&prepared, unfolded.scope(core), &limits),
+                    Ok(prepared) => state_space(&prepared, unfolded.scope(core), options, &limits),
                     Err(limit) => unexplored(unfolded.scope(core), limit, options, budget),
                 }
             }
@@ -122,13 +122,15 @@ fn unexplored(scope: Scope, limit: Unknown, options: &Options<'_>, budget: &Budg
 fn state_space(
     Prepared { instance, system }: &Prepared<'_>,
     scope: Scope,
+    options: &Options<'_>,
     limits: &Limits<'_>,
 ) -> StateSpace {
-    let found = search(instance, system, &[], limits);
+    let found = search(instance, system, &[], reduction(options), limits);
     let counts = [("terminated-states", found.terminated), ("states-with-faults", found.faulty)];
     let counts = counts.into_iter().filter(|(_, count)| *count > 0);
     let mut details: Vec<_> =
         counts.map(|(key, count)| Detail::new(key, count.to_string()).with_value(count)).collect();
+    details.extend(symmetry_detail(instance.net, &found.families));
     details.push(
         Detail::verbose("bits-per-state", system.layout.bits().to_string()).with_value(system.layout.bits()),
     );

@@ -81,7 +81,7 @@ fn the_search_is_ended_wherever_it_is() {
             left = left.checked_sub(1).ok_or(Stop::Time)?;
             Ok(())
         };
-        let mut finder = Finder::new(&system, &net, &[], step)?;
+        let mut finder = Finder::new(&net, steps(&net), step)?;
         finder.find_single(step)?;
         finder.find_groups(step)
     };
