@@ -5,7 +5,8 @@
 //! without symmetry reduction, and can report a trace. The state counts must agree. Rumur's compilation is not
 //! counted. The second table gives the time to find the violations in `tests/cases/data`, for all sizes.
 //!
-//! Times are the minimum CPU time of the whole process over several runs. Memory is the peak resident size.
+//! Times are the minimum CPU time of the whole process over several runs. Memory is the peak resident size. It
+//! includes the program's own code, which is nearly all of it at size 1.
 
 #![allow(clippy::expect_used, clippy::print_stdout, reason = "a benchmark is a standalone program")]
 
@@ -22,9 +23,11 @@ const CASES: &str = "tests/cases/data";
 fn main() {
     let folder = std::env::temp_dir().join(format!("paramcheck-protocols-{}", std::process::id()));
     fs::create_dir_all(&folder).expect("a folder for temporary files");
-    println!("| model | states | ours: s | Rumur: s | ratio | ours: MiB | Rumur: MiB | ratio |");
-    compare(&folder, "german", "--size 4 -p deadlock -p coherent -p fresh");
-    compare(&folder, "flash", "--size 3 -p deadlock -p oneOwner -p known");
+    println!(
+        "| model | states | ours: s | Rumur: s | ratio | ours: MiB | Rumur: MiB | ratio | ours, size 1: MiB |"
+    );
+    compare(&folder, "german", 4, "-p deadlock -p coherent -p fresh");
+    compare(&folder, "flash", 3, "-p deadlock -p oneOwner -p known");
     println!("\n| model | violated properties: s | all properties: s |");
     violations(&folder);
     fs::remove_dir_all(folder).expect("the folder can be removed");
@@ -52,14 +55,15 @@ fn check(folder: &Path, file: &str, arguments: &str) -> (Run, Vec<Value>) {
 }
 
 /// Prints the row that compares the check of a model with that of its Murphi version.
-fn compare(folder: &Path, name: &str, arguments: &str) {
+fn compare(folder: &Path, name: &str, size: usize, properties: &str) {
     fs::copy(root().join(format!("benches/peers/{name}.m")), folder.join("peer.m")).expect("a model");
     let script = "rumur --quiet --threads 1 --symmetry-reduction off --deadlock-detection stuck -o peer.c peer.m \
                   && gcc -std=c11 -O3 -march=native -o peer peer.c -lpthread";
     if !Command::new("sh").args(["-c", script]).current_dir(folder).status().expect("a shell").success() {
         return;
     }
-    let (ours, results) = check(folder, &format!("{name}.rws"), &format!("--threads 1 {arguments}"));
+    let at = |size| check(folder, &format!("{name}.rws"), &format!("--threads 1 --size {size} {properties}"));
+    let ((ours, results), (smallest, _)) = (at(size), at(1));
     let (theirs, output) = measured(folder, &mut Command::new(folder.join("peer")));
     assert_eq!((ours.code, theirs.code), (0, 0), "{name}: all properties hold");
     let states = results[0]["proof"]["method"].as_str().expect("a proof").trim_end_matches(" states");
@@ -70,7 +74,7 @@ fn compare(folder: &Path, name: &str, arguments: &str) {
     let cells =
         |of: fn(Run) -> f64| format!("{:.2} | {:.2} | {:.2}", of(ours), of(theirs), of(ours) / of(theirs));
     let (time, memory) = (cells(|run| run.time.as_secs_f64()), cells(|run| run.peak_kib as f64 / 1024.0));
-    println!("| {name} | {states} | {time} | {memory} |");
+    println!("| {name} | {states} | {time} | {memory} | {:.2} |", smallest.peak_kib as f64 / 1024.0);
 }
 
 /// Prints a row for each model that violates some property. The traces must be shortest ones.
