@@ -6,6 +6,7 @@ mod known;
 mod limits;
 mod meaning;
 mod shapes;
+mod symmetry;
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;

@@ -10,6 +10,7 @@ use paramcheck::{Budget, Failure, Verdict};
 use paramcheck_explore::result::Limits;
 use paramcheck_explore::system::{Halt, Packed, TransitionSystem};
 use paramcheck_nets::instance::net::{ComponentId, Net};
+use paramcheck_nets::system::search::Reduction;
 use paramcheck_protocol::instance::{Instance, State, signature};
 use paramcheck_protocol::model::{Expr, ExprKind, Protocol};
 use paramcheck_protocol::semantics::{Interpreter, Origin, Step};
@@ -128,13 +129,18 @@ impl Pair<'_> {
         }
         counts.complete += 1;
         let budget = Budget::unlimited();
-        let all = search(instance, &self.system, &[], &Limits::new(&budget));
+        let all = search(instance, &self.system, &[], Reduction::default(), &Limits::new(&budget));
         assert_eq!((all.states, all.depth), (visited, queue.last().map_or(0, |(_, distance)| *distance)));
         assert_eq!([all.faulty, all.deadlocks], [0, 1].map(|position| distances[position].len() as u64));
         let conditions = self.errors.iter().map(|(error, _)| Violation::Condition((*error).clone()));
         let violations = [Violation::Fault].into_iter().chain(conditions).collect_vec();
-        let searched =
-            search(instance, &self.system, &violations.iter().collect_vec(), &Limits::new(&budget));
+        let searched = search(
+            instance,
+            &self.system,
+            &violations.iter().collect_vec(),
+            Reduction::default(),
+            &Limits::new(&budget),
+        );
         for (found, distances) in searched.found.into_iter().zip_eq(distances) {
             let length = match found.unwrap() {
                 Status::Proved(()) => None,
@@ -187,7 +193,7 @@ fn compare_instance(protocol: &Protocol, net: &Net, counts: &mut Counts) {
 }
 
 /// Prints a model if a test fails while it exists.
-struct Context<'a>(u64, &'a str);
+pub(super) struct Context<'a>(pub(super) u64, pub(super) &'a str);
 
 impl Drop for Context<'_> {
     #[expect(clippy::print_stderr, reason = "the test harness shows the output of a failed test")]
