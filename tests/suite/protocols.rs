@@ -2,6 +2,7 @@
 
 mod diagnostics;
 mod differential;
+mod export;
 mod known;
 mod limits;
 mod meaning;

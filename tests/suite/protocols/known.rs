@@ -21,14 +21,14 @@ const FOLDER: &str = "tests/cases/data";
 const MAX_SHORT_STATES: u64 = 60_000;
 
 /// A model with its entry in `expected.json`.
-struct Case {
-    source: Arc<SourceFile>,
+pub(super) struct Case {
+    pub(super) source: Arc<SourceFile>,
     /// The number of states of each size.
-    states: BTreeMap<usize, u64>,
-    properties: Map<String, Value>,
+    pub(super) states: BTreeMap<usize, u64>,
+    pub(super) properties: Map<String, Value>,
 }
 
-fn cases() -> Vec<Case> {
+pub(super) fn cases() -> Vec<Case> {
     let all: Map<String, Value> =
         serde_json::from_str(&corpus::read(&format!("{FOLDER}/expected.json")).text).unwrap();
     assert_eq!(all.keys().cloned().sorted().collect_vec(), corpus::models(FOLDER));
