@@ -38,8 +38,9 @@ fn verdicts(arguments: &[&str]) -> Vec<String> {
 fn printed_models_have_the_same_state_spaces() {
     let (folder, mut complete) = (folder("cubicle-printed"), 0);
     for (path, _) in examples() {
-        let printed = run(&["emit", &path, "--as", "rws"]).output_beside_warnings(0);
-        let copy = file(&folder, "printed.rws", printed);
+        let printed = run(&["emit", &path, "--as", "rws"]);
+        assert_eq!(printed.code, 0, "{}", printed.errors);
+        let copy = file(&folder, "printed.rws", printed.output);
         let counts = |path: &str| {
             let spaces = listed(&["explore", path, "--size", "1..2", "--max-states", "2000"], "state_spaces");
             let counts = |space: &Value| {

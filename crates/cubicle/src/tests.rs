@@ -294,6 +294,13 @@ fn large_constructs_are_imported_or_rejected() {
 }
 
 #[test]
+fn quadratic_growth_is_limited() {
+    let property = format!("unsafe ({}) {{ X = P }}", (0..32).map(|at| format!("x{at}")).join(" "));
+    let errors = import(&format!("{DECLARATIONS} init {{ X = P }} {}", property.repeat(2_100))).unwrap_err();
+    assert!(errors[0].message.contains("this large"), "{}", errors[0].message);
+}
+
+#[test]
 fn damaged_files_are_imported_or_rejected() {
     let (mut random, mut accepted) = (Random::new(39), 0);
     for (name, text) in examples().into_iter().filter(|(_, text)| text.len() < 4_000) {

@@ -100,6 +100,8 @@ struct Translator<'a> {
     integers: Integers,
     /// The number of definitions that predicates have become.
     definitions: usize,
+    /// The work that is not linear in the size of the file: pairs of local names, and copies at uses of predicates.
+    growth: usize,
     /// The depth of the current formula, including those of the predicates that led to it.
     depth: usize,
 }

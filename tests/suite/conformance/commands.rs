@@ -136,7 +136,7 @@ fn rcheck() {
 
 #[test]
 fn cubicle() {
-    every_command_works(program(), "tests/cases/cubicle/futurebus.cub", &["--size", "2"]);
+    every_command_works(program(), "tests/cases/found/lock-race.cub", &["--size", "2"]);
 }
 
 #[test]

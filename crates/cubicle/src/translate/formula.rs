@@ -28,6 +28,9 @@ const MAX_LOCALS: usize = 32;
 /// The maximum number of definitions that the predicates of a file may become.
 const MAX_DEFINITIONS: usize = 1_000;
 
+/// The maximum of [`Translator::growth`].
+const MAX_GROWTH: usize = 1_000_000;
+
 /// A predicate, and the definitions that it has become.
 pub(super) struct Predicate<'a> {
     condition: &'a Condition,
@@ -123,8 +126,17 @@ fn check_count(name: &Ident, what: &str, expected: usize, given: usize) -> Trans
 }
 
 impl<'a> Translator<'a> {
+    fn grow(&mut self, amount: usize, span: Span) -> Translation<()> {
+        self.growth += amount;
+        if self.growth > MAX_GROWTH {
+            Err(too_large("a file whose translation is this large", span))
+        } else {
+            Ok(())
+        }
+    }
+
     /// Starts a declaration whose parameters are processes, and returns their translated names.
-    pub(super) fn enter(&self, parameters: &'a [Ident]) -> Translation<(Scope<'a>, Vec<Ident>)> {
+    pub(super) fn enter(&mut self, parameters: &'a [Ident]) -> Translation<(Scope<'a>, Vec<Ident>)> {
         let mut scope = Scope::default();
         let names = self.bind_all(&mut scope, parameters, std::iter::repeat(Sort::PROC))?;
         Ok((Scope { excluded: names.clone(), ..scope }, names))
@@ -132,7 +144,7 @@ impl<'a> Translator<'a> {
 
     /// Binds different names, and returns their translations.
     pub(super) fn bind_all(
-        &self,
+        &mut self,
         scope: &mut Scope<'a>,
         names: &'a [Ident],
         sorts: impl Iterator<Item = Sort<'a>>,
@@ -145,7 +157,7 @@ impl<'a> Translator<'a> {
 
     /// Binds a name, and returns its translation, which hides no other name.
     pub(super) fn bind(
-        &self,
+        &mut self,
         scope: &mut Scope<'a>,
         written: &'a str,
         sort: Sort<'a>,
@@ -154,6 +166,7 @@ impl<'a> Translator<'a> {
         if scope.locals.len() >= MAX_LOCALS {
             return Err(too_large(&format!("a declaration with more than {MAX_LOCALS} local names"), span));
         }
+        self.grow(scope.locals.len(), span)?;
         let mut translated =
             unreserved(written) + if self.predicates.contains_key(written) { "'" } else { "" };
         while scope.locals.iter().any(|local| local.translated == translated) {
@@ -310,6 +323,7 @@ impl<'a> Translator<'a> {
             scope.uses_other = true;
             arguments.extend(scope.excluded.iter().map(|parameter| build::name(&parameter.text, span)));
         }
+        self.grow(instance.reads.len() + scope.excluded.len(), span)?;
         scope.reads.extend(instance.reads);
         let name = ident(instance.name, name.span);
         Ok(Expression {
