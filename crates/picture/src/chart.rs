@@ -65,8 +65,8 @@ pub fn chart(trace: &Trace, style: &ChartStyle) -> Result<String, TooLarge> {
             rows.push(reader.row(omitted.clone(), None));
         }
     }
-    for name in &trace.witnesses {
-        if let Some(&agent) = reader.index.get(name.as_str()) {
+    for name in witness_agents(trace) {
+        if let Some(&agent) = reader.index.get(name) {
             lifelines[agent].witness_state =
                 Some(reader.describe(agent, |variable| reader.is_control(variable)));
         }
@@ -82,6 +82,15 @@ pub fn chart(trace: &Trace, style: &ChartStyle) -> Result<String, TooLarge> {
         notes.push(format!("{} not shown", plural(count, "idle agent")));
     }
     Ok(Chart { trace, style, lifelines, order, rows, notes }.render())
+}
+
+/// Returns the agents that witness a violation. A witness may also name a quantified variable, as in
+/// `i = Cache#1`.
+pub fn witness_agents(trace: &Trace) -> impl Iterator<Item = &str> {
+    trace
+        .witnesses
+        .iter()
+        .map(|witness| witness.split_once(" = ").map_or(witness.as_str(), |(_, agent)| agent))
 }
 
 /// Returns the caption for a state or run that violates `property`.

@@ -24,7 +24,7 @@ use std::fmt;
 use paramcheck_interface::Failure;
 use paramcheck_text::diagnostic::codes::input::UNDRAWABLE;
 
-pub use chart::{ChartStyle, chart, violation};
+pub use chart::{ChartStyle, chart, violation, witness_agents};
 
 /// The maximum number of states in the picture of one automaton.
 pub const MAX_STATES: usize = 60;

@@ -124,8 +124,33 @@ fn arrows_have_guards_and_blocks() {
     let text = draw(&*case("mcs", 2), "automata");
     let document = Document::parse(&text).unwrap();
     assert_eq!(groups(&document, "transition").len(), 12);
-    for line in ["when tail == none", "{ tail := self; }", "when !locked"] {
+    for line in
+        ["when tail == none", "{ tail := self; }", "when !locked", "{ before := tail;", "tail := self; }"]
+    {
         assert!(words(&document).contains(&line), "{line}");
+    }
+}
+
+#[test]
+fn long_labels_become_notes() {
+    let text = draw(&*case("german", 2), "automata");
+    let document = Document::parse(&text).unwrap();
+    let words = words(&document);
+    assert_eq!(words.iter().filter(|word| **word == "[1]").count(), 3);
+    assert!(words.iter().any(|word| word.starts_with("[1] when down == gntS { line := downData;")));
+}
+
+#[test]
+fn the_witnesses_of_an_invariant_are_framed() {
+    let model = case("abp", 3);
+    let mut trace = walk(&*model, 2);
+    trace.witnesses = vec!["r = Relay#1".to_owned()];
+    let state =
+        try_draw(&*model, "architecture", &About { trace: Some(&trace), ..About::default() }).unwrap();
+    for text in [state, chart(&trace)] {
+        let document = Document::parse(&text).unwrap();
+        let marked = groups(&document, "marked").into_iter().map(|frame| title(frame.parent().unwrap()));
+        assert_eq!(marked.collect_vec(), ["Relay#1"]);
     }
 }
 

@@ -32,6 +32,8 @@ export function snapshotOf(run: Run, position: number): Snapshot {
     return { key, owner: trace.variables[variable]!.agent, text, fill };
   });
   const witnesses = position >= (loopStart(run) ?? trace.steps.length) ? trace.witnesses : [];
+  // A witness may also name a quantified variable, as in `i = Cache#1`.
+  const agents = new Set(witnesses?.map((witness) => witness.split(" = ").at(-1)));
   return {
     step: trace.steps[position - 1],
     frame,
@@ -44,7 +46,7 @@ export function snapshotOf(run: Run, position: number): Snapshot {
       lit: frame.keys,
       here: frame.locations,
       witness: boxes
-        .filter(({ variable }) => witnesses?.includes(trace.variables[variable]!.agent))
+        .filter(({ variable }) => agents.has(trace.variables[variable]!.agent))
         .map(({ owner }) => owner),
       changed: boxes.filter(({ variable }) => before.has(variable)).map(({ key }) => key),
     },

@@ -26,7 +26,7 @@ use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::{ComponentId, Net, NetTransition};
 use paramcheck_picture::automata::{self, Automaton, INTERNAL, State, Transition};
-use paramcheck_picture::{key, violation};
+use paramcheck_picture::{key, violation, witness_agents};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
@@ -186,8 +186,9 @@ fn draw_state(scene: Scene<'_>, error: Option<&NamedError>, about: &About<'_>) -
         if error.is_none() && position == length {
             view.caption.extend(trace.property.as_ref().map(violation));
             let components = scene.net.components();
+            let agents: BTreeSet<&str> = witness_agents(trace).collect();
             view.marked
-                .extend(components.indices().filter(|&id| trace.witnesses.contains(&components[id].name)));
+                .extend(components.indices().filter(|&id| agents.contains(components[id].name.as_str())));
         }
     }
     let scene = Scene { marking: &marking, ..scene };

@@ -9,7 +9,7 @@ use paramcheck_model::component::TypeId;
 use paramcheck_model::syntax::vocabulary::Rewriting;
 use paramcheck_nets::instance::net::ComponentId;
 use paramcheck_picture::automata::{self, Automaton, INTERNAL, Transition};
-use paramcheck_picture::font::{self, MAX_NAME};
+use paramcheck_picture::font::MAX_NAME;
 use paramcheck_picture::key;
 use paramcheck_protocol::instance::{Instance, State};
 use paramcheck_protocol::model::{Arrow, Initial, Local, Protocol};
@@ -51,13 +51,17 @@ pub(super) fn draw(
             automata::check_name(picture)?;
             let protocol = &*model.protocol;
             let actions = protocol.actions.iter().filter(|action| action.arrow.is_none());
-            let actions = actions.map(|action| {
-                format!("action {}({})", action.name, parameters(protocol, &action.parameters))
-            });
-            let notes = declarations(protocol, None).chain(actions).collect_vec();
-            let shared = Automaton { name: pictures::SHARED.to_owned(), notes, ..Automaton::default() };
+            let actions = actions
+                .map(|action| format!("{}({})", action.name, parameters(protocol, &action.parameters)));
+            let lists = [
+                (pictures::SHARED, declarations(protocol, None).collect_vec()),
+                ("actions", actions.collect()),
+            ];
+            let lists = lists.into_iter().filter(|(_, notes)| !notes.is_empty());
+            let lists =
+                lists.map(|(name, notes)| Automaton { name: name.to_owned(), notes, ..Automaton::default() });
             let types = system.types.indices().map(|id| automaton(model, id, about.as_dot));
-            let all = types.chain(Some(shared).filter(|shared| !shared.notes.is_empty())).collect_vec();
+            let all = types.chain(lists).collect_vec();
             Ok(automata::draw(&format!("{}: component types", system.name()), &all, about.as_dot)?)
         }
     }
@@ -105,10 +109,10 @@ fn automaton(model: &ProtocolModel, id: TypeId, is_unabridged: bool) -> Automato
         let max_lines = if arrow.from.len() > 1 { 1 } else { MAX_LINES };
         let label = match &lines[..] {
             [] => INTERNAL.to_owned(),
-            [first, ..] if lines.len() > max_lines && !is_unabridged => {
+            _ if lines.len() > max_lines && !is_unabridged => {
                 let number = automaton.notes.len() + 1;
                 automaton.notes.push(format!("[{number}] {}", parts.join(" ")));
-                format!("[{number}] {}", font::truncated(first, MAX_NAME - 8))
+                format!("[{number}]")
             }
             _ => lines.join("\n"),
         };
@@ -124,7 +128,8 @@ fn automaton(model: &ProtocolModel, id: TypeId, is_unabridged: bool) -> Automato
 
 /// Breaks a guard or a block into short lines, preferably after a statement or a logical operator.
 fn wrapped(text: &str) -> Vec<String> {
-    let fits = |line: &str| line.trim_end().chars().count() <= MAX_NAME;
+    // Each line leaves room for the closing brace.
+    let fits = |line: &str| line.trim_end().chars().count() <= MAX_NAME - " }".len();
     let phrases = text.split_inclusive("; ").flat_map(|statement| statement.split_inclusive(['&', '|']));
     let pieces = phrases
         .flat_map(|phrase| if fits(phrase) { vec![phrase] } else { phrase.split_inclusive(' ').collect() });

@@ -125,7 +125,9 @@ fn hierarchy(diagram: &Diagram<'_>, boxes: &Graph, gap: Point) -> Option<Vec<Poi
         nodes[parent.map_or(0, |parent| parent + 1)].children.push(index + 1);
     }
     let degree = nodes[1..].iter().map(|node| node.children.len()).max()?;
-    (2..=count / 2).contains(&degree).then(|| layout::tree(&nodes, gap.x, gap.y).split_off(1))
+    // The links of a protocol have a direction, so only a proper star looks better around its center.
+    let max_degree = if diagram.scene.valuation.is_some() { count.saturating_sub(2) } else { count / 2 };
+    (2..=max_degree).contains(&degree).then(|| layout::tree(&nodes, gap.x, gap.y).split_off(1))
 }
 
 /// A layout with one row per component type. Returns `None` if there is only one type, or if a wire connects
