@@ -6,8 +6,10 @@ mod export;
 mod known;
 mod limits;
 mod meaning;
+mod product;
 mod shapes;
 mod symmetry;
+mod temporal;
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;

@@ -43,7 +43,11 @@ fn product(protocol: &Protocol, goal: (&str, Goal<'_>), variables: Variables) ->
 }
 
 /// The states that are reachable from `initial`, unless there are more than `limit`.
-fn closure<S: Clone + Eq + Hash>(initial: Vec<S>, limit: usize, next: impl Fn(&S) -> Vec<S>) -> Option<HashSet<S>> {
+fn closure<S: Clone + Eq + Hash>(
+    initial: Vec<S>,
+    limit: usize,
+    next: impl Fn(&S) -> Vec<S>,
+) -> Option<HashSet<S>> {
     let (mut seen, mut open) = (HashSet::new(), initial);
     while let Some(state) = open.pop() {
         if seen.insert(state.clone()) {
@@ -67,7 +71,8 @@ fn explore(product: &Product, architecture: &Net, limit: usize) -> Option<Tally>
     let atoms = tree.nodes.iter().map(|node| &system.rules[node.rule]).flat_map(Rule::instance_atoms);
     let initial = atoms.map(|atom| atom.initial.iter().copied()).multi_cartesian_product();
     let initial = initial.take(limit + 1).map(Marking::from_iter).collect();
-    let markings = closure(initial, limit, |marking| net.steps(marking).map(|step| step.after(marking)).collect())?;
+    let markings =
+        closure(initial, limit, |marking| net.steps(marking).map(|step| step.after(marking)).collect())?;
     let count = |formula: &ErrorFormula| {
         let check = ErrorCheck::new(system, &net, formula);
         markings.iter().filter(|marking| check.holds(&net, marking).unwrap()).count()
@@ -77,7 +82,8 @@ fn explore(product: &Product, architecture: &Net, limit: usize) -> Option<Tally>
 
 /// Explores an instance with the reference interpreter, for each of [`goals`], unless it is too large.
 fn interpret(protocol: &Protocol, net: &Net) -> Option<Vec<Tally>> {
-    let (budget, signature) = (Budget::unlimited(), signature(protocol, protocol.properties.iter().map(|it| &it.error)));
+    let (budget, signature) =
+        (Budget::unlimited(), signature(protocol, protocol.properties.iter().map(|it| &it.error)));
     let instance = Instance::new(protocol, net, &signature, &budget).unwrap();
     let (interpreter, mut initial) = (Interpreter::new(&instance, &budget), Vec::new());
     let add = &mut |state| {
@@ -86,7 +92,9 @@ fn interpret(protocol: &Protocol, net: &Net) -> Option<Vec<Tally>> {
     };
     interpreter.initial_states(&interpreter.partial(), add).ok()?;
     let steps = |state: &_| interpreter.steps(state, &interpreter.known(state)).unwrap();
-    let next = |state: &_| steps(state).iter().flat_map(|step| &step.target).map(|it| interpreter.canonical(it)).collect();
+    let next = |state: &_| {
+        steps(state).iter().flat_map(|step| &step.target).map(|it| interpreter.canonical(it)).collect()
+    };
     let states = closure((initial.len() <= MAX_STATES).then_some(initial)?, MAX_STATES, next)?;
     let tally = |(_, goal)| {
         let violates = |state: &&_| match goal {
@@ -126,7 +134,8 @@ fn compare(protocol: &Protocol, instances: &[Net], counts: &mut Counts) {
             for (net, tallies) in &expected {
                 let Some(found) = explore(&product, net, 4 * MAX_STATES) else { continue };
                 let (expected, size) = (tallies[position], net.components().len());
-                let context = format!("{} with {variables:?} at size {size}: {found:?}, not {expected:?}", goal.0);
+                let context =
+                    format!("{} with {variables:?} at size {size}: {found:?}, not {expected:?}", goal.0);
                 assert!(found.errors > 0 || expected.errors == 0, "{context}");
                 assert!(!product.is_exact || (found.errors > 0) == (expected.errors > 0), "{context}");
                 if variables == Variables::All && !has_sorts(protocol) {
@@ -191,19 +200,28 @@ fn products_of_special_constructs_agree_with_the_interpreter() {
          invariant e = (forall p in P: p.d == none) => m == l; invariant f = forall p in P: p.d == none | p.d == l; \
          error g = exists p in P: p.d != none & p.d != m & p.d != l & m != l;",
     ] {
-        let process = if rest.contains(": D") { process.to_owned() } else { process.replace("var d: D? = none;", "") };
+        let process =
+            if rest.contains(": D") { process.to_owned() } else { process.replace("var d: D? = none;", "") };
         let text = format!("type D; {process} system many P; {rest}");
         let (_context, lowered) = (Context(0, &text), paramcheck_protocol::lower::load(&text));
         let protocol = lowered.protocol.unwrap_or_else(|| panic!("{:#?}", lowered.diagnostics));
         let mut counts = Counts::default();
-        compare(&protocol, &(1..=3).flat_map(|size| nets(&protocol.architecture, size)).collect_vec(), &mut counts);
-        assert!(counts.without_product == 0 && counts.violated + counts.inexact > 0 && counts.safe > 0, "{counts:?}");
+        compare(
+            &protocol,
+            &(1..=3).flat_map(|size| nets(&protocol.architecture, size)).collect_vec(),
+            &mut counts,
+        );
+        assert!(
+            counts.without_product == 0 && counts.violated + counts.inexact > 0 && counts.safe > 0,
+            "{counts:?}"
+        );
     }
 }
 
 /// The protocols of `tests/cases/data`, each with its name and its expected results.
 fn cases() -> Vec<(String, Protocol, Value)> {
-    let all: Map<String, Value> = serde_json::from_str(&corpus::read("tests/cases/data/expected.json").text).unwrap();
+    let all: Map<String, Value> =
+        serde_json::from_str(&corpus::read("tests/cases/data/expected.json").text).unwrap();
     let case = |(name, expected): (String, Value)| {
         let text = corpus::read(&format!("tests/cases/data/{name}")).text;
         (name, paramcheck_protocol::lower::load(&text).protocol.unwrap(), expected)
@@ -215,19 +233,33 @@ fn cases() -> Vec<(String, Protocol, Value)> {
 fn products_of_the_cases_have_the_expected_states_and_verdicts() {
     let (limit, mut too_large) = (count(1_500, 30_000), BTreeSet::new());
     for (name, protocol, expected) in cases() {
-        let states = expected["states"].as_object().unwrap().iter().map(|(size, it)| (size.parse().unwrap(), it.as_u64().unwrap()));
+        let states = expected["states"]
+            .as_object()
+            .unwrap()
+            .iter()
+            .map(|(size, it)| (size.parse().unwrap(), it.as_u64().unwrap()));
         let states: Vec<(usize, u64)> = states.filter(|(_, states)| *states <= limit).collect();
         let whole = product(&protocol, ("fault", Goal::Fault), Variables::All);
         let is_relational = matches!(whole, Err(NoProduct::Unsupported(_)));
         assert_eq!(is_relational, expected["fragment"] == "relational", "{name}: {:?}", whole.err());
         let total = |product: &Product, size| {
-            let tallies = nets(&protocol.architecture, size).map(|net| explore(product, &net, 100 * limit as usize).unwrap());
-            tallies.fold(Tally { states: 0, errors: 0 }, |sum, it| Tally { states: sum.states + it.states, errors: sum.errors + it.errors })
+            let tallies = nets(&protocol.architecture, size)
+                .map(|net| explore(product, &net, 100 * limit as usize).unwrap());
+            tallies.fold(Tally { states: 0, errors: 0 }, |sum, it| Tally {
+                states: sum.states + it.states,
+                errors: sum.errors + it.errors,
+            })
         };
         for &(size, states) in states.iter().filter(|_| !has_sorts(&protocol)) {
-            assert!(whole.as_ref().map_or(true, |whole| total(whole, size).states as u64 == states), "{name}, size {size}");
+            assert!(
+                whole.as_ref().map_or(true, |whole| total(whole, size).states as u64 == states),
+                "{name}, size {size}"
+            );
         }
-        for goal in goals(&protocol).into_iter().filter(|(property, _)| !is_relational && !expected[property].is_null()) {
+        for goal in goals(&protocol)
+            .into_iter()
+            .filter(|(property, _)| !is_relational && !expected[property].is_null())
+        {
             let product = match product(&protocol, goal, Variables::Cone) {
                 Err(NoProduct::TooLarge(_)) => {
                     too_large.insert(format!("{name} {}", goal.0));
@@ -235,9 +267,17 @@ fn products_of_the_cases_have_the_expected_states_and_verdicts() {
                 }
                 other => other.unwrap(),
             };
-            let smallest = expected[goal.0]["smallest_size"].as_u64().map_or(usize::MAX, |size| size as usize);
-            for &(size, _) in states.iter().filter(|(size, _)| *size == smallest || (*size < smallest && product.is_exact)) {
-                assert_eq!(total(&product, size).errors > 0, size == smallest, "{name}: {}, size {size}", goal.0);
+            let smallest =
+                expected[goal.0]["smallest_size"].as_u64().map_or(usize::MAX, |size| size as usize);
+            for &(size, _) in
+                states.iter().filter(|(size, _)| *size == smallest || (*size < smallest && product.is_exact))
+            {
+                assert_eq!(
+                    total(&product, size).errors > 0,
+                    size == smallest,
+                    "{name}: {}, size {size}",
+                    goal.0
+                );
             }
         }
     }
@@ -255,7 +295,11 @@ fn check_one(model: &dyn Model, name: &str, max_states: usize) -> Option<CheckRe
 }
 
 fn certify(model: &dyn Model, certificate: &str) -> Certified {
-    model.family().unwrap().certify(&SourceFile::new("proof.json", certificate), &Budget::unlimited()).unwrap()
+    model
+        .family()
+        .unwrap()
+        .certify(&SourceFile::new("proof.json", certificate), &Budget::unlimited())
+        .unwrap()
 }
 
 /// The search stops after the first instance, so that the engine also gets the properties that are violated.
@@ -264,12 +308,18 @@ fn the_cases_have_these_proofs_and_no_wrong_ones() {
     let mut proved = Vec::new();
     for (name, protocol, expected) in cases() {
         let model = load(&std::sync::Arc::new(corpus::read(&format!("tests/cases/data/{name}"))));
-        for (property, _) in goals(&protocol).into_iter().filter(|(property, _)| !expected[property].is_null()) {
+        for (property, _) in
+            goals(&protocol).into_iter().filter(|(property, _)| !expected[property].is_null())
+        {
             let result = check_one(&*model, property, 100).unwrap();
-            let wrong = if expected[property]["verdict"] == "violated" { Verdict::Proved } else { Verdict::Violated };
+            let wrong =
+                if expected[property]["verdict"] == "violated" { Verdict::Proved } else { Verdict::Violated };
             assert_ne!(result.verdict(), wrong, "{name}: {property}");
             if let Some(certificate) = model.family().unwrap().certificate(&result) {
-                assert!(matches!(certify(&*model, &certificate), Certified::Accepted(_)), "{name}: {property}");
+                assert!(
+                    matches!(certify(&*model, &certificate), Certified::Accepted(_)),
+                    "{name}: {property}"
+                );
                 proved.push(format!("{name} {property}"));
             }
         }
@@ -308,14 +358,22 @@ fn a_certificate_holds_for_its_model_and_property_only() {
     model.define(&SourceFile::new("property", MUTEX), Some(Kind::Invariant)).property.unwrap();
     let result = check_one(&*model, "mutex", 100).unwrap();
     let certificate = model.family().unwrap().certificate(&result).unwrap();
-    let is_accepted = |text: &str, certificate: &str| matches!(certify(&*load(&source(text)), certificate), Certified::Accepted(_));
-    assert!(is_accepted(LOCK, &certificate) && is_accepted(&format!("{LOCK} invariant {MUTEX};"), &certificate));
+    let is_accepted = |text: &str, certificate: &str| {
+        matches!(certify(&*load(&source(text)), certificate), Certified::Accepted(_))
+    };
+    assert!(
+        is_accepted(LOCK, &certificate) && is_accepted(&format!("{LOCK} invariant {MUTEX};"), &certificate)
+    );
     assert!(!is_accepted(&LOCK.replace("when !taken", ""), &certificate));
     assert!(!is_accepted(&format!("{LOCK} error mutex = taken;"), &certificate));
     assert!(certificate.contains("p == q") && !is_accepted(LOCK, &certificate.replace("p == q", "p != q")));
 
-    let why = model.family().unwrap().explain(&result, &Selection::Typical, false, &Budget::unlimited()).unwrap();
-    assert!(why.invariants.is_empty() && why.remarks[0].ends_with("2 states of P and 2 states of Shared"), "{why:?}");
+    let why =
+        model.family().unwrap().explain(&result, &Selection::Typical, false, &Budget::unlimited()).unwrap();
+    assert!(
+        why.invariants.is_empty() && why.remarks[0].ends_with("2 states of P and 2 states of Shared"),
+        "{why:?}"
+    );
 }
 
 #[test]
@@ -332,10 +390,20 @@ fn an_unknown_verdict_names_the_construct_or_the_size() {
     for (variables, guard, reason) in [
         ("var r: P? = none;", "p.r == none", "the variable `r` holds a reference per component"),
         ("var s[P]: bool = false;", "!p.s[p]", "the variable `s` relates two components"),
-        ("var v: bool = false;", "forall q in P: exists r in P: q.v == r.v", "the step `go` has nested quantifiers or loops"),
-        ("var v[0..200]: bool = false;", "!p.v[0]", "the product of the variables has too many states for `P`"),
+        (
+            "var v: bool = false;",
+            "forall q in P: exists r in P: q.v == r.v",
+            "the step `go` has nested quantifiers or loops",
+        ),
+        (
+            "var v[0..200]: bool = false;",
+            "!p.v[0]",
+            "the product of the variables has too many states for `P`",
+        ),
     ] {
-        let text = format!("component P {{ states a; init a; {variables} }} system many P; action go(p: P) when {guard};");
+        let text = format!(
+            "component P {{ states a; init a; {variables} }} system many P; action go(p: P) when {guard};"
+        );
         let result = check_one(&*load(&source(&text)), "deadlock", 100).unwrap();
         assert_eq!(result.remarks, [format!("no proof was attempted, because {reason}")]);
     }
@@ -350,5 +418,9 @@ fn exports_go_through_the_product() {
     let count = |tag| document.descendants().filter(|node| node.has_tag_name(tag)).count();
     // Each of the five components has four states, and one in which it chooses the initial value of `log`.
     assert_eq!((count("place"), count("initialMarking")), (5 * 5 + 2, 5 + 1));
-    assert!(emit("dot").contains("inside,log=1") && emit("mona").contains("ws1s") && emit("formula").contains("deadlock"));
+    assert!(
+        emit("dot").contains("inside,log=1")
+            && emit("mona").contains("ws1s")
+            && emit("formula").contains("deadlock")
+    );
 }

@@ -17,7 +17,10 @@ fn check(text: &str, size: usize, properties: &[String]) -> Option<Vec<CheckResu
     let requests = properties.iter().map(|text| Request { text: text.clone(), kind: None }).collect_vec();
     let selected = paramcheck::select(&mut *model, &requests);
     assert!(!selected.has_errors(), "{:?}\n{text}", selected.problems);
-    Some(check_with_defaults(&mut *model, &selected.properties, &Options::default(), &Budget::unlimited()).unwrap())
+    Some(
+        check_with_defaults(&mut *model, &selected.properties, &Options::default(), &Budget::unlimited())
+            .unwrap(),
+    )
 }
 
 /// Random fairness declarations, and a property of each form.
@@ -52,15 +55,22 @@ fn an_unused_variable_changes_no_verdict() {
     for seed in seeds(40, 1_500) {
         let (text, system) = live::system(seed);
         let (fairness, properties) = declarations(&system, &mut Random::new(!seed));
-        let (plain, padded) = (format!("{text}\n{fairness}"), format!("{text}\n{fairness}var unused: bool = any;\n"));
+        let (plain, padded) =
+            (format!("{text}\n{fairness}"), format!("{text}\n{fairness}var unused: bool = any;\n"));
         let Some(expected) = check(&plain, 3, &properties) else { continue };
         for (expected, found) in expected.iter().zip_eq(check(&padded, 3, &properties).unwrap()) {
-            assert_eq!(found.verdict(), expected.verdict(), "seed {seed}: {}\n{padded}", found.property.formula);
+            assert_eq!(
+                found.verdict(),
+                expected.verdict(),
+                "seed {seed}: {}\n{padded}",
+                found.property.formula
+            );
             found.trace().map(|trace| replay(&source(&padded), trace));
             verdicts.push(found.verdict());
         }
     }
-    let counts = [Verdict::Proved, Verdict::Violated].map(|wanted| verdicts.iter().filter(|own| **own == wanted).count());
+    let counts = [Verdict::Proved, Verdict::Violated]
+        .map(|wanted| verdicts.iter().filter(|own| **own == wanted).count());
     assert_enough!(counts.iter().all(|count| *count > 50), "{counts:?}");
 }
 
@@ -87,7 +97,8 @@ fn only_strong_fairness_serves_everyone_at_a_lock() {
     let model = "var held: bool = false;\nsystem many P;\ncomponent P { states idle, wait, inside; init idle;\n\
         idle -> wait; wait -> inside when !held { held := true; } inside -> idle { held := false; } }\n";
     for (strength, verdict) in [("weak", Verdict::Violated), ("strong", Verdict::Proved)] {
-        let results = check(&format!("{model}fair {strength} *;"), 3, &["live served = wait ~> inside".to_owned()]);
+        let results =
+            check(&format!("{model}fair {strength} *;"), 3, &["live served = wait ~> inside".to_owned()]);
         assert_eq!(results.unwrap()[0].verdict(), verdict, "{strength}");
     }
 }
