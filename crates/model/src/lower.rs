@@ -61,6 +61,7 @@ mod tests;
 
 pub use constants::Constants;
 pub use error::{lower_error, lower_formula};
+pub use link::{MARKER, link_marker};
 pub use live::lower_live;
 pub use plain::{is_protocol, named_invariant, plain_error};
 pub use property::lower_property;

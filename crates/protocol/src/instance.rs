@@ -102,7 +102,14 @@ pub struct Instance<'a> {
     first: FxHashMap<(VariableId, Option<ComponentId>), SlotId>,
     tree: Relations,
     /// For each link and component, the components that it reaches in one or more steps.
-    closures: IndexVec<LinkId, OnceLock<IndexVec<ComponentId, FxHashSet<ComponentId>>>>,
+    closures: IndexVec<LinkId, OnceLock<Closure>>,
+}
+
+/// The transitive closure of a link. Each row is computed on demand, so that one test takes linear time.
+#[derive(Debug)]
+struct Closure {
+    successors: IndexVec<ComponentId, Vec<ComponentId>>,
+    rows: IndexVec<ComponentId, OnceLock<FxHashSet<ComponentId>>>,
 }
 
 /// Returns the relations of the rewriting tree that the steps of `protocol` or `conditions` test.
@@ -335,18 +342,18 @@ impl<'a> Instance<'a> {
             Relation::Tree(relation) => self.tree.holds(components[0], relation, components[1]),
             Relation::Link(link) => self.links[link].contains(components),
             Relation::Closure(link) => {
-                self.closures[link].get_or_init(|| self.closure(link))[components[0]].contains(&components[1])
+                let Closure { successors, rows } = self.closures[link].get_or_init(|| self.closure(link));
+                let next = |component| successors[component].iter().copied();
+                let row = || reachable(next(components[0]), next).into_iter().collect();
+                rows[components[0]].get_or_init(row).contains(&components[1])
             }
         }
     }
 
-    fn closure(&self, link: LinkId) -> IndexVec<ComponentId, FxHashSet<ComponentId>> {
-        let successors = self.links[link].iter().map(|pair| (pair[0], pair[1])).into_group_map();
-        let next = |component| successors.get(&component).into_iter().flatten().copied();
-        self.net
-            .components()
-            .indices()
-            .map(|component| reachable(next(component), next).into_iter().collect())
-            .collect()
+    fn closure(&self, link: LinkId) -> Closure {
+        let components = self.net.components();
+        let mut successors: IndexVec<_, Vec<_>> = components.iter().map(|_| Vec::new()).collect();
+        self.links[link].iter().for_each(|pair| successors[pair[0]].push(pair[1]));
+        Closure { successors, rows: components.iter().map(|_| OnceLock::new()).collect() }
     }
 }

@@ -31,9 +31,6 @@ use crate::model::{LinkId, Protocol, Safety, SymbolId, Type, VariableId};
 use expression::Scope;
 pub use temporal::lower_ltl;
 
-/// The character that distinguishes the names of marker ports. No name in a model can contain it.
-pub(crate) const MARKER: char = '.';
-
 /// The name of the built-in property that no step has a runtime error.
 pub const FAULT: &str = "fault";
 

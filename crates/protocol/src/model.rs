@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use paramcheck_model::component::{PortId, StateId, TypeId};
 use paramcheck_model::live::Fairness;
+use paramcheck_model::lower::MARKER;
 use paramcheck_model::system::System;
 use paramcheck_text::define_index;
 use paramcheck_text::index::IndexVec;
@@ -207,7 +208,7 @@ pub struct Safety {
 impl Protocol {
     /// Whether `port` encodes a link or initial values, rather than being a port of the model.
     pub fn is_marker(&self, port: PortId) -> bool {
-        self.architecture.ports[port].contains(crate::lower::MARKER)
+        self.architecture.ports[port].contains(MARKER)
     }
 
     /// Returns the transitions of a component type on a port.

@@ -171,7 +171,7 @@ impl<'a> Interpreter<'a> {
         &self,
         types: &[&Type],
         known: &Known,
-        each: &mut dyn FnMut(&[i64], &Known) -> Result<(), Stop>,
+        each: &mut impl FnMut(&[i64], &Known) -> Result<(), Stop>,
     ) -> Result<(), Stop> {
         let mut open = vec![(Vec::new(), known.clone())];
         while let Some((chosen, known)) = open.pop() {

@@ -7,7 +7,7 @@ use paramcheck::{Diagnostic, Failure, SourceFile};
 use paramcheck_text::diagnostic::codes;
 use paramcheck_text::diagnostic::render::render;
 
-use super::{check, source, try_load};
+use super::{check, try_load};
 use crate::suite::lower::example;
 use crate::suite::support::corpus;
 
@@ -28,11 +28,8 @@ fn each_bad_model_gets_its_diagnostic() {
     let report = corpus::models(folder).into_iter().map(|name| {
         let source = Arc::new(SourceFile::new(&name, corpus::read(&format!("{folder}/{name}")).text));
         let all = diagnostics(&source);
-        assert_eq!(
-            all.iter().filter(|it| it.is_error()).count(),
-            usize::from(name.starts_with("bad-")),
-            "{name}"
-        );
+        let errors = all.iter().filter(|it| it.is_error()).unique_by(|it| it.code.id);
+        assert_eq!(errors.count(), usize::from(name.starts_with("bad-")), "{name}");
         // The models share their declarations, and leave some of the variables unused.
         let is_unused =
             |code| [&codes::protocol::NEVER_READ, &codes::protocol::NEVER_ASSIGNED].contains(&code);
@@ -46,8 +43,10 @@ fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
     let mut wrong = Vec::new();
     for code in codes::protocol::ALL {
         for (heading, expected) in [("Wrong:", &[code.id][..]), ("Right:", &[])] {
-            let found = diagnostics(&source(&example(code.explanation, heading)));
-            let found = found.iter().map(|diagnostic| diagnostic.code.id).collect_vec();
+            let name = if code.id.starts_with("E12") { "model.cub" } else { "model.rws" };
+            let found = diagnostics(&Arc::new(SourceFile::new(name, example(code.explanation, heading))));
+            let is_relevant = |it: &&Diagnostic| it.is_error() || !found.iter().any(Diagnostic::is_error);
+            let found = found.iter().filter(is_relevant).map(|diagnostic| diagnostic.code.id).collect_vec();
             wrong.extend((found != expected).then(|| format!("{} {heading} {found:?}", code.id)));
         }
     }

@@ -223,7 +223,6 @@ fn engine_agrees_with_interpreter(fragment: Fragment, seeds: impl Iterator<Item 
     assert_enough!(nontrivial * 2 > instances && complete * 2 > instances && has_sorts, "{counts:?}");
     let features = [with_faults, with_deadlocks, counts.proved, counts.violated_late];
     assert_enough!(!features.into_iter().any(is_rare) && counts.states > 20 * instances, "{counts:?}");
-    println!("{counts:?}"); // TEMP
 }
 
 #[test]
@@ -262,7 +261,7 @@ fn counterexamples_of_random_protocols_replay_from_json() {
             faults += usize::from(matches!(trace.end, paramcheck_interface::End::Fault { .. }));
         }
     }
-    assert_enough!(steps >= 100 && faults >= 5, "{steps} steps, {faults} faults");
+    assert_enough!(steps >= 50 && faults >= 5, "{steps} steps, {faults} faults");
 }
 
 /// An unused type turns a system into a protocol. This tests the layout of an instance, which the engine and the

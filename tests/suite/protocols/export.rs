@@ -12,6 +12,7 @@ use paramcheck_explore::result::Limits;
 use paramcheck_explore::system::{Packed, TransitionSystem};
 use paramcheck_interface::About;
 use paramcheck_nets::instance::net::Net;
+use paramcheck_nets::system::search::Reduction;
 use paramcheck_protocol::instance::{Instance, signature};
 use paramcheck_protocol::model::{Expr, ExprKind, Protocol};
 use paramcheck_protocol::semantics::Interpreter;
@@ -119,7 +120,13 @@ impl<'a> Subject<'a> {
     /// only if the reference semantics follows its counterexample. Returns the number of properties.
     fn compare_backend(&self, name: &str, backend: &dyn Backend, is_wanted: fn(bool) -> bool) -> usize {
         let (Subject { instance, system, violations }, budget) = (self, Budget::unlimited());
-        let searched = search(instance, system, &violations.iter().collect_vec(), &Limits::new(&budget));
+        let searched = search(
+            instance,
+            system,
+            &violations.iter().collect_vec(),
+            Reduction::default(),
+            &Limits::new(&budget),
+        );
         let verdicts = searched.found.into_iter().map(|found| matches!(found.unwrap(), Status::Proved(())));
         let wanted = violations.iter().zip(verdicts).filter(|(_, holds)| is_wanted(*holds)).collect_vec();
         let recorded = Function(&|program, _| ask(backend, program));
@@ -224,7 +231,11 @@ fn exports_that_would_be_wrong_or_huge_are_rejected() {
 fn the_rules_of_a_shape_have_the_same_states() {
     for case in cases() {
         let (name, text) = (&case.source.name, emit(&*load(&case.source), "rws"));
-        assert!(!text.lines().any(|line| line.starts_with("system ")), "{text}");
+        // Only `system Name;` may remain, which selects the root of a model's own rules.
+        assert!(
+            !text.lines().any(|line| line.starts_with("system ") && line.matches(' ').count() > 1),
+            "{text}"
+        );
         assert!(text.starts_with(case.source.text.lines().next().unwrap()), "{text}");
         let has_omissions = text.contains("// A shape omits");
         assert_eq!(has_omissions, name.ends_with("shapes-star.rws"), "{text}");

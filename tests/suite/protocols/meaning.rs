@@ -37,6 +37,25 @@ fn operators_have_their_precedence_and_meaning() {
 }
 
 #[test]
+fn a_closure_means_the_same_in_expressions_formulas_and_arrangements() {
+    for shape in ["line many N", "ring many N", "tree N, many N"] {
+        let text = format!(
+            "component N {{ states a, b, c; init a; a -> b; b -> c; }} link next(x, y); system {shape} by next;
+            def chain = exists x, y in N: x.state == b & y.state == c & next+(x, y);
+            invariant formula = chain <=> wsks {{ ex1 x, y: x in b & y in c & x next+ y }};
+            invariant arrangement = chain <=> some b next+ some c;
+            invariant cycle = (exists x in N: next+(x, x)) <=> wsks {{ ex1 x: x next+ x }};
+            invariant distinct = some b next+ some b next+ some b => #b >= 3;
+            error reached = some b next+ some c;"
+        );
+        assert_meaning(&text, &["deadlock"]);
+    }
+    let without_variables = "component N { states a, b; init a; a -> b; } link next(x, y);
+        system line many N by next; error reached = wsks { ex1 x, y: x in a & y in b & x next+ y };";
+    assert_meaning(without_variables, &["deadlock"]);
+}
+
+#[test]
 fn relations_agree_with_each_other_and_are_false_of_none() {
     let text = "
         var some: N? = any;

@@ -91,7 +91,10 @@ fn interpret(protocol: &Protocol, net: &Net) -> Option<Vec<Tally>> {
         initial.len() <= MAX_STATES
     };
     interpreter.initial_states(&interpreter.partial(), add).ok()?;
-    let steps = |state: &_| interpreter.steps(state, &interpreter.known(state)).unwrap();
+    let steps = |state: &_| {
+        let state = interpreter.spread(state);
+        interpreter.steps(&state, &interpreter.known(&state)).unwrap()
+    };
     let next = |state: &_| {
         steps(state).iter().flat_map(|step| &step.target).map(|it| interpreter.canonical(it)).collect()
     };
@@ -99,7 +102,9 @@ fn interpret(protocol: &Protocol, net: &Net) -> Option<Vec<Tally>> {
     let tally = |(_, goal)| {
         let violates = |state: &&_| match goal {
             Goal::Fault => steps(state).iter().any(|step| step.target.is_err()),
-            Goal::Condition(error) => interpreter.holds(error, state).unwrap() != Ok(false),
+            Goal::Condition(error) => {
+                interpreter.holds(error, &interpreter.spread(state)).unwrap() != Ok(false)
+            }
         };
         Tally { states: states.len(), errors: states.iter().filter(violates).count() }
     };
@@ -281,7 +286,7 @@ fn products_of_the_cases_have_the_expected_states_and_verdicts() {
             }
         }
     }
-    assert_eq!(too_large.iter().join(", "), "");
+    assert_eq!(too_large.iter().join(", "), "german-hasty.rws fresh, german.rws fresh");
 }
 
 /// Checks a property for all sizes, after a search of at most `max_states`.

@@ -178,7 +178,7 @@ fn relation() -> impl Strategy<Value = Relation> {
     use Relation::{Above, Below, Meets, Within};
     let plain =
         vec![Relation::Side(Side::Left), Relation::Side(Side::Right), Above, Below, Meets(None, None)];
-    prop_oneof![4 => prop::sample::select(plain), 1 => name().prop_map(Within)]
+    prop_oneof![4 => prop::sample::select(plain), 1 => name().prop_map(Within), 1 => name().prop_map(Relation::Closure)]
 }
 
 fn arrangement() -> impl Strategy<Value = Arrangement> {

@@ -521,6 +521,7 @@ impl<'a> Indexer<'a> {
         match relation {
             Relation::Side(_) | Relation::Above | Relation::Below => {}
             Relation::Within(predicate) => self.global(PREDICATE, [predicate]),
+            Relation::Closure(link) => self.global(LINK, [link]),
             Relation::Meets(left, right) => self.global(PORT, left.iter().chain(right)),
         }
     }

@@ -19,6 +19,15 @@ use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
+/// The character that distinguishes the names of marker ports, which encode links and initial values in the
+/// architecture of a protocol. No name in a model can contain it.
+pub const MARKER: char = '.';
+
+/// Returns the name of the marker port for the parameter of `link` at `position`, counted from 0.
+pub fn link_marker(link: &str, position: usize) -> String {
+    format!("{link}{MARKER}{}", position + 1)
+}
+
 /// The maximum total number of participants that all link uses may expand to.
 const MAX_EXPANSION: usize = 2_000_000;
 

@@ -11,8 +11,9 @@ use rustc_hash::FxHashSet;
 
 use super::constants::Constants;
 use crate::syntax::ast::data::{Arithmetic, Behavior, Expression, Kind, Operator, Safety, SafetyKind};
+use crate::syntax::ast::structure::{Position, Relation};
 use crate::syntax::ast::{
-    Comparison, ComponentItem, Count, CountTerm, ErrorDefinition, ErrorExpression, Item, Model,
+    Comparison, ComponentItem, Count, CountTerm, ErrorDefinition, ErrorExpression, Item, Model, WsksFormula,
 };
 
 /// The maximum size of a count with constant factors, or of a formula with `<=>`, after expansion.
@@ -39,9 +40,39 @@ pub fn is_protocol(model: &Model, constants: &Constants) -> bool {
             rule.bodies.iter().flat_map(|body| &body.atoms).any(|atom| !atom.values.is_empty())
         }
         Item::Shape(shape) => shape.parts.iter().any(|part| !part.values.is_empty()),
-        Item::Definition(_) | Item::Safety(_) => as_error(item, constants).is_none(),
+        Item::Definition(_) | Item::Safety(_) => {
+            as_error(item, constants).is_none_or(|error| has_closure(&error.body))
+        }
+        Item::Error(error) => has_closure(&error.body),
         _ => false,
     })
+}
+
+/// Whether an error condition uses the transitive closure of a link.
+fn has_closure(condition: &ErrorExpression) -> bool {
+    fn within(formula: &WsksFormula) -> bool {
+        match formula {
+            WsksFormula::Constant(..) | WsksFormula::Atom(_) => false,
+            WsksFormula::Structural(atom) => {
+                matches!(atom.position, Position::Related(Relation::Closure(_), _))
+            }
+            WsksFormula::Not(inner, _) => within(inner),
+            WsksFormula::And(parts) | WsksFormula::Or(parts) => parts.iter().any(within),
+            WsksFormula::Implies(left, right) | WsksFormula::Iff(left, right) => {
+                within(left) || within(right)
+            }
+            WsksFormula::Quantified(quantified) => within(&quantified.body),
+        }
+    }
+    match condition {
+        ErrorExpression::Deadlock(_) | ErrorExpression::Name(_) | ErrorExpression::Count(_) => false,
+        ErrorExpression::Wsks(wsks) => within(&wsks.formula),
+        ErrorExpression::Arrangement(all) => {
+            all.rest.iter().any(|(step, _)| matches!(step, Relation::Closure(_)))
+        }
+        ErrorExpression::Not(inner, _) => has_closure(inner),
+        ErrorExpression::And(parts) | ErrorExpression::Or(parts) => parts.iter().any(has_closure),
+    }
 }
 
 /// Whether `model` has a shape or a condition to expand. Without rules, `system T;` can be a shape.

@@ -5,9 +5,9 @@
 //! or for symmetries, takes links and initial values into account without knowing about them.
 
 use itertools::Itertools;
-use paramcheck_model::lower::lower_expanded;
+use paramcheck_model::lower::{MARKER, link_marker, lower_expanded};
 use paramcheck_model::syntax::ast::{
-    Atom, Component, ComponentItem, Guard, Interaction, Item, Link, Model, PortAtom, StateSet,
+    Atom, Component, ComponentItem, Guard, Interaction, Item, Model, PortAtom, StateSet,
 };
 use paramcheck_model::system::System;
 use paramcheck_text::diagnostic::Diagnostic;
@@ -16,15 +16,10 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::{MARKER, items};
+use super::items;
 
 /// The maximum number of marker ports in all component types together.
 const MAX_MARKERS: usize = 1_000_000;
-
-/// Returns the name of the marker port for the parameter of `link` at `position`.
-pub(super) fn link_marker(link: &Link, position: usize) -> String {
-    format!("{}{MARKER}{}", link.name.text, position + 1)
-}
 
 /// Returns the name of the marker port for an atom, if it has brackets. The rules of a shape repeat the atom of a
 /// part with its span, and so with its marker.
@@ -50,7 +45,7 @@ pub(super) fn states(component: &Component) -> impl Iterator<Item = &Ident> {
 pub(super) fn lower(model: &Model, report: &mut Vec<Diagnostic>) -> Option<System> {
     let links = items!(model, Link).unique_by(|link| &link.name.text);
     let links = links
-        .flat_map(|link| (0..link.parameters.len()).map(|position| link_marker(link, position)))
+        .flat_map(|link| (0..link.parameters.len()).map(|position| link_marker(&link.name.text, position)))
         .collect_vec();
     let types: FxHashSet<&str> =
         items!(model, Component).map(|component| component.name.text.as_str()).collect();
@@ -78,7 +73,7 @@ pub(super) fn lower(model: &Model, report: &mut Vec<Diagnostic>) -> Option<Syste
                 .parameters
                 .iter()
                 .enumerate()
-                .map(|(position, name)| port(link_marker(&link, position), name));
+                .map(|(position, name)| port(link_marker(&link.name.text, position), name));
             let atoms = ports.collect_vec();
             link.interactions.extend((!atoms.is_empty()).then(|| interaction(atoms, link.name.span)));
             Some(Item::Link(link))

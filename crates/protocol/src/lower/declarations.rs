@@ -5,6 +5,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_model::component::TypeId;
 use paramcheck_model::lower::Constants;
+use paramcheck_model::lower::link_marker;
 use paramcheck_model::syntax::ast::data::{
     self, Behavior, Block, Expression, StatementKind, TypeBody, Variables,
 };
@@ -18,7 +19,7 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::architecture::{link_marker, states};
+use super::architecture::states;
 use super::{FAULT, Global, NamedCondition, Names, did_you_mean, items};
 use crate::model::{Domain, Initial, Link, Protocol, Sort, States, Type, Variable, VariableId};
 
@@ -146,7 +147,7 @@ impl Declarer<'_> {
                 self.report.push(hidden(&link.name, *first));
             }
             let ports = (0..link.parameters.len())
-                .map(|position| ports[link_marker(link, position).as_str()])
+                .map(|position| ports[link_marker(&link.name.text, position).as_str()])
                 .collect();
             let id = self.protocol.links.push(Link { name: link.name.text.clone(), ports });
             self.protocol.names.links.insert(link.name.text.clone(), id);

@@ -272,7 +272,9 @@ impl Scope<'_> {
                 };
                 (TreeRelation::Within(id), [left, right])
             }
-            WrittenRelation::Meets(..) => unreachable!("expressions have no `meets`"),
+            WrittenRelation::Meets(..) | WrittenRelation::Closure(_) => {
+                unreachable!("only formulas have this relation")
+            }
         };
         if let (TreeRelation::Left, Some(rule)) = (relation, &system.reordered_duplicate) {
             let message = format!(

@@ -103,7 +103,7 @@ fn operator() -> impl Strategy<Value = Operator> {
         select(vec![Operator::Implies, Operator::Iff]),
         comparison().prop_map(Operator::Compare),
         relation()
-            .prop_filter("only in formulas", |it| !matches!(it, Relation::Meets(..)))
+            .prop_filter("only in formulas", |it| !matches!(it, Relation::Meets(..) | Relation::Closure(_)))
             .prop_map(Operator::Related),
         select(vec![Add, Subtract, Multiply, Modulo]).prop_map(Operator::Arithmetic),
     ]

@@ -39,6 +39,9 @@ const SWEEP_STATES: usize = 300_000;
 /// The number of states that preparing an instance counts as, in addition to one per command and slot.
 const INSTANCE_COST: usize = 100;
 
+/// The number of transitions that count as one state.
+const TRANSITIONS_PER_STATE: usize = 8;
+
 /// The number of sizes beyond the smallest that the search for counterexamples covers at most.
 const SWEEP_SIZES: usize = 20;
 
@@ -79,8 +82,10 @@ pub(super) struct Totals {
     pub(super) states: usize,
     /// The limit that kept [`Sweep::count`] from counting all states.
     pub(super) incomplete: Option<Unknown>,
-    /// The states, and the cost of preparing the instances.
+    /// The states, and the cost of their transitions and of preparing the instances.
     pub(super) cost: usize,
+    /// The cost of the transitions of one state, on average in the last instance.
+    branching: usize,
     has_initial_state: bool,
     pub(super) has_fault: bool,
     /// Whether symmetric states were counted once in some instance.
@@ -186,7 +191,8 @@ impl<'a> Sweep<'a> {
             is_fault && totals.has_initial_state && allowance.is_some() && !model.protocol.can_fault()
         };
         while tasks.iter().any(|task| task.is_open() && !is_idle(task, &totals)) {
-            let left = allowance.map(|allowance| allowance.saturating_sub(totals.cost));
+            let left =
+                allowance.map(|allowance| allowance.saturating_sub(totals.cost) / (1 + totals.branching));
             let limit = match instances.next(budget) {
                 Ok(None) => break,
                 Ok(Some(_)) if left == Some(0) => Err(Unknown::state_limit(totals.cost)),
@@ -279,7 +285,10 @@ impl<'a> Sweep<'a> {
         totals.instances += 1;
         totals.is_reduced |= !searched.families.is_empty();
         totals.states += searched.states;
-        totals.cost += searched.states + system.commands.len() + instance.slots.len() + INSTANCE_COST;
+        let transitions = searched.transitions as usize / TRANSITIONS_PER_STATE;
+        totals.branching = transitions / searched.states.max(1);
+        totals.cost +=
+            searched.states + transitions + system.commands.len() + instance.slots.len() + INSTANCE_COST;
         totals.has_initial_state |= system.has_initial_state();
         totals.has_fault |= searched.faulty > 0;
         for command in system.enabled_so_far() {

@@ -1,6 +1,7 @@
 //! The operations that go through the product of a protocol: proofs for all sizes, certificates, Petri nets and
 //! WSkS formulas. The states of the product appear only in certificates and exports.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use itertools::Itertools;
@@ -273,16 +274,21 @@ pub(super) fn emit(
 
 /// Lets each component with several initial states choose one in a first step, since a net has one initial marking.
 fn defer_initial_choices(system: &mut System) {
+    let mut choices = BTreeMap::new();
     for atom in system.rules.iter_mut().flat_map(|rule| &mut rule.atoms) {
         if let Atom::Instance(atom) = atom
             && atom.initial.len() > 1
         {
             let ty = &mut system.types[atom.component];
-            let from =
-                ty.states.push(State { name: format!("(choice {})", ty.states.len()), is_final: false });
-            for to in std::mem::replace(&mut atom.initial, vec![from]) {
-                ty.transitions.push(Transition { from, port: None, to });
-            }
+            let from = *choices.entry((atom.component, atom.initial.clone())).or_insert_with(|| {
+                let from =
+                    ty.states.push(State { name: format!("(choice {})", ty.states.len()), is_final: false });
+                for &to in &atom.initial {
+                    ty.transitions.push(Transition { from, port: None, to });
+                }
+                from
+            });
+            atom.initial = vec![from];
         }
     }
 }

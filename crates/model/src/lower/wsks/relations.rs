@@ -9,6 +9,7 @@ use super::{Lowerer, Meaning};
 use crate::component::PortId;
 use crate::error::structure::Relation;
 use crate::error::wsks::{Order, Quantifier, SetTerm, Variable};
+use crate::lower::link::link_marker;
 use crate::lower::names::{listed, with_help};
 use crate::lower::structure::Mention;
 use crate::quantified_interaction::Side;
@@ -25,12 +26,25 @@ use paramcheck_text::source::Span;
 struct Directed {
     relation: Relation,
     is_converse: bool,
+    /// For a transitive closure, the set and the two components that its definition binds.
+    closure: Option<[Variable; 3]>,
 }
 
 impl Directed {
     fn between(self, x: Variable, y: Variable) -> Resolved {
         let (x, y) = if self.is_converse { (y, x) } else { (x, y) };
-        Resolved::Related(x, self.relation, y)
+        match self.closure {
+            None => Resolved::Related(x, self.relation, y),
+            Some([set, u, v]) => {
+                // Every set that contains the successors of x and of its own members contains y.
+                let member = |variable| Resolved::In(variable, Members::Term(SetTerm::Variable(set)));
+                let inside = Resolved::Or(vec![Resolved::Same(u, x), member(u)]);
+                let leaves = vec![inside, Resolved::Related(u, self.relation, v), member(v).negated()];
+                let body = Resolved::Or(vec![member(y), exists(u, exists(v, Resolved::And(leaves)))]);
+                let quantifier = Quantifier { is_universal: true, order: Order::Second };
+                Resolved::Quantified(quantifier, set, String::new(), Box::new(body))
+            }
+        }
     }
 }
 
@@ -38,7 +52,7 @@ impl Directed {
 fn is_irreflexive(chain: &[Directed]) -> bool {
     chain.iter().all_equal_value().is_ok_and(|step| match step.relation {
         Relation::Left | Relation::Above => true,
-        Relation::Meets(..) => chain.len() == 1,
+        Relation::Meets(..) => chain.len() == 1 && step.closure.is_none(),
         Relation::Within(_) => false,
     })
 }
@@ -55,14 +69,14 @@ impl Lowerer<'_, '_, '_> {
         let x = self.related(&atom.subject, word);
         match &atom.position {
             Position::Related(relation, y) => {
-                let (relation, y) = (self.relation(relation, span), self.related(y, word));
+                let (relation, y) = (self.relation(relation, self.scope.len(), span), self.related(y, word));
                 Some(relation?.between(x?, y?))
             }
             Position::Next(y, among) => {
                 let y = self.related(y, word);
                 let among: Vec<Members> = among.iter().map(|set| self.set(set)).collect::<Option<_>>()?;
                 let (x, y, z) = (x?, y?, self.variable(self.scope.len(), span)?);
-                let left = self.relation(&ast::Relation::Side(Side::Left), span)?;
+                let left = self.relation(&ast::Relation::Side(Side::Left), 0, span)?;
                 let member = |variable| among.iter().map(move |&set| Resolved::In(variable, set));
                 let between = member(z).chain([left.between(x, z), left.between(z, y)]).collect();
                 let adjacent = [left.between(x, y), exists(z, Resolved::And(between)).negated()];
@@ -70,7 +84,7 @@ impl Lowerer<'_, '_, '_> {
             }
             Position::End(side, among) => {
                 let (among, x, z) = (self.set(among)?, x?, self.variable(self.scope.len(), span)?);
-                let beyond = self.relation(&ast::Relation::Side(*side), span)?.between(z, x);
+                let beyond = self.relation(&ast::Relation::Side(*side), 0, span)?.between(z, x);
                 let further = exists(z, Resolved::And(vec![Resolved::In(z, among), beyond]));
                 Some(Resolved::And(vec![Resolved::In(x, among), further.negated()]))
             }
@@ -83,8 +97,9 @@ impl Lowerer<'_, '_, '_> {
         let variables: Vec<Variable> = variables.collect::<Option<_>>()?;
         let sets = arrangement.sets().map(|set| self.set(set)).collect_vec();
         let steps = arrangement.sets().zip(&arrangement.rest);
-        let steps =
-            steps.map(|(from, (step, to))| self.relation(step, from.span().to(to.span()))).collect_vec();
+        let steps = steps
+            .map(|(from, (step, to))| self.relation(step, sets.len(), from.span().to(to.span())))
+            .collect_vec();
         let sets: Vec<Members> = sets.into_iter().collect::<Option<_>>()?;
         let steps: Vec<Directed> = steps.into_iter().collect::<Option<_>>()?;
         let mut parts = variables.iter().zip(&sets).map(|(&x, &set)| Resolved::In(x, set)).collect_vec();
@@ -122,8 +137,14 @@ impl Lowerer<'_, '_, '_> {
         None
     }
 
-    fn relation(&mut self, written: &ast::Relation, span: Span) -> Option<Directed> {
+    /// Resolves a relation. A closure binds variables beyond the `in_scope` ones.
+    fn relation(&mut self, written: &ast::Relation, in_scope: usize, span: Span) -> Option<Directed> {
         let relation = match written {
+            ast::Relation::Closure(link) => {
+                let mut variable = |offset| self.variable(in_scope + offset, span);
+                let closure = Some([variable(0)?, variable(1)?, variable(2)?]);
+                return Some(Directed { relation: self.link(link)?, is_converse: false, closure });
+            }
             ast::Relation::Side(_) => Relation::Left,
             ast::Relation::Above | ast::Relation::Below => Relation::Above,
             ast::Relation::Within(name) => Relation::Within(self.predicate(name)?),
@@ -135,7 +156,20 @@ impl Lowerer<'_, '_, '_> {
         };
         self.report.mentions.push((Mention::Relation(relation), span));
         let is_converse = matches!(written, ast::Relation::Side(Side::Right) | ast::Relation::Below);
-        Some(Directed { relation, is_converse })
+        Some(Directed { relation, is_converse, closure: None })
+    }
+
+    /// Resolves a link with two parameters. Only the architecture of a protocol has ports for its links.
+    fn link(&mut self, name: &Ident) -> Option<Relation> {
+        let port =
+            |position| Some(self.components.port_named.get(link_marker(&name.text, position).as_str())?.0);
+        if let (first @ Some(_), second @ Some(_), None) = (port(0), port(1), port(2)) {
+            return Some(Relation::Meets(first, second));
+        }
+        let message = format!("`{}` is not a link with two parameters that conditions can test", name.text);
+        let help = "declare `link next(a, b);`, and declare the property in the same file";
+        self.report.add(Diagnostic::new(&errors::ARITY, message, name.span, "expected a link").help(help));
+        None
     }
 
     /// Resolves the predicate after `within`.

@@ -43,6 +43,8 @@ pub enum Relation {
     Within(Ident),
     /// `meets`, with an optional port for each component. Arrangements have no ports.
     Meets(Option<Ident>, Option<Ident>),
+    /// `next+`: the transitive closure of a link.
+    Closure(Ident),
 }
 
 /// `some a left of some b above some c`: a sequence of distinct components, each related to the next.
@@ -85,6 +87,7 @@ impl Relation {
             Relation::Below => "below",
             Relation::Within(_) => "within",
             Relation::Meets(..) => "meets",
+            Relation::Closure(_) => "+",
         }
     }
 
@@ -93,6 +96,7 @@ impl Relation {
         match self {
             Relation::Side(side) => format!("{} of", side.word()),
             Relation::Within(predicate) => format!("within {}", predicate.text),
+            Relation::Closure(link) => format!("{}+", link.text),
             _ => self.word().to_owned(),
         }
     }
@@ -110,6 +114,7 @@ impl fmt::Display for StructuralAtom {
             Position::Related(Relation::Within(predicate), y) => {
                 write!(f, "{x} {word} {} {}", predicate.text, y.text)
             }
+            Position::Related(Relation::Closure(link), y) => write!(f, "{x} {}+ {}", link.text, y.text),
             Position::Related(_, y) | Position::Next(y, None) => write!(f, "{x} {word} {}", y.text),
             Position::Next(y, Some(set)) => write!(f, "{x} {word} {} in {set}", y.text),
             Position::End(_, set) => write!(f, "{x} {word} in {set}"),

@@ -22,11 +22,16 @@ use paramcheck_text::source::Span;
 const WORDS: [&str; 9] = ["left", "right", "above", "below", "within", "meets", "next", "first", "last"];
 
 /// The relations of arrangements, for hints.
-const RELATIONS: &str = "`left of`, `right of`, `above`, `below`, `within P` and `meets`";
+const RELATIONS: &str = "`left of`, `right of`, `above`, `below`, `within P`, `meets` and `link+`";
 
-/// Whether the keyword of a structural atom comes next.
+/// Whether the relation of a structural atom comes next.
 pub(super) fn at_word(input: Input<'_>) -> bool {
-    WORDS.contains(&input.word())
+    WORDS.contains(&input.word()) || at_closure(input)
+}
+
+/// Whether the transitive closure of a link comes next, as in `next+`.
+pub(super) fn at_closure(input: Input<'_>) -> bool {
+    input.kind() == TokenKind::Name && input.is_ahead(1, Symbol::Plus)
 }
 
 fn malformed(message: impl Into<String>, span: Span, label: &str) -> Diagnostic {
@@ -42,6 +47,9 @@ fn set(input: Input<'_>) -> ParseResult<'_, WsksName> {
 /// Parses the relation that comes next, if any, excluding `of` and ports.
 fn relation(input: Input<'_>) -> ParseResult<'_, Option<Relation>> {
     let relation = match input.word() {
+        _ if at_closure(input) => {
+            return Ok((input.advance().advance(), Some(Relation::Closure(input.ident()))));
+        }
         "left" => Relation::Side(Side::Left),
         "right" => Relation::Side(Side::Right),
         "above" => Relation::Above,

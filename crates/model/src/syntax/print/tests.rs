@@ -187,7 +187,7 @@ component P {
 
 #[test]
 fn expressions_and_statements_print_on_one_line() {
-    let guard = vec!["p.waiting[i, j] != none"; 8].join(" & ");
+    let guard = ["p.waiting[i, j] != none"; 8].join(" & ");
     let transition = format!("a -> b when {guard} {{ if x {{ y := 1; }} }}");
     let model = parse(&format!("invariant e = {guard}; component C {{ {transition} }}")).model;
     let [Item::Safety(safety), Item::Component(component)] = &model.items[..] else { panic!("{model:?}") };

@@ -21,6 +21,10 @@ pub(super) fn operand(input: Input<'_>) -> ParseResult<'_, WsksFormula> {
         TokenKind::Name if matches!(text, "true" | "false") && !is_relation(input.advance()) => {
             Ok((input.advance(), WsksFormula::Constant(text == "true", token.span)))
         }
+        TokenKind::Name if structure::at_closure(input) => input.fail(
+            malformed("relations are infix in a `wsks` formula", token.span)
+                .help(format!("write `x {}+ y`", shortened(text))),
+        ),
         TokenKind::Name => atom(input),
         TokenKind::Symbol(Symbol::Hash) => input.fail(
             malformed("a count cannot be used inside a `wsks` formula", token.span)
