@@ -35,7 +35,9 @@ pub(crate) fn replay(source: &Arc<SourceFile>, found: &Trace) -> Box<dyn Model> 
 /// Like [`replay`], and checks that forged variants are rejected.
 pub(crate) fn examine(source: &Arc<SourceFile>, trace: &Trace) {
     let (model, name) = (replay(source, trace), format!("{}: {:?}", source.name, trace.property));
-    for (forgery, forged) in forgeries(trace) {
+    // An assignment of `any` may also keep the value.
+    let is_run = |forgery| forgery == "a missing change" && source.text.contains(":= any");
+    for (forgery, forged) in forgeries(trace).into_iter().filter(|(forgery, _)| !is_run(*forgery)) {
         let result = replay_on(&*model, &forged, &Budget::unlimited());
         assert!(matches!(result, Err(ReplayError::Invalid { .. })), "{name}: {forgery}: {result:?}");
     }
