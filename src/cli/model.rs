@@ -62,8 +62,11 @@ impl SettingOptions {
             return Err(Error::usage(message));
         }
         let infos = used.iter().map(|language| language.info()).unique_by(|info| info.name).collect_vec();
-        let mut inputs = Vec::new();
-        for (path, &language) in paths.into_iter().zip(&used) {
+        let is_mixed = used.len() > 1 && !assignments.is_empty();
+        let files = paths.iter().zip(&used);
+        let takes_parameters = files.map(|(path, &it)| is_mixed && has_parameters(path, it)).collect_vec();
+        let (mut inputs, is_taken) = (Vec::new(), takes_parameters.contains(&true));
+        for ((path, &language), takes_parameters) in paths.into_iter().zip(&used).zip(takes_parameters) {
             outputs::protect(path);
             // A setting applies to the files whose language supports it. If no file does, the driver rejects
             // the setting.
@@ -78,7 +81,7 @@ impl SettingOptions {
                 Settings { schedule: schedule.unwrap_or_default(), fairness, options, ..Settings::default() };
             let is_language_known = explicit.is_some() || folders::is_model(languages, path);
             let input = Input { path: path.to_owned(), language, is_language_known, settings };
-            if !applies(&|info| info.has_parameters) {
+            if is_taken && !takes_parameters {
                 inputs.push(input);
                 continue;
             }
@@ -102,6 +105,16 @@ impl SettingOptions {
         session.begin(&input);
         Ok(input)
     }
+}
+
+/// Whether the model at `path` may have parameters or constants. A pipe can be read only once, so it is not examined.
+fn has_parameters(path: &Path, language: &dyn Language) -> bool {
+    let declares_some = |source| {
+        let loaded = language.load(Arc::new(source), &Settings::default(), &supervisor::budget());
+        loaded.model.is_none() || !loaded.parameters.is_empty() || !loaded.constants.is_empty()
+    };
+    language.info().has_parameters
+        && (!path.is_file() || files::read(path, files::MODEL_BYTES).ok().is_none_or(declares_some))
 }
 
 /// Whether `word` is a parameter assignment `name=…`. A malformed assignment that names an existing file is

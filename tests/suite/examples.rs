@@ -95,7 +95,11 @@ fn every_family_has_a_liveness_property() {
 #[test]
 fn no_model_has_a_warning() {
     for (name, text) in texts() {
-        system(&name, &text);
+        if name.starts_with("variables/") {
+            assert_eq!(paramcheck_protocol::lower::load(&text).diagnostics, [], "{name}");
+        } else {
+            system(&name, &text);
+        }
     }
 }
 

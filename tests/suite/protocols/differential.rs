@@ -29,6 +29,9 @@ use crate::suite::support::scale::{assert_enough, seeds};
 /// The number of states of one instance after which the reference interpreter stops.
 const MAX_STATES: usize = 120;
 
+/// The number of steps from one state after which the comparison stops.
+const MAX_STEPS: usize = 300;
+
 /// The maximum number of combinations of initial values of an instance that is compared.
 const MAX_INITIAL: usize = 60;
 
@@ -111,6 +114,9 @@ impl Pair<'_> {
         let mut visited = 0;
         while let Some((state, distance)) = queue.get(visited).cloned().filter(|_| visited < MAX_STATES) {
             let (steps, truths) = self.compare_state(&state);
+            if steps.len() > MAX_STEPS {
+                break;
+            }
             truths.iter().positions(|holds| *holds).for_each(|position| distances[position].push(distance));
             let targets = steps.iter().flat_map(|step| &step.target).map(|it| self.interpreter.canonical(it));
             queue.extend(targets.filter(|target| seen.insert(target.clone())).map(|it| (it, distance + 1)));

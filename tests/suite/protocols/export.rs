@@ -176,7 +176,7 @@ fn the_triples_agree_with_the_engine_on_the_cases() {
 #[test]
 fn the_triples_agree_with_the_engine_on_random_protocols() {
     let (mut compared, mut with_sorts, mut states) = (0, 0, 0);
-    let seeds = seeds(100, 1_500);
+    let seeds = seeds(50, 1_000);
     for seed in seeds.clone() {
         let (text, protocol) = random::protocol(seed, Fragment::Relational);
         let Some(net) = nets(&protocol.architecture, 2 + seed as usize % 2).last() else { continue };

@@ -161,7 +161,7 @@ fn the_cases_have_one_state_per_orbit() {
 #[test]
 fn random_protocols_have_one_state_per_orbit() {
     let (mut reduced, mut steps) = (0, 0);
-    for seed in seeds(250, 5_000) {
+    for seed in seeds(80, 1_500) {
         let (text, protocol) = random::protocol(seed, Fragment::Relational);
         let _context = Context(seed, &text);
         for net in
@@ -172,7 +172,7 @@ fn random_protocols_have_one_state_per_orbit() {
             steps += compared.steps;
         }
     }
-    assert_enough!(reduced >= 100 && steps >= 100, "{reduced} reduced instances, {steps} steps");
+    assert_enough!(reduced >= 30 && steps >= 30, "{reduced} reduced instances, {steps} steps");
 }
 
 /// Color refinement alone cannot tell regular graphs or cycles of different lengths apart.

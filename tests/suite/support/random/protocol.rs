@@ -208,7 +208,9 @@ impl Generator {
             4 if owner.is_none() && is_finite => vec![Type::Light, Type::Component(self.kind())],
             _ => Vec::new(),
         };
-        let (name, is_optional) = (self.name("v"), !is_finite && self.random.chance(65));
+        // An array without `none` would have too many initial values.
+        let is_optional = !is_finite && (self.random.chance(65) || !indices.is_empty());
+        let name = self.name("v");
         self.variables.push(Variable { name, owner, indices, ty, is_optional });
     }
 

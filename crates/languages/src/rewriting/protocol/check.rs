@@ -1,13 +1,14 @@
 //! Checks a protocol by searching its instances in order of size.
 //!
 //! One pass serves all properties, and ends when all are decided. For selected instances, the pass is exhaustive. For
-//! all sizes, it has a fixed allowance of states, and then gives the properties that remain open to the other methods.
+//! all sizes, a short pass comes first. The prover gets the properties that remain open, and a long pass those that it
+//! does not prove.
 
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
 use paramcheck_explore::result::Limits;
 use paramcheck_interface::{
-    Advice, CheckResult, CheckedBy, Checker, Decided, Detail, Extent, Failure, Options, Proof, Property,
+    Advice, Bug, CheckResult, CheckedBy, Checker, Decided, Detail, Extent, Failure, Options, Proof, Property,
     PropertyId, Reason, Status, Unknown,
 };
 use paramcheck_model::system::System;
@@ -35,6 +36,9 @@ use crate::rewriting::{sizes, words};
 
 /// The default number of states that the search for counterexamples visits, over all sizes.
 const SWEEP_STATES: usize = 300_000;
+
+/// The number of states that the search visits before the prover runs.
+const SHORT_SWEEP_STATES: usize = 10_000;
 
 /// The number of states that preparing an instance counts as, in addition to one per command and slot.
 const INSTANCE_COST: usize = 100;
@@ -67,9 +71,24 @@ pub(super) struct Task<'a> {
     pub(super) result: Option<Decided>,
     /// The limit that stopped the search, and the size at which it did.
     pub(super) limit: Option<(Unknown, usize)>,
+    /// The outcome of the search for a proof, if there was one.
+    pub(super) attempt: Option<Attempt>,
 }
 
-impl Task<'_> {
+/// The outcome of a search for a proof for all sizes.
+#[derive(Clone)]
+pub(super) enum Attempt {
+    /// The property is proved, with this result.
+    Proved(Box<CheckResult>),
+    /// No proof was found, for these reasons.
+    Failed { remarks: Vec<String>, details: Vec<Detail> },
+}
+
+impl<'a> Task<'a> {
+    pub(super) fn new(property: &'a Property, goal: &'a Goal) -> Self {
+        Task { property, goal, result: None, limit: None, attempt: None }
+    }
+
     fn is_open(&self) -> bool {
         self.result.is_none() && self.limit.is_none()
     }
@@ -105,10 +124,11 @@ impl Checker for Sweep<'_> {
         let allowance = (!is_exhaustive).then(|| self.options.max_states.unwrap_or(SWEEP_STATES));
 
         let mut tasks: Vec<_> = properties.iter().map(|&id| self.task(id)).try_collect()?;
-        let totals = self.pass(&selected, allowance, &mut tasks, budget)?;
-        let is_typed = |task: &Task<'_>| {
-            matches!(task.goal, Goal::Safety(Violation::Fault)) && !model.protocol.can_fault()
+        let totals = match allowance {
+            Some(allowance) => self.search_and_prove(&selected, allowance, &mut tasks, budget)?,
+            None => self.pass(&selected, None, &mut tasks, budget)?,
         };
+        let is_typed = |task: &Task<'_>| self.is_typed(task);
         let covered = tasks.iter().filter_map(|task| task.limit.as_ref()).map(|(_, size)| size - 1).min();
         let components =
             covered.map_or_else(|| selected.components(system), |size| sizes::up_to(system, size));
@@ -123,9 +143,16 @@ impl Checker for Sweep<'_> {
             true => self.never_enabled(&totals, covered.is_none_or(|size| size > smallest)),
             false => Vec::new(),
         };
-        let conclude = |task: Task<'_>| {
-            if let Some(result) = task.result {
-                return result;
+        let conclude = |mut task: Task<'_>| {
+            match (task.result.take(), &task.attempt) {
+                (Some(Ok(_)), Some(Attempt::Proved(_))) => {
+                    return Err(Bug::new(format!(
+                        "`{}` has a proof and a counterexample",
+                        task.property.name
+                    )));
+                }
+                (Some(result), _) => return result,
+                (None, _) => {}
             }
             let mut result = match &task.limit {
                 None if is_exhaustive && totals.has_initial_state => {
@@ -134,13 +161,17 @@ impl Checker for Sweep<'_> {
                 _ if is_typed(&task) && totals.has_initial_state => {
                     self.result(&task, Proof::new("by the types", CheckedBy::None).into())
                 }
-                _ => {
-                    let unknown = self.unknown(&task, &selected, allowance.is_some());
-                    match self.prover.as_ref().filter(|_| totals.has_initial_state) {
-                        Some(prover) => prover.prove(self, &task, unknown, budget)?,
-                        None => unknown,
+                _ => match task.attempt.clone() {
+                    Some(Attempt::Proved(result)) => *result,
+                    attempt => {
+                        let mut unknown = self.unknown(&task, &selected, allowance.is_some());
+                        if let Some(Attempt::Failed { remarks, details }) = attempt {
+                            unknown.remarks.extend(remarks);
+                            unknown.details.extend(details);
+                        }
+                        unknown
                     }
-                }
+                },
             };
             if let Status::Proved { .. } = result.status {
                 budget.progress.record(&task.property.name, Outcome::Proved);
@@ -167,7 +198,51 @@ impl Checker for Sweep<'_> {
 impl<'a> Sweep<'a> {
     pub(super) fn task(&self, id: PropertyId) -> Result<Task<'a>, Failure> {
         let (property, goal) = self.model.get(id)?;
-        Ok(Task { property, goal, result: None, limit: None })
+        Ok(Task::new(property, goal))
+    }
+
+    /// Whether the property is `fault`, and holds by the types.
+    fn is_typed(&self, task: &Task<'_>) -> bool {
+        matches!(task.goal, Goal::Safety(Violation::Fault)) && !self.model.protocol.can_fault()
+    }
+
+    /// Whether a search of all sizes has nothing left to do for `task`. It goes on for a proved property while some
+    /// action has not been enabled, so that the warning about such actions is reliable.
+    fn is_settled(&self, task: &Task<'_>, totals: &Totals) -> bool {
+        let is_tested = self.model.dialect.is_imported || totals.was_enabled.iter().all(|was| *was);
+        task.result.is_some()
+            || self.is_typed(task) && totals.has_initial_state
+            || matches!(task.attempt, Some(Attempt::Proved(_))) && is_tested
+    }
+
+    /// Decides the tasks for all sizes. `allowance` limits the states of the long pass.
+    fn search_and_prove(
+        &self,
+        selected: &Selected,
+        allowance: usize,
+        tasks: &mut [Task<'_>],
+        budget: &Budget,
+    ) -> Result<Totals, Failure> {
+        let mut totals = Totals::default();
+        for allowance in [allowance.min(SHORT_SWEEP_STATES), allowance].into_iter().dedup() {
+            let has_fault = totals.has_fault;
+            tasks.iter_mut().for_each(|task| task.limit = None);
+            totals = self.pass(selected, Some(allowance), tasks, budget)?;
+            totals.has_fault |= has_fault;
+            if let Some(prover) = self.prover.as_ref().filter(|_| totals.has_initial_state) {
+                let is_new = |task: &&mut Task<'_>| task.result.is_none() && task.attempt.is_none();
+                for task in tasks.iter_mut().filter(is_new).filter(|task| !self.is_typed(task)) {
+                    if let Err(bug) = prover.prove(self, task, budget) {
+                        task.result = Some(Err(bug));
+                    }
+                }
+            }
+            let is_done = |task: &Task<'_>| task.limit.is_none() || self.is_settled(task, &totals);
+            if budget.check().is_err() || tasks.iter().all(is_done) {
+                break;
+            }
+        }
+        Ok(totals)
     }
 
     /// Searches the `selected` instances until every task is decided. `allowance` limits the states of all instances
@@ -185,11 +260,7 @@ impl<'a> Sweep<'a> {
             ..Totals::default()
         };
         let mut instances = selected.all(&model.core.system, model.signature());
-        // If the types exclude faults, it suffices for that property to have seen an initial state.
-        let is_idle = |task: &Task<'_>, totals: &Totals| {
-            let is_fault = matches!(task.goal, Goal::Safety(Violation::Fault));
-            is_fault && totals.has_initial_state && allowance.is_some() && !model.protocol.can_fault()
-        };
+        let is_idle = |task: &Task<'_>, totals: &Totals| allowance.is_some() && self.is_settled(task, totals);
         while tasks.iter().any(|task| task.is_open() && !is_idle(task, &totals)) {
             let left =
                 allowance.map(|allowance| allowance.saturating_sub(totals.cost) / (1 + totals.branching));
@@ -228,12 +299,9 @@ impl<'a> Sweep<'a> {
         // A condition that never holds keeps the search going.
         let never =
             Goal::Safety(Violation::Condition(Expr::condition(ExprKind::Constant(0), Span::default())));
-        let counter = Task { property: &self.model.properties[0], goal: &never, result: None, limit: None };
-        let mut all = tasks
-            .iter()
-            .map(|task| Task { result: None, limit: None, ..*task })
-            .chain([counter])
-            .collect_vec();
+        let counter = Task::new(&self.model.properties[0], &never);
+        let mut all =
+            tasks.iter().map(|task| Task::new(task.property, task.goal)).chain([counter]).collect_vec();
         let totals = self.pass(selected, Some(allowance), &mut all, budget)?;
         let incomplete = all.pop().and_then(|counter| counter.limit).map(|(limit, _)| limit);
         for (task, done) in tasks.iter_mut().zip(all) {
@@ -312,7 +380,7 @@ impl<'a> Sweep<'a> {
         remarks.into_iter().flatten().map(str::to_owned).collect()
     }
 
-    fn result(&self, task: &Task<'_>, status: Status) -> CheckResult {
+    pub(super) fn result(&self, task: &Task<'_>, status: Status) -> CheckResult {
         let mut scope = relevant_scope(self.model.scope(), task.property);
         if let Goal::Temporal(temporal) = task.goal {
             scope.settings.fairness = self.model.stated_fairness(temporal);

@@ -24,7 +24,7 @@ use paramcheck_text::source::SourceFile;
 use paramcheck_verdict::protocol::Violation;
 use paramcheck_verdict::{EngineChoice, Proved, Status, Tuning, decide};
 
-use super::check::{Sweep, Task};
+use super::check::{Attempt, Sweep, Task};
 use super::{Goal, ProtocolModel};
 use crate::concrete::relevant_scope;
 use crate::rewriting::certificate::{self, Document};
@@ -33,7 +33,7 @@ use crate::rewriting::loaded::{self, Core};
 use crate::rewriting::{checker, formula, safety, words};
 
 /// The work limit of the direct engine for one property, in budget checks.
-const MAX_WORK: u64 = 100_000;
+const MAX_WORK: u64 = 30_000;
 
 /// The maximum number of states that an engine visits in one instance of the product.
 const MAX_STATES: usize = 10_000;
@@ -61,34 +61,34 @@ impl Prover {
         })
     }
 
-    /// Tries to decide a safety property whose result so far is `unknown`. If that fails, returns `unknown` with the
-    /// reason as a remark.
-    pub(super) fn prove(
-        &self,
-        sweep: &Sweep<'_>,
-        task: &Task<'_>,
-        mut unknown: CheckResult,
-        budget: &Budget,
-    ) -> Result<CheckResult, Bug> {
-        let Goal::Safety(violation) = task.goal else { return Ok(unknown) };
+    /// Tries to decide a safety property, and records the outcome in `task`.
+    pub(super) fn prove(&self, sweep: &Sweep<'_>, task: &mut Task<'_>, budget: &Budget) -> Result<(), Bug> {
+        let Goal::Safety(violation) = task.goal else { return Ok(()) };
         budget.progress.enter(Phase::Proving);
         let product = match product_for(sweep.model, task.property, violation, budget) {
             Ok(product) => product,
-            Err(NoProduct::Stopped(_)) => return Ok(unknown),
+            Err(NoProduct::Stopped(_)) => return Ok(()),
             Err(reason) => {
-                unknown.remarks.push(format!("no proof was attempted, because {reason}"));
-                return Ok(unknown);
+                let remarks = vec![format!("no proof was attempted, because {reason}")];
+                task.attempt = Some(Attempt::Failed { remarks, details: Vec::new() });
+                return Ok(());
             }
         };
         let bounded = if self.is_bounded { budget.with_work(MAX_WORK) } else { budget.clone() };
         let tuning = Tuning { budget: bounded, ..self.tuning.clone() };
         let status = decide(&product.system, &product.system.errors.as_slice()[0], &tuning)?.status;
         let remark = match status {
-            Status::Proved(proved) => return Ok(proof(task.property, &product.system, proved, unknown)),
+            Status::Proved(proved) => {
+                task.attempt = Some(Attempt::Proved(Box::new(proof(sweep, task, &product.system, proved))));
+                return Ok(());
+            }
             Status::Violated(reached) => {
                 let tree = Product::project(&sweep.model.protocol, &reached.tree);
                 match search(sweep, task, tree, budget) {
-                    Some(Task { result: Some(result), .. }) => return result,
+                    Some(Task { result: result @ Some(_), .. }) => {
+                        task.result = result;
+                        return Ok(());
+                    }
                     Some(Task { limit: None, .. }) if product.is_exact => {
                         let name = &task.property.name;
                         return Err(Bug::new(format!(
@@ -110,9 +110,8 @@ impl Prover {
             }
             Status::Unknown(unresolved) => format!("the search for a proof stopped: {}", unresolved.why.text),
         };
-        unknown.remarks.push(remark);
-        unknown.details.push(size(&product.system));
-        Ok(unknown)
+        task.attempt = Some(Attempt::Failed { remarks: vec![remark], details: vec![size(&product.system)] });
+        Ok(())
     }
 }
 
@@ -133,7 +132,7 @@ fn product_for(
 /// Searches the instance of `tree` for a counterexample. Returns `None` if the instance cannot be built.
 fn search<'a>(sweep: &Sweep<'_>, task: &Task<'a>, tree: RewritingTree, budget: &Budget) -> Option<Task<'a>> {
     let selected = Selected::One(Box::new(Instance::unfold(&sweep.model.core.system, tree, budget).ok()?));
-    let mut tasks = [Task { property: task.property, goal: task.goal, result: None, limit: None }];
+    let mut tasks = [Task::new(task.property, task.goal)];
     let allowance = sweep.options.max_states.unwrap_or(Tuning::default().max_states);
     sweep.pass(&selected, Some(allowance), &mut tasks, budget).ok()?;
     tasks.into_iter().next()
@@ -145,8 +144,8 @@ fn size(system: &System) -> Detail {
     Detail::verbose("product", words::listed(&sizes.collect_vec()))
 }
 
-/// Returns the result for a proof. It has the scope of `unknown`.
-fn proof(property: &Property, system: &System, proved: Proved, unknown: CheckResult) -> CheckResult {
+/// Returns the result for a proof on the product `system`.
+fn proof(sweep: &Sweep<'_>, task: &Task<'_>, system: &System, proved: Proved) -> CheckResult {
     let (proof, size) = (safety::proof(&proved), size(system));
     let mut explanation = vec![format!(
         "the variables that can affect the property were multiplied out, which gives {}",
@@ -159,13 +158,9 @@ fn proof(property: &Property, system: &System, proved: Proved, unknown: CheckRes
         None => "no combination of these states violates the property".to_owned(),
     });
     let details = safety::proof_details(&proved).into_iter().chain([size]).collect();
-    let certificate = proved.certificate.map(|own| Certificate { formula: error_text(property), ..own });
+    let certificate = proved.certificate.map(|own| Certificate { formula: error_text(task.property), ..own });
     let evidence = Arc::new(Evidence { certificate, explanation });
-    CheckResult {
-        details,
-        evidence: Some(evidence),
-        ..CheckResult::new(property.clone(), unknown.scope, proof.into())
-    }
+    CheckResult { details, evidence: Some(evidence), ..sweep.result(task, proof.into()) }
 }
 
 /// Returns the error condition of a property, as a certificate states it.

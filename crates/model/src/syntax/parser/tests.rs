@@ -141,7 +141,7 @@ fn an_error_in_a_formula_over_components_leaves_the_rest() {
 
 #[test]
 fn an_error_in_one_item_leaves_the_others() {
-    repaired("system P Q R; A() <- B();", &["E0111"], "A() <- B();");
+    repaired("system P Q R; A() <- B();", &["E0110"], "A() <- B();");
     repaired("A() <- * B(); C() <- D();", &["E0110"], "C() <- D();");
     repaired("A( <- ) B() C() <- D();", &["E0110"], "C() <- D();");
     repaired("error e = (#a >= ; component C { }", &["E0110"], "component C { }");
@@ -414,7 +414,7 @@ fn errors_in_other_notations_get_a_count_as_a_hint() {
         ("#(busy) >= 2", "E0110", "`#busy`"),
         ("#{Node.busy} >= 2", "E0110", "`#Node.busy`"),
         ("#busy", "E0122", "`#busy >= 2`"),
-        ("#busy > #idle", "E0122", "counts cannot be compared"),
+        ("#busy > #idle", "E0122", "compare each count with a number"),
     ] {
         let help = help(formula);
         assert!(help.starts_with(code) && help.contains(count), "{formula}: {help}");

@@ -110,8 +110,8 @@ fn an_unclosed_comment_is_reported_once() {
 
 #[test]
 fn junk_is_merged_and_reported_once() {
-    assert_eq!(tokens("a @$?b"), [(TokenKind::Name, "a"), (TokenKind::Junk, "@$?"), (TokenKind::Name, "b"),]);
-    assert_eq!(messages("a @$?b"), ["invalid text `@$?`"]);
+    assert_eq!(tokens("a @$@b"), [(TokenKind::Name, "a"), (TokenKind::Junk, "@$@"), (TokenKind::Name, "b"),]);
+    assert_eq!(messages("a @$@b"), ["invalid text `@$@`"]);
     assert_eq!(messages("/ ::= '$/"), ["invalid text `/`", "invalid text `::=`", "invalid text `'$/`"]);
     // A comment ends a run of invalid characters.
     assert_eq!(tokens("$// c"), [(TokenKind::Junk, "$")]);
@@ -140,7 +140,7 @@ fn arrows_and_colons_are_distinguished() {
             .map(TokenKind::Symbol)
             .collect();
     assert_eq!(kinds("<=> => <= <- > : ~ ~=")[..8], symbols);
-    assert_eq!(messages("a := b ::= c :- d : e").len(), 3);
+    assert_eq!(messages("a := b ::= c :- d : e").len(), 2);
 }
 
 #[test]
