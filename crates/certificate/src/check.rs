@@ -30,10 +30,12 @@
 //! 13. [`terms`]: structural formulas.
 //! 14. [`pairs`]: lemmas (exclusive views).
 //! 15. [`cases`]: proofs by cases.
-//! 16. [`live`]: liveness properties. It also uses [`check`], the function in this file that puts the others together.
+//! 16. [`clauses`]: proofs by clauses, for models with variables. It uses [`check`] for initial states.
+//! 17. [`live`]: liveness properties. It also uses [`check`], the function in this file that puts the others together.
 
 mod base;
 mod cases;
+pub mod clauses;
 mod closure;
 mod extension;
 mod formula;
@@ -119,7 +121,7 @@ fn check_header(system: &System, error: &NamedError, certificate: &Certificate) 
 }
 
 /// Compares header fields, each given as name, actual value and expected value.
-fn compare(fields: [(&'static str, String, String); 5]) -> Result<(), Rejection> {
+fn compare<const N: usize>(fields: [(&'static str, String, String); N]) -> Result<(), Rejection> {
     for (field, found, expected) in fields {
         if found != expected {
             return Err(Rejection::Header { field, found, expected });

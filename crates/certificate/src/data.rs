@@ -14,6 +14,7 @@
 //! that satisfies all invariants is an error. `docs/internals/certificates.md` gives an example, the checked
 //! conditions and the soundness argument.
 
+pub mod clauses;
 pub mod live;
 pub mod pairs;
 pub mod terms;

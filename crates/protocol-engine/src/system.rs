@@ -87,6 +87,16 @@ impl ProtocolSystem {
     /// # Errors
     /// See [`NoSystem`].
     pub fn new(instance: &Instance<'_>, max_states: usize, budget: &Budget) -> Result<Self, NoSystem> {
+        let mut system = ProtocolSystem::without_initial_states(instance, budget)?;
+        system.initial = system.initial_states(&ground::initial(instance, budget)?, max_states)?;
+        Ok(system)
+    }
+
+    /// Grounds `instance` for a caller that brings its own initial states.
+    ///
+    /// # Errors
+    /// The instance is too large, or the budget is exhausted.
+    pub fn without_initial_states(instance: &Instance<'_>, budget: &Budget) -> Result<Self, NotBuilt> {
         let values: IndexVec<SlotId, Values> =
             instance.slots.indices().map(|slot| Values::of(instance, instance.slot_type(slot))).collect();
         let mut sorts: IndexVec<SortId, _> = instance
@@ -118,7 +128,7 @@ impl ProtocolSystem {
         let is_sorted = values.iter().map(|values| matches!(values, Values::Sort { .. })).collect();
         let (mut commands, mut compiled, mut conditions) = (Vec::new(), Vec::new(), Vec::new());
         for command in ground::commands(instance, budget)? {
-            budget.check().map_err(NotBuilt::from)?;
+            budget.check()?;
             let (condition, rest) = split_guard(&command.guard, &values);
             if condition.iter().all(|(_, allowed)| !allowed.is_empty()) {
                 compiled.push(Compiled::new(&command, rest, &is_sorted));
@@ -126,9 +136,9 @@ impl ProtocolSystem {
                 commands.push(command);
             }
         }
-        let cubes = Cubes::new(&layout, &conditions, budget).map_err(NotBuilt::from)?;
+        let cubes = Cubes::new(&layout, &conditions, budget)?;
         let cubes = cubes.unwrap_or_else(|| unreachable!("only small fields are tested"));
-        let mut system = ProtocolSystem {
+        Ok(ProtocolSystem {
             layout,
             commands,
             compiled,
@@ -137,9 +147,7 @@ impl ProtocolSystem {
             is_sorted,
             initial: Vec::new(),
             budget: budget.clone(),
-        };
-        system.initial = system.initial_states(&ground::initial(instance, budget)?, max_states)?;
-        Ok(system)
+        })
     }
 
     fn initial_states(&self, command: &Command, max_states: usize) -> Result<Vec<Packed>, NoSystem> {
@@ -205,6 +213,26 @@ impl ProtocolSystem {
             }
         }
         expanded
+    }
+
+    /// Calls `each` on the targets of a command, without the conjuncts of its guard that `is_ignored` selects.
+    pub fn force(
+        &self,
+        from: &Packed,
+        action: Action,
+        is_ignored: impl Fn(&[SlotId]) -> bool,
+        each: &mut impl FnMut(Packed) -> ControlFlow<()>,
+    ) {
+        let (command, mut scratch) = (&self.commands[action as usize], Scratch::default());
+        let slots = |conjunct: &Expression| {
+            variables(conjunct).into_iter().filter(|own| *own < self.is_sorted.len()).map(SlotId::new).collect_vec()
+        };
+        let kept = command.guard.iter().filter(|conjunct| !is_ignored(&slots(conjunct)));
+        let compiled = Compiled::new(command, kept.cloned().collect(), &self.is_sorted);
+        self.enter(from, &mut scratch);
+        let _ = self.outcomes(command, &compiled, from, &mut scratch, &mut |target| {
+            target.map_or(ControlFlow::Continue(()), &mut *each)
+        });
     }
 
     /// Whether the instance has an initial state.

@@ -13,3 +13,4 @@ pub mod model;
 pub mod product;
 pub mod semantics;
 pub mod temporal;
+pub mod theory;

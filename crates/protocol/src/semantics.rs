@@ -212,6 +212,17 @@ impl<'a> Interpreter<'a> {
         }
     }
 
+    /// Whether the slots of `partial` that are set leave room for the `init` conditions to hold.
+    ///
+    /// # Errors
+    /// An `init` condition has a fault, or the budget is exhausted.
+    pub fn may_be_initial(&self, partial: &State) -> Result<bool, Halt> {
+        match Evaluator::new(self, partial, &[]).conjunction(&self.instance.protocol.initial) {
+            Err(Halt::Unset) => Ok(true),
+            other => other,
+        }
+    }
+
     /// Calls `each` with every initial state that completes `partial`, until it returns `false`. Equivalent states
     /// may be repeated.
     ///
@@ -222,11 +233,7 @@ impl<'a> Interpreter<'a> {
         // For each slot that has been set, its remaining values.
         let (mut state, mut remaining) = (partial.clone(), Vec::new());
         loop {
-            let is_possible =
-                match Evaluator::new(self, &state, &[]).conjunction(&self.instance.protocol.initial) {
-                    Err(Halt::Unset) => true,
-                    other => other?,
-                };
+            let is_possible = self.may_be_initial(&state)?;
             match unset.get(remaining.len()) {
                 _ if !is_possible => {}
                 Some(&slot) => remaining.push(self.initial_values(slot, &state)?.into_iter()),

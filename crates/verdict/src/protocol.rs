@@ -4,6 +4,7 @@
 //! the steps their arguments and keeps the identity of opaque and ordered values. A run that the reference semantics
 //! cannot follow, or that does not end in a violation, is an internal error. Proofs are not rechecked.
 
+pub mod clauses;
 pub mod foreign;
 pub mod temporal;
 

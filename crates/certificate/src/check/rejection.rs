@@ -73,6 +73,9 @@ pub enum Rejection {
         /// The failure.
         fault: Box<Fault>,
     },
+    /// A proof by clauses is malformed or fails.
+    #[error("{0}")]
+    Clauses(String),
     /// A liveness proof assumes more fairness for a net transition than is granted.
     #[error("the certificate assumes more fairness than is granted, for {transition} in rule {rule}")]
     Fairness {
@@ -81,10 +84,10 @@ pub enum Rejection {
         /// The transitions of the participants.
         transition: String,
     },
-    /// A safety proof that a liveness proof depends on fails.
+    /// A safety proof that another proof depends on fails.
     #[error("{field}: {reason}")]
     Safety {
-        /// `never_proof` or `ending`.
+        /// `never_proof`, `ending` or `start`.
         field: &'static str,
         /// The failure.
         reason: Box<Rejection>,

@@ -125,6 +125,15 @@ impl Protocol {
         if ty.is_optional { name + "?" } else { name }
     }
 
+    /// Formats a value of a finite type.
+    pub fn constant_name(&self, ty: &Type, value: i64) -> String {
+        match ty.domain {
+            Domain::Bool => (value != 0).to_string(),
+            Domain::Enumeration(_) => self.symbol(value).to_owned(),
+            _ => value.to_string(),
+        }
+    }
+
     /// Returns the name of a value of an enumeration.
     pub fn symbol(&self, value: i64) -> &str {
         &self.symbols[SymbolId::new(value as usize)]

@@ -15,9 +15,7 @@ impl Instance<'_> {
     /// two others has a fraction, as in `Id#1.5`.
     pub fn value_name(&self, ty: &Type, value: i64) -> String {
         match &ty.domain {
-            Domain::Bool => (value != 0).to_string(),
-            Domain::Range { .. } => value.to_string(),
-            Domain::Enumeration(_) => self.protocol.symbol(value).to_owned(),
+            Domain::Bool | Domain::Range { .. } | Domain::Enumeration(_) => self.protocol.constant_name(ty, value),
             Domain::Sort(sort) if value != NONE => {
                 format!("{}#{}", self.protocol.sorts[*sort].name, value as f64 / UNIT as f64)
             }

@@ -1,0 +1,167 @@
+//! Checks a proof by clauses against the first-order theory of a model. It shares no code with the search.
+//!
+//! 1. **Start.** Every initial state in a clause's cube is in a start cube, and each of these has a certificate.
+//! 2. **Steps.** Every pre-image of every clause is covered by the clauses.
+//! 3. **Error.** The error states are covered. For a deadlock, the splits help.
+//!
+//! `read` resolves names, `tableau` turns formulas into cubes, and `cover` decides whether clauses cover a cube.
+
+mod cover;
+mod read;
+mod tableau;
+
+use paramcheck_logic::cube::{Cube, element};
+use paramcheck_logic::formula::{Atom, FALSE, Formula, NONE, TRUE};
+use paramcheck_logic::proof::{Cases, Proof};
+use paramcheck_logic::skeleton::Skeleton;
+use paramcheck_logic::theory::{Goal, Step, Theory};
+use paramcheck_text::limits::Budget;
+
+use super::{FORMAT, Rejection, compare};
+use crate::data::clauses::{ClauseCertificate, KIND};
+use crate::data::VERSION;
+use cover::Clauses;
+pub use read::read;
+use tableau::{Branch, Tableau};
+
+/// The maximum number of nested splits on witness variables.
+const MAX_SPLITS: usize = 2;
+
+fn reject<T>(problem: impl Into<String>) -> Result<T, Rejection> {
+    Err(Rejection::Clauses(problem.into()))
+}
+
+/// Checks that `certificate` proves that no instance of `theory` reaches `goal`, whose name is `name`.
+///
+/// # Errors
+/// A [`Rejection`] that names the first failure.
+pub fn check(theory: &Theory, name: &str, goal: &Goal, certificate: &ClauseCertificate, budget: &Budget) -> Result<(), Rejection> {
+    compare([
+        ("format", certificate.format.clone(), FORMAT.to_owned()),
+        ("version", certificate.version.to_string(), VERSION.to_string()),
+        ("kind", certificate.kind.clone(), KIND.to_owned()),
+        ("error", certificate.error.clone(), name.to_owned()),
+    ])?;
+    let (theory, proof) = read(theory, certificate)?;
+    let skeleton = (!proof.starts.is_empty()).then(|| Skeleton::new(&theory));
+    for ((cube, start), skeleton) in proof.starts.iter().zip(&certificate.start).zip(skeleton.iter().cycle()) {
+        super::check(&skeleton.system, &skeleton.error(&theory, cube), &start.certificate, budget).map_err(|reason| match reason {
+            Rejection::Stopped(_) => reason,
+            _ => Rejection::Safety { field: "start", reason: Box::new(reason) },
+        })?;
+    }
+    Checker { tableau: Tableau { theory: &theory, budget } }.check(goal, &proof)
+}
+
+struct Checker<'a> {
+    tableau: Tableau<'a>,
+}
+
+impl Checker<'_> {
+    fn check(&self, goal: &Goal, proof: &Proof) -> Result<(), Rejection> {
+        let Tableau { theory, .. } = self.tableau;
+        let axioms: Vec<Cube> = theory.fields.indices().flat_map(|field| theory.axioms(field)).collect();
+        let (starts, mut clauses) = (Clauses::new(&proof.starts), Clauses::new(proof.clauses.iter().chain(&axioms)));
+        for (index, cube) in proof.clauses.iter().enumerate() {
+            if !self.covers(&starts, Branch::new(cube).with(cube.body()).with(theory.initial.clone()), 0)? {
+                return reject(format!("clause {index} may be false in an initial state"));
+            }
+            for step in &theory.steps {
+                if !self.preserves(&clauses, cube, step)? {
+                    return reject(format!("`{}` may violate clause {index}", step.name));
+                }
+            }
+        }
+        if !goal.is_deadlock && !proof.splits.is_empty() {
+            return reject("only a deadlock can have splits");
+        }
+        for (index, split) in proof.splits.iter().enumerate() {
+            if !self.covers(&clauses, Branch::new(&split.cube).with(split.cube.body()).with(self.cases(&split.by)), 0)? {
+                return reject(format!("split {index} has a case that is not covered"));
+            }
+            clauses.push(&split.cube);
+        }
+        match self.covers(&clauses, Branch::default().with(goal.condition.clone()), MAX_SPLITS)? {
+            true => Ok(()),
+            false => reject("the clauses do not exclude the error"),
+        }
+    }
+
+    /// Returns a formula that holds in every deadlock.
+    fn cases(&self, cases: &Cases) -> Formula {
+        let theory = self.tableau.theory;
+        match cases {
+            Cases::Disabled(step, arguments) => {
+                let step = &theory.steps[*step];
+                let names: Vec<_> = step.parameters.iter().filter(|(_, sort)| theory.is_component(*sort)).collect();
+                step.enabled.negated().renamed(&|name| names.iter().position(|own| own.0 == name).map_or(name, |own| arguments[own]))
+            }
+            Cases::Values(atom) => match theory.definition(atom) {
+                Some(definition) => Formula::any([atom.within(FALSE), definition]),
+                None => {
+                    let named = Formula::Target(element(paramcheck_logic::cube::MAX_ELEMENTS), atom.clone(), Formula::constant(true).into());
+                    Formula::any([atom.within(NONE), named])
+                }
+            },
+        }
+    }
+
+    /// Whether `clauses` cover the states from which `step` leads into `cube`.
+    fn preserves(&self, clauses: &Clauses, cube: &Cube, step: &Step) -> Result<bool, Rejection> {
+        let (body, before) = (cube.body(), self.tableau.before(step, &cube.body()));
+        if before == body {
+            return Ok(true);
+        }
+        for placed in self.tableau.place(Branch::new(cube), &step.parameters)? {
+            for branch in self.tableau.expand(placed.with(before.clone()))? {
+                // The states in the cube itself are covered by its clause.
+                if !self.tableau.implies(&branch, &body) && !self.covers(clauses, branch.with(step.guard.clone()), MAX_SPLITS)? {
+                    return Ok(false);
+                }
+            }
+        }
+        Ok(true)
+    }
+
+    /// Whether `clauses` cover all cases of `branch`, with at most `depth` nested splits on witness variables.
+    fn covers(&self, clauses: &Clauses, branch: Branch, depth: usize) -> Result<bool, Rejection> {
+        for case in self.tableau.saturate(branch)? {
+            let anchors = case.sorts.len();
+            if !self.covers_case(clauses, case, anchors, depth)? {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    /// Like [`Checker::covers`] for a saturated branch, whose first elements may be the anchors of a split.
+    ///
+    /// A witness variable can be assumed to be false once the cases in which it is true are covered.
+    fn covers_case(&self, clauses: &Clauses, mut branch: Branch, anchors: usize, depth: usize) -> Result<bool, Rejection> {
+        let tableau = &self.tableau;
+        'covering: while !clauses.cover(tableau, &branch)? {
+            for (depth, witness) in (0..depth).flat_map(|depth| self.witnesses(&branch, anchors).into_iter().map(move |it| (depth, it))) {
+                let is_true = tableau.theory.definition(&witness).into_iter().chain([witness.within(TRUE)]);
+                let mut cases = tableau.saturate(branch.clone().with(Formula::all(is_true)))?.into_iter();
+                if cases.find_map(|case| self.covers_case(clauses, case, anchors, depth).map(|is| (!is).then_some(())).transpose()).transpose()?.is_none() {
+                    branch.assume_false(&witness);
+                    continue 'covering;
+                }
+            }
+            return Ok(false);
+        }
+        Ok(true)
+    }
+
+    /// Returns the witness variables at the first elements of `branch` that it does not decide.
+    fn witnesses(&self, branch: &Branch, anchors: usize) -> Vec<Atom> {
+        use itertools::Itertools;
+        let fields = self.tableau.theory.fields.enumerate().filter(|(_, field)| field.witness().is_some());
+        let atoms = fields.flat_map(|(id, field)| {
+            let tuples = (0..anchors).permutations(field.arguments.len());
+            let fits = |tuple: &Vec<usize>| tuple.iter().zip(&field.arguments).all(|(own, sort)| Some(branch.sorts[*own]) == *sort);
+            tuples.filter(fits).map(move |tuple| Atom::new(id, tuple.into_iter().map(element)))
+        });
+        atoms.filter(|atom| !branch.mentions(atom)).collect()
+    }
+}

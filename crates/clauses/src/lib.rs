@@ -1,0 +1,132 @@
+//! The clause engine: infers inductive invariants that hold in all instances of a protocol.
+//!
+//! A *clause* says that a few components never look a certain way. The engine searches backward from the error states,
+//! generalizes each set of states that it meets as far as samples from small instances allow, and withdraws a guess
+//! when a real step refutes it. This is backward reachability with approximations (Conchon, Goel, Krstić, Mebsout and
+//! Zaïdi, FMCAD 2013), without restarts, and with relations and witness variables.
+//!
+//! [`prove`] takes the first-order theory of a protocol, and returns proofs and runs. Nothing here is trusted: the
+//! crate `certificate` checks the proofs, and the reference semantics replays the runs. `docs/internals/clauses.md`
+//! describes the method.
+//!
+//! Each module uses only those before it: `effort`, `cube`, `preimage`, `cover`, `samples`, `witnesses`, `search`,
+//! `strategy`.
+
+mod cover;
+mod cube;
+mod effort;
+mod preimage;
+mod samples;
+mod search;
+mod strategy;
+mod witnesses;
+
+use paramcheck_explore::system::{Action, Packed};
+use paramcheck_logic::cube::Cube;
+use paramcheck_logic::proof::Proof;
+use paramcheck_logic::theory::{Goal, StepId, Theory};
+use paramcheck_model::tree::RewritingTree;
+use paramcheck_protocol::instance::signature;
+use paramcheck_protocol::product;
+use paramcheck_protocol::theory::Translation;
+use paramcheck_text::limits::{Budget, Stop};
+
+use effort::Effort;
+use samples::Samples;
+use search::{Ending, Search};
+use strategy::Strategy;
+
+/// A safety property.
+#[derive(Clone, Debug)]
+pub struct Property<'a> {
+    /// The property in terms of the protocol.
+    pub source: product::Goal<'a>,
+    /// Its translation.
+    pub goal: Goal,
+}
+
+/// Decides claims about the initial states of all instances.
+pub trait TreeEngine {
+    /// Decides whether some instance starts in `cube`.
+    ///
+    /// # Errors
+    /// The budget is exhausted.
+    fn decide(&mut self, theory: &Theory, cube: &Cube) -> Result<Start, Stop>;
+}
+
+/// The result of [`TreeEngine::decide`].
+#[derive(Clone, Debug)]
+pub enum Start {
+    /// No instance starts in the cube.
+    Impossible,
+    /// This instance may.
+    Possible(RewritingTree),
+    /// The engine cannot tell.
+    Unknown,
+}
+
+/// The reason why the search has found no proof.
+#[derive(Clone, Debug)]
+pub enum Obstacle {
+    /// The error is reached if the guards of these steps are required of only a few components.
+    Blocked(Vec<StepId>),
+    /// The clauses grew, up to this cube.
+    Width(Cube),
+    /// No step is known to be enabled in this cube.
+    Deadlock(Cube),
+    /// A claim about the initial states or the architecture was neither proved nor refuted.
+    Start,
+    /// The search reached its limits on guesses and work.
+    Effort,
+}
+
+/// The result for one property.
+#[derive(Clone, Debug)]
+pub enum Outcome {
+    /// The property holds, if the proof is accepted.
+    Proved(Proof),
+    /// A random walk has violated the property.
+    Violated {
+        /// The instance.
+        tree: RewritingTree,
+        /// The states of its `ProtocolSystem`, each but the first with the command that leads to it.
+        run: Vec<(Option<Action>, Packed)>,
+    },
+    /// Neither was found.
+    Unknown(Obstacle),
+}
+
+/// The results of [`prove`].
+#[derive(Clone, Debug)]
+pub struct Outcomes {
+    /// The theory, with the witness variables that the results refer to.
+    pub theory: Theory,
+    /// The result for each property.
+    pub outcomes: Vec<Outcome>,
+    /// The size of the largest instance that was sampled.
+    pub size: usize,
+    /// The number of reachable samples.
+    pub samples: usize,
+}
+
+/// Tries to prove `properties` for all instances. Each serves as a lemma for the others. If the budget runs out, the
+/// results so far are returned.
+pub fn prove(translation: &Translation<'_>, properties: &[Property<'_>], tree_engine: &mut dyn TreeEngine, budget: &Budget) -> Outcomes {
+    let conditions = properties.iter().filter_map(|it| if let product::Goal::Condition(error) = it.source { Some(error) } else { None });
+    let samples = Samples::new(translation, signature(translation.protocol, conditions));
+    let mut strategy = Strategy::new(Search::new(samples, properties, tree_engine, Effort::new(budget)));
+    // The caller learns from the budget that it is exhausted.
+    let _ = strategy.run();
+    let Strategy { search: Search { theory, samples, .. }, endings, .. } = strategy;
+    let outcome = |ending| match ending {
+        Some(Ending::Proved(proof)) => Outcome::Proved(proof),
+        Some(Ending::Violated(hit)) => {
+            let instance = &samples.instances[hit.instance];
+            Outcome::Violated { tree: instance.net.tree().clone(), run: instance.run(hit.sample) }
+        }
+        Some(Ending::Failed(obstacle)) => Outcome::Unknown(obstacle),
+        None => Outcome::Unknown(Obstacle::Effort),
+    };
+    let (outcomes, count) = (endings.into_iter().map(outcome).collect(), samples.instances.iter().map(|it| it.count()).sum());
+    Outcomes { theory, outcomes, size: samples.size, samples: count }
+}

@@ -1,0 +1,270 @@
+//! Covers one duty, with new clauses if necessary, or else refutes the clause that it belongs to.
+
+use itertools::Itertools;
+use paramcheck_logic::formula::{FALSE, Formula, TRUE};
+use paramcheck_logic::proof::Cases;
+use paramcheck_logic::theory::{Meaning, StepId};
+use paramcheck_protocol::product::Goal;
+use paramcheck_protocol::semantics::Interpreter;
+use paramcheck_text::limits::Stop;
+
+use super::{DutyId, Ending, Interrupt, Origin, Role, Search};
+use crate::cover::{ClauseId, Cover, Escape};
+use crate::cube::{Cube, Literal, Pattern, Place, set_of};
+use crate::preimage::{Region, Scope};
+use crate::samples::{Among, Hit, SampleId, Sampled};
+use crate::{Obstacle, Start};
+
+/// The maximum number of nested splits on witness variables. The checker searches as deep.
+const MAX_SPLITS: usize = 2;
+
+/// The number of samples in a duty in which its step is tried.
+const MAX_HITS: usize = 12;
+
+/// The part of a duty that is being covered.
+#[derive(Clone, Copy)]
+pub(super) struct Context {
+    pub(super) owner: ClauseId,
+    pub(super) origin: Origin,
+    pub(super) is_deadlock: bool,
+    /// The number of elements that may be arguments of a witness variable.
+    anchors: usize,
+    /// The number of further nested splits.
+    pub(super) depth: usize,
+    /// Whether the search may add clauses and samples.
+    may_guess: bool,
+}
+
+impl Search<'_> {
+    /// Returns the clauses that cover a duty.
+    pub(super) fn discharge(&mut self, id: DutyId) -> Result<Vec<ClauseId>, Interrupt> {
+        let (owner, origin, mut region) = (self.duties[id].owner, self.duties[id].origin, self.duties[id].region.clone());
+        let is_deadlock = matches!(origin, Origin::Error(position) if self.properties[position].goal.is_deadlock);
+        let mut context = Context { owner, origin, is_deadlock, anchors: region.cube.sorts.len(), depth: MAX_SPLITS, may_guess: true };
+        if origin == Origin::Start {
+            return self.start(owner, &region.cube);
+        } else if is_deadlock {
+            self.add_enabled_cubes()?;
+            region.universals.clear();
+            (context.anchors, context.depth) = (usize::MAX, super::deadlock::MAX_SPLITS);
+        }
+        let used = self.close(context, region)?.unwrap_or_else(|| unreachable!("guessing covers the duty or interrupts"));
+        Ok(used.into_iter().unique().collect())
+    }
+
+    /// Shows that no instance starts in `cube`, which is a part of the cube of `owner`.
+    fn start(&mut self, owner: ClauseId, cube: &Cube) -> Result<Vec<ClauseId>, Interrupt> {
+        let cover = |own: &Self| own.cover(cube, own.starts.iter()).solve(&own.theory, &own.effort, cube);
+        if let Ok(used) = cover(self)? {
+            return Ok(used);
+        }
+        let theory = &self.theory;
+        let components_first = cube.components(theory).chain(cube.elements()).unique().collect_vec();
+        let whole = cube.select(theory, &components_first);
+        // The other literals hold in all initial states, or the tree engine cannot use them.
+        let is_relevant = |literal: &Literal| match &theory.fields[literal.place.field()].meaning {
+            Meaning::Variable { overrides, .. } => !overrides.is_empty() && !literal.place.is_reference(),
+            _ => true,
+        };
+        let claim = cube.filtered(is_relevant).without(theory, 0);
+        for is_last in [false, true] {
+            self.samples.construct(&self.theory, &whole, true, &self.effort)?;
+            if !self.samples.hits(&self.theory, &self.clauses[owner].pattern, Among::Untested, 1, &self.effort).is_empty() {
+                return Err(Interrupt::Refuted);
+            } else if !is_last && let Some(start) = self.exclude(claim.clone())? {
+                return Ok(vec![start]);
+            }
+        }
+        Err(Obstacle::Start.into())
+    }
+
+    /// Asks the tree engine whether an instance starts in `cube`. Returns the new clause if none does, and `None` if a
+    /// new instance that may do so has been opened.
+    pub(super) fn exclude(&mut self, cube: Cube) -> Result<Option<ClauseId>, Interrupt> {
+        self.effort.spend(100_000)?;
+        match self.tree_engine.decide(&self.theory, &cube.export())? {
+            Start::Impossible => {
+                let id = self.add(Role::Start, cube);
+                self.starts.push(id);
+                Ok(Some(id))
+            }
+            Start::Possible(tree) if self.samples.open(&tree, &self.effort)? => Ok(None),
+            Start::Possible(_) | Start::Unknown => Err(Obstacle::Start.into()),
+        }
+    }
+
+    /// Returns the clauses that cover `region`, or `None` if that would take a guess and none is allowed.
+    fn close(&mut self, context: Context, mut region: Region) -> Result<Option<Vec<ClauseId>>, Interrupt> {
+        let (mut used, mut is_first) = (Vec::new(), true);
+        loop {
+            let splits = self.splits.iter().filter(|_| context.is_deadlock);
+            let cover = self.cover(&region.cube, self.live.iter().chain(splits));
+            let escape = match cover.solve(&self.theory, &self.effort, &region.cube)? {
+                Ok(last) => return Ok(Some([used, last].concat())),
+                Err(_) if !context.may_guess && context.depth == 0 => return Ok(None),
+                Err(escape) => escape,
+            };
+            if context.may_guess && std::mem::take(&mut is_first) {
+                self.fire(context, &region.cube.without(&self.theory, 0), Among::Reachable)?;
+            }
+            let (escape, forced) = self.without_witnesses(context, &region.cube, &cover, escape)?;
+            // Only the last split may take a guess.
+            let depth = if context.is_deadlock { context.depth.min(1) } else { context.depth };
+            let mut covered = None;
+            for &witness in forced.iter().filter(|_| depth > 0) {
+                let literal = Literal { place: witness, mask: TRUE };
+                covered = self.split(Context { may_guess: false, depth, ..context }, &region, literal)?.map(|used| (literal, used));
+                if covered.is_some() {
+                    break;
+                }
+            }
+            let (literal, own) = match covered {
+                Some(covered) => covered,
+                None if !context.may_guess => return Ok(None),
+                None => match self.progress(context, &region, escape, &forced)? {
+                    Some(literal) => (literal, self.split(context, &region, literal)?.into_iter().flatten().collect()),
+                    None => continue,
+                },
+            };
+            used.extend(own);
+            if !region.cube.restrict(&self.theory, literal.negated()) {
+                return Ok(Some(used));
+            }
+        }
+    }
+
+    /// Sets the witness variables to false, except for those that the clauses then force to be true. Returns the new
+    /// escape and those variables.
+    fn without_witnesses(&self, context: Context, cube: &Cube, cover: &Cover, mut escape: Escape) -> Result<(Escape, Vec<Place>), Stop> {
+        let (theory, scope) = (&self.theory, Scope::of(cube));
+        let is_open = |place: &Place| {
+            let has_witness = |definition| self.expander().implies(cube, &definition, &scope, true);
+            place.arguments().all(|anchor| usize::from(anchor) < context.anchors)
+                && cube.get(*place) == u64::MAX
+                && !theory.definition(&place.atom()).is_some_and(has_witness)
+        };
+        let places = self.attempt.witnesses.iter().flat_map(|witness| cube.places(theory, *witness)).filter(is_open).collect_vec();
+        let (mut current, mut forced, mut open) = (cube.clone(), Vec::new(), vec![&places[..]]);
+        while let Some(some) = open.pop().filter(|some| !some.is_empty()) {
+            let mut next = current.clone();
+            some.iter().for_each(|&place| drop(next.restrict(theory, Literal { place, mask: FALSE })));
+            match (cover.solve(theory, &self.effort, &next)?, some) {
+                (Err(own), _) => (current, escape) = (next, own),
+                (Ok(_), &[only]) => forced.push(only),
+                (Ok(_), _) => open.extend([&some[some.len() / 2..], &some[..some.len() / 2]]),
+            }
+        }
+        Ok((escape, forced))
+    }
+
+    /// Returns the cases of `region` in which `literal` holds, each with a name for the witness or the target.
+    fn cases(&self, region: &Region, literal: Literal) -> Result<Vec<Region>, Stop> {
+        let (mut region, atom, expander) = (region.clone(), literal.place.atom(), self.expander());
+        if !region.cube.restrict(&self.theory, literal) {
+            return Ok(Vec::new());
+        }
+        let (scope, first) = (Scope::of(&region.cube), region.cube.elements().end);
+        let named = || Formula::Target(paramcheck_logic::cube::element(first.into()), atom.clone(), Formula::constant(true).into());
+        expander.instantiate(expander.expand(vec![region], &self.theory.definition(&atom).unwrap_or_else(named), &scope)?, first)
+    }
+
+    /// Covers the part of `region` in which `literal` holds, case by case.
+    fn split(&mut self, context: Context, region: &Region, literal: Literal) -> Result<Option<Vec<ClauseId>>, Interrupt> {
+        let mut used = Vec::new();
+        if context.may_guess { self.trace(&format!("split {:?} {}", literal.place.arguments().collect_vec(), self.theory.fields[literal.place.field()].name), &region.cube); } // TEMP
+        for case in self.cases(region, literal)? {
+            let Some(own) = self.close(Context { depth: context.depth - 1, ..context }, case)? else { return Ok(None) };
+            used.extend(own);
+        }
+        if let Some(cube) = region.cube.with(&self.theory, literal).filter(|_| context.is_deadlock) {
+            let id = self.add(Role::Split(Cases::Values(literal.place.atom()), used), cube);
+            self.splits.push(id);
+            return Ok(Some(vec![id]));
+        }
+        Ok(Some(used))
+    }
+
+    /// Deals with an escape from `region`. Either adds a clause or an instance, or returns the literal to split on.
+    fn progress(&mut self, context: Context, region: &Region, escape: Escape, forced: &[Place]) -> Result<Option<Literal>, Interrupt> {
+        let Some(leaf) = self.complete(&region.cube, escape)? else { return Ok(None) };
+        let pattern = Pattern::new(&self.theory, &leaf.cube);
+        let Some(hit) = self.samples.hits(&self.theory, &pattern, Among::All, 1, &self.effort).pop() else {
+            return self.guess(context, &leaf).map(|()| None);
+        };
+        self.fire(context, &leaf.cube, Among::Reachable)?;
+        if context.is_deadlock {
+            return self.deadlock_split(context, &leaf, &hit, forced).map(Some);
+        }
+        self.fire(context, &leaf.cube, Among::All)?;
+        // Some other component blocks the step. A witness may be one of the cube's elements, or contradict it.
+        let mut best = None;
+        for &place in forced.iter().filter(|_| context.depth > 0) {
+            let literal = Literal { place, mask: TRUE };
+            let cases = self.cases(region, literal)?.into_iter().map(|case| case.cube.without(&self.theory, 0));
+            let sampled = cases.filter(|cube| self.samples.intersect(&self.theory, cube, Among::All, &self.effort)).count();
+            best = best.filter(|(least, _)| *least <= sampled).or(Some((sampled, literal)));
+        }
+        best.map(|(_, literal)| Some(literal)).ok_or_else(|| self.haunt(context, &hit, &leaf.cube))
+    }
+
+    /// Interrupts if a sample in `cube` violates the duty's property, or has a successor in the duty's clause.
+    fn fire(&mut self, context: Context, cube: &Cube, among: Among) -> Result<(), Interrupt> {
+        let hits = self.samples.hits(&self.theory, &Pattern::new(&self.theory, cube), among, MAX_HITS, &self.effort);
+        for hit in hits.into_iter().unique_by(|hit| (hit.instance, hit.sample)) {
+            match context.origin {
+                Origin::Error(position) if self.violates(position, &hit)? => return Err(Interrupt::Ends(Box::new(Ending::Violated(hit)))),
+                Origin::Step(step) => self.step(context.owner, step, &hit)?,
+                Origin::Error(_) | Origin::Start => {}
+            }
+        }
+        Ok(())
+    }
+
+    fn is_in(&self, owner: ClauseId, instance: &Sampled, sample: SampleId) -> bool {
+        instance.contains(&self.theory, &self.clauses[owner].pattern, &instance.rows(Among::One(sample)), &self.effort)
+    }
+
+    /// Fires `step` in a sample, and interrupts if that refutes `owner`.
+    fn step(&mut self, owner: ClauseId, step: StepId, hit: &Hit) -> Result<(), Interrupt> {
+        let action = self.samples.translation.actions[step];
+        let successors = self.samples.instances[hit.instance].fire(hit.sample, action, &self.effort);
+        let instance = &self.samples.instances[hit.instance];
+        let Some(sample) = successors.into_iter().find(|sample| self.is_in(owner, instance, *sample)) else { return Ok(()) };
+        self.samples.instances[hit.instance].walk(sample, &mut self.samples.random, &self.effort);
+        self.samples.instances[hit.instance].retest(sample);
+        Err(Interrupt::Refuted)
+    }
+
+    /// Whether a sample is reachable and violates a property, according to the reference semantics.
+    fn violates(&self, position: usize, hit: &Hit) -> Result<bool, Stop> {
+        let own = &self.samples.instances[hit.instance];
+        if own.is_ghost(hit.sample) || self.properties[position].goal.is_deadlock && !own.is_dead(hit.sample) {
+            return Ok(false);
+        }
+        let (instance, state) = (own.instance(self.samples.translation, &self.effort)?, own.system.unpack(own.state(hit.sample)));
+        let interpreter = Interpreter::new(&instance, &self.effort.budget);
+        Ok(match self.properties[position].source {
+            Goal::Condition(error) => interpreter.holds(error, &state)? != Ok(false),
+            Goal::Fault => interpreter.steps(&state, &interpreter.known(&state))?.iter().any(|step| step.target.is_err()),
+        })
+    }
+
+    /// Gives up on the duty's clause although a sample in `cube` is blocked: strikes out the other components, and
+    /// fires the step. Returns the interrupt.
+    pub(super) fn haunt(&mut self, context: Context, hit: &Hit, cube: &Cube) -> Interrupt {
+        let (theory, effort, pattern) = (&self.theory, &self.effort, &self.clauses[context.owner].pattern);
+        let instance = &mut self.samples.instances[hit.instance];
+        let mut forced = instance.forced(hit.sample);
+        if std::env::var_os("TRACE").is_some_and(|v| v == "2") { eprintln!("  ghost"); } // TEMP
+        if let Origin::Step(step) = context.origin {
+            let present = set_of(hit.image[..cube.width(theory)].iter().copied());
+            let is_wanted = |own: &Sampled, sample| own.contains(theory, pattern, &own.rows(Among::One(sample)), effort);
+            if let Some(ghost) = instance.force(self.samples.translation, hit.sample, step, present, &is_wanted) {
+                instance.retest(ghost);
+                return Interrupt::Refuted;
+            }
+            forced.insert(0, step);
+        }
+        Obstacle::Blocked(forced).into()
+    }
+}

@@ -1,0 +1,18 @@
+//! Transition systems in first-order logic. One [`theory::Theory`] describes all instances of a model.
+//!
+//! The crate `protocol` translates a model to a theory. The crate `clauses` searches for an inductive invariant of the
+//! theory, and the crate `certificate` checks it. This crate has only the data that they exchange, and its meaning:
+//!
+//! - [`formula`]: guards, error conditions and updates;
+//! - [`theory`]: the sorts, the fields and the steps;
+//! - [`cube`]: sets of states, which clauses exclude;
+//! - [`proof`]: the clauses and case distinctions of a proof;
+//! - [`skeleton`]: the reduction of claims about initial states to the tree engine.
+//!
+//! All of it is part of the trusted base. `docs/internals/clauses.md` has the definitions and the soundness argument.
+
+pub mod cube;
+pub mod formula;
+pub mod proof;
+pub mod skeleton;
+pub mod theory;
