@@ -4,7 +4,7 @@
 
 use itertools::Itertools;
 use paramcheck_logic::formula::{FALSE, TRUE};
-use paramcheck_logic::theory::Theory;
+use paramcheck_logic::theory::{Meaning, Theory};
 use paramcheck_text::define_index;
 use paramcheck_text::limits::Stop;
 use smallvec::SmallVec;
@@ -189,7 +189,9 @@ fn refute(
     };
     implied.get_or_insert_with(|| cube.clone());
     let mut both = Reasons::default();
-    for branch in [choice.negated(), choice].into_iter().filter_map(|literal| cube.with(theory, literal)) {
+    // Most pairs of components have no link.
+    let is_no_link = choice.mask == FALSE && matches!(theory.fields[choice.place.field()].meaning, Meaning::Bound(_));
+    for branch in (if is_no_link { [choice, choice.negated()] } else { [choice.negated(), choice] }).into_iter().filter_map(|literal| cube.with(theory, literal)) {
         match refute(theory, effort, branch, open.clone(), implied)? {
             Err(escape) => return Ok(Err(escape)),
             Ok(reasons) if !reasons.places.contains(&choice.place) => return explain(reasons, &trail),

@@ -6,6 +6,7 @@
 
 mod instance;
 mod matching;
+mod novelty;
 
 use std::ops::ControlFlow;
 use std::rc::Rc;
@@ -111,6 +112,14 @@ impl<'a> Samples<'a> {
             })
         });
         hits
+    }
+
+    pub(crate) fn frequency(&self, theory: &Theory, pattern: &Pattern, effort: &Effort) -> u32 {
+        let own = self.instances.last().unwrap();
+        let (mut rows, mut n) = (own.rows(Among::Reachable), 0);
+        rows.truncate(40);
+        let _ = own.matches(theory, pattern, &[], &rows, effort, &mut |_, rows| { n = rows.iter().map(|r| r.bits.count_ones()).sum(); ControlFlow::Break(()) });
+        n
     }
 
     /// Whether some sample is in `cube`, whose values must be held by references.

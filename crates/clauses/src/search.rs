@@ -20,11 +20,17 @@ use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::Stop;
 
 use crate::cover::{ClauseId, Cover};
-use crate::cube::{Cube, Pattern};
+use crate::cube::{Cube, Elements, Pattern};
 use crate::effort::Effort;
 use crate::preimage::{Expander, Region};
 use crate::samples::{Among, Hit, Samples};
 use crate::{Obstacle, Property, TreeEngine};
+
+/// The number of steps of all walks above which growing clauses cause no further walks.
+const MAX_STEPS: usize = 50_000;
+
+/// The maximum number of steps that each instance gets after a wrong guess.
+const MAX_EXTRA_STEPS: usize = 150;
 
 define_index! {
     struct DutyId;
@@ -81,9 +87,10 @@ enum Role {
     Invariant,
     /// No initial state is in it, as the tree engine has shown.
     Start,
-    /// It is empty by the definition of this witness variable.
-    Axiom(FieldId),
-    /// No reachable deadlock is in it, by a case distinction and by these clauses.
+    /// It is empty by the definition of a witness variable.
+    Axiom,
+    /// No reachable state is in it, by a case distinction and by these clauses. If that involves enabled cubes, the claim
+    /// is only about deadlocks.
     Split(Cases, Vec<ClauseId>),
 }
 
@@ -112,6 +119,8 @@ struct Duty {
     owner: ClauseId,
     origin: Origin,
     region: Region,
+    /// The components that are the parameters of the step.
+    arguments: Elements,
     /// The clauses that cover it; `None` while it is open.
     used: Option<Vec<ClauseId>>,
 }
@@ -131,7 +140,7 @@ pub(crate) struct Search<'a> {
     /// The invariants and the axioms that covers may use.
     live: Vec<ClauseId>,
     starts: Vec<ClauseId>,
-    /// The splits that the cover of a deadlock may use.
+    /// The splits that the cover of an error may use.
     splits: Vec<ClauseId>,
     /// The properties of the attempt that have not ended.
     roots: Vec<ClauseId>,
@@ -221,7 +230,7 @@ impl<'a> Search<'a> {
         attempt.witnesses = known.chain(attempt.witnesses).unique().collect();
         for &witness in &attempt.witnesses {
             for axiom in self.theory.axioms(witness).collect_vec() {
-                let id = self.add(Role::Axiom(witness), Cube::import(&self.theory, &axiom));
+                let id = self.add(Role::Axiom, Cube::import(&self.theory, &axiom));
                 self.live.push(id);
             }
         }
@@ -244,9 +253,10 @@ impl<'a> Search<'a> {
                 }
                 Err(Interrupt::Refuted) => {
                     self.trace(&format!("refuted {:?}", self.duties[id].origin), &self.clauses[self.duties[id].owner].cube); // TEMP
-                    self.samples.explore(|steps| steps / 50, &self.effort)?;
+                    self.samples.explore(|steps| (steps / 50).min(std::env::var("X").map_or(MAX_EXTRA_STEPS, |x| x.parse().unwrap())), &self.effort)?;
                     self.purge();
                 }
+                Err(Interrupt::Ends(ending)) if self.has_second_thoughts(id, &ending)? => {}
                 Err(Interrupt::Ends(ending)) => {
                     let is_hit = |root: &mut ClauseId| self.support(*root).contains(&self.duties[id].owner);
                     let mut roots = self.roots.clone();
@@ -261,6 +271,19 @@ impl<'a> Search<'a> {
             }
         }
         Ok(())
+    }
+
+    /// If clauses have grown, walks some more, because a wrong guess may be the cause. Returns whether that has refuted a
+    /// clause that led to this duty.
+    fn has_second_thoughts(&mut self, id: DutyId, ending: &Ending) -> Result<bool, Stop> {
+        let steps: usize = self.samples.instances.iter().map(|instance| instance.steps).sum();
+        if !matches!(ending, Ending::Failed(Obstacle::Width(_))) || steps > MAX_STEPS {
+            return Ok(false);
+        }
+        self.samples.explore(|steps| 2 * steps, &self.effort)?;
+        self.purge();
+        self.schedule()?;
+        Ok(!self.clauses[self.duties[id].owner].is_needed)
     }
 
     /// Returns the clauses that `id` relies on directly.
@@ -289,8 +312,7 @@ impl<'a> Search<'a> {
             if self.clauses[id].is_needed || self.clauses[id].is_proved {
                 continue;
             } else if self.clauses[id].duties.is_none() {
-                let duties = self.new_duties(id)?.into_iter();
-                let duties = duties.map(|(origin, region)| self.duties.push(Duty { owner: id, origin, region, used: None }));
+                let duties = self.new_duties(id)?.into_iter().map(|duty| self.duties.push(duty));
                 self.clauses[id].duties = Some(duties.collect());
             }
             self.clauses[id].is_needed = true;
@@ -304,16 +326,20 @@ impl<'a> Search<'a> {
         Ok(())
     }
 
-    fn new_duties(&self, id: ClauseId) -> Result<Vec<(Origin, Region)>, Stop> {
+    fn new_duties(&self, id: ClauseId) -> Result<Vec<Duty>, Stop> {
         let (Clause { role, cube, .. }, expander) = (&self.clauses[id], self.expander());
         let (origin, formula) = match role {
             Role::Property(position) => (Origin::Error(*position), &self.properties[*position].goal.condition),
             Role::Invariant => (Origin::Start, &self.theory.initial),
-            Role::Start | Role::Axiom(_) | Role::Split(..) => return Ok(Vec::new()),
+            Role::Start | Role::Axiom | Role::Split(..) => return Ok(Vec::new()),
         };
-        let mut duties = expander.satisfying(cube, formula)?.into_iter().map(|region| (origin, region)).collect_vec();
+        let duty = |origin, region, arguments| Duty { owner: id, origin, region, arguments, used: None };
+        let mut duties = expander.satisfying(cube, formula)?.into_iter().map(|region| duty(origin, region, Elements::new())).collect_vec();
         for (step, own) in self.theory.steps.enumerate().filter(|_| origin == Origin::Start) {
-            duties.extend(expander.preimage(cube, own)?.into_iter().map(|(_, region)| (Origin::Step(step), region)));
+            let components = own.parameters.iter().filter(|(_, sort)| self.theory.is_component(*sort));
+            for (scope, region) in expander.preimage(cube, own)? {
+                duties.push(duty(Origin::Step(step), region, components.clone().map(|(name, _)| scope.get(*name)).collect()));
+            }
         }
         Ok(duties)
     }
@@ -351,7 +377,7 @@ impl<'a> Search<'a> {
     /// Returns the proof that consists of these clauses, without the invariants that the others cover.
     fn proof(&self, support: &BTreeSet<ClauseId>) -> Result<Proof, Stop> {
         let with_role = |role: Role| support.iter().copied().filter(move |id| self.clauses[*id].role == role);
-        let axioms = self.live.iter().filter(|id| matches!(self.clauses[**id].role, Role::Axiom(_)));
+        let axioms = self.live.iter().filter(|id| matches!(self.clauses[**id].role, Role::Axiom));
         let mut invariants = with_role(Role::Invariant).collect_vec();
         let size = |id: &ClauseId| Reverse((self.clauses[*id].cube.sorts.len(), self.clauses[*id].cube.literals.len()));
         for id in with_role(Role::Invariant).sorted_by_key(size) {

@@ -175,6 +175,7 @@ impl<'a> Strategy<'a> {
         let (witnesses, max_width) = (self.blockers(&[])?, self.max_width()?);
         let first = Attempt { witnesses, max_guesses: 1_500, max_work: WORK, max_width, is_bounded: false };
         let mut second = first.clone();
+        if std::env::var("V").is_ok_and(|v| v.contains('w')) { self.walk()?; } // TEMP
         if self.with_blockers(&mut second)?.iter().any(|obstacle| matches!(obstacle, Obstacle::Effort)) {
             self.walk()?;
             second = Attempt { max_guesses: 3_000, max_work: 4 * WORK, ..second };

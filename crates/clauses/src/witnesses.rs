@@ -137,13 +137,13 @@ pub(crate) fn landmarks(theory: &mut Theory, effort: &Effort) -> Proposed {
     all.into_iter().map(|(sort, body)| define(theory, effort, &[], &Formula::exists(element(0), sort, body))).flatten_ok().collect()
 }
 
-/// Returns, for each parameter of each step, "some component meets the conjuncts that are about it alone".
+/// Returns, for each parameter of each step, "some component passes the tests that are about it alone".
 pub(crate) fn candidates(theory: &mut Theory, effort: &Effort) -> Proposed {
     let mut all = Vec::new();
     for step in &theory.steps {
         let conjuncts = if let Formula::And(parts) = &step.enabled { parts } else { std::slice::from_ref(&step.enabled) };
         for &(name, sort) in step.parameters.iter().filter(|(_, sort)| theory.is_component(*sort)) {
-            let is_own = |part: &&Formula| !names(part).is_empty() && names(part).iter().all(|own| *own == name);
+            let is_own = |part: &&Formula| matches!(part, Formula::Test(..)) && names(part).into_iter().dedup().eq([name]);
             let body = Formula::all(conjuncts.iter().filter(is_own).cloned());
             all.extend((!body.is(true)).then(|| Formula::exists(name, sort, body)));
         }

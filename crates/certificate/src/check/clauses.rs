@@ -10,6 +10,7 @@ mod cover;
 mod read;
 mod tableau;
 
+use itertools::Itertools;
 use paramcheck_logic::cube::{Cube, element};
 use paramcheck_logic::formula::{Atom, FALSE, Formula, NONE, TRUE};
 use paramcheck_logic::proof::{Cases, Proof};
@@ -53,6 +54,17 @@ pub fn check(theory: &Theory, name: &str, goal: &Goal, certificate: &ClauseCerti
     Checker { tableau: Tableau { theory: &theory, budget } }.check(goal, &proof)
 }
 
+/// The extent of the search for splits on witness variables.
+#[derive(Clone, Copy)]
+struct Search {
+    /// The number of elements that may be their arguments.
+    anchors: usize,
+    /// The number of nested splits.
+    depth: usize,
+    /// Whether to try all of them, and not only those that the clauses force to be true.
+    is_thorough: bool,
+}
+
 struct Checker<'a> {
     tableau: Tableau<'a>,
 }
@@ -61,9 +73,9 @@ impl Checker<'_> {
     fn check(&self, goal: &Goal, proof: &Proof) -> Result<(), Rejection> {
         let Tableau { theory, .. } = self.tableau;
         let axioms: Vec<Cube> = theory.fields.indices().flat_map(|field| theory.axioms(field)).collect();
-        let (starts, mut clauses) = (Clauses::new(&proof.starts), Clauses::new(proof.clauses.iter().chain(&axioms)));
+        let (starts, mut clauses) = (Clauses::new(proof.starts.iter().chain(&axioms)), Clauses::new(proof.clauses.iter().chain(&axioms)));
         for (index, cube) in proof.clauses.iter().enumerate() {
-            if !self.covers(&starts, Branch::new(cube).with(cube.body()).with(theory.initial.clone()), 0)? {
+            if !self.covers(&starts, Branch::new(cube).with(cube.body()).with(theory.initial.clone()), 1)? {
                 return reject(format!("clause {index} may be false in an initial state"));
             }
             for step in &theory.steps {
@@ -72,8 +84,8 @@ impl Checker<'_> {
                 }
             }
         }
-        if !goal.is_deadlock && !proof.splits.is_empty() {
-            return reject("only a deadlock can have splits");
+        if !goal.is_deadlock && proof.splits.iter().any(|split| matches!(split.by, Cases::Disabled(..))) {
+            return reject("a split assumes that a step is disabled, but the error is not a deadlock");
         }
         for (index, split) in proof.splits.iter().enumerate() {
             if !self.covers(&clauses, Branch::new(&split.cube).with(split.cube.body()).with(self.cases(&split.by)), 0)? {
@@ -127,23 +139,28 @@ impl Checker<'_> {
     fn covers(&self, clauses: &Clauses, branch: Branch, depth: usize) -> Result<bool, Rejection> {
         for case in self.tableau.saturate(branch)? {
             let anchors = case.sorts.len();
-            if !self.covers_case(clauses, case, anchors, depth)? {
+            let search = Search { anchors, depth, is_thorough: false };
+            if !self.covers_case(clauses, case.clone(), search)? && !self.covers_case(clauses, case, Search { is_thorough: true, ..search })? {
                 return Ok(false);
             }
         }
         Ok(true)
     }
 
-    /// Like [`Checker::covers`] for a saturated branch, whose first elements may be the anchors of a split.
+    /// Like [`Checker::covers`] for a saturated branch.
     ///
     /// A witness variable can be assumed to be false once the cases in which it is true are covered.
-    fn covers_case(&self, clauses: &Clauses, mut branch: Branch, anchors: usize, depth: usize) -> Result<bool, Rejection> {
+    fn covers_case(&self, clauses: &Clauses, mut branch: Branch, search: Search) -> Result<bool, Rejection> {
         let tableau = &self.tableau;
         'covering: while !clauses.cover(tableau, &branch)? {
-            for (depth, witness) in (0..depth).flat_map(|depth| self.witnesses(&branch, anchors).into_iter().map(move |it| (depth, it))) {
+            let mut witnesses = if search.depth == 0 { Vec::new() } else { self.witnesses(&branch, search.anchors) };
+            if !search.is_thorough {
+                witnesses = self.forced(clauses, &mut branch.clone(), &witnesses)?;
+            }
+            for (depth, witness) in (0..search.depth).cartesian_product(witnesses) {
                 let is_true = tableau.theory.definition(&witness).into_iter().chain([witness.within(TRUE)]);
                 let mut cases = tableau.saturate(branch.clone().with(Formula::all(is_true)))?.into_iter();
-                if cases.find_map(|case| self.covers_case(clauses, case, anchors, depth).map(|is| (!is).then_some(())).transpose()).transpose()?.is_none() {
+                if cases.find_map(|case| self.covers_case(clauses, case, Search { depth, ..search }).map(|is| (!is).then_some(())).transpose()).transpose()?.is_none() {
                     branch.assume_false(&witness);
                     continue 'covering;
                 }
@@ -153,9 +170,22 @@ impl Checker<'_> {
         Ok(true)
     }
 
+    /// Sets as many of `witnesses` to false as is possible without covering `branch`, and returns the others.
+    fn forced(&self, clauses: &Clauses, branch: &mut Branch, witnesses: &[Atom]) -> Result<Vec<Atom>, Rejection> {
+        let mut lowered = branch.clone();
+        witnesses.iter().for_each(|witness| lowered.assume_false(witness));
+        if witnesses.is_empty() || !clauses.cover(&self.tableau, &lowered)? {
+            *branch = lowered;
+            return Ok(Vec::new());
+        }
+        match witnesses.split_at(witnesses.len() / 2) {
+            ([], only) => Ok(only.to_vec()),
+            (first, second) => Ok([self.forced(clauses, branch, first)?, self.forced(clauses, branch, second)?].concat()),
+        }
+    }
+
     /// Returns the witness variables at the first elements of `branch` that it does not decide.
     fn witnesses(&self, branch: &Branch, anchors: usize) -> Vec<Atom> {
-        use itertools::Itertools;
         let fields = self.tableau.theory.fields.enumerate().filter(|(_, field)| field.witness().is_some());
         let atoms = fields.flat_map(|(id, field)| {
             let tuples = (0..anchors).permutations(field.arguments.len());

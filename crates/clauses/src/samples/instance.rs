@@ -9,7 +9,7 @@ use itertools::Itertools;
 use paramcheck_explore::system::{Action, Packed, State as _};
 use paramcheck_logic::cube::MAX_ELEMENTS;
 use paramcheck_logic::formula::{Mask, TRUE};
-use paramcheck_logic::theory::{Meaning, SortId, StepId, Theory};
+use paramcheck_logic::theory::{FieldId, Meaning, SortId, StepId, Theory};
 use paramcheck_model::rule::Atom;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::net::{ComponentId, Net};
@@ -27,6 +27,7 @@ use paramcheck_text::random::Random;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
 use super::matching::WitnessColumn;
+use super::novelty::Novelty;
 use crate::cube::{Cube, Element, ElementSet, Elements, Literal, OTHER, Place, set_of, target};
 use crate::effort::Effort;
 
@@ -105,8 +106,13 @@ pub(crate) struct Sampled {
     pub(super) witnesses: RefCell<FxHashMap<Place, WitnessColumn>>,
     /// The number of samples on which the clauses have been tested.
     pub(super) tested: usize,
+    novelty: Novelty,
+    /// The novel samples from which no walk has begun.
+    novel: Vec<SampleId>,
+    /// Whether drawing initial states has kept giving new ones.
+    has_many_starts: bool,
     /// The number of steps of all walks.
-    pub(super) steps: usize,
+    pub(crate) steps: usize,
     /// The reachable samples by the action that led to them. Initial states have `None`, like interactions.
     results: IndexMap<Option<ActionId>, Vec<SampleId>, FxBuildHasher>,
     scratch: Scratch,
@@ -183,7 +189,10 @@ impl Sampled {
         effort.spend(200 * system.commands.len())?;
         let sorts = net.components().iter().map(|component| SortId::new(component.component_type.index()));
         let (whole, mut slots, mut count) = (Cube { sorts: sorts.collect(), literals: Vec::new() }, IndexMap::default(), 0);
-        for (&field, source) in translation.sources.iter().sorted_by_key(|(field, _)| **field) {
+        // The columns of opaque and ordered values come last, since they are not features.
+        let is_value = |field: FieldId| theory.fields[field].range.sort().is_some_and(|sort| !theory.is_component(sort));
+        let mut features = 0;
+        for (&field, source) in translation.sources.iter().sorted_by_key(|(field, _)| (is_value(**field), **field)) {
             let (values, sort) = (Rc::<[i64]>::from(&source.values[..]), theory.fields[field].range.sort());
             let columns = sort.map_or(values.len(), |sort| if theory.is_component(sort) { tree.size() + 1 } else { MAX_ELEMENTS + 2 });
             for place in whole.places(theory, field) {
@@ -194,6 +203,7 @@ impl Sampled {
                 let (id, sort) = (id.unwrap_or_else(|| unreachable!("the place exists")), sort.filter(|sort| !theory.is_component(*sort)));
                 slots.insert(place, Slot { id, columns: count..count + columns, values: Rc::clone(&values), sort });
                 count += columns;
+                features += if sort.is_none() { columns } else { 0 };
             }
         }
         let mut owners: IndexVec<SlotId, ElementSet> = instance.slots.iter().map(|it| set_of(it.owner.map(|it| it.index() as Element))).collect();
@@ -211,6 +221,9 @@ impl Sampled {
             has_ghosts: false,
             witnesses: RefCell::default(),
             tested: 0,
+            novelty: Novelty::new(features),
+            novel: Vec::new(),
+            has_many_starts: false,
             steps: 0,
             results: IndexMap::default(),
             scratch: Scratch::default(),
@@ -314,19 +327,28 @@ impl Sampled {
         }
         let (sample, _) = self.samples.last().unwrap_or_else(|| unreachable!("it has just been added"));
         self.system.layout.unpack_values(sample.state.words(), &mut self.values);
+        let (mut features, mut changed) = (Vec::with_capacity(self.slots.len()), Vec::new());
         for slot in self.slots.values() {
             let value = self.values[slot.id.index()];
             let position = match slot.values.is_empty() {
                 true => ((value - NONE) as usize).min(slot.columns.len() - 1),
                 false => slot.values.partition_point(|own| *own < value),
             };
-            self.columns[slot.columns.start + position][word] |= bit;
+            let (feature, from) = (slot.columns.start + position, parent.from.map(|(from, _)| from.index()));
+            self.columns[feature][word] |= bit;
+            if slot.sort.is_none() {
+                features.push(feature);
+                changed.extend(from.is_none_or(|from| self.columns[feature][from / 64] >> (from % 64) & 1 == 0).then_some(feature));
+            }
             if let Some(sort) = slot.sort.filter(|_| (1..=MAX_ELEMENTS).contains(&position)) {
                 self.members[sort] |= 1 << value;
             }
         }
         let present = self.present.iter_mut().enumerate().filter(|(own, _)| ghost.is_none_or(|set| set >> own & 1 == 1));
         present.for_each(|(_, column)| column[word] |= bit);
+        if ghost.is_none() && (parent.from.is_none() || self.novelty.record(&features, &changed)) {
+            self.novel.push(id);
+        }
         match ghost {
             Some(_) => self.ghosts[word] |= bit,
             None => self.results.entry(parent.from.and_then(|(_, command)| self.action(command))).or_default().push(id),
@@ -334,15 +356,14 @@ impl Sampled {
         id
     }
 
-    /// Returns the enabled commands of a sample with their targets. Absent components take no step.
+    /// Returns the enabled commands of a sample with their targets.
     fn successors(&mut self, id: SampleId, effort: &Effort) -> Vec<(Action, Packed)> {
-        let (Sample { state, ghost }, mut all) = (self.sample(id).0.clone(), Vec::new());
+        let (state, mut all) = (self.state(id).clone(), Vec::new());
         self.system.expand(&state, &mut self.scratch, &mut |command, target| {
             all.extend(target.map(|target| (command, target)));
             if all.len() < MAX_SUCCESSORS { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
         });
         effort.count(STEP_COST + self.slots.len() + self.system.commands.len() + 10 * all.len());
-        all.retain(|(command, _)| ghost.is_none_or(|present| self.named(*command) & !present == 0));
         all
     }
 
@@ -353,20 +374,27 @@ impl Sampled {
         commands.map(|it| self.named(it) | set_of(participants(it).map(|it| it.component.index() as Element))).collect()
     }
 
-    /// Adds the successors of a sample by one action, or by the interactions.
+    /// Adds the successors of a reachable sample by one action, or by the interactions.
     pub(crate) fn fire(&mut self, id: SampleId, action: Option<ActionId>, effort: &Effort) -> Vec<SampleId> {
-        let (ghost, mut successors) = (self.sample(id).0.ghost, self.successors(id, effort));
+        let mut successors = self.successors(id, effort);
         successors.retain(|(command, _)| self.action(*command) == action);
-        let add = |(command, state)| self.add(Sample { state, ghost }, Parent { from: Some((id, command)), forced: None });
+        let add = |(command, state)| self.add(Sample { state, ghost: None }, Parent { from: Some((id, command)), forced: None });
         successors.into_iter().map(add).collect()
     }
 
-    /// Fires `step` in a sample as if only the components `present` existed. Keeps the first result that `is_wanted`.
-    pub(crate) fn force(&mut self, translation: &Translation<'_>, id: SampleId, step: StepId, present: ElementSet, is_wanted: &dyn Fn(&Self, SampleId) -> bool) -> Option<SampleId> {
-        let is_own = |command: &Action| self.action(*command) == translation.actions[step] && self.named(*command) & !present == 0;
+    /// Fires `step` with these arguments in a sample, as if only the components `present` existed. Keeps the first
+    /// result that `is_wanted`.
+    pub(crate) fn force(&mut self, translation: &Translation<'_>, id: SampleId, step: StepId, arguments: &[Element], present: ElementSet, is_wanted: &dyn Fn(&Self, SampleId) -> bool) -> Option<SampleId> {
+        let is_own = |command: &Action| {
+            let own = self.system.commands[*command as usize].arguments.iter().map(|component| component.index() as Element);
+            let fits = translation.actions[step].is_none() || own.eq(arguments.iter().copied());
+            self.action(*command) == translation.actions[step] && fits && self.named(*command) & !present == 0
+        };
         let mut targets = Vec::new();
-        for command in (0..self.system.commands.len() as Action).filter(is_own) {
-            let is_absent = |slots: &[SlotId]| slots.iter().any(|slot| self.owners[*slot] & !present != 0);
+        let commands = (0..self.system.commands.len() as Action).filter(is_own);
+        // A conjunct about present components can also stem from a universal guard, if it is for an absent one.
+        for (is_lax, command) in [false, true].into_iter().cartesian_product(commands) {
+            let is_absent = |slots: &[SlotId]| slots.iter().any(|slot| is_lax || self.owners[*slot] & !present != 0);
             self.system.force(self.state(id), command, is_absent, &mut |target| {
                 targets.push((command, target));
                 if targets.len() < MAX_SUCCESSORS { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
@@ -391,9 +419,9 @@ impl Sampled {
         None
     }
 
-    /// Takes random steps from a sample. It prefers new states, and actions that have had few results.
+    /// Takes random steps from a reachable sample. It prefers new states, and actions that have had few results.
     pub(crate) fn walk(&mut self, mut at: SampleId, random: &mut Random, effort: &Effort) {
-        let (ghost, mut repeats) = (self.sample(at).0.ghost, 0);
+        let (ghost, mut repeats) = (None, 0);
         for _ in 0..WALK {
             self.steps += 1;
             let successors = self.successors(at, effort);
@@ -415,17 +443,24 @@ impl Sampled {
     /// share. It stops early if the walks find nothing new for a long time.
     pub(super) fn explore(&mut self, translation: &Translation<'_>, steps: usize, random: &mut Random, effort: &Effort) -> Result<(), Stop> {
         let (end, mut last_success) = (self.steps + steps, self.steps);
-        if steps >= 300 {
-            let images = vec![Elements::new(); 4 + steps / 300];
-            self.construct(translation, &Cube::default(), &images, true, &|_, _| false, random, effort)?;
-        }
+        let mut draws = if self.steps == 0 || steps >= 10 * WALK { 4 + steps / (20 * WALK) } else { 0 };
         while self.steps < end && self.steps - last_success < 100 + self.samples.len() / 2 {
             effort.spend(0)?;
-            let action = random.below(self.results.len() as u64) as usize;
-            let Some(start) = self.results.get_index(action).and_then(|(_, all)| pick(all, random)) else { break };
             let before = self.samples.len();
+            if draws > 0 {
+                self.construct(translation, &Cube::default(), &vec![Elements::new(); draws], true, &|_, _| false, random, effort)?;
+                self.has_many_starts = self.samples.len() > before;
+            }
+            let [action, novel] = [self.results.len(), 2 * self.novel.len()].map(|count| random.below(count as u64) as usize);
+            let start = match novel < self.novel.len() && !std::env::var("V").is_ok_and(|v| v.contains('n')) {
+                true => Some(self.novel.swap_remove(novel)),
+                false => self.results.get_index(action).and_then(|(_, all)| pick(all, random)),
+            };
+            let Some(start) = start else { break };
             self.walk(start, random, effort);
             last_success = if self.samples.len() > before { self.steps } else { last_success };
+            // The states that the known initial states lead to seem to be exhausted.
+            draws = usize::from(self.has_many_starts && self.samples.len() == before);
         }
         Ok(())
     }

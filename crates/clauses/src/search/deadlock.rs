@@ -91,7 +91,7 @@ impl Search<'_> {
             let helps = |new: &ElementSet| movers.iter().filter(|mover| *mover & new != 0).map(|mover| (mover & !named & !new).count_ones()).min();
             let is_useless = found.iter().all(|new| *new == 0) && !literal.place.is_reference();
             let is_shared = literal.place.arguments().next().is_none();
-            (is_useless, !(is_shared && literal.place.is_reference()), found.iter().filter_map(helps).min().unwrap_or(u32::MAX), !is_shared)
+            (!is_shared, is_useless, found.iter().filter_map(helps).min().unwrap_or(u32::MAX))
         };
         let best = candidates.into_iter().min_by_key(cost).filter(|_| context.depth > 0 && width < MAX_WIDTH);
         best.map(|(literal, _)| literal).ok_or_else(|| Obstacle::Deadlock(leaf.cube.export()).into())

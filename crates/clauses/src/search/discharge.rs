@@ -8,15 +8,20 @@ use paramcheck_protocol::product::Goal;
 use paramcheck_protocol::semantics::Interpreter;
 use paramcheck_text::limits::Stop;
 
+use super::generalize::Leaf;
 use super::{DutyId, Ending, Interrupt, Origin, Role, Search};
 use crate::cover::{ClauseId, Cover, Escape};
-use crate::cube::{Cube, Literal, Pattern, Place, set_of};
+use crate::cube::{Cube, Literal, OTHER, Pattern, Place, set_of};
 use crate::preimage::{Region, Scope};
 use crate::samples::{Among, Hit, SampleId, Sampled};
+use crate::witnesses::landmarks;
 use crate::{Obstacle, Start};
 
 /// The maximum number of nested splits on witness variables. The checker searches as deep.
 const MAX_SPLITS: usize = 2;
+
+/// The number of variables of an error state whose values a split may name.
+const MAX_NAMED: usize = 6;
 
 /// The number of samples in a duty in which its step is tried.
 const MAX_HITS: usize = 12;
@@ -24,9 +29,12 @@ const MAX_HITS: usize = 12;
 /// The part of a duty that is being covered.
 #[derive(Clone, Copy)]
 pub(super) struct Context {
-    pub(super) owner: ClauseId,
+    duty: DutyId,
+    owner: ClauseId,
     pub(super) origin: Origin,
     pub(super) is_deadlock: bool,
+    /// Whether the splits become a part of the proof. They may then also name the targets of references.
+    has_splits: bool,
     /// The number of elements that may be arguments of a witness variable.
     anchors: usize,
     /// The number of further nested splits.
@@ -40,9 +48,10 @@ impl Search<'_> {
     pub(super) fn discharge(&mut self, id: DutyId) -> Result<Vec<ClauseId>, Interrupt> {
         let (owner, origin, mut region) = (self.duties[id].owner, self.duties[id].origin, self.duties[id].region.clone());
         let is_deadlock = matches!(origin, Origin::Error(position) if self.properties[position].goal.is_deadlock);
-        let mut context = Context { owner, origin, is_deadlock, anchors: region.cube.sorts.len(), depth: MAX_SPLITS, may_guess: true };
+        let has_splits = is_deadlock || matches!(origin, Origin::Error(_)) && region.universals.is_empty();
+        let mut context = Context { duty: id, owner, origin, is_deadlock, has_splits, anchors: region.cube.sorts.len(), depth: MAX_SPLITS, may_guess: true };
         if origin == Origin::Start {
-            return self.start(owner, &region.cube);
+            return self.start(owner, &region);
         } else if is_deadlock {
             self.add_enabled_cubes()?;
             region.universals.clear();
@@ -52,10 +61,29 @@ impl Search<'_> {
         Ok(used.into_iter().unique().collect())
     }
 
-    /// Shows that no instance starts in `cube`, which is a part of the cube of `owner`.
-    fn start(&mut self, owner: ClauseId, cube: &Cube) -> Result<Vec<ClauseId>, Interrupt> {
-        let cover = |own: &Self| own.cover(cube, own.starts.iter()).solve(&own.theory, &own.effort, cube);
-        if let Ok(used) = cover(self)? {
+    /// Shows that no instance starts in `region`, which is a part of the cube of `owner`. If it says that some kind of
+    /// component is missing, the proof may name one that every instance has.
+    fn start(&mut self, owner: ClauseId, region: &Region) -> Result<Vec<ClauseId>, Interrupt> {
+        let has_witness = region.cube.literals.iter().any(|it| self.theory.fields[it.place.field()].witness().is_some());
+        match self.start_without_split(owner, &region.cube) {
+            Err(Interrupt::Ends(_)) if has_witness => {}
+            result => return result,
+        }
+        for landmark in landmarks(&mut self.theory, &self.effort)? {
+            let literal = Literal { place: Place::new(&self.theory, landmark, []), mask: FALSE };
+            let cases = self.cases(region, literal.negated())?.into_iter().map(|case| case.cube);
+            let parts = cases.chain(region.cube.with(&self.theory, literal)).collect_vec();
+            match parts.iter().map(|cube| self.start_without_split(owner, cube)).flatten_ok().collect() {
+                Err(Interrupt::Ends(_)) => {}
+                result => return result,
+            }
+        }
+        Err(Obstacle::Start.into())
+    }
+
+    fn start_without_split(&mut self, owner: ClauseId, cube: &Cube) -> Result<Vec<ClauseId>, Interrupt> {
+        let axioms = self.live.iter().filter(|id| matches!(self.clauses[**id].role, Role::Axiom));
+        if let Ok(used) = self.cover(cube, self.starts.iter().chain(axioms)).solve(&self.theory, &self.effort, cube)? {
             return Ok(used);
         }
         let theory = &self.theory;
@@ -64,6 +92,7 @@ impl Search<'_> {
         // The other literals hold in all initial states, or the tree engine cannot use them.
         let is_relevant = |literal: &Literal| match &theory.fields[literal.place.field()].meaning {
             Meaning::Variable { overrides, .. } => !overrides.is_empty() && !literal.place.is_reference(),
+            Meaning::Witness(_) => literal.mask == FALSE,
             _ => true,
         };
         let claim = cube.filtered(is_relevant).without(theory, 0);
@@ -97,7 +126,7 @@ impl Search<'_> {
     fn close(&mut self, context: Context, mut region: Region) -> Result<Option<Vec<ClauseId>>, Interrupt> {
         let (mut used, mut is_first) = (Vec::new(), true);
         loop {
-            let splits = self.splits.iter().filter(|_| context.is_deadlock);
+            let splits = self.splits.iter().filter(|_| context.has_splits);
             let cover = self.cover(&region.cube, self.live.iter().chain(splits));
             let escape = match cover.solve(&self.theory, &self.effort, &region.cube)? {
                 Ok(last) => return Ok(Some([used, last].concat())),
@@ -105,14 +134,14 @@ impl Search<'_> {
                 Err(escape) => escape,
             };
             if context.may_guess && std::mem::take(&mut is_first) {
-                self.fire(context, &region.cube.without(&self.theory, 0), Among::Reachable)?;
+                self.fire(context, &region.cube.without(&self.theory, 0))?;
             }
             let (escape, forced) = self.without_witnesses(context, &region.cube, &cover, escape)?;
             // Only the last split may take a guess.
             let depth = if context.is_deadlock { context.depth.min(1) } else { context.depth };
             let mut covered = None;
-            for &witness in forced.iter().filter(|_| depth > 0) {
-                let literal = Literal { place: witness, mask: TRUE };
+            let witnesses = forced.iter().map(|&place| Literal { place, mask: TRUE });
+            for literal in witnesses.chain(self.unnamed_values(context, &region.cube)).filter(|_| depth > 0) {
                 covered = self.split(Context { may_guess: false, depth, ..context }, &region, literal)?.map(|used| (literal, used));
                 if covered.is_some() {
                     break;
@@ -133,6 +162,16 @@ impl Search<'_> {
         }
     }
 
+    /// Returns the claims that a variable of an error state has a value that `cube` does not name. Naming it can make a
+    /// lemma about that variable apply.
+    fn unnamed_values(&self, context: Context, cube: &Cube) -> Vec<Literal> {
+        let holds_value = |field: &_| self.theory.fields[*field].range.sort().is_some_and(|sort| !self.theory.is_component(sort));
+        let lemmas = self.proved().filter(|_| context.has_splits && !context.is_deadlock);
+        let fields = lemmas.flat_map(|lemma| &lemma.literals).map(|literal| literal.place.field()).filter(holds_value).unique();
+        let places = fields.flat_map(|field| cube.places(&self.theory, field)).filter(|place| cube.get(*place) & OTHER != 0);
+        places.map(|place| Literal { place, mask: cube.values(&self.theory, place)[0] }).take(MAX_NAMED).collect()
+    }
+
     /// Sets the witness variables to false, except for those that the clauses then force to be true. Returns the new
     /// escape and those variables.
     fn without_witnesses(&self, context: Context, cube: &Cube, cover: &Cover, mut escape: Escape) -> Result<(Escape, Vec<Place>), Stop> {
@@ -147,7 +186,8 @@ impl Search<'_> {
         let (mut current, mut forced, mut open) = (cube.clone(), Vec::new(), vec![&places[..]]);
         while let Some(some) = open.pop().filter(|some| !some.is_empty()) {
             let mut next = current.clone();
-            some.iter().for_each(|&place| drop(next.restrict(theory, Literal { place, mask: FALSE })));
+            next.literals.extend(some.iter().map(|&place| Literal { place, mask: FALSE }));
+            next.literals.sort_unstable();
             match (cover.solve(theory, &self.effort, &next)?, some) {
                 (Err(own), _) => (current, escape) = (next, own),
                 (Ok(_), &[only]) => forced.push(only),
@@ -176,7 +216,7 @@ impl Search<'_> {
             let Some(own) = self.close(Context { depth: context.depth - 1, ..context }, case)? else { return Ok(None) };
             used.extend(own);
         }
-        if let Some(cube) = region.cube.with(&self.theory, literal).filter(|_| context.is_deadlock) {
+        if let Some(cube) = region.cube.with(&self.theory, literal).filter(|_| context.has_splits) {
             let id = self.add(Role::Split(Cases::Values(literal.place.atom()), used), cube);
             self.splits.push(id);
             return Ok(Some(vec![id]));
@@ -191,12 +231,12 @@ impl Search<'_> {
         let Some(hit) = self.samples.hits(&self.theory, &pattern, Among::All, 1, &self.effort).pop() else {
             return self.guess(context, &leaf).map(|()| None);
         };
-        self.fire(context, &leaf.cube, Among::Reachable)?;
+        self.fire(context, &leaf.cube)?;
         if context.is_deadlock {
             return self.deadlock_split(context, &leaf, &hit, forced).map(Some);
         }
-        self.fire(context, &leaf.cube, Among::All)?;
-        // Some other component blocks the step. A witness may be one of the cube's elements, or contradict it.
+        // Some other component blocks the step, or the sample is a ghost. A split may name a component that
+        // contradicts the duty.
         let mut best = None;
         for &place in forced.iter().filter(|_| context.depth > 0) {
             let literal = Literal { place, mask: TRUE };
@@ -204,12 +244,12 @@ impl Search<'_> {
             let sampled = cases.filter(|cube| self.samples.intersect(&self.theory, cube, Among::All, &self.effort)).count();
             best = best.filter(|(least, _)| *least <= sampled).or(Some((sampled, literal)));
         }
-        best.map(|(_, literal)| Some(literal)).ok_or_else(|| self.haunt(context, &hit, &leaf.cube))
+        best.map(|(_, literal)| Some(literal)).ok_or_else(|| self.haunt(context, &hit, &leaf))
     }
 
-    /// Interrupts if a sample in `cube` violates the duty's property, or has a successor in the duty's clause.
-    fn fire(&mut self, context: Context, cube: &Cube, among: Among) -> Result<(), Interrupt> {
-        let hits = self.samples.hits(&self.theory, &Pattern::new(&self.theory, cube), among, MAX_HITS, &self.effort);
+    /// Interrupts if a reachable sample in `cube` violates the duty's property, or has a successor in the duty's clause.
+    fn fire(&mut self, context: Context, cube: &Cube) -> Result<(), Interrupt> {
+        let hits = self.samples.hits(&self.theory, &Pattern::new(&self.theory, cube), Among::Reachable, MAX_HITS, &self.effort);
         for hit in hits.into_iter().unique_by(|hit| (hit.instance, hit.sample)) {
             match context.origin {
                 Origin::Error(position) if self.violates(position, &hit)? => return Err(Interrupt::Ends(Box::new(Ending::Violated(hit)))),
@@ -235,10 +275,10 @@ impl Search<'_> {
         Err(Interrupt::Refuted)
     }
 
-    /// Whether a sample is reachable and violates a property, according to the reference semantics.
+    /// Whether a reachable sample violates a property, according to the reference semantics.
     fn violates(&self, position: usize, hit: &Hit) -> Result<bool, Stop> {
         let own = &self.samples.instances[hit.instance];
-        if own.is_ghost(hit.sample) || self.properties[position].goal.is_deadlock && !own.is_dead(hit.sample) {
+        if self.properties[position].goal.is_deadlock && !own.is_dead(hit.sample) {
             return Ok(false);
         }
         let (instance, state) = (own.instance(self.samples.translation, &self.effort)?, own.system.unpack(own.state(hit.sample)));
@@ -251,15 +291,17 @@ impl Search<'_> {
 
     /// Gives up on the duty's clause although a sample in `cube` is blocked: strikes out the other components, and
     /// fires the step. Returns the interrupt.
-    pub(super) fn haunt(&mut self, context: Context, hit: &Hit, cube: &Cube) -> Interrupt {
+    pub(super) fn haunt(&mut self, context: Context, hit: &Hit, leaf: &Leaf) -> Interrupt {
         let (theory, effort, pattern) = (&self.theory, &self.effort, &self.clauses[context.owner].pattern);
         let instance = &mut self.samples.instances[hit.instance];
         let mut forced = instance.forced(hit.sample);
         if std::env::var_os("TRACE").is_some_and(|v| v == "2") { eprintln!("  ghost"); } // TEMP
         if let Origin::Step(step) = context.origin {
-            let present = set_of(hit.image[..cube.width(theory)].iter().copied());
+            let present = set_of(hit.image[..leaf.cube.width(theory)].iter().copied());
+            let arguments = self.duties[context.duty].arguments.iter().flat_map(|own| leaf.elements.iter().positions(move |it| it == own));
+            let arguments = arguments.map(|position| hit.image[position]).collect_vec();
             let is_wanted = |own: &Sampled, sample| own.contains(theory, pattern, &own.rows(Among::One(sample)), effort);
-            if let Some(ghost) = instance.force(self.samples.translation, hit.sample, step, present, &is_wanted) {
+            if let Some(ghost) = instance.force(self.samples.translation, hit.sample, step, &arguments, present, &is_wanted) {
                 instance.retest(ghost);
                 return Interrupt::Refuted;
             }

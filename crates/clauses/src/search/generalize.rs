@@ -11,7 +11,10 @@ use super::{Interrupt, Role, Search};
 use crate::Obstacle;
 use crate::cover::Escape;
 use crate::cube::{Cube, ElementSet, Elements, Literal, Pattern, bits, is_static, set_of, target};
-use crate::samples::Among;
+use crate::samples::{Among, Hit};
+
+/// The number of places in the open instances among which the relations of an escape are chosen.
+const MAX_EMBEDDINGS: usize = 100;
 
 /// An escape with all relations among its components. Its components come first, and all its values are held.
 pub(super) struct Leaf {
@@ -114,7 +117,13 @@ impl Search<'_> {
         let elements = cube.essential(theory, 0);
         let [mut cube, duty, implied] = [&cube, duty, &implied].map(|own| own.select(theory, &elements));
         let shape = cube.shape(theory);
-        let Some(hit) = self.samples.hits(theory, &Pattern::new(theory, &shape), Among::Shapes, 1, &self.effort).pop() else {
+        let limit = if self.relations.is_empty() { 1 } else { MAX_EMBEDDINGS };
+        let places = self.relations.iter().flat_map(|relation| shape.places(theory, *relation)).collect_vec();
+        let holds = |hit: &Hit, place| self.samples.instances[hit.instance].relation(theory, Literal { place, mask: TRUE }.renamed(&hit.image)) == Some(true);
+        // Components that are far apart give the most general clauses.
+        let links = places.iter().filter(|place| matches!(theory.fields[place.field()].meaning, Meaning::Bound(_)));
+        let hits = self.samples.hits(theory, &Pattern::new(theory, &shape), Among::Shapes, limit, &self.effort);
+        let Some(hit) = hits.into_iter().min_by_key(|hit| links.clone().filter(|place| holds(hit, **place)).count()) else {
             let leaf = Leaf { cube: shape, elements, duty, implied };
             let shape = self.generalize(&leaf, Among::Shapes)?;
             self.count_guess()?;
@@ -123,9 +132,8 @@ impl Search<'_> {
             }
             return Ok(None);
         };
-        for place in self.relations.iter().flat_map(|relation| shape.places(theory, *relation)) {
-            let holds = self.samples.instances[hit.instance].relation(theory, Literal { place, mask: TRUE }.renamed(&hit.image));
-            cube.restrict(theory, Literal { place, mask: if holds == Some(true) { TRUE } else { FALSE } });
+        for &place in &places {
+            cube.restrict(theory, Literal { place, mask: if holds(&hit, place) { TRUE } else { FALSE } });
         }
         Ok(Some(Leaf { cube, elements, duty, implied }))
     }
@@ -134,7 +142,7 @@ impl Search<'_> {
     fn add_shape(&mut self, cube: Cube, start: crate::cover::ClauseId) {
         self.trace("shape", &cube); // TEMP
         let (owner, region) = (self.add(Role::Invariant, cube.clone()), cube.into());
-        let duty = self.duties.push(super::Duty { owner, origin: super::Origin::Start, region, used: Some(vec![start]) });
+        let duty = self.duties.push(super::Duty { owner, origin: super::Origin::Start, region, arguments: Elements::new(), used: Some(vec![start]) });
         (self.clauses[owner].duties, self.clauses[owner].is_proved) = (Some(vec![duty]), true);
         (self.clauses[start].duties, self.clauses[start].is_proved) = (Some(Vec::new()), true);
         self.live.push(owner);
@@ -162,17 +170,37 @@ impl Search<'_> {
 
     /// Returns a large cube that contains the leaf and none of these samples.
     fn generalize(&self, leaf: &Leaf, among: Among) -> Result<Cube, Stop> {
-        let ranked = leaf.cube.literals.iter().map(|literal| (self.rank(leaf, *literal), *literal)).sorted().collect_vec();
+        let v = std::env::var("V").unwrap_or_default();
+        if v.contains('2') {
+            let all = [self.generalize1(leaf, among, false, &v)?, self.generalize1(leaf, among, true, &v)?];
+            return Ok(all.into_iter().min_by_key(|c| (c.width(&self.theory), c.literals.len())).unwrap());
+        }
+        self.generalize1(leaf, among, v.contains('1'), &v)
+    }
+    fn generalize1(&self, leaf: &Leaf, among: Among, rev: bool, v: &str) -> Result<Cube, Stop> {
+        let mut lits = leaf.cube.literals.clone();
+        if rev { lits.reverse(); }
+        let share = |l: &Literal| { let all = self.theory.fields[l.place.field()].range.all(); (l.mask & all).count_ones() * 100 / all.count_ones() };
+        if v.contains('7') { lits.sort_by_key(|l| 100 - share(l)); }
+        if v.contains('8') { lits.sort_by_key(|l| share(l)); }
+        if v.contains('9') { lits.sort_by_cached_key(|l| { let c = leaf.cube.filtered(|o| o == l); let kept: Elements = l.elements().unique().collect(); std::cmp::Reverse(self.samples.hits(&self.theory, &Pattern::new(&self.theory, &c.select(&self.theory, &kept)), among, 1, &self.effort).first().map_or(0, |_| self.samples.frequency(&self.theory, &Pattern::new(&self.theory, &c.select(&self.theory, &kept)), &self.effort))) }); }
+        let rank = |l: Literal| match self.rank(leaf, l) { Rank::Implied if v.contains('4') => Rank::Variable, r => r };
+        let ranked = lits.iter().map(|literal| (rank(*literal), *literal)).sorted_by_key(|x| x.0).collect_vec();
         let groups = ranked.chunk_by(|first, second| first.0 == second.0);
         let groups = groups.map(|group| (group[0].0, group.iter().map(|(_, literal)| *literal).collect_vec())).collect_vec();
         let mut guess = Guess { search: self, among, cube: leaf.cube.clone(), dropped: 0 };
-        if let Some((Rank::Chosen, literals)) = groups.first() {
+        if let Some((Rank::Chosen, literals)) = groups.first().filter(|_| !v.contains('3')) {
             guess.drop_all(literals)?;
+        }
+        // A clause with links may be true only because they close a small instance.
+        if among != Among::Shapes && std::env::var_os("NOLINK").is_none() {
+            let links = ranked.iter().filter(|(rank, _)| matches!(rank, Rank::Link | Rank::NegatedLink));
+            guess.drop_all(&links.map(|(_, literal)| *literal).collect_vec())?;
         }
         guess.drop_elements()?;
         groups.iter().try_for_each(|(_, literals)| guess.drop_most(literals))?;
         guess.drop_elements()?;
-        guess.widen()?;
+        if !v.contains('5') { guess.widen()?; }
         Ok(guess.cube.without(&self.theory, 0))
     }
 
@@ -224,7 +252,7 @@ impl Search<'_> {
         }
         loop {
             match self.samples.construct(&self.theory, &whole, false, &self.effort)? {
-                Some(hit) => return Err(self.haunt(context, &hit, &whole)),
+                Some(hit) => return Err(self.haunt(context, &hit, leaf)),
                 // A reference may need a further component as its target.
                 None if self.samples.size <= whole.width(&self.theory) && self.samples.grow(&self.effort)? => {}
                 None => return Err(Obstacle::Width(leaf.cube.export()).into()),

@@ -6,7 +6,7 @@ use paramcheck_logic::formula::{Atom, FALSE, TRUE, Values};
 use paramcheck_logic::theory::{SortId, Theory};
 use paramcheck_text::limits::Stop;
 
-use super::tableau::{Branch, Fact, Place, Tableau};
+use super::tableau::{Branch, Fact, Place, Tableau, pair};
 use crate::check::Rejection;
 
 /// The maximum number of renamings of clauses that intersect one case.
@@ -74,7 +74,7 @@ fn cycles(theory: &Theory, sorts: &[SortId]) -> Vec<Vec<Fact>> {
         Some((triple.map(|own| theory.sorts[sorts[usize::from(own)]].order).into_iter().all_equal_value().ok()??, triple))
     });
     let cycle = |((order, [x, y, z]), [along, against]): ((_, [u8; 3]), [u64; 2])| {
-        vec![((order, [x, y, 0, 0]), along), ((order, [y, z, 0, 0]), along), ((order, [x, z, 0, 0]), against)]
+        vec![(pair(order, x, y), along), (pair(order, y, z), along), (pair(order, x, z), against)]
     };
     triples.cartesian_product([[TRUE, FALSE], [FALSE, TRUE]]).map(cycle).collect()
 }

@@ -8,7 +8,7 @@ use std::rc::Rc;
 use itertools::Itertools;
 use paramcheck_logic::cube::{Cube, position};
 use paramcheck_logic::formula::{Atom, FALSE, Formula, Mask, Name, TRUE, Update, Values};
-use paramcheck_logic::theory::{FieldId, MAX_ARITY, SortId, Step, Theory};
+use paramcheck_logic::theory::{FieldId, SortId, Step, Theory};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
@@ -21,8 +21,8 @@ const MAX_ELEMENTS: usize = 60;
 /// The maximum number of cases of one formula.
 const MAX_CASES: usize = 200_000;
 
-/// A field at some elements. The unused arguments are 0.
-pub(super) type Place = (FieldId, [u8; MAX_ARITY]);
+/// A field at some elements, which are packed into one byte each. The unused arguments are 0.
+pub(super) type Place = (FieldId, u32);
 
 /// The claim that the value of a place is in a mask.
 pub(super) type Fact = (Place, Mask);
@@ -96,8 +96,13 @@ impl Branch {
     }
 }
 
+/// Returns the place of a binary field.
+pub(super) fn pair(field: FieldId, first: u8, second: u8) -> Place {
+    (field, u32::from_le_bytes([first, second, 0, 0]))
+}
+
 fn place(atom: &Atom, element: impl Fn(Name) -> usize) -> Place {
-    (atom.field, std::array::from_fn(|own| atom.arguments.get(own).map_or(0, |name| element(*name) as u8)))
+    (atom.field, atom.arguments.iter().rfold(0, |packed, name| packed << 8 | element(*name) as u32))
 }
 
 impl Tableau<'_> {
@@ -105,14 +110,14 @@ impl Tableau<'_> {
     /// the one with ascending arguments is used.
     pub(super) fn fact(&self, atom: &Atom, values: &Values, element: impl Fn(Name) -> usize) -> Result<Fact, bool> {
         let listed = values.names.iter().fold(values.mask, |mask, name| mask | 2 << element(*name));
-        let (mask, (id, arguments)) = (if values.is_complement { !listed } else { listed }, place(atom, element));
-        let (field, arity) = (&self.theory.fields[id], atom.arguments.len());
+        let (mask, (id, packed)) = (if values.is_complement { !listed } else { listed }, place(atom, element));
+        let (field, arity, arguments) = (&self.theory.fields[id], atom.arguments.len(), packed.to_le_bytes());
         if arity > 1 && field.is_irreflexive() && (1..arity).any(|own| arguments[..own].contains(&arguments[own])) {
             Err(mask & FALSE != 0)
         } else if arity == 2 && arguments[0] > arguments[1] && field.is_order() {
-            Ok(((id, [arguments[1], arguments[0], 0, 0]), if mask & TRUE != 0 { FALSE } else { 0 } | if mask & FALSE != 0 { TRUE } else { 0 }))
+            Ok((pair(id, arguments[1], arguments[0]), if mask & TRUE != 0 { FALSE } else { 0 } | if mask & FALSE != 0 { TRUE } else { 0 }))
         } else {
-            Ok(((id, arguments), mask))
+            Ok(((id, packed), mask))
         }
     }
 
