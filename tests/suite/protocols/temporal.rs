@@ -18,7 +18,7 @@ fn check(text: &str, size: usize, properties: &[String]) -> Option<Vec<CheckResu
     let selected = paramcheck::select(&mut *model, &requests);
     assert!(!selected.has_errors(), "{:?}\n{text}", selected.problems);
     Some(
-        check_with_defaults(&mut *model, &selected.properties, &Options::default(), &Budget::unlimited())
+        check_with_defaults(&*model, &selected.properties, &Options::default(), &Budget::unlimited())
             .unwrap(),
     )
 }
