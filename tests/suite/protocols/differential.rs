@@ -68,6 +68,15 @@ impl Pair<'_> {
         self.interpreter.canonical(&self.system.unpack(state))
     }
 
+    fn is_too_wide(&self, canonical: &State) -> bool {
+        let mut steps = 0;
+        self.system.expand(&self.system.pack(canonical).unwrap(), &mut Default::default(), &mut |_, _| {
+            steps += 1;
+            if steps > MAX_STEPS { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        });
+        steps > MAX_STEPS
+    }
+
     /// Compares the steps and the error conditions in one canonical state. Returns the steps, and the truth of
     /// `fault` followed by that of each error condition.
     fn compare_state(&self, canonical: &State) -> (Vec<Step>, Vec<bool>) {
@@ -113,10 +122,10 @@ impl Pair<'_> {
         let mut distances = vec![Vec::new(); 1 + self.errors.len()];
         let mut visited = 0;
         while let Some((state, distance)) = queue.get(visited).cloned().filter(|_| visited < MAX_STATES) {
-            let (steps, truths) = self.compare_state(&state);
-            if steps.len() > MAX_STEPS {
+            if self.is_too_wide(&state) {
                 break;
             }
+            let (steps, truths) = self.compare_state(&state);
             truths.iter().positions(|holds| *holds).for_each(|position| distances[position].push(distance));
             let targets = steps.iter().flat_map(|step| &step.target).map(|it| self.interpreter.canonical(it));
             queue.extend(targets.filter(|target| seen.insert(target.clone())).map(|it| (it, distance + 1)));

@@ -145,7 +145,7 @@ fn an_error_in_one_item_leaves_the_others() {
     repaired("A() <- * B(); C() <- D();", &["E0110"], "C() <- D();");
     repaired("A( <- ) B() C() <- D();", &["E0110"], "C() <- D();");
     repaired("error e = (#a >= ; component C { }", &["E0110"], "component C { }");
-    repaired("% ; A() <- B();", &["E0101"], "A() <- B();");
+    repaired("$ ; A() <- B();", &["E0101"], "A() <- B();");
     repaired("A() <- B() error e = deadlock;", &["E0111"], "A() <- B(); error e = deadlock;");
     repaired("component C { a -> b }", &["E0111"], "component C { a -> b; }");
 }

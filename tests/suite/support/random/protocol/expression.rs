@@ -305,9 +305,11 @@ impl Generator {
         let place = self.place(&variable, &self.scope.loops.clone(), 1)?;
         let absence = if variable.is_optional { Absence::Allowed } else { Absence::Faulty };
         let percent = if variable.ty.constants().is_empty() { 25 } else { 8 };
-        // A loop that chooses references or values has too many outcomes.
+        // A step that chooses many references or values has too many outcomes.
         let max_loops = usize::from(!variable.ty.constants().is_empty());
-        let value = match self.random.chance(percent) && self.scope.loops.len() <= max_loops {
+        let is_narrow =
+            self.scope.loops.len() <= max_loops && (max_loops > 0 || self.scope.written.len() < 2);
+        let value = match self.random.chance(percent) && is_narrow {
             true => "any".to_owned(),
             false => self.value(variable.ty, absence, 2).filter(|value| *value != place)?,
         };
