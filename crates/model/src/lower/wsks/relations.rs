@@ -17,7 +17,7 @@ use crate::rule::PredicateId;
 use crate::syntax::ast::WsksName;
 use crate::syntax::ast::structure::{self as ast, Arrangement, Position, StructuralAtom};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::diagnostic::codes::model::errors;
+use paramcheck_text::diagnostic::codes::model::{errors, warnings};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
@@ -73,6 +73,11 @@ impl Lowerer<'_, '_, '_> {
                 Some(relation?.between(x?, y?))
             }
             Position::Next(y, among) => {
+                if self.components.port_named.contains_key(link_marker(word, 0).as_str()) {
+                    let message = "this `next` is the document order, not the link of the same name";
+                    let help = "to follow the link, write `exists x, y in Node: next(x, y) & …`";
+                    self.report.add(Diagnostic::new(&warnings::HIDDEN_NAME, message, span, "").help(help));
+                }
                 let y = self.related(y, word);
                 let among: Vec<Members> = among.iter().map(|set| self.set(set)).collect::<Option<_>>()?;
                 let (x, y, z) = (x?, y?, self.variable(self.scope.len(), span)?);
