@@ -93,6 +93,29 @@ fn unsafe_examples_have_a_counterexample() {
     }
 }
 
+/// The files that the clause engine does not decide within its limits, or only slowly.
+const HARD: [&str; 3] = ["chandra_toueg", "hierarchical_snoop", "hirr_pvcoherence.cub"];
+
+#[test]
+fn the_examples_are_decided_for_all_sizes_without_options() {
+    let is_hard = |path: &str| HARD.iter().any(|name| path.contains(name));
+    let is_quick = |path: &str| {
+        scale::is_long()
+            || !path.contains("flash") && !path.contains("hirr")
+            || path.ends_with("flash_nodata.cub")
+    };
+    for (path, expected) in
+        examples().into_iter().filter(|(path, verdict)| verdict != "open" && !is_hard(path) && is_quick(path))
+    {
+        let verdicts = verdicts(&[&path]);
+        let is_safe = verdicts.iter().all(|verdict| verdict == "proved");
+        assert!(
+            if expected == "proved" { is_safe } else { verdicts.contains(&expected) },
+            "{path}: {verdicts:?}"
+        );
+    }
+}
+
 #[test]
 fn only_the_properties_of_the_file_are_checked() {
     let results = listed(&[&format!("{FOLDER}/germanish_data.cub"), "--size", "2"], "results");

@@ -1,5 +1,6 @@
 //! Protocols, that is, rewriting systems with variables. The models with known results are in `tests/cases/data`.
 
+mod clauses;
 mod diagnostics;
 mod differential;
 mod export;
@@ -10,6 +11,7 @@ mod product;
 mod shapes;
 mod symmetry;
 mod temporal;
+mod theory;
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;

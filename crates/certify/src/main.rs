@@ -2,7 +2,7 @@
 //!
 //! The program minimizes the trusted code base. It consists of this crate and three others: `text`
 //! (diagnostics), `model` (parsing and lowering) and `certificate` (the checker). For a model with variables, it
-//! also uses the lowering and the product of `protocol`. It runs no engine, no explorer and none of the main
+//! also uses `logic`, and the lowering, the theory and the product of `protocol`. It runs no engine, no explorer and none of the main
 //! command line. It prints the same line as `paramcheck certify`.
 //! `docs/internals/certificates.md` explains the contents of a certificate and why an accepted one is a
 //! proof.
@@ -65,7 +65,7 @@ fn main() -> ExitCode {
         let has_variables =
             Constants::of(&syntax, &BTreeMap::new()).is_ok_and(|own| is_protocol(&syntax, &own));
         let ((code, verdict), system) = if has_variables {
-            protocol::certify(&source, &safety_certificate(&certificate, fairness)?, definition)?
+            protocol::certify(&source, &certificate, definition, fairness)?
         } else {
             let loaded = lower::load(&source.text);
             let system = loaded.system.ok_or_else(|| show(&source, &loaded.diagnostics))?;
@@ -101,11 +101,11 @@ fn certify(
     definition: Option<&str>,
     fairness: Option<&OsStr>,
 ) -> Result<(u8, String), String> {
-    if matches!(serde_json::from_str(&text.text), Ok(Heading { live: Some(_) })) {
+    if matches!(serde_json::from_str(&text.text), Ok(Heading { live: Some(_), .. })) {
         let certificate = serde_json::from_str(&text.text).map_err(|error| unreadable(text, &error))?;
         return certify_live(system, &certificate, definition, fairness);
     }
-    let certificate = safety_certificate(text, fairness)?;
+    let certificate: Certificate = safety_certificate(text, fairness)?;
     let known = system.error_named(&certificate.error);
     let is_claimed = definition.is_none() && known.is_none();
     let error = match (definition, known) {
@@ -141,7 +141,10 @@ fn unreadable(text: &SourceFile, error: &serde_json::Error) -> String {
 }
 
 /// Parses the certificate of a safety property.
-fn safety_certificate(text: &SourceFile, fairness: Option<&OsStr>) -> Result<Certificate, String> {
+fn safety_certificate<C: serde::de::DeserializeOwned>(
+    text: &SourceFile,
+    fairness: Option<&OsStr>,
+) -> Result<C, String> {
     let certificate = serde_json::from_str(&text.text).map_err(|error| unreadable(text, &error))?;
     if fairness.is_some() {
         return Err(

@@ -1,25 +1,43 @@
-//! Certificates for models with variables. They are about the model's product, which is built again here.
+//! Certificates for models with variables. They are about the model's theory or product, which is built again here.
 
-use paramcheck_certificate::check::check;
+use std::ffi::OsStr;
+
+use paramcheck_certificate::check::{check, clauses};
 use paramcheck_certificate::data::Certificate;
+use paramcheck_certificate::data::clauses::ClauseCertificate;
+use paramcheck_certificate::data::live::Heading;
 use paramcheck_model::error::print::print_formula;
 use paramcheck_model::syntax::parser::parse_safety;
 use paramcheck_model::system::System;
 use paramcheck_protocol::lower::{FAULT, load, lower_safety};
 use paramcheck_protocol::model::{Protocol, Safety, SafetyKind};
 use paramcheck_protocol::product::{Goal, Product, Variables};
+use paramcheck_protocol::theory::Translation;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
-use super::{show, undefined, verdict};
+use super::{safety_certificate, show, undefined, verdict};
 
-/// Checks a certificate. Returns the exit code and the verdict with the product, or a message about invalid input.
+/// A certificate of either kind.
+enum Document {
+    Clauses(ClauseCertificate),
+    Product(Certificate),
+}
+
+/// Checks a certificate. Returns the exit code and the verdict with the rules or the product, or a message about invalid input.
 pub(crate) fn certify(
     model: &SourceFile,
-    certificate: &Certificate,
+    text: &SourceFile,
     definition: Option<&str>,
+    fairness: Option<&OsStr>,
 ) -> Result<((u8, String), System), String> {
-    let (loaded, name) = (load(&model.text), certificate.error.as_str());
+    let document = match serde_json::from_str(&text.text) {
+        Ok(Heading { clauses: Some(_), .. }) => Document::Clauses(safety_certificate(text, fairness)?),
+        _ => Document::Product(safety_certificate(text, fairness)?),
+    };
+    let (Document::Clauses(ClauseCertificate { error, formula, .. })
+    | Document::Product(Certificate { error, formula, .. })) = &document;
+    let (loaded, name) = (load(&model.text), error.as_str());
     let protocol = loaded.protocol.ok_or_else(|| show(model, &loaded.diagnostics))?;
     let declared = protocol.properties.iter().find(|property| property.name == name);
     let is_built_in = ["deadlock", FAULT].contains(&name);
@@ -28,7 +46,7 @@ pub(crate) fn certify(
         (None, Some(declared)) => Some(declared.clone()),
         (None, None) if name == FAULT => None,
         (None, None) => {
-            let formula = if is_built_in { name } else { &certificate.formula };
+            let formula = if is_built_in { name } else { formula };
             let claimed = define(&protocol, &format!("claim = {formula}")).map_err(|_| undefined(name))?;
             Some(Safety { name: name.to_owned(), ..claimed })
         }
@@ -40,15 +58,31 @@ pub(crate) fn certify(
             (name.as_str(), Goal::Condition(error), text)
         }
     };
-    let budget = Budget::unlimited();
-    let product = Product::new(&protocol, &[(name, goal)], Variables::Cone, &budget);
-    let system = product.map_err(|reason| format!("error: no certificate applies, because {reason}"))?.system;
-    // The certificate states the condition in terms of the model. The claim that is printed never depends on that.
-    let error = &system.errors.as_slice()[0];
-    let certificate = Certificate { formula: print_formula(&system, &error.formula), ..certificate.clone() };
-    let claim = format!("{} reaches `{name}` ({text})", protocol.architecture.name());
-    let is_claimed = definition.is_none() && declared.is_none() && !is_built_in;
-    Ok((verdict(check(&system, error, &certificate, &budget), &claim, is_claimed), system))
+    let (budget, claim) =
+        (Budget::unlimited(), format!("{} reaches `{name}` ({text})", protocol.architecture.name()));
+    let inapplicable =
+        |reason: &dyn std::fmt::Display| format!("error: no certificate applies, because {reason}");
+    let (checked, system) = match &document {
+        Document::Clauses(certificate) => {
+            let mut translation =
+                Translation::new(&protocol, &budget).map_err(|reason| inapplicable(&reason))?;
+            let goal = translation.goal(goal).map_err(|reason| inapplicable(&reason))?;
+            (
+                clauses::check(&translation.theory, name, &goal, certificate, &budget),
+                System::clone(&protocol.architecture),
+            )
+        }
+        Document::Product(certificate) => {
+            let product = Product::new(&protocol, &[(name, goal)], Variables::Cone, &budget);
+            let system = product.map_err(|reason| inapplicable(&reason))?.system;
+            // The certificate states the condition in terms of the model. The printed claim never depends on that.
+            let error = &system.errors.as_slice()[0];
+            let certificate =
+                Certificate { formula: print_formula(&system, &error.formula), ..certificate.clone() };
+            (check(&system, error, &certificate, &budget), system)
+        }
+    };
+    Ok((verdict(checked, &claim, definition.is_none() && declared.is_none() && !is_built_in), system))
 }
 
 /// Parses and lowers the definition of an error condition, or of an invariant if it begins with that keyword.

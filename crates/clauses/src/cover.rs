@@ -99,7 +99,8 @@ impl Cover {
         clauses: impl Iterator<Item = (ClauseId, &'a Pattern)> + Clone,
     ) -> Cover {
         let clauses = clauses.filter(|(_, pattern)| pattern.sorts.len() <= cube.sorts.len());
-        let mut matcher = Matcher { cube, effort, is_strict: true, map: Elements::new(), open: SmallVec::new() };
+        let mut matcher =
+            Matcher { cube, effort, is_strict: true, map: Elements::new(), open: SmallVec::new() };
         if let Some((id, _)) = clauses.clone().find(|(_, pattern)| matcher.run(pattern, &mut |_| true)) {
             return Cover { grounds: vec![Ground { clause: Some(id), literals: SmallVec::new() }] };
         }
@@ -112,9 +113,11 @@ impl Cover {
             });
         }
         let literals = grounds.iter().flat_map(|ground| &ground.literals).chain(&cube.literals);
-        let orders = literals.filter(|it| it.place.is_order()).map(|it| it.place.field()).unique().collect_vec();
+        let orders =
+            literals.filter(|it| it.place.is_order()).map(|it| it.place.field()).unique().collect_vec();
         for order in orders {
-            let ordered = cube.elements().filter(|element| theory.sorts[cube.sort(*element)].order == Some(order));
+            let ordered =
+                cube.elements().filter(|element| theory.sorts[cube.sort(*element)].order == Some(order));
             for [x, y, z] in ordered.array_combinations() {
                 // An order has no cycle, in either direction.
                 for [along, against] in [[TRUE, FALSE], [FALSE, TRUE]] {
@@ -128,7 +131,12 @@ impl Cover {
     }
 
     /// Returns the clauses that cover `cube`, or else an escape. `cube` must be a part of the original one.
-    pub(crate) fn solve(&self, theory: &Theory, effort: &Effort, cube: &Cube) -> Result<Result<Vec<ClauseId>, Escape>, Stop> {
+    pub(crate) fn solve(
+        &self,
+        theory: &Theory,
+        effort: &Effort,
+        cube: &Cube,
+    ) -> Result<Result<Vec<ClauseId>, Escape>, Stop> {
         let mut implied = None;
         Ok(match refute(theory, effort, cube.clone(), self.grounds.iter().collect(), &mut implied)? {
             Ok(reasons) => Ok(reasons.clauses),
@@ -177,7 +185,9 @@ fn refute(
                 }
                 [first, ..] => {
                     open.push(ground);
-                    shortest = shortest.filter(|(length, _)| *length <= undecided.len()).or(Some((undecided.len(), first)));
+                    shortest = shortest
+                        .filter(|(length, _)| *length <= undecided.len())
+                        .or(Some((undecided.len(), first)));
                 }
             }
         }
@@ -190,8 +200,12 @@ fn refute(
     implied.get_or_insert_with(|| cube.clone());
     let mut both = Reasons::default();
     // Most pairs of components have no link.
-    let is_no_link = choice.mask == FALSE && matches!(theory.fields[choice.place.field()].meaning, Meaning::Bound(_));
-    for branch in (if is_no_link { [choice, choice.negated()] } else { [choice.negated(), choice] }).into_iter().filter_map(|literal| cube.with(theory, literal)) {
+    let is_no_link =
+        choice.mask == FALSE && matches!(theory.fields[choice.place.field()].meaning, Meaning::Bound(_));
+    for branch in (if is_no_link { [choice, choice.negated()] } else { [choice.negated(), choice] })
+        .into_iter()
+        .filter_map(|literal| cube.with(theory, literal))
+    {
         match refute(theory, effort, branch, open.clone(), implied)? {
             Err(escape) => return Ok(Err(escape)),
             Ok(reasons) if !reasons.places.contains(&choice.place) => return explain(reasons, &trail),

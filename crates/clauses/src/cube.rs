@@ -76,21 +76,29 @@ pub(crate) fn set_of(elements: impl IntoIterator<Item = Element>) -> ElementSet 
 pub(crate) fn is_static(theory: &Theory, field: FieldId) -> bool {
     match &theory.fields[field].meaning {
         Meaning::Variable { .. } => false,
-        Meaning::Witness(cubes) => cubes.iter().flat_map(|cube| &cube.literals).all(|(atom, _)| is_static(theory, atom.field)),
+        Meaning::Witness(cubes) => {
+            cubes.iter().flat_map(|cube| &cube.literals).all(|(atom, _)| is_static(theory, atom.field))
+        }
         _ => true,
     }
 }
 
 impl Place {
     /// The arguments of an order must be ascending. [`Literal::new`] accepts any.
-    pub(crate) fn new(theory: &Theory, field: FieldId, arguments: impl IntoIterator<Item = Element>) -> Place {
+    pub(crate) fn new(
+        theory: &Theory,
+        field: FieldId,
+        arguments: impl IntoIterator<Item = Element>,
+    ) -> Place {
         let own = &theory.fields[field];
-        let flags = if own.range.sort().is_some() { IS_REFERENCE } else { 0 } | if own.is_order() { IS_ORDER } else { 0 };
+        let flags = if own.range.sort().is_some() { IS_REFERENCE } else { 0 }
+            | if own.is_order() { IS_ORDER } else { 0 };
         Place((field.index() as u32) << 18 | flags).at(arguments)
     }
 
     fn at(self, arguments: impl IntoIterator<Item = Element>) -> Place {
-        let nibbles = arguments.into_iter().zip([12, 8, 4, 0]).map(|(element, shift)| u32::from(element + 1) << shift);
+        let nibbles =
+            arguments.into_iter().zip([12, 8, 4, 0]).map(|(element, shift)| u32::from(element + 1) << shift);
         Place(self.0 & !0xffff | nibbles.sum::<u32>())
     }
 
@@ -117,8 +125,16 @@ impl Place {
 
 impl Literal {
     /// Returns the literal, or its truth if the laws of the field decide it.
-    pub(crate) fn new(theory: &Theory, field: FieldId, arguments: &[Element], mask: Mask) -> Result<Literal, bool> {
-        if arguments.len() > 1 && set_of(arguments.iter().copied()).count_ones() < arguments.len() as u32 && theory.fields[field].is_irreflexive() {
+    pub(crate) fn new(
+        theory: &Theory,
+        field: FieldId,
+        arguments: &[Element],
+        mask: Mask,
+    ) -> Result<Literal, bool> {
+        if arguments.len() > 1
+            && set_of(arguments.iter().copied()).count_ones() < arguments.len() as u32
+            && theory.fields[field].is_irreflexive()
+        {
             return Err(mask & FALSE != 0);
         }
         Ok(Literal { place: Place::new(theory, field, arguments.iter().copied()), mask }.ascending())
@@ -187,20 +203,26 @@ impl Cube {
             None => self.components(theory).collect(),
         };
         let tuples = own.arguments.iter().map(fits).multi_cartesian_product();
-        tuples.filter_map(|tuple| Some(Literal::new(theory, field, &tuple, TRUE).ok()?.place)).unique().collect()
+        tuples
+            .filter_map(|tuple| Some(Literal::new(theory, field, &tuple, TRUE).ok()?.place))
+            .unique()
+            .collect()
     }
 
     /// Returns the possible values of a place. All bits are set if the cube has no literal about it.
     #[inline]
     pub(crate) fn get(&self, place: Place) -> Mask {
-        self.literals.binary_search_by_key(&place, |own| own.place).map_or(Mask::MAX, |at| self.literals[at].mask)
+        self.literals
+            .binary_search_by_key(&place, |own| own.place)
+            .map_or(Mask::MAX, |at| self.literals[at].mask)
     }
 
     /// Returns the truth of a literal, if the cube decides it.
     #[inline]
     pub(crate) fn decides(&self, literal: Literal) -> Option<bool> {
         let possible = self.get(literal.place);
-        (possible & literal.mask == 0 || possible & !literal.mask == 0).then_some(possible & literal.mask != 0)
+        (possible & literal.mask == 0 || possible & !literal.mask == 0)
+            .then_some(possible & literal.mask != 0)
     }
 
     /// Adds a literal. Returns `false` if that makes the cube empty; the cube is then unchanged.
@@ -231,7 +253,11 @@ impl Cube {
         let range = &theory.fields[place.field()].range;
         let Some(sort) = range.sort() else { return bits(range.all()).map(|bit| 1 << bit).collect() };
         let listed = self.of_sort(sort).map(target).chain([NONE]).collect_vec();
-        [!listed.iter().sum::<Mask>()].into_iter().chain(listed).filter(|value| value & range.all() != 0).collect()
+        [!listed.iter().sum::<Mask>()]
+            .into_iter()
+            .chain(listed)
+            .filter(|value| value & range.all() != 0)
+            .collect()
     }
 
     /// Whether some reference must have this element as its value.
@@ -243,14 +269,20 @@ impl Cube {
     pub(crate) fn select(&self, theory: &Theory, kept: &[Element]) -> Cube {
         let (is_kept, mut map) = (set_of(kept.iter().copied()), [0; logic::MAX_ELEMENTS]);
         kept.iter().enumerate().for_each(|(new, old)| map[usize::from(*old)] = new as Element);
-        let mut cube = Cube { sorts: kept.iter().map(|element| self.sort(*element)).collect(), literals: Vec::new() };
+        let mut cube =
+            Cube { sorts: kept.iter().map(|element| self.sort(*element)).collect(), literals: Vec::new() };
         for &literal in self.literals.iter().filter(|it| set_of(it.place.arguments()) & !is_kept == 0) {
             let mut mask = literal.mask;
             if let Some(sort) = theory.fields[literal.place.field()].range.sort()
                 && literal.targets().any(|element| is_kept >> element & 1 == 0)
             {
                 // A dropped element becomes one of the others.
-                mask |= !self.of_sort(sort).filter(|element| is_kept >> element & 1 == 1).map(target).sum::<Mask>() & !NONE;
+                mask |= !self
+                    .of_sort(sort)
+                    .filter(|element| is_kept >> element & 1 == 1)
+                    .map(target)
+                    .sum::<Mask>()
+                    & !NONE;
             }
             cube.restrict(theory, Literal { mask, ..literal }.renamed(&map));
         }
@@ -263,7 +295,8 @@ impl Cube {
             let is_kept = |it: &Literal| set_of(it.place.arguments()) & dropped == 0;
             self.literals.iter().any(|it| it.place.is_reference() && it.mask == target(value) && is_kept(it))
         };
-        let values = self.elements().filter(|element| !theory.is_component(self.sort(*element)) && is_held(*element));
+        let values =
+            self.elements().filter(|element| !theory.is_component(self.sort(*element)) && is_held(*element));
         self.components(theory).chain(values).filter(|element| dropped >> element & 1 == 0).collect()
     }
 
@@ -292,11 +325,16 @@ impl Cube {
 
     /// The inverse of [`Cube::export`].
     pub(crate) fn import(theory: &Theory, cube: &logic::Cube) -> Cube {
-        let (mut own, element) = (Cube { sorts: cube.sorts[..].into(), literals: Vec::new() }, |name| logic::position(name) as Element);
+        let (mut own, element) = (Cube { sorts: cube.sorts[..].into(), literals: Vec::new() }, |name| {
+            logic::position(name) as Element
+        });
         for (atom, values) in &cube.literals {
             let listed = values.names.iter().fold(values.mask, |mask, name| mask | target(element(*name)));
             let place = Place::new(theory, atom.field, atom.arguments.iter().copied().map(element));
-            own.restrict(theory, Literal { place, mask: if values.is_complement { !listed } else { listed } });
+            own.restrict(
+                theory,
+                Literal { place, mask: if values.is_complement { !listed } else { listed } },
+            );
         }
         own
     }
@@ -312,7 +350,8 @@ impl Pattern {
             Meaning::Witness(_) => (level(literal), u32::MAX),
             _ => (level(literal), 0),
         });
-        let starts = (0..cube.sorts.len() + 2).map(|own| literals.partition_point(|it| level(it) < own)).collect();
+        let starts =
+            (0..cube.sorts.len() + 2).map(|own| literals.partition_point(|it| level(it) < own)).collect();
         Pattern { sorts: cube.sorts.clone(), literals, starts }
     }
 

@@ -18,7 +18,12 @@ pub(crate) struct Effort {
 
 impl Effort {
     pub(crate) fn new(budget: &Budget) -> Effort {
-        Effort { budget: budget.clone(), spent: Cell::new(0), checked: Cell::new(0), limit: Cell::new(u64::MAX) }
+        Effort {
+            budget: budget.clone(),
+            spent: Cell::new(0),
+            checked: Cell::new(0),
+            limit: Cell::new(u64::MAX),
+        }
     }
 
     /// Allows this much more work.

@@ -10,14 +10,17 @@
 //! describes the method.
 //!
 //! Each module uses only those before it: `effort`, `cube`, `preimage`, `cover`, `samples`, `witnesses`, `search`,
-//! `strategy`.
+//! `strategy`. [`induction`], [`print`] and [`smt`] present the results.
 
 mod cover;
 mod cube;
 mod effort;
+pub mod induction;
 mod preimage;
+pub mod print;
 mod samples;
 mod search;
+pub mod smt;
 mod strategy;
 mod witnesses;
 
@@ -27,6 +30,7 @@ use paramcheck_logic::proof::Proof;
 use paramcheck_logic::theory::{Goal, StepId, Theory};
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_protocol::instance::signature;
+use paramcheck_protocol::model::ActionId;
 use paramcheck_protocol::product;
 use paramcheck_protocol::theory::Translation;
 use paramcheck_text::limits::{Budget, Stop};
@@ -43,6 +47,8 @@ pub struct Property<'a> {
     pub source: product::Goal<'a>,
     /// Its translation.
     pub goal: Goal,
+    /// Whether its result is needed. Otherwise, it serves only as a lemma.
+    pub is_wanted: bool,
 }
 
 /// Decides claims about the initial states of all instances.
@@ -93,7 +99,7 @@ pub enum Outcome {
         run: Vec<(Option<Action>, Packed)>,
     },
     /// Neither was found.
-    Unknown(Obstacle),
+    Unknown(Obstacle, Option<induction::Induction>),
 }
 
 /// The results of [`prove`].
@@ -103,6 +109,8 @@ pub struct Outcomes {
     pub theory: Theory,
     /// The result for each property.
     pub outcomes: Vec<Outcome>,
+    /// The actions that were enabled in some sample.
+    pub enabled: Vec<ActionId>,
     /// The size of the largest instance that was sampled.
     pub size: usize,
     /// The number of reachable samples.
@@ -111,22 +119,38 @@ pub struct Outcomes {
 
 /// Tries to prove `properties` for all instances. Each serves as a lemma for the others. If the budget runs out, the
 /// results so far are returned.
-pub fn prove(translation: &Translation<'_>, properties: &[Property<'_>], tree_engine: &mut dyn TreeEngine, budget: &Budget) -> Outcomes {
-    let conditions = properties.iter().filter_map(|it| if let product::Goal::Condition(error) = it.source { Some(error) } else { None });
+pub fn prove(
+    translation: &Translation<'_>,
+    properties: &[Property<'_>],
+    tree_engine: &mut dyn TreeEngine,
+    budget: &Budget,
+) -> Outcomes {
+    let conditions = properties
+        .iter()
+        .filter_map(|it| if let product::Goal::Condition(error) = it.source { Some(error) } else { None });
     let samples = Samples::new(translation, signature(translation.protocol, conditions));
     let mut strategy = Strategy::new(Search::new(samples, properties, tree_engine, Effort::new(budget)));
     // The caller learns from the budget that it is exhausted.
     let _ = strategy.run();
-    let Strategy { search: Search { theory, samples, .. }, endings, .. } = strategy;
-    let outcome = |ending| match ending {
+    let (open, Strategy { search, endings, .. }) = (strategy.open(false), strategy);
+    let samples = &search.samples;
+    let induction = |position| {
+        open.contains(&position).then(|| induction::check(&search, position, &open).ok()?).flatten()
+    };
+    let outcome = |(position, ending)| match ending {
         Some(Ending::Proved(proof)) => Outcome::Proved(proof),
         Some(Ending::Violated(hit)) => {
             let instance = &samples.instances[hit.instance];
             Outcome::Violated { tree: instance.net.tree().clone(), run: instance.run(hit.sample) }
         }
-        Some(Ending::Failed(obstacle)) => Outcome::Unknown(obstacle),
-        None => Outcome::Unknown(Obstacle::Effort),
+        Some(Ending::Failed(obstacle)) => Outcome::Unknown(obstacle, induction(position)),
+        None => Outcome::Unknown(Obstacle::Effort, None),
     };
-    let (outcomes, count) = (endings.into_iter().map(outcome).collect(), samples.instances.iter().map(|it| it.count()).sum());
-    Outcomes { theory, outcomes, size: samples.size, samples: count }
+    Outcomes {
+        outcomes: endings.into_iter().enumerate().map(outcome).collect(),
+        enabled: samples.instances.iter().flat_map(|instance| instance.enabled_actions()).collect(),
+        size: samples.size,
+        samples: samples.instances.iter().map(|instance| instance.count()).sum(),
+        theory: search.theory,
+    }
 }

@@ -74,7 +74,8 @@ impl From<Cube> for Region {
 
 impl Expander<'_> {
     fn literal(&self, atom: &Atom, mask: Mask, scope: &Scope) -> Result<Literal, bool> {
-        let arguments: SmallVec<[Element; MAX_ARITY]> = atom.arguments.iter().map(|name| scope.get(*name)).collect();
+        let arguments: SmallVec<[Element; MAX_ARITY]> =
+            atom.arguments.iter().map(|name| scope.get(*name)).collect();
         Literal::new(self.theory, atom.field, &arguments, mask)
     }
 
@@ -84,7 +85,10 @@ impl Expander<'_> {
     }
 
     fn target_sort(&self, atom: &Atom) -> SortId {
-        self.theory.fields[atom.field].range.sort().unwrap_or_else(|| unreachable!("only references have targets"))
+        self.theory.fields[atom.field]
+            .range
+            .sort()
+            .unwrap_or_else(|| unreachable!("only references have targets"))
     }
 
     /// Whether `cube` obviously gives `formula` the value `truth`.
@@ -94,15 +98,24 @@ impl Expander<'_> {
             Formula::And(parts) | Formula::Or(parts) if matches!(formula, Formula::And(_)) == truth => {
                 parts.iter().all(|part| self.implies(cube, part, scope, truth))
             }
-            Formula::And(parts) | Formula::Or(parts) => parts.iter().any(|part| self.implies(cube, part, scope, truth)),
-            Formula::Test(atom, values) => self.test(atom, values, scope).map_or_else(Some, |it| cube.decides(it)) == Some(truth),
-            Formula::Same(left, right, is_equal) => ((scope.get(*left) == scope.get(*right)) == *is_equal) == truth,
+            Formula::And(parts) | Formula::Or(parts) => {
+                parts.iter().any(|part| self.implies(cube, part, scope, truth))
+            }
+            Formula::Test(atom, values) => {
+                self.test(atom, values, scope).map_or_else(Some, |it| cube.decides(it)) == Some(truth)
+            }
+            Formula::Same(left, right, is_equal) => {
+                ((scope.get(*left) == scope.get(*right)) == *is_equal) == truth
+            }
             Formula::Target(name, atom, body) => cube.of_sort(self.target_sort(atom)).any(|element| {
                 self.literal(atom, target(element), scope).is_ok_and(|it| cube.decides(it) == Some(true))
                     && self.implies(cube, body, &scope.with(*name, element), truth)
             }),
             Formula::Exists(name, sort, body) => {
-                truth && cube.of_sort(*sort).any(|element| self.implies(cube, body, &scope.with(*name, element), true))
+                truth
+                    && cube
+                        .of_sort(*sort)
+                        .any(|element| self.implies(cube, body, &scope.with(*name, element), true))
             }
             Formula::Forall(..) => false,
         }
@@ -120,11 +133,18 @@ impl Expander<'_> {
     }
 
     /// Appends the parts of `region` in which `formula` holds to `out`.
-    fn add(&self, mut region: Region, formula: &Formula, scope: &Scope, out: &mut Vec<Region>) -> Result<(), Stop> {
+    fn add(
+        &self,
+        mut region: Region,
+        formula: &Formula,
+        scope: &Scope,
+        out: &mut Vec<Region>,
+    ) -> Result<(), Stop> {
         self.effort.spend(4)?;
         match formula {
             Formula::Test(atom, values) => {
-                let is_possible = self.test(atom, values, scope).map(|it| region.cube.restrict(self.theory, it));
+                let is_possible =
+                    self.test(atom, values, scope).map(|it| region.cube.restrict(self.theory, it));
                 out.extend(is_possible.unwrap_or_else(|truth| truth).then_some(region));
             }
             Formula::And(parts) => {
@@ -143,7 +163,10 @@ impl Expander<'_> {
             }
             Formula::Target(name, atom, body) => {
                 for (element, mut region) in self.choices(&region, self.target_sort(atom))? {
-                    if self.literal(atom, target(element), scope).is_ok_and(|it| region.cube.restrict(self.theory, it)) {
+                    if self
+                        .literal(atom, target(element), scope)
+                        .is_ok_and(|it| region.cube.restrict(self.theory, it))
+                    {
                         self.add(region, body, &scope.with(*name, element), out)?;
                     }
                 }
@@ -154,7 +177,11 @@ impl Expander<'_> {
                 }
             }
             Formula::Forall(..) => {
-                region.universals.push(Universal { formula: formula.clone(), scope: scope.clone(), applied: 0 });
+                region.universals.push(Universal {
+                    formula: formula.clone(),
+                    scope: scope.clone(),
+                    applied: 0,
+                });
                 out.push(region);
             }
         }
@@ -176,8 +203,12 @@ impl Expander<'_> {
         while let Some(mut region) = open.pop() {
             let Region { cube, universals, eligible } = &mut region;
             let next = universals.iter_mut().find_map(|universal| {
-                let Formula::Forall(name, sort, body) = &universal.formula else { unreachable!("it is universal") };
-                let element = cube.of_sort(*sort).find(|element| (*eligible & !universal.applied) >> element & 1 == 1)?;
+                let Formula::Forall(name, sort, body) = &universal.formula else {
+                    unreachable!("it is universal")
+                };
+                let element = cube
+                    .of_sort(*sort)
+                    .find(|element| (*eligible & !universal.applied) >> element & 1 == 1)?;
                 universal.applied |= 1 << element;
                 Some((body.clone(), universal.scope.with(*name, element)))
             });
@@ -196,13 +227,21 @@ impl Expander<'_> {
     }
 
     /// Returns each way to place `parameters` on the elements of `cube` or on new ones.
-    pub(crate) fn placings(&self, cube: &Cube, parameters: &[(Name, SortId)]) -> Result<Vec<(Scope, Region)>, Stop> {
+    pub(crate) fn placings(
+        &self,
+        cube: &Cube,
+        parameters: &[(Name, SortId)],
+    ) -> Result<Vec<(Scope, Region)>, Stop> {
         let mut all = vec![(Scope::of(cube), Region::from(cube.clone()))];
         for &(name, sort) in parameters {
             let mut longer = Vec::new();
             for (scope, region) in all {
                 self.effort.spend(8)?;
-                longer.extend(self.choices(&region, sort)?.into_iter().map(|(element, region)| (scope.with(name, element), region)));
+                longer.extend(
+                    self.choices(&region, sort)?
+                        .into_iter()
+                        .map(|(element, region)| (scope.with(name, element), region)),
+                );
             }
             all = Some(longer).filter(|all| all.len() <= MAX_CUBES).ok_or(Stop::Work)?;
         }
@@ -218,10 +257,12 @@ impl Expander<'_> {
     /// Returns a formula that holds before `step` if `formula`, which has no targets, holds after it.
     pub(crate) fn before(&self, step: &Step, formula: &Formula) -> Formula {
         formula.map_literals(&|literal| match literal {
-            Formula::Test(atom, values) if self.changes(step, atom.field) => match self.theory.definition(atom) {
-                Some(definition) => self.before(step, &definition.negated()),
-                None => yields(&step.updates[&atom.field], atom, values),
-            },
+            Formula::Test(atom, values) if self.changes(step, atom.field) => {
+                match self.theory.definition(atom) {
+                    Some(definition) => self.before(step, &definition.negated()),
+                    None => yields(&step.updates[&atom.field], atom, values),
+                }
+            }
             _ => literal.clone(),
         })
     }
@@ -262,7 +303,11 @@ fn yields(update: &Update, atom: &Atom, values: &Values) -> Formula {
             source.renamed(&rename).within(positions.map(|position| 1 << position).sum())
         }
         Update::Choice(all) => Formula::any(all.iter().map(|update| yields(update, atom, values))),
-        Update::If(condition, update) => Formula::all([yields(update, atom, values), condition.renamed(&rename)]),
-        Update::Target(name, source, update) => Formula::target(*name, source.renamed(&rename), yields(update, atom, values)),
+        Update::If(condition, update) => {
+            Formula::all([yields(update, atom, values), condition.renamed(&rename)])
+        }
+        Update::Target(name, source, update) => {
+            Formula::target(*name, source.renamed(&rename), yields(update, atom, values))
+        }
     }
 }

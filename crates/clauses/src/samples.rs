@@ -60,10 +60,19 @@ impl<'a> Samples<'a> {
     /// Creates an empty collection. `signature` has the relations that the properties test.
     pub(crate) fn new(translation: &'a Translation<'a>, mut signature: Signature) -> Self {
         signature.relations.extend([Relation::Left, Relation::Above]);
-        signature.relations.extend(translation.theory.architecture.predicates.indices().map(Relation::Within));
+        signature
+            .relations
+            .extend(translation.theory.architecture.predicates.indices().map(Relation::Within));
         let size = smallest_size(&translation.theory.architecture).min(MAX_ELEMENTS as u64 + 1) as usize - 1;
         let steps = 10 * translation.theory.steps.len();
-        Samples { translation, instances: Vec::new(), random: Random::new(1), signature: Rc::new(signature), size, steps }
+        Samples {
+            translation,
+            instances: Vec::new(),
+            random: Random::new(1),
+            signature: Rc::new(signature),
+            size,
+            steps,
+        }
     }
 
     /// Opens some instances of the next size that has any. Returns whether there is such a size.
@@ -72,7 +81,8 @@ impl<'a> Samples<'a> {
         while self.size < MAX_ELEMENTS && self.instances.len() == before && before < MAX_INSTANCES {
             self.size += 1;
             let signature = Signature { relations: [Relation::Above].into(), ..Signature::default() };
-            let (mut trees, mut all) = (trees_within(system, self.size, &effort.budget)?.distinguished_by(&signature), Vec::new());
+            let (mut trees, mut all) =
+                (trees_within(system, self.size, &effort.budget)?.distinguished_by(&signature), Vec::new());
             while let Some(tree) = trees.next_within(&effort.budget)?.filter(|_| all.len() < 8 * MAX_TREES) {
                 all.push(tree);
             }
@@ -88,7 +98,9 @@ impl<'a> Samples<'a> {
         if tree.size() > MAX_ELEMENTS || self.instances.iter().any(|known| known.net.tree() == tree) {
             return Ok(false);
         }
-        let Some(mut instance) = Sampled::new(self.translation, tree, &self.signature, effort)? else { return Ok(false) };
+        let Some(mut instance) = Sampled::new(self.translation, tree, &self.signature, effort)? else {
+            return Ok(false);
+        };
         instance.explore(self.translation, 300 + self.steps * tree.size(), &mut self.random, effort)?;
         self.instances.push(instance);
         Ok(true)
@@ -96,15 +108,25 @@ impl<'a> Samples<'a> {
 
     /// Walks on in every instance, for the number of steps that `steps` computes from those that it has had.
     pub(crate) fn explore(&mut self, steps: impl Fn(usize) -> usize, effort: &Effort) -> Result<(), Stop> {
-        self.instances.iter_mut().try_for_each(|it| it.explore(self.translation, steps(it.steps), &mut self.random, effort))
+        self.instances
+            .iter_mut()
+            .try_for_each(|it| it.explore(self.translation, steps(it.steps), &mut self.random, effort))
     }
 
     /// Returns up to `limit` samples in the cube of `pattern`.
-    pub(crate) fn hits(&self, theory: &Theory, pattern: &Pattern, among: Among, limit: usize, effort: &Effort) -> Vec<Hit> {
+    pub(crate) fn hits(
+        &self,
+        theory: &Theory,
+        pattern: &Pattern,
+        among: Among,
+        limit: usize,
+        effort: &Effort,
+    ) -> Vec<Hit> {
         let mut hits = Vec::new();
         let _ = self.instances.iter().enumerate().try_for_each(|(instance, own)| {
             own.matches(theory, pattern, &[], &own.rows(among), effort, &mut |image, rows| {
-                let samples = rows.iter().flat_map(|row| bits(row.bits).map(|bit| SampleId::at(row.word, bit)));
+                let samples =
+                    rows.iter().flat_map(|row| bits(row.bits).map(|bit| SampleId::at(row.word, bit)));
                 // Different images are more likely to differ in what blocks a step.
                 let samples = samples.take((limit - hits.len()).min(1 + limit / 4));
                 hits.extend(samples.map(|sample| Hit { instance, sample, image: image.into() }));
@@ -114,14 +136,6 @@ impl<'a> Samples<'a> {
         hits
     }
 
-    pub(crate) fn frequency(&self, theory: &Theory, pattern: &Pattern, effort: &Effort) -> u32 {
-        let own = self.instances.last().unwrap();
-        let (mut rows, mut n) = (own.rows(Among::Reachable), 0);
-        rows.truncate(40);
-        let _ = own.matches(theory, pattern, &[], &rows, effort, &mut |_, rows| { n = rows.iter().map(|r| r.bits.count_ones()).sum(); ControlFlow::Break(()) });
-        n
-    }
-
     /// Whether some sample is in `cube`, whose values must be held by references.
     pub(crate) fn intersect(&self, theory: &Theory, cube: &Cube, among: Among, effort: &Effort) -> bool {
         !self.hits(theory, &Pattern::new(theory, cube), among, 1, effort).is_empty()
@@ -129,14 +143,30 @@ impl<'a> Samples<'a> {
 
     /// Tries to add a sample in `cube`, whose components must come first: an initial state, or else a ghost that has
     /// only these components.
-    pub(crate) fn construct(&mut self, theory: &Theory, cube: &Cube, is_initial: bool, effort: &Effort) -> Result<Option<Hit>, Stop> {
-        let (shape, pattern) = (Pattern::new(theory, &cube.shape(theory)), Pattern::new(theory, &cube.without(theory, 0)));
+    pub(crate) fn construct(
+        &mut self,
+        theory: &Theory,
+        cube: &Cube,
+        is_initial: bool,
+        effort: &Effort,
+    ) -> Result<Option<Hit>, Stop> {
+        let (shape, pattern) =
+            (Pattern::new(theory, &cube.shape(theory)), Pattern::new(theory, &cube.without(theory, 0)));
         let places = self.hits(theory, &shape, Among::Shapes, 200, effort);
         for (instance, places) in &places.into_iter().chunk_by(|hit| hit.instance) {
             let own = &mut self.instances[instance];
             let images = places.map(|hit| hit.image).collect_vec();
-            let is_wanted = |own: &Sampled, sample| own.contains(theory, &pattern, &own.rows(Among::One(sample)), effort);
-            let found = own.construct(self.translation, cube, &images, is_initial, &is_wanted, &mut self.random, effort)?;
+            let is_wanted =
+                |own: &Sampled, sample| own.contains(theory, &pattern, &own.rows(Among::One(sample)), effort);
+            let found = own.construct(
+                self.translation,
+                cube,
+                &images,
+                is_initial,
+                &is_wanted,
+                &mut self.random,
+                effort,
+            )?;
             if let Some((sample, image)) = found {
                 return Ok(Some(Hit { instance, sample, image }));
             }

@@ -32,6 +32,9 @@ const MAX_STEPS: usize = 50_000;
 /// The maximum number of steps that each instance gets after a wrong guess.
 const MAX_EXTRA_STEPS: usize = 150;
 
+/// The work that is allowed between two attempts.
+const MIN_WORK: u64 = 100_000_000;
+
 define_index! {
     struct DutyId;
 }
@@ -151,7 +154,12 @@ pub(crate) struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    pub(crate) fn new(samples: Samples<'a>, properties: &'a [Property<'a>], tree_engine: &'a mut dyn TreeEngine, effort: Effort) -> Self {
+    pub(crate) fn new(
+        samples: Samples<'a>,
+        properties: &'a [Property<'a>],
+        tree_engine: &'a mut dyn TreeEngine,
+        effort: Effort,
+    ) -> Self {
         Search {
             theory: samples.translation.theory.clone(),
             effort,
@@ -166,7 +174,13 @@ impl<'a> Search<'a> {
             splits: Vec::new(),
             roots: Vec::new(),
             queue: BinaryHeap::new(),
-            attempt: Attempt { witnesses: Vec::new(), max_guesses: 0, max_work: 0, max_width: 0, is_bounded: false },
+            attempt: Attempt {
+                witnesses: Vec::new(),
+                max_guesses: 0,
+                max_work: 0,
+                max_width: 0,
+                is_bounded: false,
+            },
             guesses: 0,
         }
     }
@@ -177,12 +191,24 @@ impl<'a> Search<'a> {
 
     /// Returns the cubes of the proved clauses.
     pub(crate) fn proved(&self) -> impl Iterator<Item = &Cube> {
-        self.live.iter().map(|id| &self.clauses[*id]).filter(|clause| clause.is_proved).map(|clause| &clause.cube)
+        self.live
+            .iter()
+            .map(|id| &self.clauses[*id])
+            .filter(|clause| clause.is_proved)
+            .map(|clause| &clause.cube)
     }
 
     fn add(&mut self, role: Role, cube: Cube) -> ClauseId {
         let pattern = Pattern::new(&self.theory, &cube);
-        self.clauses.push(Clause { role, cube, pattern, duties: None, is_needed: false, is_proved: false, is_refuted: false })
+        self.clauses.push(Clause {
+            role,
+            cube,
+            pattern,
+            duties: None,
+            is_needed: false,
+            is_proved: false,
+            is_refuted: false,
+        })
     }
 
     fn cover<'c>(&self, cube: &Cube, clauses: impl Iterator<Item = &'c ClauseId> + Clone) -> Cover {
@@ -197,19 +223,30 @@ impl<'a> Search<'a> {
     ///
     /// # Errors
     /// The budget is exhausted.
-    pub(crate) fn attempt(&mut self, positions: &[usize], attempt: Attempt) -> Result<Vec<(usize, Ending)>, Stop> {
+    pub(crate) fn attempt(
+        &mut self,
+        positions: &[usize],
+        attempt: Attempt,
+    ) -> Result<Vec<(usize, Ending)>, Stop> {
         self.begin(attempt);
-        self.roots = positions.iter().map(|position| self.add(Role::Property(*position), Cube::default())).collect();
+        self.roots =
+            positions.iter().map(|position| self.add(Role::Property(*position), Cube::default())).collect();
         let (roots, mut endings) = (self.roots.clone(), Vec::new());
         match self.run(&mut endings) {
             Ok(()) => {}
             Err(Stop::Work) => self.effort.budget.check()?,
             Err(stop) => return Err(stop),
         }
-        self.effort.allow(u64::MAX);
+        // The proofs and the preparation of the next attempt get a new allowance.
+        self.effort.allow(self.attempt.max_work.max(MIN_WORK));
         for root in self.roots.clone() {
             let support = self.support(root);
-            let is_closed = |id: &ClauseId| self.clauses[*id].duties.as_ref().is_some_and(|all| all.iter().all(|it| self.duties[*it].used.is_some()));
+            let is_closed = |id: &ClauseId| {
+                self.clauses[*id]
+                    .duties
+                    .as_ref()
+                    .is_some_and(|all| all.iter().all(|it| self.duties[*it].used.is_some()))
+            };
             if support.iter().all(is_closed) {
                 support.iter().for_each(|id| self.clauses[*id].is_proved = true);
                 endings.push((root, Ending::Proved(self.proof(&support)?)));
@@ -217,7 +254,8 @@ impl<'a> Search<'a> {
                 endings.push((root, Ending::Failed(Obstacle::Effort)));
             }
         }
-        let position = |root| roots.iter().zip(positions).find(|(own, _)| **own == root).map(|(_, position)| *position);
+        let position =
+            |root| roots.iter().zip(positions).find(|(own, _)| **own == root).map(|(_, position)| *position);
         Ok(endings.into_iter().filter_map(|(root, ending)| Some((position(root)?, ending))).collect())
     }
 
@@ -225,7 +263,11 @@ impl<'a> Search<'a> {
     fn begin(&mut self, mut attempt: Attempt) {
         self.samples.instances.iter_mut().for_each(|instance| instance.forget_ghosts());
         self.live.retain(|id| self.clauses[*id].is_proved && self.clauses[*id].role == Role::Invariant);
-        let known = self.live.iter().flat_map(|id| &self.clauses[*id].cube.literals).map(|literal| literal.place.field());
+        let known = self
+            .live
+            .iter()
+            .flat_map(|id| &self.clauses[*id].cube.literals)
+            .map(|literal| literal.place.field());
         let known = known.filter(|field| self.theory.fields[*field].witness().is_some());
         attempt.witnesses = known.chain(attempt.witnesses).unique().collect();
         for &witness in &attempt.witnesses {
@@ -252,8 +294,11 @@ impl<'a> Search<'a> {
                     }
                 }
                 Err(Interrupt::Refuted) => {
-                    self.trace(&format!("refuted {:?}", self.duties[id].origin), &self.clauses[self.duties[id].owner].cube); // TEMP
-                    self.samples.explore(|steps| (steps / 50).min(std::env::var("X").map_or(MAX_EXTRA_STEPS, |x| x.parse().unwrap())), &self.effort)?;
+                    self.trace(
+                        &format!("refuted {:?}", self.duties[id].origin),
+                        &self.clauses[self.duties[id].owner].cube,
+                    ); // TEMP
+                    self.samples.explore(|steps| (steps / 50).min(MAX_EXTRA_STEPS), &self.effort)?;
                     self.purge();
                 }
                 Err(Interrupt::Ends(ending)) if self.has_second_thoughts(id, &ending)? => {}
@@ -290,7 +335,10 @@ impl<'a> Search<'a> {
     fn used_by(&self, id: ClauseId) -> impl Iterator<Item = ClauseId> {
         let clause = &self.clauses[id];
         let duties = clause.duties.iter().flatten().filter_map(|duty| self.duties[*duty].used.as_ref());
-        duties.chain(if let Role::Split(_, used) = &clause.role { Some(used) } else { None }).flatten().copied()
+        duties
+            .chain(if let Role::Split(_, used) = &clause.role { Some(used) } else { None })
+            .flatten()
+            .copied()
     }
 
     /// Returns `root` and all clauses that it relies on.
@@ -317,7 +365,9 @@ impl<'a> Search<'a> {
             }
             self.clauses[id].is_needed = true;
             open.extend(self.used_by(id).filter(|used| !self.clauses[*used].is_needed));
-            for &duty in self.clauses[id].duties.iter().flatten().filter(|it| self.duties[**it].used.is_none()) {
+            for &duty in
+                self.clauses[id].duties.iter().flatten().filter(|it| self.duties[**it].used.is_none())
+            {
                 let Duty { origin, region: Region { cube, .. }, .. } = &self.duties[duty];
                 let size = [cube.width(&self.theory), cube.sorts.len(), cube.literals.len()];
                 self.queue.push(Reverse((if *origin == Origin::Start { [0; 3] } else { size }, duty)));
@@ -329,16 +379,26 @@ impl<'a> Search<'a> {
     fn new_duties(&self, id: ClauseId) -> Result<Vec<Duty>, Stop> {
         let (Clause { role, cube, .. }, expander) = (&self.clauses[id], self.expander());
         let (origin, formula) = match role {
-            Role::Property(position) => (Origin::Error(*position), &self.properties[*position].goal.condition),
+            Role::Property(position) => {
+                (Origin::Error(*position), &self.properties[*position].goal.condition)
+            }
             Role::Invariant => (Origin::Start, &self.theory.initial),
             Role::Start | Role::Axiom | Role::Split(..) => return Ok(Vec::new()),
         };
         let duty = |origin, region, arguments| Duty { owner: id, origin, region, arguments, used: None };
-        let mut duties = expander.satisfying(cube, formula)?.into_iter().map(|region| duty(origin, region, Elements::new())).collect_vec();
+        let mut duties = expander
+            .satisfying(cube, formula)?
+            .into_iter()
+            .map(|region| duty(origin, region, Elements::new()))
+            .collect_vec();
         for (step, own) in self.theory.steps.enumerate().filter(|_| origin == Origin::Start) {
             let components = own.parameters.iter().filter(|(_, sort)| self.theory.is_component(*sort));
             for (scope, region) in expander.preimage(cube, own)? {
-                duties.push(duty(Origin::Step(step), region, components.clone().map(|(name, _)| scope.get(*name)).collect()));
+                duties.push(duty(
+                    Origin::Step(step),
+                    region,
+                    components.clone().map(|(name, _)| scope.get(*name)).collect(),
+                ));
             }
         }
         Ok(duties)
@@ -354,7 +414,8 @@ impl<'a> Search<'a> {
             self.live.retain(|id| {
                 let clause = &mut self.clauses[*id];
                 let is_guess = clause.role == Role::Invariant && !clause.is_proved && !rows.is_empty();
-                clause.is_refuted = is_guess && instance.contains(&self.theory, &clause.pattern, &rows, &self.effort);
+                clause.is_refuted =
+                    is_guess && instance.contains(&self.theory, &clause.pattern, &rows, &self.effort);
                 !clause.is_refuted
             });
         }
@@ -367,7 +428,9 @@ impl<'a> Search<'a> {
             self.clauses[id].is_refuted = is_refuted;
         }
         self.splits.retain(|id| !self.clauses[*id].is_refuted);
-        for &duty in self.live.iter().chain(&self.roots).flat_map(|id| self.clauses[*id].duties.iter().flatten()) {
+        for &duty in
+            self.live.iter().chain(&self.roots).flat_map(|id| self.clauses[*id].duties.iter().flatten())
+        {
             self.effort.count(1);
             self.duties[duty].used.take_if(|used| used.iter().any(|id| self.clauses[*id].is_refuted));
         }
@@ -379,7 +442,9 @@ impl<'a> Search<'a> {
         let with_role = |role: Role| support.iter().copied().filter(move |id| self.clauses[*id].role == role);
         let axioms = self.live.iter().filter(|id| matches!(self.clauses[**id].role, Role::Axiom));
         let mut invariants = with_role(Role::Invariant).collect_vec();
-        let size = |id: &ClauseId| Reverse((self.clauses[*id].cube.sorts.len(), self.clauses[*id].cube.literals.len()));
+        let size = |id: &ClauseId| {
+            Reverse((self.clauses[*id].cube.sorts.len(), self.clauses[*id].cube.literals.len()))
+        };
         for id in with_role(Role::Invariant).sorted_by_key(size) {
             let (cube, others) = (&self.clauses[id].cube, invariants.iter().filter(|other| **other != id));
             let others = others.copied().chain(axioms.clone().copied()).collect_vec();
@@ -389,7 +454,9 @@ impl<'a> Search<'a> {
             }
         }
         let split = |id: &ClauseId| match &self.clauses[*id] {
-            Clause { role: Role::Split(by, _), cube, .. } => Some(Split { cube: cube.export(), by: by.clone() }),
+            Clause { role: Role::Split(by, _), cube, .. } => {
+                Some(Split { cube: cube.export(), by: by.clone() })
+            }
             _ => None,
         };
         let export = |id: ClauseId| self.clauses[id].cube.export();
@@ -405,25 +472,53 @@ impl Search<'_> {
     pub(crate) fn show(&self, cube: &paramcheck_logic::cube::Cube) -> String {
         use paramcheck_logic::cube::position;
         let t = &self.theory;
-        format!("[{}] {}", cube.sorts.iter().map(|s| &t.sorts[*s].name).join(","), cube.literals.iter().map(|(a, v)| {
-            let f = &t.fields[a.field];
-            let vals = match &f.range { paramcheck_logic::theory::Range::Finite(n) => n.iter().enumerate().filter(|(i, _)| v.bits() >> i & 1 == 1).map(|x| x.1.clone()).join("|"),
-              _ => format!("{}{}{}", if v.is_complement { "not " } else { "" }, if v.mask == 1 { "none " } else { "" }, v.names.iter().map(|n| format!("#{}", position(*n))).join("|")) };
-            format!("{}({})={vals}", f.name, a.arguments.iter().map(|n| position(*n)).join(","))
-        }).join(" & "))
+        format!(
+            "[{}] {}",
+            cube.sorts.iter().map(|s| &t.sorts[*s].name).join(","),
+            cube.literals
+                .iter()
+                .map(|(a, v)| {
+                    let f = &t.fields[a.field];
+                    let vals = match &f.range {
+                        paramcheck_logic::theory::Range::Finite(n) => n
+                            .iter()
+                            .enumerate()
+                            .filter(|(i, _)| v.bits() >> i & 1 == 1)
+                            .map(|x| x.1.clone())
+                            .join("|"),
+                        _ => format!(
+                            "{}{}{}",
+                            if v.is_complement { "not " } else { "" },
+                            if v.mask == 1 { "none " } else { "" },
+                            v.names.iter().map(|n| format!("#{}", position(*n))).join("|")
+                        ),
+                    };
+                    format!("{}({})={vals}", f.name, a.arguments.iter().map(|n| position(*n)).join(","))
+                })
+                .join(" & ")
+        )
     }
     pub(crate) fn describe(&self, ending: &Ending) -> String {
-        format!("guesses {} live {} samples {} ", self.guesses, self.live.len(), self.samples.instances.iter().map(|i| i.count()).sum::<usize>()) + &match ending {
+        format!(
+            "guesses {} live {} samples {} ",
+            self.guesses,
+            self.live.len(),
+            self.samples.instances.iter().map(|i| i.count()).sum::<usize>()
+        ) + &match ending {
             Ending::Proved(p) => format!("PROVED {}", p.clauses.len()),
             Ending::Violated(_) => "VIOLATED".to_owned(),
             Ending::Failed(Obstacle::Width(c)) => format!("width {}", self.show(c)),
             Ending::Failed(Obstacle::Deadlock(c)) => format!("deadlock {}", self.show(c)),
-            Ending::Failed(Obstacle::Blocked(s)) => format!("blocked {:?}", s.iter().map(|s| &self.theory.steps[*s].name).collect_vec()),
+            Ending::Failed(Obstacle::Blocked(s)) => {
+                format!("blocked {:?}", s.iter().map(|s| &self.theory.steps[*s].name).collect_vec())
+            }
             Ending::Failed(o) => format!("{o:?}"),
         }
     }
     fn trace(&self, what: &str, cube: &Cube) {
-        if std::env::var_os("TRACE").is_some_and(|v| v == "2") { eprintln!("  {what} {}", self.show(&cube.export())); }
+        if std::env::var_os("TRACE").is_some_and(|v| v == "2") {
+            eprintln!("  {what} {}", self.show(&cube.export()));
+        }
     }
 }
 // TEMP-END

@@ -1,7 +1,7 @@
 //! The order of the attempts. Each has limits on guesses and on counted work, never on time.
 
 use itertools::Itertools;
-use paramcheck_logic::formula::Update;
+use paramcheck_logic::formula::{TRUE, Update};
 use paramcheck_logic::theory::{FieldId, Meaning, StepId};
 use paramcheck_model::error::structure::Relation;
 use paramcheck_text::limits::Stop;
@@ -33,11 +33,18 @@ pub(crate) struct Strategy<'a> {
     pub(crate) endings: Vec<Option<Ending>>,
     /// The steps whose guards have been ignored to produce a ghost that mattered.
     blocked: Vec<StepId>,
+    /// Whether to try the properties that are not wanted themselves.
+    needs_lemmas: bool,
 }
 
 impl<'a> Strategy<'a> {
     pub(crate) fn new(search: Search<'a>) -> Self {
-        Strategy { endings: vec![None; search.properties.len()], search, blocked: Vec::new() }
+        Strategy {
+            endings: vec![None; search.properties.len()],
+            search,
+            blocked: Vec::new(),
+            needs_lemmas: false,
+        }
     }
 
     /// Makes all attempts, until every property is decided.
@@ -47,25 +54,51 @@ impl<'a> Strategy<'a> {
             Err(Stop::Work) => return self.search.effort.budget.check(),
             other => other?,
         }
-        for phase in [Self::invariants, Self::deadlocks] {
-            match phase(self) {
-                Err(Stop::Work) => self.search.effort.budget.check()?,
-                other => other?,
-            }
+        self.phase(Self::invariants)?;
+        self.phase(Self::deadlocks)?;
+        // The invariants that are only lemmas have not been tried yet if only deadlocks are wanted.
+        if !self.open(true).is_empty() && self.endings.iter().any(Option::is_none) {
+            self.needs_lemmas = true;
+            self.phase(Self::invariants)?;
+            self.phase(Self::deadlocks)?;
         }
         Ok(())
+    }
+
+    /// Runs some attempts. Running out of work between them ends only this phase.
+    fn phase(&mut self, attempts: fn(&mut Self) -> Result<(), Stop>) -> Result<(), Stop> {
+        self.search.effort.allow(WORK);
+        match attempts(self) {
+            Err(Stop::Work) => self.search.effort.budget.check(),
+            other => other,
+        }
     }
 
     /// Opens the first instances, and chooses the relations that clauses may use.
     fn prepare(&mut self) -> Result<(), Stop> {
         let Search { theory, samples, effort, properties, relations, .. } = &mut self.search;
         let conditions = theory.steps.iter().flat_map(|step| step.formulas()).chain([&theory.initial]);
-        let tested = conditions.chain(properties.iter().map(|it| &it.goal.condition)).flat_map(|formula| formula.atoms());
-        let is_relation = |field: &FieldId| !matches!(theory.fields[*field].meaning, Meaning::Variable { .. } | Meaning::Less);
+        let tested = conditions
+            .chain(properties.iter().map(|it| &it.goal.condition))
+            .flat_map(|formula| formula.atoms());
+        let is_relation = |field: &FieldId| {
+            !matches!(theory.fields[*field].meaning, Meaning::Variable { .. } | Meaning::Less)
+        };
         *relations = tested.map(|atom| atom.field).filter(is_relation).sorted().dedup().collect();
-        let is_link = |field: &FieldId| matches!(theory.fields[*field].meaning, Meaning::Bound(_)) && theory.fields[*field].arguments.len() > 1;
+        let is_link = |field: &FieldId| {
+            matches!(theory.fields[*field].meaning, Meaning::Bound(_))
+                && theory.fields[*field].arguments.len() > 1
+        };
         let (has_links, smallest) = (relations.iter().any(is_link), samples.size + 1);
-        let size = |count: usize| if !has_links { (smallest + 1).max(3) } else if count <= 5 { (smallest + 3).max(6) } else { 5 };
+        let size = |count: usize| {
+            if !has_links {
+                (smallest + 1).max(3)
+            } else if count <= 5 {
+                (smallest + 3).max(6)
+            } else {
+                5
+            }
+        };
         while samples.size < size(samples.instances.len()) && samples.grow(effort)? {}
         if samples.instances.iter().all(|instance| instance.count() == 0) {
             return Err(Stop::Work);
@@ -74,29 +107,49 @@ impl<'a> Strategy<'a> {
         let (theory, samples) = (&*theory, &*samples);
         let extension = |field: FieldId| {
             let pairs = samples.instances.iter().enumerate().flat_map(|(position, own)| {
-                let holds = move |pair: &Vec<u8>| Literal::new(theory, field, pair, 2).is_ok_and(|it| own.relation(theory, it) == Some(true));
-                (0..own.net.components().len() as u8).permutations(2).filter(holds).map(move |pair| (position, pair))
+                let holds = move |pair: &Vec<u8>| {
+                    Literal::new(theory, field, pair, TRUE)
+                        .is_ok_and(|it| own.relation(theory, it) == Some(true))
+                };
+                (0..own.net.components().len() as u8)
+                    .permutations(2)
+                    .filter(holds)
+                    .map(move |pair| (position, pair))
             });
             pairs.collect_vec()
         };
-        let (left, closures) = (extension(theory.left), theory.fields.enumerate().filter_map(|(id, field)| match field.meaning {
-            Meaning::Tree(Relation::Above) => Some(id),
-            Meaning::Closure(link) if relations.contains(&link) => Some(id),
-            _ => None,
-        }));
-        let is_partial = |field: &FieldId| has_links && (1..left.len() * 9 / 10).contains(&extension(*field).len());
+        let (left, closures) = (
+            extension(theory.left),
+            theory.fields.enumerate().filter_map(|(id, field)| match field.meaning {
+                Meaning::Tree(Relation::Above) => Some(id),
+                Meaning::Closure(link) if relations.contains(&link) => Some(id),
+                _ => None,
+            }),
+        );
+        let is_partial =
+            |field: &FieldId| has_links && (1..left.len() * 9 / 10).contains(&extension(*field).len());
         let links = relations.iter().copied().filter(is_link).map(extension).collect_vec();
-        let partial = closures.filter(is_partial).filter(|it| !links.contains(&extension(*it))).unique_by(|it| extension(*it)).collect_vec();
+        let partial = closures
+            .filter(is_partial)
+            .filter(|it| !links.contains(&extension(*it)))
+            .unique_by(|it| extension(*it))
+            .collect_vec();
         relations.extend(if partial.is_empty() && has_links { vec![theory.left] } else { partial });
         *relations = relations.iter().copied().unique().collect();
         Ok(())
     }
 
-    fn open(&self, is_deadlock: bool) -> Vec<usize> {
+    /// Returns the undecided deadlocks, or the other undecided properties, unless none of them is wanted.
+    pub(crate) fn open(&self, is_deadlock: bool) -> Vec<usize> {
         let is_open = |(position, ending): &(usize, &Option<Ending>)| {
-            matches!(ending, None | Some(Ending::Failed(_))) && self.search.properties[*position].goal.is_deadlock == is_deadlock
+            matches!(ending, None | Some(Ending::Failed(_)))
+                && self.search.properties[*position].goal.is_deadlock == is_deadlock
         };
-        self.endings.iter().enumerate().filter(is_open).map(|(position, _)| position).collect()
+        let open =
+            self.endings.iter().enumerate().filter(is_open).map(|(position, _)| position).collect_vec();
+        let is_wanted =
+            self.needs_lemmas || open.iter().any(|position| self.search.properties[*position].is_wanted);
+        if is_wanted { open } else { Vec::new() }
     }
 
     /// Makes one attempt for the open properties, and returns their obstacles.
@@ -107,7 +160,16 @@ impl<'a> Strategy<'a> {
         }
         let before = self.search.effort.spent();
         for (position, ending) in self.search.attempt(&open, attempt.clone())? {
-            if std::env::var_os("TRACE").is_some() { eprintln!("attempt w{:?} width {} {} work {}: {position} {}", attempt.witnesses, attempt.max_width, attempt.is_bounded, self.search.effort.spent() - before, self.search.describe(&ending)); } // TEMP
+            if std::env::var_os("TRACE").is_some() {
+                eprintln!(
+                    "attempt w{:?} width {} {} work {}: {position} {}",
+                    attempt.witnesses,
+                    attempt.max_width,
+                    attempt.is_bounded,
+                    self.search.effort.spent() - before,
+                    self.search.describe(&ending)
+                );
+            } // TEMP
             let Ending::Failed(obstacle) = &ending else {
                 self.endings[position] = Some(ending);
                 continue;
@@ -123,9 +185,13 @@ impl<'a> Strategy<'a> {
     fn max_width(&self) -> Result<usize, Stop> {
         let Search { theory, properties, .. } = &self.search;
         let counters = theory.steps.iter().flat_map(|step| &step.updates).filter(|(field, update)| {
-            theory.fields[**field].arguments.is_empty() && update.parts().any(|it| matches!(it, Update::Table(atom, _) if atom.field == **field))
+            theory.fields[**field].arguments.is_empty()
+                && update.parts().any(|it| matches!(it, Update::Table(atom, _) if atom.field == **field))
         });
-        let mut width = counters.map(|(field, _)| theory.fields[*field].range.all().count_ones() as usize).fold(WIDTH, usize::max).min(COUNTER_WIDTH);
+        let mut width = counters
+            .map(|(field, _)| theory.fields[*field].range.all().count_ones() as usize)
+            .fold(WIDTH, usize::max)
+            .min(COUNTER_WIDTH);
         for property in *properties {
             let regions = self.search.expander().satisfying(&Cube::default(), &property.goal.condition)?;
             width = regions.iter().map(|region| region.cube.width(theory) + 1).fold(width, usize::max);
@@ -135,16 +201,29 @@ impl<'a> Strategy<'a> {
 
     /// Returns the witness variables for the universal formulas of some steps, and of the open properties.
     fn blockers(&mut self, steps: &[StepId]) -> Result<Vec<FieldId>, Stop> {
-        let (open, Search { theory, effort, properties, relations, .. }) = (self.open(false), &mut self.search);
-        let guards = steps.iter().map(|step| (theory.steps[*step].enabled.clone(), theory.steps[*step].parameters.clone()));
+        let (open, Search { theory, effort, properties, relations, .. }) =
+            (self.open(false), &mut self.search);
+        let guards = steps
+            .iter()
+            .map(|step| (theory.steps[*step].enabled.clone(), theory.steps[*step].parameters.clone()));
         let goals = open.iter().map(|position| (properties[*position].goal.condition.clone(), Vec::new()));
         let mut all = Vec::new();
         for (formula, scope) in goals.chain(guards).collect_vec() {
-            all.extend(witnesses::blockers(theory, effort, &formula, &scope)?.into_iter().map(|blocker| blocker.witness));
+            all.extend(
+                witnesses::blockers(theory, effort, &formula, &scope)?
+                    .into_iter()
+                    .map(|blocker| blocker.witness),
+            );
         }
-        let is_transitive = |field: &&FieldId| matches!(theory.fields[**field].meaning, Meaning::Tree(Relation::Above) | Meaning::Closure(_));
-        let is_link = |field: &&FieldId| matches!(theory.fields[**field].meaning, Meaning::Bound(_)) && theory.fields[**field].arguments.len() == 2;
-        let pairs = relations.iter().filter(is_link).cartesian_product(relations.iter().filter(is_transitive));
+        let is_transitive = |field: &&FieldId| {
+            matches!(theory.fields[**field].meaning, Meaning::Tree(Relation::Above) | Meaning::Closure(_))
+        };
+        let is_link = |field: &&FieldId| {
+            matches!(theory.fields[**field].meaning, Meaning::Bound(_))
+                && theory.fields[**field].arguments.len() == 2
+        };
+        let pairs =
+            relations.iter().filter(is_link).cartesian_product(relations.iter().filter(is_transitive));
         for (link, above) in pairs.filter(|_| !all.is_empty() || !steps.is_empty()).collect_vec() {
             all.extend(witnesses::ways(theory, effort, *link, *above)?);
         }
@@ -172,29 +251,51 @@ impl<'a> Strategy<'a> {
 
     /// Tries to prove the properties other than deadlocks.
     fn invariants(&mut self) -> Result<(), Stop> {
+        if self.open(false).is_empty() {
+            return Ok(());
+        }
         let (witnesses, max_width) = (self.blockers(&[])?, self.max_width()?);
         let first = Attempt { witnesses, max_guesses: 1_500, max_work: WORK, max_width, is_bounded: false };
         let mut second = first.clone();
-        if std::env::var("V").is_ok_and(|v| v.contains('w')) { self.walk()?; } // TEMP
         if self.with_blockers(&mut second)?.iter().any(|obstacle| matches!(obstacle, Obstacle::Effort)) {
             self.walk()?;
             second = Attempt { max_guesses: 3_000, max_work: 4 * WORK, ..second };
             self.with_blockers(&mut second)?;
         }
         for max_width in [2, 3] {
-            self.attempt(false, &Attempt { max_width, is_bounded: true, max_work: WORK / 4, ..first.clone() })?;
+            self.attempt(
+                false,
+                &Attempt { max_width, is_bounded: true, max_work: WORK / 4, ..first.clone() },
+            )?;
         }
         let theory = &self.search.theory;
-        let is_order = |field: &FieldId| matches!(theory.fields[*field].meaning, Meaning::Tree(Relation::Left | Relation::Above));
-        let orders = [None].into_iter().chain(self.search.relations.iter().copied().filter(is_order).map(Some));
-        let (templates, end) = (witnesses::templates(theory).into_iter().cartesian_product(orders.collect_vec()), self.search.effort.spent() + WORK);
-        for (base, (template, order)) in [first.witnesses, second.witnesses].into_iter().dedup().cartesian_product(templates) {
+        let is_order = |field: &FieldId| {
+            matches!(theory.fields[*field].meaning, Meaning::Tree(Relation::Left | Relation::Above))
+        };
+        let orders =
+            [None].into_iter().chain(self.search.relations.iter().copied().filter(is_order).map(Some));
+        let (templates, end) = (
+            witnesses::templates(theory).into_iter().cartesian_product(orders.collect_vec()),
+            self.search.effort.spent() + WORK / 3,
+        );
+        for (base, (template, order)) in
+            [first.witnesses, second.witnesses].into_iter().dedup().cartesian_product(templates)
+        {
             if self.open(false).is_empty() || self.search.effort.spent() > end {
                 break;
             }
             for own in template.witnesses(&mut self.search.theory, &self.search.effort, order)? {
                 let witnesses = [&base[..], &own].concat();
-                self.attempt(false, &Attempt { witnesses, max_guesses: 150, max_work: SHORT_WORK, max_width, is_bounded: false })?;
+                self.attempt(
+                    false,
+                    &Attempt {
+                        witnesses,
+                        max_guesses: 150,
+                        max_work: SHORT_WORK,
+                        max_width,
+                        is_bounded: false,
+                    },
+                )?;
             }
         }
         Ok(())
@@ -205,15 +306,32 @@ impl<'a> Strategy<'a> {
         if self.open(true).is_empty() {
             return Ok(());
         }
-        self.search.effort.allow(WORK);
-        let (blockers, max_width) = (self.blockers(&self.search.theory.steps.indices().collect_vec())?, self.max_width()?);
+        let (blockers, max_width) =
+            (self.blockers(&self.search.theory.steps.indices().collect_vec())?, self.max_width()?);
         let Search { theory, effort, relations, .. } = &mut self.search;
-        let links = relations.iter().copied().filter(|it| matches!(theory.fields[*it].meaning, Meaning::Bound(_))).collect_vec();
-        let structural = [witnesses::landmarks(theory, effort)?, witnesses::neighbors(theory, effort, &links)?].concat();
+        let links = relations
+            .iter()
+            .copied()
+            .filter(|it| matches!(theory.fields[*it].meaning, Meaning::Bound(_)))
+            .collect_vec();
+        let structural =
+            [witnesses::landmarks(theory, effort)?, witnesses::neighbors(theory, effort, &links)?].concat();
         let candidates = witnesses::candidates(theory, effort)?;
-        for more in [Vec::new(), structural.clone(), candidates.clone(), [structural, candidates].concat()].into_iter().unique() {
+        for more in [Vec::new(), structural.clone(), candidates.clone(), [structural, candidates].concat()]
+            .into_iter()
+            .unique()
+        {
             let witnesses = [&blockers[..], &more].concat();
-            self.attempt(true, &Attempt { witnesses, max_guesses: 500, max_work: 5 * SHORT_WORK, max_width, is_bounded: false })?;
+            self.attempt(
+                true,
+                &Attempt {
+                    witnesses,
+                    max_guesses: 500,
+                    max_work: 5 * SHORT_WORK,
+                    max_width,
+                    is_bounded: false,
+                },
+            )?;
         }
         Ok(())
     }

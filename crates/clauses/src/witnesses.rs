@@ -33,18 +33,36 @@ type Proposed = Result<Vec<FieldId>, Stop>;
 
 /// Returns the witness variable that is true if `formula` holds, whose free names are the elements of these sorts.
 /// Returns `None` if it would be useless or too large.
-fn define(theory: &mut Theory, effort: &Effort, anchors: &[SortId], formula: &Formula) -> Result<Option<FieldId>, Stop> {
-    let (expander, cube) = (Expander { theory, effort }, Cube { sorts: anchors.into(), literals: Vec::new() });
+fn define(
+    theory: &mut Theory,
+    effort: &Effort,
+    anchors: &[SortId],
+    formula: &Formula,
+) -> Result<Option<FieldId>, Stop> {
+    let (expander, cube) =
+        (Expander { theory, effort }, Cube { sorts: anchors.into(), literals: Vec::new() });
     let regions = expander.expand(vec![cube.clone().into()], formula, &Scope::of(&cube))?;
     let cubes = regions.into_iter().map(|region| region.cube.export()).unique().collect_vec();
-    if !cubes.iter().any(|cube| cube.sorts.len() > anchors.len()) || cubes.len() > MAX_CUBES || theory.fields.len() >= MAX_FIELDS {
+    if !cubes.iter().any(|cube| cube.sorts.len() > anchors.len())
+        || cubes.len() > MAX_CUBES
+        || theory.fields.len() >= MAX_FIELDS
+    {
         return Ok(None);
     }
     let arguments = anchors.iter().copied().map(Some).collect_vec();
-    let known = theory.fields.enumerate().find(|(_, own)| own.witness() == Some(&cubes[..]) && own.arguments == arguments);
+    let known = theory
+        .fields
+        .enumerate()
+        .find(|(_, own)| own.witness() == Some(&cubes[..]) && own.arguments == arguments);
     Ok(known.map(|(id, _)| id).or_else(|| {
-        let name = format!("witness {}", theory.fields.iter().filter(|own| own.witness().is_some()).count() + 1);
-        Some(theory.fields.push(Field { name, arguments, range: Range::boolean(), meaning: Meaning::Witness(cubes) }))
+        let name =
+            format!("witness {}", theory.fields.iter().filter(|own| own.witness().is_some()).count() + 1);
+        Some(theory.fields.push(Field {
+            name,
+            arguments,
+            range: Range::boolean(),
+            meaning: Meaning::Witness(cubes),
+        }))
     }))
 }
 
@@ -59,17 +77,28 @@ fn names(formula: &Formula) -> Vec<Name> {
 }
 
 /// Returns the blockers of the outermost universal formulas in `formula`, whose free names are in `scope`.
-pub(crate) fn blockers(theory: &mut Theory, effort: &Effort, formula: &Formula, scope: &[(Name, SortId)]) -> Result<Vec<Blocker>, Stop> {
+pub(crate) fn blockers(
+    theory: &mut Theory,
+    effort: &Effort,
+    formula: &Formula,
+    scope: &[(Name, SortId)],
+) -> Result<Vec<Blocker>, Stop> {
     let bound = match formula {
         Formula::Forall(..) => {
             let used = names(formula);
-            let (anchors, sorts): (Vec<_>, Vec<_>) = scope.iter().copied().filter(|(name, _)| used.contains(name)).unzip();
+            let (anchors, sorts): (Vec<_>, Vec<_>) =
+                scope.iter().copied().filter(|(name, _)| used.contains(name)).unzip();
             if anchors.len() > MAX_ANCHORS || !sorts.iter().all(|sort| theory.is_component(*sort)) {
                 return Ok(Vec::new());
             }
-            let violated = formula.negated().renamed(&|name| anchors.iter().position(|own| *own == name).map_or(name, element));
+            let violated = formula
+                .negated()
+                .renamed(&|name| anchors.iter().position(|own| *own == name).map_or(name, element));
             let witness = define(theory, effort, &sorts, &violated)?;
-            return Ok(witness.map(|witness| Blocker { formula: formula.clone(), witness, anchors }).into_iter().collect());
+            return Ok(witness
+                .map(|witness| Blocker { formula: formula.clone(), witness, anchors })
+                .into_iter()
+                .collect());
         }
         Formula::Exists(name, sort, _) => Some((*name, *sort)),
         Formula::Target(name, atom, _) => theory.fields[atom.field].range.sort().map(|sort| (*name, sort)),
@@ -85,7 +114,11 @@ fn component_sorts(theory: &Theory) -> Vec<SortId> {
 
 /// Returns the formula that a component of any type satisfies `body` as element `position`.
 fn some(theory: &Theory, position: usize, body: &Formula) -> Formula {
-    Formula::any(component_sorts(theory).into_iter().map(|sort| Formula::exists(element(position), sort, body.clone())))
+    Formula::any(
+        component_sorts(theory)
+            .into_iter()
+            .map(|sort| Formula::exists(element(position), sort, body.clone())),
+    )
 }
 
 fn related(relation: FieldId, positions: impl IntoIterator<Item = usize>) -> Formula {
@@ -111,13 +144,21 @@ pub(crate) fn neighbors(theory: &mut Theory, effort: &Effort, links: &[FieldId])
         let arity = theory.fields[link].arguments.len();
         for own in 0..arity {
             let body = related(link, (1..=own).chain([0]).chain(own + 1..arity));
-            all.extend(for_all_types(theory, effort, 1, &(1..arity).fold(body, |body, other| some(theory, other, &body)))?);
+            all.extend(for_all_types(
+                theory,
+                effort,
+                1,
+                &(1..arity).fold(body, |body, other| some(theory, other, &body)),
+            )?);
         }
     }
     for field in theory.fields.indices() {
         let Field { arguments, range, .. } = &theory.fields[field];
-        if let (&[Some(owner)], Some(sort)) = (&arguments[..], range.sort().filter(|sort| theory.is_component(*sort))) {
-            let refers = Formula::exists(element(1), owner, Atom::new(field, [element(1)]).points_to(element(0)));
+        if let (&[Some(owner)], Some(sort)) =
+            (&arguments[..], range.sort().filter(|sort| theory.is_component(*sort)))
+        {
+            let refers =
+                Formula::exists(element(1), owner, Atom::new(field, [element(1)]).points_to(element(0)));
             all.extend(define(theory, effort, &[sort], &refers)?);
         }
     }
@@ -128,22 +169,35 @@ pub(crate) fn neighbors(theory: &mut Theory, effort: &Effort, links: &[FieldId])
 /// that no step assigns.
 pub(crate) fn landmarks(theory: &mut Theory, effort: &Effort) -> Proposed {
     let sorts = component_sorts(theory);
-    let mut all = sorts.iter().filter(|_| sorts.len() > 1).map(|sort| (*sort, Formula::constant(true))).collect_vec();
-    for (id, field) in theory.fields.enumerate().filter(|(id, _)| !theory.steps.iter().any(|step| step.updates.contains_key(id))) {
-        if let (Meaning::Variable { overrides, .. }, &[Some(sort)], None) = (&field.meaning, &field.arguments[..], field.range.sort()) {
+    let mut all =
+        sorts.iter().filter(|_| sorts.len() > 1).map(|sort| (*sort, Formula::constant(true))).collect_vec();
+    for (id, field) in theory
+        .fields
+        .enumerate()
+        .filter(|(id, _)| !theory.steps.iter().any(|step| step.updates.contains_key(id)))
+    {
+        if let (Meaning::Variable { overrides, .. }, &[Some(sort)], None) =
+            (&field.meaning, &field.arguments[..], field.range.sort())
+        {
             all.extend(overrides.iter().map(|(_, mask)| (sort, Atom::new(id, [element(0)]).within(*mask))));
         }
     }
-    all.into_iter().map(|(sort, body)| define(theory, effort, &[], &Formula::exists(element(0), sort, body))).flatten_ok().collect()
+    all.into_iter()
+        .map(|(sort, body)| define(theory, effort, &[], &Formula::exists(element(0), sort, body)))
+        .flatten_ok()
+        .collect()
 }
 
 /// Returns, for each parameter of each step, "some component passes the tests that are about it alone".
 pub(crate) fn candidates(theory: &mut Theory, effort: &Effort) -> Proposed {
     let mut all = Vec::new();
     for step in &theory.steps {
-        let conjuncts = if let Formula::And(parts) = &step.enabled { parts } else { std::slice::from_ref(&step.enabled) };
+        let conjuncts =
+            if let Formula::And(parts) = &step.enabled { parts } else { std::slice::from_ref(&step.enabled) };
         for &(name, sort) in step.parameters.iter().filter(|(_, sort)| theory.is_component(*sort)) {
-            let is_own = |part: &&Formula| matches!(part, Formula::Test(..)) && names(part).into_iter().dedup().eq([name]);
+            let is_own = |part: &&Formula| {
+                matches!(part, Formula::Test(..)) && names(part).into_iter().dedup().eq([name])
+            };
             let body = Formula::all(conjuncts.iter().filter(is_own).cloned());
             all.extend((!body.is(true)).then(|| Formula::exists(name, sort, body)));
         }
@@ -161,22 +215,38 @@ pub(crate) struct Template {
 
 /// Returns a template for each value of each finite variable of a component. Variables with few values come first.
 pub(crate) fn templates(theory: &Theory) -> Vec<Template> {
-    let variables = theory.fields.enumerate().filter_map(|(id, field)| match (&field.meaning, &field.arguments[..], &field.range) {
-        (Meaning::Variable { .. }, &[Some(sort)], Range::Finite(_)) => Some((id, sort, field.range.all())),
-        _ => None,
+    let variables = theory.fields.enumerate().filter_map(|(id, field)| {
+        match (&field.meaning, &field.arguments[..], &field.range) {
+            (Meaning::Variable { .. }, &[Some(sort)], Range::Finite(_)) => {
+                Some((id, sort, field.range.all()))
+            }
+            _ => None,
+        }
     });
-    let variables = variables.filter(|(id, ..)| theory.steps.iter().any(|step| step.updates.contains_key(id)));
-    let values = |(field, sort, all): (_, _, Mask)| bits(all).map(move |bit| Template { field, sort, value: 1 << bit });
+    let variables =
+        variables.filter(|(id, ..)| theory.steps.iter().any(|step| step.updates.contains_key(id)));
+    let values = |(field, sort, all): (_, _, Mask)| {
+        bits(all).map(move |bit| Template { field, sort, value: 1 << bit })
+    };
     variables.sorted_by_key(|(.., all)| *all).flat_map(values).collect()
 }
 
 impl Template {
     /// Returns "some component has the value" if there is no `relation`, and otherwise "x is related to one that has
     /// it" and "one that has it is related to x".
-    pub(crate) fn witnesses(self, theory: &mut Theory, effort: &Effort, relation: Option<FieldId>) -> Result<Vec<Vec<FieldId>>, Stop> {
+    pub(crate) fn witnesses(
+        self,
+        theory: &mut Theory,
+        effort: &Effort,
+        relation: Option<FieldId>,
+    ) -> Result<Vec<Vec<FieldId>>, Stop> {
         let has_value = Atom::new(self.field, [element(1)]).within(self.value);
-        let sides = relation.map_or(vec![Formula::constant(true)], |own| vec![related(own, [0, 1]), related(own, [1, 0])]);
+        let sides = relation
+            .map_or(vec![Formula::constant(true)], |own| vec![related(own, [0, 1]), related(own, [1, 0])]);
         let formula = |side| Formula::exists(element(1), self.sort, Formula::all([side, has_value.clone()]));
-        sides.into_iter().map(|side| for_all_types(theory, effort, usize::from(relation.is_some()), &formula(side))).collect()
+        sides
+            .into_iter()
+            .map(|side| for_all_types(theory, effort, usize::from(relation.is_some()), &formula(side)))
+            .collect()
     }
 }

@@ -77,8 +77,8 @@ static INFO: Info = Info {
     engines: &concat::<_, { ENGINES.len() + verifiers::ENGINES.len() }>(&ENGINES, &verifiers::ENGINES),
     reductions: instance::REDUCTIONS,
     invariants: paramcheck_verdict::INVARIANTS,
-    formats: &concat::<_, { 1 + formula::FORMATS.len() + instance::FORMATS.len() }>(
-        &concat::<_, { 1 + formula::FORMATS.len() }>(&[expanded::RWS], &formula::FORMATS),
+    formats: &concat::<_, { 2 + formula::FORMATS.len() + instance::FORMATS.len() }>(
+        &concat::<_, { 2 + formula::FORMATS.len() }>(&[expanded::RWS, protocol::SMT], &formula::FORMATS),
         &instance::FORMATS,
     ),
     pictures: pictures::PICTURES,

@@ -64,7 +64,10 @@ impl Theory {
         let field = &self.fields[witness];
         let atom = Atom::new(witness, (0..field.arguments.len()).map(element));
         field.witness().into_iter().flatten().cloned().map(move |mut cube| {
-            cube.literals.push((atom.clone(), Values { mask: FALSE, names: Default::default(), is_complement: false }));
+            cube.literals.push((
+                atom.clone(),
+                Values { mask: FALSE, names: Default::default(), is_complement: false },
+            ));
             cube
         })
     }

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use itertools::Itertools;
 use paramcheck_text::define_index;
 use smallvec::SmallVec;
 
@@ -170,17 +169,18 @@ impl Formula {
             Formula::Test(atom, _) => (1, Some((atom.field, atom.arguments.clone()))),
             _ => (2, None),
         });
-        let merged = flat.into_iter().coalesce(|first, second| match (&first, &second) {
+        flat.dedup_by(|second, first| match (&mut *first, second) {
             (Formula::Test(atom, left), Formula::Test(other, right))
                 if atom == other && left.names.is_empty() && right.names.is_empty() =>
             {
                 let bits = if is_all { left.bits() & right.bits() } else { left.bits() | right.bits() };
                 // A set that includes the elements of a reference must remain a complement.
-                Ok(if bits >> 63 == 1 { atom.within(!bits).negated() } else { atom.within(bits) })
+                *first = if bits >> 63 == 1 { atom.within(!bits).negated() } else { atom.within(bits) };
+                true
             }
-            _ => Err((first, second)),
+            _ => false,
         });
-        match merged.collect_vec() {
+        match flat {
             mut parts if parts.len() == 1 => parts.swap_remove(0),
             parts if is_all => Formula::And(parts.into()),
             parts => Formula::Or(parts.into()),
@@ -259,7 +259,9 @@ impl Formula {
                 Formula::Test(atom.renamed(rename), Values { names, ..*values })
             }
             Formula::Same(left, right, is_equal) => Formula::same(rename(*left), rename(*right), *is_equal),
-            Formula::Target(name, atom, body) => Formula::target(*name, atom.renamed(rename), body.renamed(rename)),
+            Formula::Target(name, atom, body) => {
+                Formula::target(*name, atom.renamed(rename), body.renamed(rename))
+            }
             Formula::Exists(name, sort, body) => Formula::exists(*name, *sort, body.renamed(rename)),
             Formula::Forall(name, sort, body) => Formula::forall(*name, *sort, body.renamed(rename)),
         }

@@ -11,11 +11,11 @@ pub struct Proof {
     pub clauses: Vec<Cube>,
     /// The cubes that contain no initial state. Each needs a proof by the tree engine.
     pub starts: Vec<Cube>,
-    /// For a deadlock, the cubes that contain no reachable one. Each may rely on the earlier ones.
+    /// The cubes that contain no reachable error state. Each may rely on the earlier ones.
     pub splits: Vec<Split>,
 }
 
-/// A cube without a reachable deadlock.
+/// A cube that contains no reachable error state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Split {
     /// The cube.
@@ -24,7 +24,7 @@ pub struct Split {
     pub by: Cases,
 }
 
-/// A case distinction that is exhaustive in a deadlock.
+/// A case distinction. That by a disabled step is exhaustive only in a deadlock.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Cases {
     /// The reasons why a step is disabled, with these elements as its parameters that are components.

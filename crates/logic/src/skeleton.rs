@@ -67,7 +67,8 @@ impl Skeleton {
                 let own = local.iter().filter(|(.., uses)| uses.contains(&(id, vec![atom.variable])));
                 let class = (atom.component, own.map(|(field, ..)| *field).collect_vec());
                 let known = classes.iter().position(|known| *known == class).map(TypeId::new);
-                (atom.component, atom.initial) = (known.unwrap_or_else(|| classes.push(class)), vec![StateId::new(0)]);
+                (atom.component, atom.initial) =
+                    (known.unwrap_or_else(|| classes.push(class)), vec![StateId::new(0)]);
             }
         }
         let mut ports = BTreeMap::new();
@@ -81,7 +82,8 @@ impl Skeleton {
         }
         let only = StateId::new(0);
         for (id, (original_type, _)) in classes.enumerate() {
-            let loops = system.ports.indices().map(|port| Transition { from: only, port: Some(port), to: only });
+            let loops =
+                system.ports.indices().map(|port| Transition { from: only, port: Some(port), to: only });
             system.types.push(ComponentType {
                 name: format!("{}_{}", original.types[*original_type].name, id.index()),
                 states: [State { name: "start".to_owned(), is_final: true }].into_iter().collect(),
@@ -89,8 +91,10 @@ impl Skeleton {
                 transitions: loops.collect(),
             });
         }
-        let variables = system.rules.iter_mut().flat_map(|rule| rule.variables.iter_mut().map(|it| &mut it.types));
-        let parameters = system.predicates.iter_mut().flat_map(|it| &mut it.parameters).map(|it| &mut it.types);
+        let variables =
+            system.rules.iter_mut().flat_map(|rule| rule.variables.iter_mut().map(|it| &mut it.types));
+        let parameters =
+            system.predicates.iter_mut().flat_map(|it| &mut it.parameters).map(|it| &mut it.types);
         for types in variables.chain(parameters) {
             *types = classes.indices().filter(|class| types.contains(&classes[*class].0)).collect();
         }
@@ -99,7 +103,8 @@ impl Skeleton {
 
     /// Returns an error condition of [`Skeleton::system`] that holds in every instance with an initial state in `cube`.
     pub fn error(&self, theory: &Theory, cube: &Cube) -> NamedError {
-        let mut builder = Builder { skeleton: self, theory, all: IndexVec::new(), known: FxHashMap::default() };
+        let mut builder =
+            Builder { skeleton: self, theory, all: IndexVec::new(), known: FxHashMap::default() };
         let whole = builder.cube(cube, &[], 0, true);
         let formula = StructuralFormula { subformulas: builder.all, whole, text: ERROR.to_owned() };
         NamedError { name: ERROR.to_owned(), formula: ErrorFormula::Structure(Arc::new(formula)) }
@@ -138,12 +143,23 @@ impl Builder<'_> {
         self.junction(truth, Vec::new())
     }
 
-    fn quantified(&mut self, is_universal: bool, order: Order, bound: Variable, body: SubformulaId) -> SubformulaId {
+    fn quantified(
+        &mut self,
+        is_universal: bool,
+        order: Order,
+        bound: Variable,
+        body: SubformulaId,
+    ) -> SubformulaId {
         self.add(Subformula::Quantified(Quantifier { is_universal, order }, bound, body))
     }
 
     /// Says whether `x` is in one of the classes that satisfy `test`.
-    fn member(&mut self, x: Variable, truth: bool, test: impl Fn(TypeId, &[FieldId]) -> bool) -> SubformulaId {
+    fn member(
+        &mut self,
+        x: Variable,
+        truth: bool,
+        test: impl Fn(TypeId, &[FieldId]) -> bool,
+    ) -> SubformulaId {
         let classes = self.skeleton.classes.enumerate().filter(|(_, (ty, relations))| test(*ty, relations));
         match classes.map(|(class, _)| (class, StateId::new(0))).collect_vec() {
             states if states.is_empty() => self.constant(!truth),
@@ -180,7 +196,13 @@ impl Builder<'_> {
     }
 
     /// Returns a formula that holds if the value of `atom` is in `values` in some initial state.
-    fn test(&mut self, atom: &formula::Atom, values: &Values, elements: &[Option<Variable>], level: usize) -> SubformulaId {
+    fn test(
+        &mut self,
+        atom: &formula::Atom,
+        values: &Values,
+        elements: &[Option<Variable>],
+        level: usize,
+    ) -> SubformulaId {
         let field = &self.theory.fields[atom.field];
         let arguments = atom.arguments.iter().map(|name| elements[position(*name)]).collect_vec();
         let mask = match field.range {
@@ -221,7 +243,8 @@ impl Builder<'_> {
             }
             (Some(ports), _) if truth || ports.len() == 2 => {
                 let pairs = arguments.iter().zip(ports).array_combinations();
-                let meets = pairs.map(|[(x, p), (y, q)]| Atom::Related(*x, Relation::Meets(Some(*p), Some(*q)), *y));
+                let meets =
+                    pairs.map(|[(x, p), (y, q)]| Atom::Related(*x, Relation::Meets(Some(*p), Some(*q)), *y));
                 let parts = meets.map(|atom| self.literal(atom, truth)).collect();
                 self.junction(true, parts)
             }
@@ -234,9 +257,14 @@ impl Builder<'_> {
         let [set, u, v] = [level, level + 1, level + 2].map(variable);
         let member = |element| Atom::In(element, Set::Variable(set));
         let inside = vec![self.literal(Atom::Same(u, x), truth), self.literal(member(u), truth)];
-        let leaves = vec![self.junction(!truth, inside), self.bound(link, &[u, v], truth), self.literal(member(v), !truth)];
+        let leaves = vec![
+            self.junction(!truth, inside),
+            self.bound(link, &[u, v], truth),
+            self.literal(member(v), !truth),
+        ];
         let leaves = self.junction(truth, leaves);
-        let leaves = [v, u].into_iter().fold(leaves, |body, own| self.quantified(!truth, Order::First, own, body));
+        let leaves =
+            [v, u].into_iter().fold(leaves, |body, own| self.quantified(!truth, Order::First, own, body));
         let body = vec![self.literal(member(y), truth), leaves];
         let body = self.junction(!truth, body);
         self.quantified(truth, Order::Second, set, body)

@@ -172,7 +172,9 @@ impl Step {
     /// Returns the guard, and the conditions of the updates.
     pub fn formulas(&self) -> impl Iterator<Item = &Formula> {
         let parts = self.updates.values().flat_map(Update::parts);
-        parts.filter_map(|part| if let Update::If(condition, _) = part { Some(condition) } else { None }).chain([&self.guard])
+        parts
+            .filter_map(|part| if let Update::If(condition, _) = part { Some(condition) } else { None })
+            .chain([&self.guard])
     }
 }
 

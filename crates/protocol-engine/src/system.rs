@@ -225,7 +225,11 @@ impl ProtocolSystem {
     ) {
         let (command, mut scratch) = (&self.commands[action as usize], Scratch::default());
         let slots = |conjunct: &Expression| {
-            variables(conjunct).into_iter().filter(|own| *own < self.is_sorted.len()).map(SlotId::new).collect_vec()
+            variables(conjunct)
+                .into_iter()
+                .filter(|own| *own < self.is_sorted.len())
+                .map(SlotId::new)
+                .collect_vec()
         };
         let kept = command.guard.iter().filter(|conjunct| !is_ignored(&slots(conjunct)));
         let compiled = Compiled::new(command, kept.cloned().collect(), &self.is_sorted);

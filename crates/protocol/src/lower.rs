@@ -48,7 +48,7 @@ pub struct Lowered {
 pub(crate) struct Names {
     constants: Constants,
     /// The names that expressions can use anywhere, each with its first declaration.
-    globals: FxHashMap<String, (Global, Span)>,
+    pub(crate) globals: FxHashMap<String, (Global, Span)>,
     /// The variables of the component types, by name.
     fields: FxHashMap<String, Vec<VariableId>>,
     types: FxHashMap<String, Type>,
@@ -59,7 +59,7 @@ pub(crate) struct Names {
 
 /// The meaning of a global name.
 #[derive(Clone, Debug)]
-enum Global {
+pub(crate) enum Global {
     Constant(i64),
     Variable(VariableId),
     Symbol(SymbolId),

@@ -220,6 +220,11 @@ impl Protocol {
         self.port_transitions.enumerate().filter(move |(_, own)| own.port == port && own.arrow.owner == owner)
     }
 
+    /// Whether `name` is a constant, a shared variable, a value or a definition, which no quantifier may hide.
+    pub fn declares(&self, name: &str) -> bool {
+        self.names.globals.contains_key(name)
+    }
+
     /// Whether `variable` is the `state` of a component type.
     pub fn is_state(&self, variable: VariableId) -> bool {
         let states = self.variables[variable].owner.and_then(|owner| self.states[owner].as_ref());

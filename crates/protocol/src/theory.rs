@@ -124,7 +124,8 @@ impl<'a> Translation<'a> {
     /// The protocol has an unsupported construct or is too large, or the budget is exhausted.
     pub fn new(protocol: &'a Protocol, budget: &Budget) -> Translated<Self> {
         let (architecture, left) = (Arc::clone(&protocol.architecture), FieldId::new(0));
-        let sorts = architecture.types.iter().map(|ty| Sort { name: ty.name.clone(), order: Some(left) }).collect();
+        let sorts =
+            architecture.types.iter().map(|ty| Sort { name: ty.name.clone(), order: Some(left) }).collect();
         let (fields, steps) = (IndexVec::new(), IndexVec::new());
         let mut own = Translation {
             protocol,
@@ -163,7 +164,9 @@ impl<'a> Translation<'a> {
     /// The property has an unsupported construct, or the budget is exhausted.
     pub fn goal(&mut self, goal: Goal<'_>) -> Translated<theory::Goal> {
         match goal {
-            Goal::Fault => Ok(theory::Goal { condition: Formula::any(self.faults.clone()), is_deadlock: false }),
+            Goal::Fault => {
+                Ok(theory::Goal { condition: Formula::any(self.faults.clone()), is_deadlock: false })
+            }
             Goal::Condition(error) => self.error(error),
         }
     }
@@ -217,7 +220,10 @@ impl<'a> Translation<'a> {
 
     fn declare_relations(&mut self) -> Translated<()> {
         let (protocol, system) = (self.protocol, &*self.protocol.architecture);
-        let within = system.predicates.enumerate().map(|(id, it)| (format!("within {}", it.name), TreeRelation::Within(id)));
+        let within = system
+            .predicates
+            .enumerate()
+            .map(|(id, it)| (format!("within {}", it.name), TreeRelation::Within(id)));
         let fixed = [("left of".to_owned(), TreeRelation::Left), ("above".to_owned(), TreeRelation::Above)];
         for (name, relation) in fixed.into_iter().chain(within) {
             let field = self.add_relation(name, 2, Meaning::Tree(relation))?;
@@ -227,12 +233,15 @@ impl<'a> Translation<'a> {
             self.add_relation(format!("created by {}", predicate.name), 1, Meaning::CreatedBy(id))?;
         }
         for sort in &protocol.sorts {
-            let (name, arguments) = (format!("{} <", sort.name), vec![Some(theory::SortId::new(self.theory.sorts.len())); 2]);
+            let (name, arguments) =
+                (format!("{} <", sort.name), vec![Some(theory::SortId::new(self.theory.sorts.len())); 2]);
             let less = Field { name, arguments, range: Range::boolean(), meaning: Meaning::Less };
             let order = sort.is_ordered.then(|| self.add_field(less)).transpose()?;
             self.theory.sorts.push(Sort { name: sort.name.clone(), order });
         }
-        for (id, link) in protocol.links.enumerate().filter(|(_, link)| (1..=MAX_ARITY).contains(&link.ports.len())) {
+        for (id, link) in
+            protocol.links.enumerate().filter(|(_, link)| (1..=MAX_ARITY).contains(&link.ports.len()))
+        {
             let field = self.bound(link.name.clone(), link.ports.len(), self.marked(link.ports[0]))?;
             self.relations.insert(Relation::Link(id), field);
             let types = vec![system.types.indices().collect(); link.ports.len()];
@@ -254,25 +263,36 @@ impl<'a> Translation<'a> {
         let (protocol, variable) = (self.protocol, &self.protocol.variables[id]);
         let (range, values) = match (self.sort(&variable.ty), finite_values(&variable.ty, MAX_VALUES)) {
             (Some(sort), _) => (Range::Reference { sort, is_optional: variable.ty.is_optional }, Vec::new()),
-            (None, None) if protocol.is_state(id) => return unsupported(format!("a type has more than {MAX_VALUES} states")),
-            (None, None) => return Ok(()),
-            (None, Some(values)) => {
-                (Range::Finite(values.iter().map(|value| protocol.constant_name(&variable.ty, *value)).collect()), values)
+            (None, None) if protocol.is_state(id) => {
+                return unsupported(format!("a type has more than {MAX_VALUES} states"));
             }
+            (None, None) => return Ok(()),
+            (None, Some(values)) => (
+                Range::Finite(
+                    values.iter().map(|value| protocol.constant_name(&variable.ty, *value)).collect(),
+                ),
+                values,
+            ),
         };
         let mask = |initial: &Initial| match initial {
-            Initial::OneOf(all) if !values.is_empty() => all.iter().fold(0, |mask, own| mask | bit(&values, *own)),
+            Initial::OneOf(all) if !values.is_empty() => {
+                all.iter().fold(0, |mask, own| mask | bit(&values, *own))
+            }
             Initial::OneOf(all) if all[..] == [NONE] => formula::NONE,
             _ => range.all(),
         };
         let (mut options, mut overrides) = (vec![&variable.initial], Vec::new());
         for (number, own) in protocol.overrides.iter().enumerate() {
             for (_, value) in own.values.iter().filter(|(variable, _)| *variable == id) {
-                overrides.push((self.bound(format!("start {}", number + 1), 1, self.marked(own.port))?, mask(value)));
+                overrides.push((
+                    self.bound(format!("start {}", number + 1), 1, self.marked(own.port))?,
+                    mask(value),
+                ));
                 options.push(value);
             }
         }
-        let components = variable.owner.into_iter().chain(variable.indices.iter().filter_map(Type::component));
+        let components =
+            variable.owner.into_iter().chain(variable.indices.iter().filter_map(Type::component));
         let sorts = components.map(component_sort).collect_vec();
         let indices = variable.indices.iter().map(|ty| match finite_values(ty, usize::MAX - 1) {
             Some(values) => values.into_iter().map(Some).collect(),
@@ -281,7 +301,8 @@ impl<'a> Translation<'a> {
         for indices in indices.multi_cartesian_product() {
             let owner = variable.owner.map(|owner| format!("{}.", protocol.architecture.types[owner].name));
             let fixed = variable.indices.iter().zip(&indices);
-            let fixed = fixed.filter_map(|(ty, index)| Some(format!("[{}]", protocol.constant_name(ty, (*index)?))));
+            let fixed =
+                fixed.filter_map(|(ty, index)| Some(format!("[{}]", protocol.constant_name(ty, (*index)?))));
             let field = self.add_field(Field {
                 name: owner.into_iter().chain([variable.name.clone()]).chain(fixed).collect(),
                 arguments: sorts.iter().copied().map(Some).collect(),

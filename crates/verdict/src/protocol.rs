@@ -7,6 +7,7 @@
 pub mod clauses;
 pub mod foreign;
 pub mod temporal;
+pub mod walk;
 
 use itertools::Itertools;
 use paramcheck_explore::breadth_first::breadth_first;
@@ -17,6 +18,7 @@ use paramcheck_nets::system::search::Reduction;
 use paramcheck_nets::system::symmetry::Family;
 use paramcheck_protocol::instance::{Instance, NotBuilt, State};
 use paramcheck_protocol::model::{Expr, NONE, SortId};
+use paramcheck_protocol::product;
 use paramcheck_protocol::semantics::{self, Interpreter, Known, Origin, Step, UNIT};
 use paramcheck_protocol_engine::ground::{error_condition, is_final};
 use paramcheck_protocol_engine::system::symmetry::Quotient;
@@ -35,6 +37,11 @@ pub enum Violation {
 }
 
 impl Violation {
+    /// Returns the property for the engines for all sizes.
+    pub fn goal(&self) -> product::Goal<'_> {
+        self.condition().map_or(product::Goal::Fault, product::Goal::Condition)
+    }
+
     /// Returns the error condition, if there is one.
     pub fn condition(&self) -> Option<&Expr> {
         if let Violation::Condition(error) = self { Some(error) } else { None }

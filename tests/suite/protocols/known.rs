@@ -66,25 +66,19 @@ fn state_counts_are_as_expected() {
     }
 }
 
-/// Proofs for all sizes are not required here, only the absence of wrong verdicts.
+/// `clauses` tests the proofs.
 #[test]
 fn every_violation_is_found_for_all_sizes_with_a_shortest_trace_that_replays() {
     let mut violations = 0;
     for case in cases() {
-        // A true property uses up the whole allowance of states, so the short run lowers it if it can.
-        let is_correct = case.properties.values().all(|expected| expected["verdict"] == "proved");
-        let options =
-            Options { max_states: (is_correct && !is_long()).then_some(2_000), ..Options::default() };
         let model = load(&case.source);
         let listed = model.properties().iter().positions(|property| {
-            case.properties
-                .get(&property.name)
-                .is_some_and(|it| is_correct || is_long() || it["verdict"] == "violated")
+            case.properties.get(&property.name).is_some_and(|it| it["verdict"] == "violated")
         });
         let results = check_with_defaults(
             &*model,
             &listed.map(PropertyId::new).collect_vec(),
-            &options,
+            &Options::default(),
             &Budget::unlimited(),
         )
         .unwrap();

@@ -37,7 +37,7 @@ pub struct ClauseCertificate {
     pub clauses: Vec<Cube>,
     /// The cubes that contain no initial state.
     pub start: Vec<Start>,
-    /// For a deadlock, the cubes that contain no reachable one. Each may rely on the earlier ones.
+    /// The cubes that contain no reachable error state. Each may rely on the earlier ones.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub splits: Vec<Split>,
 }
@@ -75,7 +75,7 @@ pub struct Start {
     pub certificate: Certificate,
 }
 
-/// A cube that contains no reachable deadlock.
+/// A cube that contains no reachable error state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Split {
@@ -85,7 +85,7 @@ pub struct Split {
     pub by: Cases,
 }
 
-/// A case distinction that is exhaustive in a deadlock.
+/// A case distinction. That by a disabled step is exhaustive only in a deadlock.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "snake_case")]
 pub enum Cases {

@@ -53,6 +53,8 @@ pub struct LivenessCertificate {
 pub struct Heading {
     /// Present if the certificate is for a liveness property.
     pub live: Option<serde::de::IgnoredAny>,
+    /// Present if the certificate is a proof by clauses.
+    pub clauses: Option<serde::de::IgnoredAny>,
 }
 
 /// A fairness assumption.

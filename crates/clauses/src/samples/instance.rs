@@ -143,13 +143,16 @@ fn bindings(theory: &Theory, net: &Net) -> Vec<Vec<Element>> {
             components.push(0);
         }
         for (call, child) in rule.predicate_atoms().zip(&node.children) {
-            positions[*child] = call.arguments.iter().map(|variable| positions[own][variable.index()]).collect();
+            positions[*child] =
+                call.arguments.iter().map(|variable| positions[own][variable.index()]).collect();
         }
     }
     for (id, component) in net.components().enumerate() {
         let atoms = theory.architecture.rules[nodes[component.node].rule].atoms.iter();
         let created = atoms.filter(|atom| matches!(atom, Atom::Instance(_))).nth(component.atom);
-        created.into_iter().for_each(|atom| components[positions[component.node][atom.variables()[0].index()]] = id.index() as Element);
+        created.into_iter().for_each(|atom| {
+            components[positions[component.node][atom.variables()[0].index()]] = id.index() as Element
+        });
     }
     positions.iter().map(|all| all.iter().map(|position| components[*position]).collect()).collect()
 }
@@ -158,19 +161,40 @@ fn bindings(theory: &Theory, net: &Net) -> Vec<Vec<Element>> {
 fn relations(translation: &Translation<'_>, instance: &Instance<'_>, whole: &Cube) -> FxHashSet<Place> {
     let (theory, net, mut relations) = (&translation.theory, instance.net, FxHashSet::default());
     let (nodes, bindings) = (&net.tree().nodes, bindings(theory, net));
-    let components = |place: Place| place.arguments().map(|element| ComponentId::new(element.into())).collect_vec();
-    for (&relation, &field) in translation.relations.iter().filter(|(it, _)| !matches!(it, Relation::Link(_))) {
-        relations.extend(whole.places(theory, field).into_iter().filter(|place| instance.holds(relation, &components(*place))));
+    let components =
+        |place: Place| place.arguments().map(|element| ComponentId::new(element.into())).collect_vec();
+    for (&relation, &field) in translation.relations.iter().filter(|(it, _)| !matches!(it, Relation::Link(_)))
+    {
+        relations.extend(
+            whole
+                .places(theory, field)
+                .into_iter()
+                .filter(|place| instance.holds(relation, &components(*place))),
+        );
     }
     for (field, own) in theory.fields.enumerate() {
         match &own.meaning {
             Meaning::CreatedBy(head) => {
                 let creator = |place: &Place| nodes[net.components()[components(*place)[0]].node].rule;
-                relations.extend(whole.places(theory, field).into_iter().filter(|it| theory.architecture.rules[creator(it)].head == *head));
+                relations.extend(
+                    whole
+                        .places(theory, field)
+                        .into_iter()
+                        .filter(|it| theory.architecture.rules[creator(it)].head == *head),
+                );
             }
             Meaning::Bound(uses) => {
-                for ((_, bound), (_, variables)) in nodes.iter().zip(&bindings).cartesian_product(uses).filter(|((node, _), (rule, _))| node.rule == *rule) {
-                    relations.insert(Place::new(theory, field, variables.iter().map(|variable| bound[variable.index()])));
+                for ((_, bound), (_, variables)) in nodes
+                    .iter()
+                    .zip(&bindings)
+                    .cartesian_product(uses)
+                    .filter(|((node, _), (rule, _))| node.rule == *rule)
+                {
+                    relations.insert(Place::new(
+                        theory,
+                        field,
+                        variables.iter().map(|variable| bound[variable.index()]),
+                    ));
                 }
             }
             _ => {}
@@ -181,32 +205,66 @@ fn relations(translation: &Translation<'_>, instance: &Instance<'_>, whole: &Cub
 
 impl Sampled {
     /// Prepares the instance of `tree`, unless it is too large. It has no samples yet.
-    pub(super) fn new(translation: &Translation<'_>, tree: &RewritingTree, signature: &Rc<Signature>, effort: &Effort) -> Result<Option<Sampled>, Stop> {
+    pub(super) fn new(
+        translation: &Translation<'_>,
+        tree: &RewritingTree,
+        signature: &Rc<Signature>,
+        effort: &Effort,
+    ) -> Result<Option<Sampled>, Stop> {
         let theory = &translation.theory;
         let Some(net) = unfold_within(&theory.architecture, tree, MAX_TRANSITIONS) else { return Ok(None) };
-        let Some(instance) = or_stopped(Instance::new(translation.protocol, &net, signature, &effort.budget))? else { return Ok(None) };
-        let Some(system) = or_stopped(ProtocolSystem::without_initial_states(&instance, &effort.budget))? else { return Ok(None) };
+        let Some(instance) =
+            or_stopped(Instance::new(translation.protocol, &net, signature, &effort.budget))?
+        else {
+            return Ok(None);
+        };
+        let Some(system) = or_stopped(ProtocolSystem::without_initial_states(&instance, &effort.budget))?
+        else {
+            return Ok(None);
+        };
         effort.spend(200 * system.commands.len())?;
         let sorts = net.components().iter().map(|component| SortId::new(component.component_type.index()));
-        let (whole, mut slots, mut count) = (Cube { sorts: sorts.collect(), literals: Vec::new() }, IndexMap::default(), 0);
+        let (whole, mut slots, mut count) =
+            (Cube { sorts: sorts.collect(), literals: Vec::new() }, IndexMap::default(), 0);
         // The columns of opaque and ordered values come last, since they are not features.
-        let is_value = |field: FieldId| theory.fields[field].range.sort().is_some_and(|sort| !theory.is_component(sort));
+        let is_value =
+            |field: FieldId| theory.fields[field].range.sort().is_some_and(|sort| !theory.is_component(sort));
         let mut features = 0;
-        for (&field, source) in translation.sources.iter().sorted_by_key(|(field, _)| (is_value(**field), **field)) {
+        for (&field, source) in
+            translation.sources.iter().sorted_by_key(|(field, _)| (is_value(**field), **field))
+        {
             let (values, sort) = (Rc::<[i64]>::from(&source.values[..]), theory.fields[field].range.sort());
-            let columns = sort.map_or(values.len(), |sort| if theory.is_component(sort) { tree.size() + 1 } else { MAX_ELEMENTS + 2 });
+            let columns = sort.map_or(values.len(), |sort| {
+                if theory.is_component(sort) { tree.size() + 1 } else { MAX_ELEMENTS + 2 }
+            });
             for place in whole.places(theory, field) {
                 let mut arguments = place.arguments();
-                let owner = translation.protocol.variables[source.variable].owner.and_then(|_| arguments.next());
-                let indices = source.indices.iter().filter_map(|index| index.or_else(|| arguments.next().map(i64::from))).collect_vec();
-                let id = instance.slot(source.variable, owner.map(|owner| ComponentId::new(owner.into())), &indices);
-                let (id, sort) = (id.unwrap_or_else(|| unreachable!("the place exists")), sort.filter(|sort| !theory.is_component(*sort)));
-                slots.insert(place, Slot { id, columns: count..count + columns, values: Rc::clone(&values), sort });
+                let owner =
+                    translation.protocol.variables[source.variable].owner.and_then(|_| arguments.next());
+                let indices = source
+                    .indices
+                    .iter()
+                    .filter_map(|index| index.or_else(|| arguments.next().map(i64::from)))
+                    .collect_vec();
+                let id = instance.slot(
+                    source.variable,
+                    owner.map(|owner| ComponentId::new(owner.into())),
+                    &indices,
+                );
+                let (id, sort) = (
+                    id.unwrap_or_else(|| unreachable!("the place exists")),
+                    sort.filter(|sort| !theory.is_component(*sort)),
+                );
+                slots.insert(
+                    place,
+                    Slot { id, columns: count..count + columns, values: Rc::clone(&values), sort },
+                );
                 count += columns;
                 features += if sort.is_none() { columns } else { 0 };
             }
         }
-        let mut owners: IndexVec<SlotId, ElementSet> = instance.slots.iter().map(|it| set_of(it.owner.map(|it| it.index() as Element))).collect();
+        let mut owners: IndexVec<SlotId, ElementSet> =
+            instance.slots.iter().map(|it| set_of(it.owner.map(|it| it.index() as Element))).collect();
         slots.iter().for_each(|(place, slot): (&Place, &Slot)| owners[slot.id] = set_of(place.arguments()));
         let mut sampled = Sampled {
             relations: relations(translation, &instance, &whole),
@@ -233,16 +291,22 @@ impl Sampled {
             system,
             net,
         };
-        let placeholder = Sample { state: Packed::zero(sampled.system.layout.words()), ghost: Some(ElementSet::MAX) };
+        let placeholder =
+            Sample { state: Packed::zero(sampled.system.layout.words()), ghost: Some(ElementSet::MAX) };
         sampled.add(placeholder, Parent::default());
         sampled.forget_ghosts();
         Ok(Some(sampled))
     }
 
     /// Lays out the instance for the reference semantics.
-    pub(crate) fn instance<'a>(&'a self, translation: &Translation<'a>, effort: &Effort) -> Result<Instance<'a>, Stop> {
+    pub(crate) fn instance<'a>(
+        &'a self,
+        translation: &Translation<'a>,
+        effort: &Effort,
+    ) -> Result<Instance<'a>, Stop> {
         effort.spend(20 * self.owners.len())?;
-        or_stopped(Instance::new(translation.protocol, &self.net, &self.signature, &effort.budget))?.ok_or(Stop::Work)
+        or_stopped(Instance::new(translation.protocol, &self.net, &self.signature, &effort.budget))?
+            .ok_or(Stop::Work)
     }
 
     fn sample(&self, id: SampleId) -> (&Sample, &Parent) {
@@ -262,13 +326,23 @@ impl Sampled {
         self.results.values().map(Vec::len).sum()
     }
 
+    /// Returns the actions that have been enabled in a sample.
+    pub(crate) fn enabled_actions(&self) -> impl Iterator<Item = ActionId> {
+        let origins = self.system.enabled_so_far().filter_map(|command| command.origin);
+        origins.filter_map(|origin| if let Origin::Action(action) = origin { Some(action) } else { None })
+    }
+
     fn ancestors(&self, id: SampleId) -> impl Iterator<Item = (SampleId, &Parent)> {
-        std::iter::successors(Some(id), |id| Some(self.sample(*id).1.from?.0)).map(|id| (id, self.sample(id).1))
+        std::iter::successors(Some(id), |id| Some(self.sample(*id).1.from?.0))
+            .map(|id| (id, self.sample(id).1))
     }
 
     /// Returns the initial state and the commands that lead to a sample, each with its target.
     pub(crate) fn run(&self, id: SampleId) -> Vec<(Option<Action>, Packed)> {
-        let mut run = self.ancestors(id).map(|(id, parent)| (parent.from.map(|from| from.1), self.state(id).clone())).collect_vec();
+        let mut run = self
+            .ancestors(id)
+            .map(|(id, parent)| (parent.from.map(|from| from.1), self.state(id).clone()))
+            .collect_vec();
         run.reverse();
         run
     }
@@ -295,11 +369,17 @@ impl Sampled {
 
     /// Whether no step is enabled in a sample, and none has a fault.
     pub(crate) fn is_dead(&self, id: SampleId) -> bool {
-        self.system.expand(self.state(id), &mut Scratch::default(), &mut |_, _| ControlFlow::Break(())).is_dead()
+        self.system
+            .expand(self.state(id), &mut Scratch::default(), &mut |_, _| ControlFlow::Break(()))
+            .is_dead()
     }
 
     fn action(&self, command: Action) -> Option<ActionId> {
-        if let Some(Origin::Action(action)) = self.system.commands[command as usize].origin { Some(action) } else { None }
+        if let Some(Origin::Action(action)) = self.system.commands[command as usize].origin {
+            Some(action)
+        } else {
+            None
+        }
     }
 
     /// Returns the components that a command names.
@@ -315,7 +395,11 @@ impl Sampled {
         let (word, bit) = (id.index() / 64, 1 << (id.index() % 64));
         entry.or_insert(parent);
         if is_new && bit == 1 {
-            self.columns.iter_mut().chain(&mut self.present).chain([&mut self.valid, &mut self.ghosts]).for_each(|column| column.push(0));
+            self.columns
+                .iter_mut()
+                .chain(&mut self.present)
+                .chain([&mut self.valid, &mut self.ghosts])
+                .for_each(|column| column.push(0));
         }
         if self.valid[word] & bit == 0 {
             self.valid[word] |= bit;
@@ -338,20 +422,31 @@ impl Sampled {
             self.columns[feature][word] |= bit;
             if slot.sort.is_none() {
                 features.push(feature);
-                changed.extend(from.is_none_or(|from| self.columns[feature][from / 64] >> (from % 64) & 1 == 0).then_some(feature));
+                changed.extend(
+                    from.is_none_or(|from| self.columns[feature][from / 64] >> (from % 64) & 1 == 0)
+                        .then_some(feature),
+                );
             }
             if let Some(sort) = slot.sort.filter(|_| (1..=MAX_ELEMENTS).contains(&position)) {
                 self.members[sort] |= 1 << value;
             }
         }
-        let present = self.present.iter_mut().enumerate().filter(|(own, _)| ghost.is_none_or(|set| set >> own & 1 == 1));
+        let present = self
+            .present
+            .iter_mut()
+            .enumerate()
+            .filter(|(own, _)| ghost.is_none_or(|set| set >> own & 1 == 1));
         present.for_each(|(_, column)| column[word] |= bit);
         if ghost.is_none() && (parent.from.is_none() || self.novelty.record(&features, &changed)) {
             self.novel.push(id);
         }
         match ghost {
             Some(_) => self.ghosts[word] |= bit,
-            None => self.results.entry(parent.from.and_then(|(_, command)| self.action(command))).or_default().push(id),
+            None => self
+                .results
+                .entry(parent.from.and_then(|(_, command)| self.action(command)))
+                .or_default()
+                .push(id),
         }
         id
     }
@@ -370,23 +465,39 @@ impl Sampled {
     /// Returns the components of each command that is enabled in a sample.
     pub(crate) fn movers(&mut self, id: SampleId, effort: &Effort) -> Vec<ElementSet> {
         let commands = self.successors(id, effort).into_iter().map(|(command, _)| command).dedup();
-        let participants = |command: Action| self.system.commands[command as usize].participants.iter().take(2);
-        commands.map(|it| self.named(it) | set_of(participants(it).map(|it| it.component.index() as Element))).collect()
+        let participants =
+            |command: Action| self.system.commands[command as usize].participants.iter().take(2);
+        commands
+            .map(|it| self.named(it) | set_of(participants(it).map(|it| it.component.index() as Element)))
+            .collect()
     }
 
     /// Adds the successors of a reachable sample by one action, or by the interactions.
     pub(crate) fn fire(&mut self, id: SampleId, action: Option<ActionId>, effort: &Effort) -> Vec<SampleId> {
         let mut successors = self.successors(id, effort);
         successors.retain(|(command, _)| self.action(*command) == action);
-        let add = |(command, state)| self.add(Sample { state, ghost: None }, Parent { from: Some((id, command)), forced: None });
+        let add = |(command, state)| {
+            self.add(Sample { state, ghost: None }, Parent { from: Some((id, command)), forced: None })
+        };
         successors.into_iter().map(add).collect()
     }
 
     /// Fires `step` with these arguments in a sample, as if only the components `present` existed. Keeps the first
     /// result that `is_wanted`.
-    pub(crate) fn force(&mut self, translation: &Translation<'_>, id: SampleId, step: StepId, arguments: &[Element], present: ElementSet, is_wanted: &dyn Fn(&Self, SampleId) -> bool) -> Option<SampleId> {
+    pub(crate) fn force(
+        &mut self,
+        translation: &Translation<'_>,
+        id: SampleId,
+        step: StepId,
+        arguments: &[Element],
+        present: ElementSet,
+        is_wanted: &dyn Fn(&Self, SampleId) -> bool,
+    ) -> Option<SampleId> {
         let is_own = |command: &Action| {
-            let own = self.system.commands[*command as usize].arguments.iter().map(|component| component.index() as Element);
+            let own = self.system.commands[*command as usize]
+                .arguments
+                .iter()
+                .map(|component| component.index() as Element);
             let fits = translation.actions[step].is_none() || own.eq(arguments.iter().copied());
             self.action(*command) == translation.actions[step] && fits && self.named(*command) & !present == 0
         };
@@ -394,20 +505,35 @@ impl Sampled {
         let commands = (0..self.system.commands.len() as Action).filter(is_own);
         // A conjunct about present components can also stem from a universal guard, if it is for an absent one.
         for (is_lax, command) in [false, true].into_iter().cartesian_product(commands) {
-            let is_absent = |slots: &[SlotId]| slots.iter().any(|slot| is_lax || self.owners[*slot] & !present != 0);
+            let is_absent =
+                |slots: &[SlotId]| slots.iter().any(|slot| is_lax || self.owners[*slot] & !present != 0);
             self.system.force(self.state(id), command, is_absent, &mut |target| {
                 targets.push((command, target));
-                if targets.len() < MAX_SUCCESSORS { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+                if targets.len() < MAX_SUCCESSORS {
+                    ControlFlow::Continue(())
+                } else {
+                    ControlFlow::Break(())
+                }
             });
         }
         targets.into_iter().find_map(|(command, state)| {
-            self.add_if(Sample { state, ghost: Some(present) }, Parent { from: Some((id, command)), forced: Some(step) }, is_wanted)
+            self.add_if(
+                Sample { state, ghost: Some(present) },
+                Parent { from: Some((id, command)), forced: Some(step) },
+                is_wanted,
+            )
         })
     }
 
     /// Adds a sample, and returns it if it `is_wanted`. Otherwise, a new ghost does not count.
-    fn add_if(&mut self, sample: Sample, parent: Parent, is_wanted: &dyn Fn(&Self, SampleId) -> bool) -> Option<SampleId> {
-        let was_valid = self.samples.get_index_of(&sample).is_some_and(|at| self.valid[at / 64] >> (at % 64) & 1 == 1);
+    fn add_if(
+        &mut self,
+        sample: Sample,
+        parent: Parent,
+        is_wanted: &dyn Fn(&Self, SampleId) -> bool,
+    ) -> Option<SampleId> {
+        let was_valid =
+            self.samples.get_index_of(&sample).is_some_and(|at| self.valid[at / 64] >> (at % 64) & 1 == 1);
         let id = self.add(sample, parent);
         if is_wanted(self, id) {
             // A ghost of an earlier attempt has a new history.
@@ -429,7 +555,10 @@ impl Sampled {
                 let is_known = self.samples.contains_key(&Sample { state: state.clone(), ghost });
                 (is_known, self.results.get(&self.action(*command)).map_or(0, Vec::len))
             };
-            let Some((command, state)) = (0..3).filter_map(|_| pick(&successors, random)).min_by_key(rarity) else { break };
+            let Some((command, state)) = (0..3).filter_map(|_| pick(&successors, random)).min_by_key(rarity)
+            else {
+                break;
+            };
             let before = self.samples.len();
             at = self.add(Sample { state, ghost }, Parent { from: Some((at, command)), forced: None });
             repeats = if self.samples.len() > before { 0 } else { repeats + 1 };
@@ -441,18 +570,33 @@ impl Sampled {
 
     /// Walks for about `steps` steps. Each walk begins at a result of a random action, so that rare actions get their
     /// share. It stops early if the walks find nothing new for a long time.
-    pub(super) fn explore(&mut self, translation: &Translation<'_>, steps: usize, random: &mut Random, effort: &Effort) -> Result<(), Stop> {
+    pub(super) fn explore(
+        &mut self,
+        translation: &Translation<'_>,
+        steps: usize,
+        random: &mut Random,
+        effort: &Effort,
+    ) -> Result<(), Stop> {
         let (end, mut last_success) = (self.steps + steps, self.steps);
         let mut draws = if self.steps == 0 || steps >= 10 * WALK { 4 + steps / (20 * WALK) } else { 0 };
         while self.steps < end && self.steps - last_success < 100 + self.samples.len() / 2 {
             effort.spend(0)?;
             let before = self.samples.len();
             if draws > 0 {
-                self.construct(translation, &Cube::default(), &vec![Elements::new(); draws], true, &|_, _| false, random, effort)?;
+                self.construct(
+                    translation,
+                    &Cube::default(),
+                    &vec![Elements::new(); draws],
+                    true,
+                    &|_, _| false,
+                    random,
+                    effort,
+                )?;
                 self.has_many_starts = self.samples.len() > before;
             }
-            let [action, novel] = [self.results.len(), 2 * self.novel.len()].map(|count| random.below(count as u64) as usize);
-            let start = match novel < self.novel.len() && !std::env::var("V").is_ok_and(|v| v.contains('n')) {
+            let [action, novel] =
+                [self.results.len(), 2 * self.novel.len()].map(|count| random.below(count as u64) as usize);
+            let start = match novel < self.novel.len() {
                 true => Some(self.novel.swap_remove(novel)),
                 false => self.results.get_index(action).and_then(|(_, all)| pick(all, random)),
             };
@@ -481,20 +625,36 @@ impl Sampled {
         let (instance, mut states) = (self.instance(translation, effort)?, Vec::new());
         let interpreter = Interpreter::new(&instance, &effort.budget);
         // The values of the cube get ranks that respect their order, if it is transitively closed.
-        let is_less = |it: &&Literal| matches!(translation.theory.fields.get(it.place.field()).map(|it| &it.meaning), Some(Meaning::Less));
+        let is_less = |it: &&Literal| {
+            matches!(
+                translation.theory.fields.get(it.place.field()).map(|it| &it.meaning),
+                Some(Meaning::Less)
+            )
+        };
         let greater = |it: &Literal| it.place.arguments().nth(usize::from(it.mask == TRUE));
-        let below = |value: &Element| cube.literals.iter().filter(is_less).filter(|it| greater(it) == Some(*value)).count();
+        let below = |value: &Element| {
+            cube.literals.iter().filter(is_less).filter(|it| greater(it) == Some(*value)).count()
+        };
         for components in images {
             let values = components.len() as Element..cube.elements().end;
             let order = values.clone().sorted_by_key(below).collect_vec();
-            let ranks = values.map(|value| order.iter().take_while(|other| **other != value).count() as Element);
+            let ranks =
+                values.map(|value| order.iter().take_while(|other| **other != value).count() as Element);
             let image: Elements = components.iter().copied().chain(ranks).collect();
             let wanted = cube.literals.iter().map(|literal| literal.renamed(&image));
-            let wanted = wanted.filter_map(|literal| Some((self.slots.get(&literal.place)?, literal.mask))).collect_vec();
+            let wanted = wanted
+                .filter_map(|literal| Some((self.slots.get(&literal.place)?, literal.mask)))
+                .collect_vec();
             effort.spend(10 * self.owners.len())?;
             match draw(&interpreter, &wanted, order.len(), is_initial, random) {
                 Err(Halt::Stopped(stop)) if stop != Stop::Work => return Err(stop),
-                drawn => states.extend(drawn.ok().flatten().and_then(|it| self.system.pack(&interpreter.canonical(&it))).map(|it| (it, components.clone()))),
+                drawn => states.extend(
+                    drawn
+                        .ok()
+                        .flatten()
+                        .and_then(|it| self.system.pack(&interpreter.canonical(&it)))
+                        .map(|it| (it, components.clone())),
+                ),
             }
             if states.len() == 8 && !cube.literals.is_empty() {
                 break;
@@ -509,15 +669,24 @@ impl Sampled {
 
 /// Draws a state in which some slots have a value in their masks. The first `ranks` multiples of [`UNIT`] are the
 /// values that these masks name.
-fn draw(interpreter: &Interpreter<'_>, wanted: &[(&Slot, Mask)], ranks: usize, is_initial: bool, random: &mut Random) -> Result<Option<State>, Halt> {
+fn draw(
+    interpreter: &Interpreter<'_>,
+    wanted: &[(&Slot, Mask)],
+    ranks: usize,
+    is_initial: bool,
+    random: &mut Random,
+) -> Result<Option<State>, Halt> {
     let instance = interpreter.instance;
-    let mut state = if is_initial { interpreter.partial() } else { instance.slots.iter().map(|_| UNSET).collect() };
+    let mut state =
+        if is_initial { interpreter.partial() } else { instance.slots.iter().map(|_| UNSET).collect() };
     let others = instance.slots.indices().filter(|id| state[*id] == UNSET).map(|id| (id, None)).collect_vec();
     for (id, wanted) in wanted.iter().map(|it| (it.0.id, Some(it))).chain(others) {
         let ty = instance.slot_type(id);
         let mut options = match state[id] {
             UNSET if is_initial => interpreter.initial_values(id, &state)?,
-            UNSET => instance.values(ty).take(64).chain(ty.sort().map(|_| (ranks as i64 + 1) * UNIT)).collect(),
+            UNSET => {
+                instance.values(ty).take(64).chain(ty.sort().map(|_| (ranks as i64 + 1) * UNIT)).collect()
+            }
             _ if wanted.is_none() => continue,
             value => vec![value],
         };
@@ -526,7 +695,9 @@ fn draw(interpreter: &Interpreter<'_>, wanted: &[(&Slot, Mask)], ranks: usize, i
         }
         let bit = |slot: &Slot, value: i64| match slot.sort {
             _ if !slot.values.is_empty() => 1 << slot.values.partition_point(|own| *own < value),
-            Some(_) if value % UNIT == 0 && value / UNIT <= ranks as i64 => target((value / UNIT - 1) as Element),
+            Some(_) if value % UNIT == 0 && value / UNIT <= ranks as i64 => {
+                target((value / UNIT - 1) as Element)
+            }
             Some(_) if value != NONE => OTHER,
             _ => 1 << (value - NONE),
         };

@@ -46,7 +46,10 @@ pub(super) struct WitnessColumn {
 type Each<'a> = &'a mut dyn FnMut(&[Element], &[Row]) -> ControlFlow<()>;
 
 fn narrow(rows: &[Row], word: impl Fn(usize) -> u64) -> Vec<Row> {
-    rows.iter().map(|row| Row { bits: row.bits & word(row.word), ..*row }).filter(|row| row.bits != 0).collect()
+    rows.iter()
+        .map(|row| Row { bits: row.bits & word(row.word), ..*row })
+        .filter(|row| row.bits != 0)
+        .collect()
 }
 
 impl Sampled {
@@ -72,8 +75,18 @@ impl Sampled {
     }
 
     /// Calls `each` for every image of the pattern's elements that begins with `prefix`.
-    pub(crate) fn matches(&self, theory: &Theory, pattern: &Pattern, prefix: &[Element], rows: &[Row], effort: &Effort, each: Each<'_>) -> ControlFlow<()> {
-        if rows.is_empty() || pattern.sorts.iter().filter(|sort| theory.is_component(**sort)).count() > self.sorts.len() {
+    pub(crate) fn matches(
+        &self,
+        theory: &Theory,
+        pattern: &Pattern,
+        prefix: &[Element],
+        rows: &[Row],
+        effort: &Effort,
+        each: Each<'_>,
+    ) -> ControlFlow<()> {
+        if rows.is_empty()
+            || pattern.sorts.iter().filter(|sort| theory.is_component(**sort)).count() > self.sorts.len()
+        {
             return ControlFlow::Continue(());
         }
         Search { instance: self, theory, pattern, prefix, effort, image: Elements::new(), each }.run(rows)
@@ -91,7 +104,13 @@ impl Sampled {
     }
 
     /// Returns the samples among `rows` that satisfy a literal about a variable or a witness variable.
-    pub(crate) fn filter(&self, theory: &Theory, Literal { place, mask }: Literal, rows: &[Row], effort: &Effort) -> Vec<Row> {
+    pub(crate) fn filter(
+        &self,
+        theory: &Theory,
+        Literal { place, mask }: Literal,
+        rows: &[Row],
+        effort: &Effort,
+    ) -> Vec<Row> {
         effort.count(2 + rows.len() / 2);
         let Some(slot) = self.slots.get(&place) else {
             let column = self.witness_column(theory, place, effort);
@@ -99,7 +118,8 @@ impl Sampled {
         };
         let (all, columns) = (u64::MAX >> (64 - slot.columns.len()), &self.columns[slot.columns.clone()]);
         let flip = if (mask & all).count_ones() * 2 > all.count_ones() { u64::MAX } else { 0 };
-        let listed: SmallVec<[&[u64]; 4]> = bits((mask ^ flip) & all).map(|bit| &columns[usize::from(bit)][..]).collect();
+        let listed: SmallVec<[&[u64]; 4]> =
+            bits((mask ^ flip) & all).map(|bit| &columns[usize::from(bit)][..]).collect();
         match listed[..] {
             [only] => narrow(rows, |word| only[word] ^ flip),
             _ => narrow(rows, |word| listed.iter().fold(0, |sum, column| sum | column[word]) ^ flip),
@@ -110,7 +130,8 @@ impl Sampled {
         let mut cache = self.witnesses.borrow_mut();
         let column = cache.entry(place).or_default();
         if column.count < self.samples.len() {
-            let (rows, anchors) = (self.rows_from(column.count, |_| u64::MAX), place.arguments().collect::<Elements>());
+            let (rows, anchors) =
+                (self.rows_from(column.count, |_| u64::MAX), place.arguments().collect::<Elements>());
             let words = Rc::make_mut(&mut column.words);
             words.truncate(column.count / 64);
             words.resize(self.samples.len().div_ceil(64), 0);
@@ -147,7 +168,10 @@ impl Search<'_> {
             match instance.relation(theory, literal) {
                 Some(true) => {}
                 Some(false) => return ControlFlow::Continue(()),
-                None => narrowed = Some(instance.filter(theory, literal, narrowed.as_deref().unwrap_or(rows), effort)),
+                None => {
+                    narrowed =
+                        Some(instance.filter(theory, literal, narrowed.as_deref().unwrap_or(rows), effort))
+                }
             }
             if narrowed.as_ref().is_some_and(Vec::is_empty) {
                 return ControlFlow::Continue(());
@@ -168,7 +192,8 @@ impl Search<'_> {
             None => instance.members[sort],
         };
         for candidate in bits(candidates.into()) {
-            if !self.image.iter().zip(&pattern.sorts).any(|(taken, own)| (*taken, *own) == (candidate, sort)) {
+            if !self.image.iter().zip(&pattern.sorts).any(|(taken, own)| (*taken, *own) == (candidate, sort))
+            {
                 self.image.push(candidate);
                 self.run(rows)?;
                 self.image.pop();

@@ -24,7 +24,8 @@ impl Novelty {
         let mut set = vec![0_u64; self.features.div_ceil(64).max(1)];
         all.iter().for_each(|feature| set[feature / 64] |= 1 << (feature % 64));
         let (rows, mut new) = (self.table.len() / set.len(), 0);
-        for (first, second) in changed.iter().flat_map(|first| all.iter().map(move |second| (first, second))) {
+        for (first, second) in changed.iter().flat_map(|first| all.iter().map(move |second| (first, second)))
+        {
             let pair = first * self.features + second;
             let row = if pair < rows { pair } else { pair % rows } * set.len();
             for (seen, own) in self.table[row..row + set.len()].iter_mut().zip(&set) {

@@ -33,17 +33,30 @@ impl Search<'_> {
     pub(super) fn add_enabled_cubes(&mut self) -> Result<(), Stop> {
         for id in self.theory.steps.indices().filter(|_| self.splits.is_empty()).collect_vec() {
             let step = self.theory.steps[id].clone();
-            let parameters = step.parameters.iter().copied().filter(|(_, sort)| self.theory.is_component(*sort)).collect_vec();
+            let parameters = step
+                .parameters
+                .iter()
+                .copied()
+                .filter(|(_, sort)| self.theory.is_component(*sort))
+                .collect_vec();
             let blockers = blockers(&mut self.theory, &self.effort, &step.enabled, &parameters)?;
             for (scope, region) in self.expander().placings(&Cube::default(), &parameters)? {
-                for Region { mut cube, universals, .. } in self.expander().expand(vec![region], &step.enabled, &scope)? {
+                for Region { mut cube, universals, .. } in
+                    self.expander().expand(vec![region], &step.enabled, &scope)?
+                {
                     let is_expressed = universals.iter().all(|universal| {
-                        let Some(blocker) = blockers.iter().find(|own| own.formula == universal.formula) else { return false };
-                        let anchors = blocker.anchors.iter().map(|name| universal.scope.get(*name)).collect_vec();
-                        Literal::new(&self.theory, blocker.witness, &anchors, FALSE).is_ok_and(|it| cube.restrict(&self.theory, it))
+                        let Some(blocker) = blockers.iter().find(|own| own.formula == universal.formula)
+                        else {
+                            return false;
+                        };
+                        let anchors =
+                            blocker.anchors.iter().map(|name| universal.scope.get(*name)).collect_vec();
+                        Literal::new(&self.theory, blocker.witness, &anchors, FALSE)
+                            .is_ok_and(|it| cube.restrict(&self.theory, it))
                     });
                     if is_expressed {
-                        let arguments = parameters.iter().map(|(name, _)| element(scope.get(*name).into())).collect();
+                        let arguments =
+                            parameters.iter().map(|(name, _)| element(scope.get(*name).into())).collect();
                         let split = self.add(Role::Split(Cases::Disabled(id, arguments), Vec::new()), cube);
                         self.splits.push(split);
                     }
@@ -54,41 +67,80 @@ impl Search<'_> {
     }
 
     /// Returns the literal to split on, for a sample in `leaf` in which some step is enabled.
-    pub(super) fn deadlock_split(&mut self, context: Context, leaf: &Leaf, hit: &Hit, forced: &[Place]) -> Result<Literal, Interrupt> {
+    pub(super) fn deadlock_split(
+        &mut self,
+        context: Context,
+        leaf: &Leaf,
+        hit: &Hit,
+        forced: &[Place],
+    ) -> Result<Literal, Interrupt> {
         let (theory, effort) = (&self.theory, &self.effort);
         let (width, instance) = (leaf.cube.width(theory), &mut self.samples.instances[hit.instance]);
-        let (named, rows) = (set_of(hit.image[..width].iter().copied()), instance.rows(Among::One(hit.sample)));
+        let (named, rows) =
+            (set_of(hit.image[..width].iter().copied()), instance.rows(Among::One(hit.sample)));
         let movers = instance.movers(hit.sample, effort);
         let position = |own: Element| leaf.elements.iter().position(|it| *it == own);
         // Each candidate has the components that it would name in the sample.
         let mut candidates: Vec<(Literal, Vec<ElementSet>)> = Vec::new();
         for &place in forced {
-            let Some(anchors) = place.arguments().map(|own| Some(hit.image[position(own)?])).collect::<Option<Elements>>() else { continue };
+            let Some(anchors) =
+                place.arguments().map(|own| Some(hit.image[position(own)?])).collect::<Option<Elements>>()
+            else {
+                continue;
+            };
             let mut found = Vec::new();
-            for cube in theory.fields[place.field()].witness().into_iter().flatten().map(|cube| Cube::import(theory, cube)) {
-                let _ = instance.matches(theory, &Pattern::new(theory, &cube), &anchors, &rows, effort, &mut |image, _| {
-                    found.push(set_of(cube.components(theory).map(|own| image[usize::from(own)])) & !named);
-                    ControlFlow::Continue(())
-                });
+            for cube in theory.fields[place.field()]
+                .witness()
+                .into_iter()
+                .flatten()
+                .map(|cube| Cube::import(theory, cube))
+            {
+                let _ = instance.matches(
+                    theory,
+                    &Pattern::new(theory, &cube),
+                    &anchors,
+                    &rows,
+                    effort,
+                    &mut |image, _| {
+                        found.push(
+                            set_of(cube.components(theory).map(|own| image[usize::from(own)])) & !named,
+                        );
+                        ControlFlow::Continue(())
+                    },
+                );
             }
             candidates.push((Literal { place, mask: TRUE }, found));
         }
-        let tested = self.splits.iter().flat_map(|id| &self.clauses[*id].cube.literals).map(|literal| literal.place.field());
-        let tested = tested.filter(|field| matches!(theory.fields[*field].meaning, Meaning::Variable { .. })).sorted().dedup();
+        let tested = self
+            .splits
+            .iter()
+            .flat_map(|id| &self.clauses[*id].cube.literals)
+            .map(|literal| literal.place.field());
+        let tested = tested
+            .filter(|field| matches!(theory.fields[*field].meaning, Meaning::Variable { .. }))
+            .sorted()
+            .dedup();
         for (field, sort) in tested.filter_map(|field| Some((field, theory.fields[field].range.sort()?))) {
             for place in leaf.cube.places(theory, field) {
                 let other = Literal { place, mask: leaf.cube.values(theory, place)[0] };
                 let holds = |literal: Literal| !instance.filter(theory, literal, &rows, effort).is_empty();
                 let mapped = other.renamed(&hit.image);
                 if leaf.cube.get(place) & OTHER != 0 && holds(mapped) {
-                    let targets = (0..instance.net.components().len() as Element).filter(|_| theory.is_component(sort));
+                    let targets =
+                        (0..instance.net.components().len() as Element).filter(|_| theory.is_component(sort));
                     let targets = targets.filter(|own| holds(Literal { mask: target(*own), ..mapped }));
                     candidates.push((other.renamed(&leaf.elements), vec![set_of(targets)]));
                 }
             }
         }
         let cost = |(literal, found): &(Literal, Vec<ElementSet>)| {
-            let helps = |new: &ElementSet| movers.iter().filter(|mover| *mover & new != 0).map(|mover| (mover & !named & !new).count_ones()).min();
+            let helps = |new: &ElementSet| {
+                movers
+                    .iter()
+                    .filter(|mover| *mover & new != 0)
+                    .map(|mover| (mover & !named & !new).count_ones())
+                    .min()
+            };
             let is_useless = found.iter().all(|new| *new == 0) && !literal.place.is_reference();
             let is_shared = literal.place.arguments().next().is_none();
             (!is_shared, is_useless, found.iter().filter_map(helps).min().unwrap_or(u32::MAX))

@@ -46,10 +46,21 @@ pub(super) struct Context {
 impl Search<'_> {
     /// Returns the clauses that cover a duty.
     pub(super) fn discharge(&mut self, id: DutyId) -> Result<Vec<ClauseId>, Interrupt> {
-        let (owner, origin, mut region) = (self.duties[id].owner, self.duties[id].origin, self.duties[id].region.clone());
-        let is_deadlock = matches!(origin, Origin::Error(position) if self.properties[position].goal.is_deadlock);
+        let (owner, origin, mut region) =
+            (self.duties[id].owner, self.duties[id].origin, self.duties[id].region.clone());
+        let is_deadlock =
+            matches!(origin, Origin::Error(position) if self.properties[position].goal.is_deadlock);
         let has_splits = is_deadlock || matches!(origin, Origin::Error(_)) && region.universals.is_empty();
-        let mut context = Context { duty: id, owner, origin, is_deadlock, has_splits, anchors: region.cube.sorts.len(), depth: MAX_SPLITS, may_guess: true };
+        let mut context = Context {
+            duty: id,
+            owner,
+            origin,
+            is_deadlock,
+            has_splits,
+            anchors: region.cube.sorts.len(),
+            depth: MAX_SPLITS,
+            may_guess: true,
+        };
         if origin == Origin::Start {
             return self.start(owner, &region);
         } else if is_deadlock {
@@ -57,14 +68,17 @@ impl Search<'_> {
             region.universals.clear();
             (context.anchors, context.depth) = (usize::MAX, super::deadlock::MAX_SPLITS);
         }
-        let used = self.close(context, region)?.unwrap_or_else(|| unreachable!("guessing covers the duty or interrupts"));
+        let used = self
+            .close(context, region)?
+            .unwrap_or_else(|| unreachable!("guessing covers the duty or interrupts"));
         Ok(used.into_iter().unique().collect())
     }
 
     /// Shows that no instance starts in `region`, which is a part of the cube of `owner`. If it says that some kind of
     /// component is missing, the proof may name one that every instance has.
     fn start(&mut self, owner: ClauseId, region: &Region) -> Result<Vec<ClauseId>, Interrupt> {
-        let has_witness = region.cube.literals.iter().any(|it| self.theory.fields[it.place.field()].witness().is_some());
+        let has_witness =
+            region.cube.literals.iter().any(|it| self.theory.fields[it.place.field()].witness().is_some());
         match self.start_without_split(owner, &region.cube) {
             Err(Interrupt::Ends(_)) if has_witness => {}
             result => return result,
@@ -83,7 +97,9 @@ impl Search<'_> {
 
     fn start_without_split(&mut self, owner: ClauseId, cube: &Cube) -> Result<Vec<ClauseId>, Interrupt> {
         let axioms = self.live.iter().filter(|id| matches!(self.clauses[**id].role, Role::Axiom));
-        if let Ok(used) = self.cover(cube, self.starts.iter().chain(axioms)).solve(&self.theory, &self.effort, cube)? {
+        if let Ok(used) =
+            self.cover(cube, self.starts.iter().chain(axioms)).solve(&self.theory, &self.effort, cube)?
+        {
             return Ok(used);
         }
         let theory = &self.theory;
@@ -98,7 +114,11 @@ impl Search<'_> {
         let claim = cube.filtered(is_relevant).without(theory, 0);
         for is_last in [false, true] {
             self.samples.construct(&self.theory, &whole, true, &self.effort)?;
-            if !self.samples.hits(&self.theory, &self.clauses[owner].pattern, Among::Untested, 1, &self.effort).is_empty() {
+            if !self
+                .samples
+                .hits(&self.theory, &self.clauses[owner].pattern, Among::Untested, 1, &self.effort)
+                .is_empty()
+            {
                 return Err(Interrupt::Refuted);
             } else if !is_last && let Some(start) = self.exclude(claim.clone())? {
                 return Ok(vec![start]);
@@ -142,7 +162,9 @@ impl Search<'_> {
             let mut covered = None;
             let witnesses = forced.iter().map(|&place| Literal { place, mask: TRUE });
             for literal in witnesses.chain(self.unnamed_values(context, &region.cube)).filter(|_| depth > 0) {
-                covered = self.split(Context { may_guess: false, depth, ..context }, &region, literal)?.map(|used| (literal, used));
+                covered = self
+                    .split(Context { may_guess: false, depth, ..context }, &region, literal)?
+                    .map(|used| (literal, used));
                 if covered.is_some() {
                     break;
                 }
@@ -151,7 +173,9 @@ impl Search<'_> {
                 Some(covered) => covered,
                 None if !context.may_guess => return Ok(None),
                 None => match self.progress(context, &region, escape, &forced)? {
-                    Some(literal) => (literal, self.split(context, &region, literal)?.into_iter().flatten().collect()),
+                    Some(literal) => {
+                        (literal, self.split(context, &region, literal)?.into_iter().flatten().collect())
+                    }
                     None => continue,
                 },
             };
@@ -165,16 +189,33 @@ impl Search<'_> {
     /// Returns the claims that a variable of an error state has a value that `cube` does not name. Naming it can make a
     /// lemma about that variable apply.
     fn unnamed_values(&self, context: Context, cube: &Cube) -> Vec<Literal> {
-        let holds_value = |field: &_| self.theory.fields[*field].range.sort().is_some_and(|sort| !self.theory.is_component(sort));
+        let holds_value = |field: &_| {
+            self.theory.fields[*field].range.sort().is_some_and(|sort| !self.theory.is_component(sort))
+        };
         let lemmas = self.proved().filter(|_| context.has_splits && !context.is_deadlock);
-        let fields = lemmas.flat_map(|lemma| &lemma.literals).map(|literal| literal.place.field()).filter(holds_value).unique();
-        let places = fields.flat_map(|field| cube.places(&self.theory, field)).filter(|place| cube.get(*place) & OTHER != 0);
-        places.map(|place| Literal { place, mask: cube.values(&self.theory, place)[0] }).take(MAX_NAMED).collect()
+        let fields = lemmas
+            .flat_map(|lemma| &lemma.literals)
+            .map(|literal| literal.place.field())
+            .filter(holds_value)
+            .unique();
+        let places = fields
+            .flat_map(|field| cube.places(&self.theory, field))
+            .filter(|place| cube.get(*place) & OTHER != 0);
+        places
+            .map(|place| Literal { place, mask: cube.values(&self.theory, place)[0] })
+            .take(MAX_NAMED)
+            .collect()
     }
 
     /// Sets the witness variables to false, except for those that the clauses then force to be true. Returns the new
     /// escape and those variables.
-    fn without_witnesses(&self, context: Context, cube: &Cube, cover: &Cover, mut escape: Escape) -> Result<(Escape, Vec<Place>), Stop> {
+    fn without_witnesses(
+        &self,
+        context: Context,
+        cube: &Cube,
+        cover: &Cover,
+        mut escape: Escape,
+    ) -> Result<(Escape, Vec<Place>), Stop> {
         let (theory, scope) = (&self.theory, Scope::of(cube));
         let is_open = |place: &Place| {
             let has_witness = |definition| self.expander().implies(cube, &definition, &scope, true);
@@ -182,7 +223,13 @@ impl Search<'_> {
                 && cube.get(*place) == u64::MAX
                 && !theory.definition(&place.atom()).is_some_and(has_witness)
         };
-        let places = self.attempt.witnesses.iter().flat_map(|witness| cube.places(theory, *witness)).filter(is_open).collect_vec();
+        let places = self
+            .attempt
+            .witnesses
+            .iter()
+            .flat_map(|witness| cube.places(theory, *witness))
+            .filter(is_open)
+            .collect_vec();
         let (mut current, mut forced, mut open) = (cube.clone(), Vec::new(), vec![&places[..]]);
         while let Some(some) = open.pop().filter(|some| !some.is_empty()) {
             let mut next = current.clone();
@@ -204,16 +251,41 @@ impl Search<'_> {
             return Ok(Vec::new());
         }
         let (scope, first) = (Scope::of(&region.cube), region.cube.elements().end);
-        let named = || Formula::Target(paramcheck_logic::cube::element(first.into()), atom.clone(), Formula::constant(true).into());
-        expander.instantiate(expander.expand(vec![region], &self.theory.definition(&atom).unwrap_or_else(named), &scope)?, first)
+        let named = || {
+            Formula::Target(
+                paramcheck_logic::cube::element(first.into()),
+                atom.clone(),
+                Formula::constant(true).into(),
+            )
+        };
+        expander.instantiate(
+            expander.expand(vec![region], &self.theory.definition(&atom).unwrap_or_else(named), &scope)?,
+            first,
+        )
     }
 
     /// Covers the part of `region` in which `literal` holds, case by case.
-    fn split(&mut self, context: Context, region: &Region, literal: Literal) -> Result<Option<Vec<ClauseId>>, Interrupt> {
+    fn split(
+        &mut self,
+        context: Context,
+        region: &Region,
+        literal: Literal,
+    ) -> Result<Option<Vec<ClauseId>>, Interrupt> {
         let mut used = Vec::new();
-        if context.may_guess { self.trace(&format!("split {:?} {}", literal.place.arguments().collect_vec(), self.theory.fields[literal.place.field()].name), &region.cube); } // TEMP
+        if context.may_guess {
+            self.trace(
+                &format!(
+                    "split {:?} {}",
+                    literal.place.arguments().collect_vec(),
+                    self.theory.fields[literal.place.field()].name
+                ),
+                &region.cube,
+            );
+        } // TEMP
         for case in self.cases(region, literal)? {
-            let Some(own) = self.close(Context { depth: context.depth - 1, ..context }, case)? else { return Ok(None) };
+            let Some(own) = self.close(Context { depth: context.depth - 1, ..context }, case)? else {
+                return Ok(None);
+            };
             used.extend(own);
         }
         if let Some(cube) = region.cube.with(&self.theory, literal).filter(|_| context.has_splits) {
@@ -225,7 +297,13 @@ impl Search<'_> {
     }
 
     /// Deals with an escape from `region`. Either adds a clause or an instance, or returns the literal to split on.
-    fn progress(&mut self, context: Context, region: &Region, escape: Escape, forced: &[Place]) -> Result<Option<Literal>, Interrupt> {
+    fn progress(
+        &mut self,
+        context: Context,
+        region: &Region,
+        escape: Escape,
+        forced: &[Place],
+    ) -> Result<Option<Literal>, Interrupt> {
         let Some(leaf) = self.complete(&region.cube, escape)? else { return Ok(None) };
         let pattern = Pattern::new(&self.theory, &leaf.cube);
         let Some(hit) = self.samples.hits(&self.theory, &pattern, Among::All, 1, &self.effort).pop() else {
@@ -240,8 +318,11 @@ impl Search<'_> {
         let mut best = None;
         for &place in forced.iter().filter(|_| context.depth > 0) {
             let literal = Literal { place, mask: TRUE };
-            let cases = self.cases(region, literal)?.into_iter().map(|case| case.cube.without(&self.theory, 0));
-            let sampled = cases.filter(|cube| self.samples.intersect(&self.theory, cube, Among::All, &self.effort)).count();
+            let cases =
+                self.cases(region, literal)?.into_iter().map(|case| case.cube.without(&self.theory, 0));
+            let sampled = cases
+                .filter(|cube| self.samples.intersect(&self.theory, cube, Among::All, &self.effort))
+                .count();
             best = best.filter(|(least, _)| *least <= sampled).or(Some((sampled, literal)));
         }
         best.map(|(_, literal)| Some(literal)).ok_or_else(|| self.haunt(context, &hit, &leaf))
@@ -249,10 +330,18 @@ impl Search<'_> {
 
     /// Interrupts if a reachable sample in `cube` violates the duty's property, or has a successor in the duty's clause.
     fn fire(&mut self, context: Context, cube: &Cube) -> Result<(), Interrupt> {
-        let hits = self.samples.hits(&self.theory, &Pattern::new(&self.theory, cube), Among::Reachable, MAX_HITS, &self.effort);
+        let hits = self.samples.hits(
+            &self.theory,
+            &Pattern::new(&self.theory, cube),
+            Among::Reachable,
+            MAX_HITS,
+            &self.effort,
+        );
         for hit in hits.into_iter().unique_by(|hit| (hit.instance, hit.sample)) {
             match context.origin {
-                Origin::Error(position) if self.violates(position, &hit)? => return Err(Interrupt::Ends(Box::new(Ending::Violated(hit)))),
+                Origin::Error(position) if self.violates(position, &hit)? => {
+                    return Err(Interrupt::Ends(Box::new(Ending::Violated(hit))));
+                }
                 Origin::Step(step) => self.step(context.owner, step, &hit)?,
                 Origin::Error(_) | Origin::Start => {}
             }
@@ -261,7 +350,12 @@ impl Search<'_> {
     }
 
     fn is_in(&self, owner: ClauseId, instance: &Sampled, sample: SampleId) -> bool {
-        instance.contains(&self.theory, &self.clauses[owner].pattern, &instance.rows(Among::One(sample)), &self.effort)
+        instance.contains(
+            &self.theory,
+            &self.clauses[owner].pattern,
+            &instance.rows(Among::One(sample)),
+            &self.effort,
+        )
     }
 
     /// Fires `step` in a sample, and interrupts if that refutes `owner`.
@@ -269,7 +363,9 @@ impl Search<'_> {
         let action = self.samples.translation.actions[step];
         let successors = self.samples.instances[hit.instance].fire(hit.sample, action, &self.effort);
         let instance = &self.samples.instances[hit.instance];
-        let Some(sample) = successors.into_iter().find(|sample| self.is_in(owner, instance, *sample)) else { return Ok(()) };
+        let Some(sample) = successors.into_iter().find(|sample| self.is_in(owner, instance, *sample)) else {
+            return Ok(());
+        };
         self.samples.instances[hit.instance].walk(sample, &mut self.samples.random, &self.effort);
         self.samples.instances[hit.instance].retest(sample);
         Err(Interrupt::Refuted)
@@ -281,11 +377,14 @@ impl Search<'_> {
         if self.properties[position].goal.is_deadlock && !own.is_dead(hit.sample) {
             return Ok(false);
         }
-        let (instance, state) = (own.instance(self.samples.translation, &self.effort)?, own.system.unpack(own.state(hit.sample)));
+        let (instance, state) =
+            (own.instance(self.samples.translation, &self.effort)?, own.system.unpack(own.state(hit.sample)));
         let interpreter = Interpreter::new(&instance, &self.effort.budget);
         Ok(match self.properties[position].source {
             Goal::Condition(error) => interpreter.holds(error, &state)? != Ok(false),
-            Goal::Fault => interpreter.steps(&state, &interpreter.known(&state))?.iter().any(|step| step.target.is_err()),
+            Goal::Fault => {
+                interpreter.steps(&state, &interpreter.known(&state))?.iter().any(|step| step.target.is_err())
+            }
         })
     }
 
@@ -295,13 +394,21 @@ impl Search<'_> {
         let (theory, effort, pattern) = (&self.theory, &self.effort, &self.clauses[context.owner].pattern);
         let instance = &mut self.samples.instances[hit.instance];
         let mut forced = instance.forced(hit.sample);
-        if std::env::var_os("TRACE").is_some_and(|v| v == "2") { eprintln!("  ghost"); } // TEMP
+        if std::env::var_os("TRACE").is_some_and(|v| v == "2") {
+            eprintln!("  ghost");
+        } // TEMP
         if let Origin::Step(step) = context.origin {
             let present = set_of(hit.image[..leaf.cube.width(theory)].iter().copied());
-            let arguments = self.duties[context.duty].arguments.iter().flat_map(|own| leaf.elements.iter().positions(move |it| it == own));
+            let arguments = self.duties[context.duty]
+                .arguments
+                .iter()
+                .flat_map(|own| leaf.elements.iter().positions(move |it| it == own));
             let arguments = arguments.map(|position| hit.image[position]).collect_vec();
-            let is_wanted = |own: &Sampled, sample| own.contains(theory, pattern, &own.rows(Among::One(sample)), effort);
-            if let Some(ghost) = instance.force(self.samples.translation, hit.sample, step, &arguments, present, &is_wanted) {
+            let is_wanted =
+                |own: &Sampled, sample| own.contains(theory, pattern, &own.rows(Among::One(sample)), effort);
+            if let Some(ghost) =
+                instance.force(self.samples.translation, hit.sample, step, &arguments, present, &is_wanted)
+            {
                 instance.retest(ghost);
                 return Interrupt::Refuted;
             }

@@ -68,7 +68,8 @@ impl Guess<'_, '_> {
     /// Drops all of `literals` if that is possible, and returns whether it is.
     fn drop_all(&mut self, literals: &[Literal]) -> Result<bool, Stop> {
         let cube = self.cube.filtered(|literal| !literals.contains(literal));
-        let is_possible = cube.literals.len() == self.cube.literals.len() || self.is_empty(&cube, self.dropped)?;
+        let is_possible =
+            cube.literals.len() == self.cube.literals.len() || self.is_empty(&cube, self.dropped)?;
         if is_possible {
             self.cube = cube;
         }
@@ -105,25 +106,42 @@ impl Guess<'_, '_> {
 
 impl Search<'_> {
     /// Completes an escape from `duty`. If no instance has its relations, adds a clause or an instance instead.
-    pub(super) fn complete(&mut self, duty: &Cube, Escape { mut cube, implied }: Escape) -> Result<Option<Leaf>, Interrupt> {
+    pub(super) fn complete(
+        &mut self,
+        duty: &Cube,
+        Escape { mut cube, implied }: Escape,
+    ) -> Result<Option<Leaf>, Interrupt> {
         let theory = &self.theory;
         // Clauses never say that a witness variable is true.
         cube.literals.retain(|it| it.mask == FALSE || theory.fields[it.place.field()].witness().is_none());
         for value in cube.elements().filter(|element| !theory.is_component(duty.sort(*element))) {
             let may_hold = |it: &&mut Literal| it.targets().contains(&value) && it.mask & target(value) != 0;
             let is_held = cube.holds(value);
-            cube.literals.iter_mut().filter(|_| !is_held).find(may_hold).into_iter().for_each(|it| it.mask = target(value));
+            cube.literals
+                .iter_mut()
+                .filter(|_| !is_held)
+                .find(may_hold)
+                .into_iter()
+                .for_each(|it| it.mask = target(value));
         }
         let elements = cube.essential(theory, 0);
         let [mut cube, duty, implied] = [&cube, duty, &implied].map(|own| own.select(theory, &elements));
         let shape = cube.shape(theory);
         let limit = if self.relations.is_empty() { 1 } else { MAX_EMBEDDINGS };
         let places = self.relations.iter().flat_map(|relation| shape.places(theory, *relation)).collect_vec();
-        let holds = |hit: &Hit, place| self.samples.instances[hit.instance].relation(theory, Literal { place, mask: TRUE }.renamed(&hit.image)) == Some(true);
+        let holds = |hit: &Hit, place| {
+            self.samples.instances[hit.instance]
+                .relation(theory, Literal { place, mask: TRUE }.renamed(&hit.image))
+                == Some(true)
+        };
         // Components that are far apart give the most general clauses.
-        let links = places.iter().filter(|place| matches!(theory.fields[place.field()].meaning, Meaning::Bound(_)));
-        let hits = self.samples.hits(theory, &Pattern::new(theory, &shape), Among::Shapes, limit, &self.effort);
-        let Some(hit) = hits.into_iter().min_by_key(|hit| links.clone().filter(|place| holds(hit, **place)).count()) else {
+        let links =
+            places.iter().filter(|place| matches!(theory.fields[place.field()].meaning, Meaning::Bound(_)));
+        let hits =
+            self.samples.hits(theory, &Pattern::new(theory, &shape), Among::Shapes, limit, &self.effort);
+        let Some(hit) =
+            hits.into_iter().min_by_key(|hit| links.clone().filter(|place| holds(hit, **place)).count())
+        else {
             let leaf = Leaf { cube: shape, elements, duty, implied };
             let shape = self.generalize(&leaf, Among::Shapes)?;
             self.count_guess()?;
@@ -142,7 +160,13 @@ impl Search<'_> {
     fn add_shape(&mut self, cube: Cube, start: crate::cover::ClauseId) {
         self.trace("shape", &cube); // TEMP
         let (owner, region) = (self.add(Role::Invariant, cube.clone()), cube.into());
-        let duty = self.duties.push(super::Duty { owner, origin: super::Origin::Start, region, arguments: Elements::new(), used: Some(vec![start]) });
+        let duty = self.duties.push(super::Duty {
+            owner,
+            origin: super::Origin::Start,
+            region,
+            arguments: Elements::new(),
+            used: Some(vec![start]),
+        });
         (self.clauses[owner].duties, self.clauses[owner].is_proved) = (Some(vec![duty]), true);
         (self.clauses[start].duties, self.clauses[start].is_proved) = (Some(Vec::new()), true);
         self.live.push(owner);
@@ -170,37 +194,30 @@ impl Search<'_> {
 
     /// Returns a large cube that contains the leaf and none of these samples.
     fn generalize(&self, leaf: &Leaf, among: Among) -> Result<Cube, Stop> {
-        let v = std::env::var("V").unwrap_or_default();
-        if v.contains('2') {
-            let all = [self.generalize1(leaf, among, false, &v)?, self.generalize1(leaf, among, true, &v)?];
-            return Ok(all.into_iter().min_by_key(|c| (c.width(&self.theory), c.literals.len())).unwrap());
-        }
-        self.generalize1(leaf, among, v.contains('1'), &v)
-    }
-    fn generalize1(&self, leaf: &Leaf, among: Among, rev: bool, v: &str) -> Result<Cube, Stop> {
-        let mut lits = leaf.cube.literals.clone();
-        if rev { lits.reverse(); }
-        let share = |l: &Literal| { let all = self.theory.fields[l.place.field()].range.all(); (l.mask & all).count_ones() * 100 / all.count_ones() };
-        if v.contains('7') { lits.sort_by_key(|l| 100 - share(l)); }
-        if v.contains('8') { lits.sort_by_key(|l| share(l)); }
-        if v.contains('9') { lits.sort_by_cached_key(|l| { let c = leaf.cube.filtered(|o| o == l); let kept: Elements = l.elements().unique().collect(); std::cmp::Reverse(self.samples.hits(&self.theory, &Pattern::new(&self.theory, &c.select(&self.theory, &kept)), among, 1, &self.effort).first().map_or(0, |_| self.samples.frequency(&self.theory, &Pattern::new(&self.theory, &c.select(&self.theory, &kept)), &self.effort))) }); }
-        let rank = |l: Literal| match self.rank(leaf, l) { Rank::Implied if v.contains('4') => Rank::Variable, r => r };
-        let ranked = lits.iter().map(|literal| (rank(*literal), *literal)).sorted_by_key(|x| x.0).collect_vec();
+        // Literals that allow many values are kept longest, since a guess made of them is rarely wrong.
+        let share = |literal: &Literal| {
+            let all = self.theory.fields[literal.place.field()].range.all();
+            64 * (literal.mask & all).count_ones() / all.count_ones()
+        };
+        let ranked = leaf.cube.literals.iter().map(|literal| (self.rank(leaf, *literal), *literal));
+        let ranked = ranked.sorted_by_key(|(rank, literal)| (*rank, share(literal))).collect_vec();
         let groups = ranked.chunk_by(|first, second| first.0 == second.0);
-        let groups = groups.map(|group| (group[0].0, group.iter().map(|(_, literal)| *literal).collect_vec())).collect_vec();
+        let groups = groups
+            .map(|group| (group[0].0, group.iter().map(|(_, literal)| *literal).collect_vec()))
+            .collect_vec();
         let mut guess = Guess { search: self, among, cube: leaf.cube.clone(), dropped: 0 };
-        if let Some((Rank::Chosen, literals)) = groups.first().filter(|_| !v.contains('3')) {
+        if let Some((Rank::Chosen, literals)) = groups.first() {
             guess.drop_all(literals)?;
         }
         // A clause with links may be true only because they close a small instance.
-        if among != Among::Shapes && std::env::var_os("NOLINK").is_none() {
+        if among != Among::Shapes {
             let links = ranked.iter().filter(|(rank, _)| matches!(rank, Rank::Link | Rank::NegatedLink));
             guess.drop_all(&links.map(|(_, literal)| *literal).collect_vec())?;
         }
         guess.drop_elements()?;
         groups.iter().try_for_each(|(_, literals)| guess.drop_most(literals))?;
         guess.drop_elements()?;
-        if !v.contains('5') { guess.widen()?; }
+        guess.widen()?;
         Ok(guess.cube.without(&self.theory, 0))
     }
 
@@ -236,16 +253,27 @@ impl Search<'_> {
         let (theory, mut whole) = (&self.theory, leaf.cube.clone());
         let is_chosen = |field: &_| {
             let field = &theory.fields[*field];
-            matches!(field.meaning, Meaning::Variable { .. }) && field.range.sort().is_none_or(|sort| theory.is_component(sort))
+            matches!(field.meaning, Meaning::Variable { .. })
+                && field.range.sort().is_none_or(|sort| theory.is_component(sort))
         };
-        for place in theory.fields.indices().filter(is_chosen).flat_map(|field| leaf.cube.places(theory, field)) {
-            let values = whole.values(theory, place).into_iter().filter(|value| whole.get(place) & value != 0).collect_vec();
-            whole.restrict(theory, Literal { place, mask: values[self.samples.random.below(values.len() as u64) as usize] });
+        for place in
+            theory.fields.indices().filter(is_chosen).flat_map(|field| leaf.cube.places(theory, field))
+        {
+            let values = whole
+                .values(theory, place)
+                .into_iter()
+                .filter(|value| whole.get(place) & value != 0)
+                .collect_vec();
+            whole.restrict(
+                theory,
+                Literal { place, mask: values[self.samples.random.below(values.len() as u64) as usize] },
+            );
         }
         let components = set_of(whole.components(theory));
         for kept in bits(components.into()).combinations(self.attempt.max_width) {
             let elements = whole.essential(theory, components & !set_of(kept));
-            let [cube, duty, implied] = [&whole, &leaf.duty, &leaf.implied].map(|own| own.select(theory, &elements));
+            let [cube, duty, implied] =
+                [&whole, &leaf.duty, &leaf.implied].map(|own| own.select(theory, &elements));
             if !self.samples.intersect(theory, &cube, Among::All, &self.effort) {
                 return Ok(self.generalize(&Leaf { cube, elements, duty, implied }, Among::All)?);
             }
@@ -254,7 +282,8 @@ impl Search<'_> {
             match self.samples.construct(&self.theory, &whole, false, &self.effort)? {
                 Some(hit) => return Err(self.haunt(context, &hit, leaf)),
                 // A reference may need a further component as its target.
-                None if self.samples.size <= whole.width(&self.theory) && self.samples.grow(&self.effort)? => {}
+                None if self.samples.size <= whole.width(&self.theory)
+                    && self.samples.grow(&self.effort)? => {}
                 None => return Err(Obstacle::Width(leaf.cube.export()).into()),
             }
         }

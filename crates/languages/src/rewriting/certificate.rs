@@ -2,6 +2,7 @@
 
 use paramcheck_certificate::check::{self, Rejection};
 use paramcheck_certificate::data::Certificate;
+use paramcheck_certificate::data::clauses::ClauseCertificate;
 use paramcheck_certificate::data::live::{Heading, LivenessCertificate};
 use paramcheck_interface::{
     Certified, CheckResult, CheckedBy, Extent, Failure, Kind, Proof, Property, Scope,
@@ -37,6 +38,7 @@ pub(super) fn write(result: &CheckResult) -> Option<String> {
 /// A certificate for a safety or liveness property.
 pub(super) enum Document {
     Safety(Box<Certificate>),
+    Clauses(Box<ClauseCertificate>),
     Liveness(Box<LivenessCertificate>),
 }
 
@@ -46,6 +48,11 @@ pub(super) fn certify(core: &Core, file: &SourceFile, budget: &Budget) -> Result
     let (name, formula, kind) = match &document {
         Document::Safety(certificate) => (&certificate.error, &certificate.formula, Kind::Error),
         Document::Liveness(certificate) => (&certificate.live, &certificate.property, Kind::Liveness),
+        Document::Clauses(_) => {
+            return Ok(Certified::Rejected(
+                "a proof by clauses applies only to a model with variables".to_owned(),
+            ));
+        }
     };
     // If the property was defined on the command line, take its definition from the certificate.
     let mut core = core.clone();
@@ -95,7 +102,8 @@ pub(super) fn read(file: &SourceFile) -> Result<Document, Failure> {
     // Strings from the file are quoted in messages, so they must not contain control characters.
     let json = printable::blank_json(&file.text);
     let document = match serde_json::from_str(&json) {
-        Ok(Heading { live: Some(_) }) => serde_json::from_str(&json).map(Document::Liveness),
+        Ok(Heading { clauses: Some(_), .. }) => serde_json::from_str(&json).map(Document::Clauses),
+        Ok(Heading { live: Some(_), .. }) => serde_json::from_str(&json).map(Document::Liveness),
         _ => serde_json::from_str(&json).map(Document::Safety),
     };
     document.map_err(|error| {

@@ -2,7 +2,9 @@
 //!
 //! Instances are selected and enumerated on the protocol's architecture, by the code for plain rewriting systems.
 
+mod certificate;
 mod check;
+mod clauses;
 mod crosscheck;
 mod emit;
 mod explore;
@@ -45,6 +47,8 @@ use super::checker::{DIRECT, MONA};
 use super::instance::{self, Selected};
 use super::loaded::{Core, lower_any_kind, redefinition, well_formed};
 use super::{Dialect, cubicle, model};
+use certificate::Evidence;
+pub(super) use clauses::SMT;
 use semantics::Reference;
 use temporal::Temporal;
 
@@ -327,11 +331,11 @@ impl Family for ProtocolModel {
     }
 
     fn certificate(&self, result: &CheckResult) -> Option<String> {
-        product::write_certificate(result)
+        Evidence::of(result)?.write()
     }
 
     fn certify(&self, certificate: &SourceFile, budget: &Budget) -> Result<Certified, Failure> {
-        product::certify(self, certificate, budget)
+        certificate::certify(self, certificate, budget)
     }
 
     fn advise(&self, result: &mut CheckResult, _: &Options<'_>, _: &Budget) {
@@ -345,7 +349,8 @@ impl Family for ProtocolModel {
         _: bool,
         _: &Budget,
     ) -> Result<Explanation, Failure> {
-        let remarks = product::explain(result).unwrap_or_else(|| check::explain(result));
+        let remarks = Evidence::of(result)
+            .map_or_else(|| check::explain(result), |evidence| evidence.explanation.clone());
         Ok(Explanation { remarks, ..Explanation::default() })
     }
 

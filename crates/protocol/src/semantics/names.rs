@@ -15,7 +15,9 @@ impl Instance<'_> {
     /// two others has a fraction, as in `Id#1.5`.
     pub fn value_name(&self, ty: &Type, value: i64) -> String {
         match &ty.domain {
-            Domain::Bool | Domain::Range { .. } | Domain::Enumeration(_) => self.protocol.constant_name(ty, value),
+            Domain::Bool | Domain::Range { .. } | Domain::Enumeration(_) => {
+                self.protocol.constant_name(ty, value)
+            }
             Domain::Sort(sort) if value != NONE => {
                 format!("{}#{}", self.protocol.sorts[*sort].name, value as f64 / UNIT as f64)
             }

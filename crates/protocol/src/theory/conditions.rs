@@ -33,7 +33,8 @@ pub(super) fn exists(components: &[Typed], body: Formula) -> Formula {
 impl Translation<'_> {
     /// Translates an error condition. `deadlock` may be a conjunct.
     pub(super) fn error(&mut self, error: &Expr) -> Translated<Goal> {
-        let conjuncts = if let ExprKind::And(all) = &error.kind { &all[..] } else { std::slice::from_ref(error) };
+        let conjuncts =
+            if let ExprKind::And(all) = &error.kind { &all[..] } else { std::slice::from_ref(error) };
         let is_deadlock = |part: &Expr| matches!(part.kind, ExprKind::Deadlock);
         let others = conjuncts.iter().filter(|part| !is_deadlock(part)).cloned().collect();
         let others = self.condition(&Expr::condition(ExprKind::And(others), error.span))?;
@@ -42,14 +43,19 @@ impl Translation<'_> {
         let mut condition = Formula::any([others.fault, others.holds]);
         if is_deadlock {
             let types = &self.protocol.architecture.types;
-            let is_running = self.some_component(&mut |own, x| Ok(own.state_in(x, |state| !types[x.1].states[state].is_final)))?;
+            let is_running = self.some_component(&mut |own, x| {
+                Ok(own.state_in(x, |state| !types[x.1].states[state].is_final))
+            })?;
             condition = Formula::all([condition, is_running]);
         }
         Ok(Goal { condition, is_deadlock })
     }
 
     /// Returns the formula that some component of any type satisfies `body`.
-    fn some_component(&mut self, body: &mut dyn FnMut(&mut Self, Typed) -> Translated<Formula>) -> Translated<Formula> {
+    fn some_component(
+        &mut self,
+        body: &mut dyn FnMut(&mut Self, Typed) -> Translated<Formula>,
+    ) -> Translated<Formula> {
         let mut parts = Vec::new();
         for ty in self.protocol.architecture.types.indices() {
             let x = (self.fresh(), ty);
@@ -62,7 +68,9 @@ impl Translation<'_> {
     fn state_in(&self, (name, ty): Typed, test: impl Fn(StateId) -> bool) -> Formula {
         let states = &self.protocol.architecture.types[ty].states;
         let chosen = states.indices().filter(|state| test(*state)).collect_vec();
-        let field = self.protocol.states[ty].as_ref().map(|own| (own, self.variables.get(&(own.variable, Vec::new()))));
+        let field = self.protocol.states[ty]
+            .as_ref()
+            .map(|own| (own, self.variables.get(&(own.variable, Vec::new()))));
         match field {
             _ if chosen.is_empty() || chosen.len() == states.len() => Formula::constant(!chosen.is_empty()),
             Some((own, Some(field))) => {
@@ -74,7 +82,12 @@ impl Translation<'_> {
     }
 
     /// Returns the formula that the comparison of a count with `bound` has a result that satisfies `is_wanted`.
-    pub(super) fn count(&mut self, weights: &Weights, bound: i64, is_wanted: impl Fn(Ordering) -> bool) -> Translated<Formula> {
+    pub(super) fn count(
+        &mut self,
+        weights: &Weights,
+        bound: i64,
+        is_wanted: impl Fn(Ordering) -> bool,
+    ) -> Translated<Formula> {
         if bound > MAX_COUNT {
             return unsupported(format!("the property counts more than {MAX_COUNT} components"));
         }
@@ -87,12 +100,18 @@ impl Translation<'_> {
     }
 
     /// Returns the formula that the components other than `used` have a total weight of at least `bound`.
-    fn at_least(&mut self, weights: &Weights, bound: i64, used: &mut Vec<(Typed, u64)>) -> Translated<Formula> {
+    fn at_least(
+        &mut self,
+        weights: &Weights,
+        bound: i64,
+        used: &mut Vec<(Typed, u64)>,
+    ) -> Translated<Formula> {
         if bound <= 0 {
             return Ok(Formula::constant(true));
         }
         self.some_component(&mut |own, x| {
-            let weight = |state| weights.iter().filter(|it| (it.0, it.1) == (x.1, state)).map(|it| it.2).sum::<u64>();
+            let weight =
+                |state| weights.iter().filter(|it| (it.0, it.1) == (x.1, state)).map(|it| it.2).sum::<u64>();
             let all = own.protocol.architecture.types[x.1].states.indices().map(weight).sorted().dedup();
             // It suffices to choose the components in the order of their types and weights.
             let last = used.last().map(|&((_, ty), weight)| (ty, weight));
@@ -103,7 +122,11 @@ impl Translation<'_> {
                 used.push((x, own_weight));
                 let rest = own.at_least(weights, bound.saturating_sub_unsigned(own_weight), used)?;
                 used.pop();
-                parts.push(Formula::all([distinct, own.state_in(x, |state| weight(state) == own_weight), rest]));
+                parts.push(Formula::all([
+                    distinct,
+                    own.state_in(x, |state| weight(state) == own_weight),
+                    rest,
+                ]));
             }
             Ok(Formula::any(parts))
         })
@@ -135,9 +158,12 @@ impl Translation<'_> {
             }
             ErrorFormula::Pattern(group) => {
                 let rules = self.protocol.architecture.rules.enumerate();
-                let patterns = rules.flat_map(|(id, rule)| rule.patterns.iter().map(move |pattern| (id, pattern)));
+                let patterns =
+                    rules.flat_map(|(id, rule)| rule.patterns.iter().map(move |pattern| (id, pattern)));
                 let own = patterns.filter(|(_, pattern)| pattern.group == *group);
-                Formula::any(own.map(|(rule, pattern)| self.pattern(rule, pattern)).collect::<Translated<Vec<_>>>()?)
+                Formula::any(
+                    own.map(|(rule, pattern)| self.pattern(rule, pattern)).collect::<Translated<Vec<_>>>()?,
+                )
             }
         };
         self.bounded(formula)
@@ -150,16 +176,26 @@ impl Translation<'_> {
         Ok(Formula::any(types.multi_cartesian_product().map(|types| {
             let components = names.iter().copied().zip(types).collect_vec();
             let tests = components.iter().zip(&pattern.conditions);
-            let tests = tests.map(|(&x, (_, places))| self.state_in(x, |state| places.contains(&(x.1, state))));
-            exists(&components, Formula::all(tests.chain([Atom::new(field, names.iter().copied()).within(TRUE)])))
+            let tests =
+                tests.map(|(&x, (_, places))| self.state_in(x, |state| places.contains(&(x.1, state))));
+            exists(
+                &components,
+                Formula::all(tests.chain([Atom::new(field, names.iter().copied()).within(TRUE)])),
+            )
         })))
     }
 
     /// Translates a subformula. `scope` has the component of each variable.
-    fn structural(&mut self, whole: &StructuralFormula, id: SubformulaId, scope: &[Typed]) -> Translated<Formula> {
+    fn structural(
+        &mut self,
+        whole: &StructuralFormula,
+        id: SubformulaId,
+        scope: &[Typed],
+    ) -> Translated<Formula> {
         match &whole.subformulas[id] {
             Subformula::And(parts) | Subformula::Or(parts) => {
-                let parts: Vec<_> = parts.iter().map(|part| self.structural(whole, *part, scope)).try_collect()?;
+                let parts: Vec<_> =
+                    parts.iter().map(|part| self.structural(whole, *part, scope)).try_collect()?;
                 Ok(Formula::junction(matches!(whole.subformulas[id], Subformula::And(_)), parts))
             }
             Subformula::Quantified(quantifier, variable, body) if quantifier.order == Order::First => {
@@ -178,7 +214,8 @@ impl Translation<'_> {
                 structure::Atom::In(x, set) => self.member(scope[x.index()], set),
                 structure::Atom::Same(x, y) => Formula::same(scope[x.index()].0, scope[y.index()].0, true),
                 structure::Atom::Subset(left, right) => {
-                    let is_outside = |own: &Self, x| Formula::all([own.member(x, left), own.member(x, right).negated()]);
+                    let is_outside =
+                        |own: &Self, x| Formula::all([own.member(x, left), own.member(x, right).negated()]);
                     self.some_component(&mut |own, x| Ok(is_outside(own, x)))?.negated()
                 }
                 structure::Atom::Related(x, structure::Relation::Meets(p, q), y) => {

@@ -54,6 +54,9 @@ pub(super) type Cases<T = Term> = Vec<Case<T>>;
 /// A variable or an array element: its field, unless it has none, and its arguments, which are not `none`.
 pub(super) type Address = (Option<FieldId>, Vec<Term>);
 
+/// The name that a quantifier or a loop binds; `None` if its type is finite, and it has been unrolled.
+pub(super) type Binder = Option<(Name, SortId)>;
+
 /// A Boolean expression.
 pub(super) struct Condition {
     /// The value, in the states without a fault.
@@ -68,7 +71,8 @@ pub(super) fn only<T>(result: T) -> Cases<T> {
 /// Returns the cases for some results, each with its condition.
 fn when<T>(all: impl IntoIterator<Item = (Formula, Option<T>)>) -> Cases<T> {
     let possible = all.into_iter().filter(|(condition, _)| !condition.is(false));
-    let premises = |condition: Formula| if condition.is(true) { Vec::new() } else { vec![Premise::Holds(condition)] };
+    let premises =
+        |condition: Formula| if condition.is(true) { Vec::new() } else { vec![Premise::Holds(condition)] };
     possible.map(|(condition, result)| Case { premises: premises(condition), result }).collect()
 }
 
@@ -134,8 +138,12 @@ impl Translation<'_> {
         let mut all = Vec::new();
         for Case { premises, result } in cases {
             self.budget.check()?;
-            let rest = result.map_or_else(|| Ok(when([(Formula::constant(true), None)])), |own| next(self, own))?;
-            all.extend(rest.into_iter().map(|case| Case { premises: [&premises[..], &case.premises].concat(), ..case }));
+            let rest =
+                result.map_or_else(|| Ok(when([(Formula::constant(true), None)])), |own| next(self, own))?;
+            all.extend(
+                rest.into_iter()
+                    .map(|case| Case { premises: [&premises[..], &case.premises].concat(), ..case }),
+            );
             if all.len() > MAX_ITEMS || all.last().is_some_and(|case| case.premises.len() > MAX_DEPTH) {
                 return unsupported("an expression has too many cases");
             }
@@ -145,7 +153,8 @@ impl Translation<'_> {
 
     /// Returns the formula that the value of a table satisfies `test`.
     fn select(&self, atom: &Atom, table: &[i64], test: impl Fn(i64) -> bool) -> Formula {
-        let mask: Mask = table.iter().positions(|value| test(*value)).fold(0, |mask, position| mask | 1 << position);
+        let mask: Mask =
+            table.iter().positions(|value| test(*value)).fold(0, |mask, position| mask | 1 << position);
         match mask {
             0 => Formula::constant(false),
             _ if mask == self.theory.fields[atom.field].range.all() => Formula::constant(true),
@@ -164,12 +173,18 @@ impl Translation<'_> {
     /// Splits a term that reads a field into the cases in which it does not.
     fn resolved(&mut self, term: Term) -> Cases {
         match term {
-            Term::Table(atom, table) => when(table.iter().unique().map(|&value| {
-                (self.select(&atom, &table, |own| own == value), Some(Term::Constant(value)))
-            })),
+            Term::Table(atom, table) => {
+                when(table.iter().unique().map(|&value| {
+                    (self.select(&atom, &table, |own| own == value), Some(Term::Constant(value)))
+                }))
+            }
             Term::Reference(atom) => {
-                let (name, mut cases) = (self.fresh(), when([(self.is_none(&atom), Some(Term::Constant(NONE)))]));
-                cases.push(Case { premises: vec![Premise::Target(name, atom)], result: Some(Term::Element(name)) });
+                let (name, mut cases) =
+                    (self.fresh(), when([(self.is_none(&atom), Some(Term::Constant(NONE)))]));
+                cases.push(Case {
+                    premises: vec![Premise::Target(name, atom)],
+                    result: Some(Term::Element(name)),
+                });
                 cases
             }
             other => only(other),
@@ -224,7 +239,11 @@ impl Translation<'_> {
                 let Some(before) = before else { return Ok(only(None)) };
                 let resolved = own.resolved(term.clone());
                 own.then(resolved, |_, term| {
-                    Ok(only(if let Term::Element(name) = term { Some([&before[..], &[name]].concat()) } else { None }))
+                    Ok(only(if let Term::Element(name) = term {
+                        Some([&before[..], &[name]].concat())
+                    } else {
+                        None
+                    }))
                 })
             })
         })
@@ -235,14 +254,22 @@ impl Translation<'_> {
         self.then(address, |own, (field, arguments)| {
             let Some(field) = field else {
                 let name = &own.protocol.variables[place.variable].name;
-                return unsupported(format!("the variable `{name}` has more than {} values", super::MAX_VALUES));
+                return unsupported(format!(
+                    "the variable `{name}` has more than {} values",
+                    super::MAX_VALUES
+                ));
             };
             // The address has excluded `none`.
             let mut names = own.elements(arguments)?;
             names.retain(|case| !matches!(case.result, Some(None)));
             own.then(names, |own, names| {
-                let (atom, values) = (Atom::new(field, names.into_iter().flatten()), &own.sources[&field].values);
-                Ok(only(if values.is_empty() { Term::Reference(atom) } else { Term::Table(atom, values.clone()) }))
+                let (atom, values) =
+                    (Atom::new(field, names.into_iter().flatten()), &own.sources[&field].values);
+                Ok(only(if values.is_empty() {
+                    Term::Reference(atom)
+                } else {
+                    Term::Table(atom, values.clone())
+                }))
             })
         })
     }
@@ -251,7 +278,9 @@ impl Translation<'_> {
     fn terms(&mut self, expressions: &[Expr]) -> Translated<Cases<Vec<Term>>> {
         expressions.iter().try_fold(only(Vec::new()), |cases, expression| {
             let values = self.term(expression)?;
-            self.then(cases, |own, before| own.then(values.clone(), |_, term| Ok(only([&before[..], &[term]].concat()))))
+            self.then(cases, |own, before| {
+                own.then(values.clone(), |_, term| Ok(only([&before[..], &[term]].concat())))
+            })
         })
     }
 
@@ -260,7 +289,9 @@ impl Translation<'_> {
             ExprKind::Constant(value) => Ok(only(Term::Constant(*value))),
             ExprKind::Local(local) => Ok(self.locals[local].clone()),
             ExprKind::Read(place) => self.read(place),
-            ExprKind::Count(places) => Ok(only(Term::Count(places.iter().map(|&(ty, state)| (ty, state, 1)).collect(), 0))),
+            ExprKind::Count(places) => {
+                Ok(only(Term::Count(places.iter().map(|&(ty, state)| (ty, state, 1)).collect(), 0)))
+            }
             ExprKind::Arithmetic(operator, both) => {
                 let operands = self.terms(&both[..])?;
                 self.then(operands, |own, operands| own.arithmetic(*operator, &operands[0], &operands[1]))
@@ -278,12 +309,15 @@ impl Translation<'_> {
 
     fn truth(&mut self, expression: &Expr) -> Translated<Cases<bool>> {
         let Condition { holds, fault } = self.condition(expression)?;
-        let case = |truth: bool| (Formula::all([fault.negated(), holds.clone().negated_if(!truth)]), Some(truth));
+        let case =
+            |truth: bool| (Formula::all([fault.negated(), holds.clone().negated_if(!truth)]), Some(truth));
         Ok(when([case(true), case(false), (fault.clone(), None)]))
     }
 
     fn arithmetic(&mut self, operator: Arithmetic, left: &Term, right: &Term) -> Translated<Cases> {
-        let apply = |left, right| operator.apply(left, right).map_or_else(|| unsupported("a number is too large"), Ok);
+        let apply = |left, right| {
+            operator.apply(left, right).map_or_else(|| unsupported("a number is too large"), Ok)
+        };
         Ok(only(match (left, right, operator) {
             (Term::Constant(left), Term::Constant(right), _) => Term::Constant(apply(*left, *right)?),
             (Term::Table(atom, table), Term::Constant(right), _) => {
@@ -293,7 +327,8 @@ impl Translation<'_> {
                 Term::Table(atom.clone(), table.iter().map(|right| apply(*left, *right)).try_collect()?)
             }
             (Term::Table(..), ..) | (_, Term::Table(..), _) => {
-                return self.split_table(left, right, |own, left, right| own.arithmetic(operator, left, right));
+                return self
+                    .split_table(left, right, |own, left, right| own.arithmetic(operator, left, right));
             }
             (Term::Count(first, left), Term::Count(second, right), Arithmetic::Add) => {
                 Term::Count([&first[..], second].concat(), apply(*left, *right)?)
@@ -315,11 +350,20 @@ impl Translation<'_> {
     ) -> Translated<Cases<T>> {
         let is_left = matches!(left, Term::Table(..));
         let values = self.resolved(if is_left { left } else { right }.clone());
-        self.then(values, |own, value| if is_left { next(own, &value, right) } else { next(own, left, &value) })
+        self.then(
+            values,
+            |own, value| if is_left { next(own, &value, right) } else { next(own, left, &value) },
+        )
     }
 
     /// Compares two terms. `sort` is that of their values, if they are not numbers.
-    fn compare(&mut self, comparison: Comparison, left: &Term, right: &Term, sort: Option<SortId>) -> Translated<Cases<Formula>> {
+    fn compare(
+        &mut self,
+        comparison: Comparison,
+        left: &Term,
+        right: &Term,
+        sort: Option<SortId>,
+    ) -> Translated<Cases<Formula>> {
         use Term::{Constant, Count, Element, New, Reference, Table};
         let holds = |ordering| is_in_order(comparison, ordering);
         let is_equality = holds(Ordering::Less) == holds(Ordering::Greater);
@@ -335,9 +379,12 @@ impl Translation<'_> {
             (Table(atom, table), Constant(right)) => self.select(atom, table, |left| holds(left.cmp(right))),
             (Constant(left), Table(atom, table)) => self.select(atom, table, |right| holds(left.cmp(&right))),
             (Table(..), _) | (_, Table(..)) => {
-                return self.split_table(left, right, |own, left, right| own.compare(comparison, left, right, sort));
+                return self
+                    .split_table(left, right, |own, left, right| own.compare(comparison, left, right, sort));
             }
-            (Count(weights, offset), Constant(bound)) => self.count(weights, bound.saturating_sub(*offset), holds)?,
+            (Count(weights, offset), Constant(bound)) => {
+                self.count(weights, bound.saturating_sub(*offset), holds)?
+            }
             (Constant(bound), Count(weights, offset)) => {
                 self.count(weights, bound.saturating_sub(*offset), |ordering| holds(ordering.reverse()))?
             }
@@ -349,9 +396,14 @@ impl Translation<'_> {
             }
             (Element(left), Element(right)) => {
                 let order = sort.and_then(|sort| self.theory.sorts[sort].order);
-                let order = order.unwrap_or_else(|| unreachable!("only ordered values are compared by order"));
+                let order =
+                    order.unwrap_or_else(|| unreachable!("only ordered values are compared by order"));
                 // The order is irreflexive.
-                let (low, high) = if holds(Ordering::Less) == holds(Ordering::Equal) { (right, left) } else { (left, right) };
+                let (low, high) = if holds(Ordering::Less) == holds(Ordering::Equal) {
+                    (right, left)
+                } else {
+                    (left, right)
+                };
                 Atom::new(order, [*low, *high]).within(TRUE).negated_if(holds(Ordering::Equal))
             }
             (Reference(_), _) => {
@@ -370,7 +422,7 @@ impl Translation<'_> {
         &mut self,
         local: &Local,
         mut body: impl FnMut(&mut Self) -> Translated<T>,
-    ) -> Translated<(Option<(Name, SortId)>, Vec<T>)> {
+    ) -> Translated<(Binder, Vec<T>)> {
         let bound = self.sort(&local.ty).map(|sort| (self.fresh(), sort));
         let terms = match (bound, finite_values(&local.ty, MAX_ITEMS)) {
             (Some((name, _)), _) => vec![Term::Element(name)],
@@ -398,19 +450,26 @@ impl Translation<'_> {
                     let goes_on = Formula::all([later, part.holds.clone().negated_if(!is_all)]);
                     self.bounded(Formula::any([part.fault.clone(), goes_on]))
                 })?;
-                Condition { holds: Formula::junction(is_all, parts.into_iter().map(|part| part.holds)), fault }
+                Condition {
+                    holds: Formula::junction(is_all, parts.into_iter().map(|part| part.holds)),
+                    fault,
+                }
             }
             ExprKind::Quantified(quantifier, local, body) => {
                 let (bound, parts) = self.for_each(local, |own| own.condition(body))?;
-                let (holds, faults): (Vec<_>, Vec<_>) = parts.into_iter().map(|part| (part.holds, part.fault)).unzip();
+                let (holds, faults): (Vec<_>, Vec<_>) =
+                    parts.into_iter().map(|part| (part.holds, part.fault)).unzip();
                 let holds = quantify(*quantifier == Quantifier::Forall, bound, holds);
                 Condition { holds, fault: quantify(false, bound, faults) }
             }
-            ExprKind::Formula(error) => Condition { holds: self.error_formula(error)?, fault: Formula::constant(false) },
+            ExprKind::Formula(error) => {
+                Condition { holds: self.error_formula(error)?, fault: Formula::constant(false) }
+            }
             ExprKind::Deadlock => return unsupported("`deadlock` is an operand of the property"),
             _ => {
                 let cases = self.literal(expression)?;
-                let holds = formula(&cases, |result| result.cloned().unwrap_or_else(|| Formula::constant(false)));
+                let holds =
+                    formula(&cases, |result| result.cloned().unwrap_or_else(|| Formula::constant(false)));
                 Condition { holds, fault: fault(&cases) }
             }
         };
@@ -421,8 +480,11 @@ impl Translation<'_> {
     fn literal(&mut self, expression: &Expr) -> Translated<Cases<Formula>> {
         match &expression.kind {
             ExprKind::Compare(comparison, both) => {
-                let (operands, sort) = (self.terms(&both[..])?, both.iter().find_map(|side| self.sort(&side.ty)));
-                self.then(operands, |own, operands| own.compare(*comparison, &operands[0], &operands[1], sort))
+                let (operands, sort) =
+                    (self.terms(&both[..])?, both.iter().find_map(|side| self.sort(&side.ty)));
+                self.then(operands, |own, operands| {
+                    own.compare(*comparison, &operands[0], &operands[1], sort)
+                })
             }
             ExprKind::Related(relation, arguments) => {
                 let Some(&field) = self.relations.get(relation) else {
@@ -435,14 +497,16 @@ impl Translation<'_> {
             }
             _ => {
                 let values = self.term(expression)?;
-                self.then(values, |own, term| own.compare(Comparison::NotEqual, &term, &Term::Constant(0), None))
+                self.then(values, |own, term| {
+                    own.compare(Comparison::NotEqual, &term, &Term::Constant(0), None)
+                })
             }
         }
     }
 }
 
 /// Joins the results of [`Translation::for_each`].
-pub(super) fn quantify(is_all: bool, bound: Option<(Name, SortId)>, parts: Vec<Formula>) -> Formula {
+pub(super) fn quantify(is_all: bool, bound: Binder, parts: Vec<Formula>) -> Formula {
     match (Formula::junction(is_all, parts), bound) {
         (body, None) => body,
         (body, Some((name, sort))) if is_all => Formula::forall(name, sort, body),

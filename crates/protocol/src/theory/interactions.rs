@@ -59,10 +59,16 @@ struct Shape {
 /// Whether each application of a rule of `head` is below exactly one application of a rule of `bound`, or is one.
 fn is_enclosed(system: &System, head: PredicateId, bound: PredicateId) -> bool {
     let callees = |predicate: PredicateId| {
-        system.predicates[predicate].rules.iter().flat_map(|rule| system.rules[*rule].predicate_atoms()).map(|call| call.predicate)
+        system.predicates[predicate]
+            .rules
+            .iter()
+            .flat_map(|rule| system.rules[*rule].predicate_atoms())
+            .map(|call| call.predicate)
     };
-    let outside = reachable([system.root], |predicate| callees(predicate).filter(move |_| predicate != bound));
-    !reachable(callees(bound), callees).into_iter().contains(&bound) && (head == bound || !outside.into_iter().contains(&head))
+    let outside =
+        reachable([system.root], |predicate| callees(predicate).filter(move |_| predicate != bound));
+    !reachable(callees(bound), callees).into_iter().contains(&bound)
+        && (head == bound || !outside.into_iter().contains(&head))
 }
 
 /// Returns the shape of an interaction, and the variables of its relation.
@@ -77,10 +83,14 @@ fn shape(system: &System, rule: &Rule, interaction: &Interaction) -> (Shape, Vec
         let bounds = match &quantified.region {
             Region::In(atoms) => {
                 let below = created.map(|variable| Bound::Below(position(variable)));
-                [below].into_iter().chain((atoms.len() < rule.predicate_atoms().count()).then_some(None)).collect_vec()
+                [below]
+                    .into_iter()
+                    .chain((atoms.len() < rule.predicate_atoms().count()).then_some(None))
+                    .collect_vec()
             }
             Region::Around { side, within } => {
-                let side = side.map(|(side, atom)| Some(Bound::Side(side, position(rule.atoms[atom].variables()[0]))));
+                let side = side
+                    .map(|(side, atom)| Some(Bound::Side(side, position(rule.atoms[atom].variables()[0]))));
                 let within = within.map(|bound| {
                     let variable = created.filter(|_| is_enclosed(system, rule.head, bound))?;
                     Some(Bound::Within(bound, position(variable)))
@@ -99,7 +109,9 @@ impl Translation<'_> {
     pub(super) fn interactions(&mut self) -> Translated<()> {
         let (protocol, system) = (self.protocol, &*self.protocol.architecture);
         let mut groups: IndexMap<Shape, Uses, rustc_hash::FxBuildHasher> = IndexMap::default();
-        for (id, rule) in system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable) {
+        for (id, rule) in
+            system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable)
+        {
             for interaction in &rule.interactions {
                 self.budget.check()?;
                 if !interaction.participants.iter().any(|(port, _)| protocol.is_marker(*port)) {
@@ -122,15 +134,26 @@ impl Translation<'_> {
         let word = |it: &Collective| if it.quantifier == Quantifier::All { "all" } else { "some" };
         let words = shape.collectives.iter().map(|it| format!("{} {}", word(it), system.ports[it.port]));
         let name = shape.ports.iter().map(|port| system.ports[*port].clone()).chain(words).join(" ");
-        let field = (shape.arity > 0).then(|| self.bound(format!("<{name}>"), shape.arity, uses.clone())).transpose()?;
+        let field = (shape.arity > 0)
+            .then(|| self.bound(format!("<{name}>"), shape.arity, uses.clone()))
+            .transpose()?;
         let types = (0..shape.arity).map(|position| {
-            let possible = uses.iter().flat_map(|(rule, variables)| &system.rules[*rule].variables[variables[position]].types);
-            let has_port = |ty: &TypeId| shape.ports.get(position).is_none_or(|port| self.types_with(*port).contains(ty));
+            let possible = uses
+                .iter()
+                .flat_map(|(rule, variables)| &system.rules[*rule].variables[variables[position]].types);
+            let has_port = |ty: &TypeId| {
+                shape.ports.get(position).is_none_or(|port| self.types_with(*port).contains(ty))
+            };
             possible.copied().filter(has_port).sorted().dedup().collect_vec()
         });
         let mut types = types.collect_vec();
-        self.meetings.extend(field.map(|field| Meeting { field, ports: shape.ports.clone(), types: types.clone() }));
-        let (picks, broadcasts): (Vec<_>, Vec<_>) = shape.collectives.iter().partition(|it| it.quantifier == Quantifier::Some);
+        self.meetings.extend(field.map(|field| Meeting {
+            field,
+            ports: shape.ports.clone(),
+            types: types.clone(),
+        }));
+        let (picks, broadcasts): (Vec<_>, Vec<_>) =
+            shape.collectives.iter().partition(|it| it.quantifier == Quantifier::Some);
         types.extend(picks.iter().map(|pick| self.types_with(pick.port)));
         let names = types.iter().map(|_| self.fresh()).collect_vec();
         let (related, picked) = names.split_at(shape.arity);
@@ -141,14 +164,22 @@ impl Translation<'_> {
                 return unsupported("an interaction has too many combinations of types");
             }
             let is_trivial = shape.arity == 1 && is_everywhere(system, types[0], uses);
-            let relation = field.filter(|_| !is_trivial).map(|field| Atom::new(field, related.iter().copied()).within(TRUE));
+            let relation = field
+                .filter(|_| !is_trivial)
+                .map(|field| Atom::new(field, related.iter().copied()).within(TRUE));
             let distinct = named.iter().array_combinations().map(|[x, y]| Formula::same(*x, *y, false));
             let regions = picks.iter().zip(picked).map(|(pick, name)| self.region(pick, *name, related));
             let holds = Formula::all(relation.into_iter().chain(distinct).chain(regions));
             let named_types = types[..shape.ports.len()].iter().chain(&types[shape.arity..]);
-            let one = |((name, port), ty): ((&Name, &PortId), &TypeId)| Party { port: *port, ty: *ty, members: Members::One(*name) };
+            let one = |((name, port), ty): ((&Name, &PortId), &TypeId)| Party {
+                port: *port,
+                ty: *ty,
+                members: Members::One(*name),
+            };
             let mut parties = named.iter().zip(&ports).zip(named_types).map(one).collect_vec();
-            for (broadcast, ty) in broadcasts.iter().flat_map(|it| self.types_with(it.port).into_iter().map(move |ty| (it, ty))) {
+            for (broadcast, ty) in
+                broadcasts.iter().flat_map(|it| self.types_with(it.port).into_iter().map(move |ty| (it, ty)))
+            {
                 let others = named.iter().map(|name| Formula::same(argument(0), *name, false));
                 let inside = Formula::all(others.chain([self.region(broadcast, argument(0), related)]));
                 let outside = if broadcast.is_exact { inside.negated() } else { Formula::constant(true) };
@@ -174,7 +205,9 @@ impl Translation<'_> {
             let (relation, arguments) = match *bound {
                 Bound::Side(Side::Left, position) => (TreeRelation::Left, [member, parameters[position]]),
                 Bound::Side(Side::Right, position) => (TreeRelation::Left, [parameters[position], member]),
-                Bound::Within(bound, position) => (TreeRelation::Within(bound), [parameters[position], member]),
+                Bound::Within(bound, position) => {
+                    (TreeRelation::Within(bound), [parameters[position], member])
+                }
                 Bound::Below(position) => (TreeRelation::Above, [parameters[position], member]),
             };
             Atom::new(self.relations[&Relation::Tree(relation)], arguments).within(TRUE)
@@ -186,10 +219,13 @@ impl Translation<'_> {
         let mut parts = Vec::new();
         for Meeting { field, ports, types } in self.meetings.clone() {
             let [first, second] = both.map(|((_, ty), wanted)| {
-                let fits = |own: &usize| wanted.is_none_or(|port| port == ports[*own]) && types[*own].contains(&ty);
+                let fits =
+                    |own: &usize| wanted.is_none_or(|port| port == ports[*own]) && types[*own].contains(&ty);
                 (0..ports.len()).filter(fits).collect_vec()
             });
-            for (first, second) in first.into_iter().cartesian_product(second).filter(|(first, second)| first != second) {
+            for (first, second) in
+                first.into_iter().cartesian_product(second).filter(|(first, second)| first != second)
+            {
                 let mut names = types.iter().map(|_| self.fresh()).collect_vec();
                 (names[first], names[second]) = (both[0].0.0, both[1].0.0);
                 let others = (0..names.len()).filter(|own| ![first, second].contains(own));
@@ -206,7 +242,8 @@ impl Translation<'_> {
 fn is_everywhere(system: &System, ty: TypeId, uses: &Uses) -> bool {
     let rules = system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable);
     rules.into_iter().all(|(id, rule)| {
-        let is_missing = |atom: &rule::InstanceAtom| atom.component == ty && !uses.contains(&(id, vec![atom.variable]));
+        let is_missing =
+            |atom: &rule::InstanceAtom| atom.component == ty && !uses.contains(&(id, vec![atom.variable]));
         !rule.instance_atoms().any(is_missing)
     })
 }

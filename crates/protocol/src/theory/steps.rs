@@ -37,7 +37,10 @@ pub(super) struct Party {
 pub(super) enum Members {
     One(Name),
     /// Formulas about the first [`argument`]: one that all members satisfy, and one that all others do.
-    All { inside: Formula, outside: Formula },
+    All {
+        inside: Formula,
+        outside: Formula,
+    },
 }
 
 /// A step under construction.
@@ -60,7 +63,12 @@ fn choice(condition: &Formula, update: Update) -> Option<Update> {
 }
 
 /// Adds an assignment: one of `choices` applies, or else the earlier ones do if `otherwise` holds.
-fn overlay(updates: &mut Updates, field: FieldId, mut choices: Vec<Update>, otherwise: &Formula) -> Translated<()> {
+fn overlay(
+    updates: &mut Updates,
+    field: FieldId,
+    mut choices: Vec<Update>,
+    otherwise: &Formula,
+) -> Translated<()> {
     let (earlier, count) = updates.remove(&field).unwrap_or((Update::Keep, 0));
     if count == MAX_ASSIGNMENTS {
         return unsupported("a step has too many assignments");
@@ -88,19 +96,29 @@ impl Translation<'_> {
                 return unsupported(format!("the parameters of `{}` have too many values", action.name));
             }
             let pairs = || action.parameters.iter().zip(&terms).enumerate();
-            let or_new = |position, local: &Local, term: &Term| local.ty.sort().map_or(term.clone(), |_| Term::New(position));
-            self.locals = pairs().map(|(position, (local, term))| (local.id, only(or_new(position, local, term)))).collect();
+            let or_new = |position, local: &Local, term: &Term| {
+                local.ty.sort().map_or(term.clone(), |_| Term::New(position))
+            };
+            self.locals = pairs()
+                .map(|(position, (local, term))| (local.id, only(or_new(position, local, term))))
+                .collect();
             let enabled = self.condition(&action.body.guard)?.holds;
             self.locals = pairs().map(|(_, (local, term))| (local.id, only(term.clone()))).collect();
             let guard = self.condition(&action.body.guard)?;
-            let party = |&(port, local): &(PortId, LocalId)| match (&terms[local.index()], action.parameters[local.index()].ty.component()) {
+            let party = |&(port, local): &(PortId, LocalId)| match (
+                &terms[local.index()],
+                action.parameters[local.index()].ty.component(),
+            ) {
                 (Term::Element(name), Some(ty)) => Party { port, ty, members: Members::One(*name) },
                 _ => unreachable!("only components have ports"),
             };
             let parties = action.ports.iter().map(party).collect_vec();
-            let names = parties.iter().filter_map(|it| if let Members::One(name) = it.members { Some(name) } else { None });
+            let names = parties
+                .iter()
+                .filter_map(|it| if let Members::One(name) = it.members { Some(name) } else { None });
             let distinct = Formula::all(names.array_combinations().map(|[x, y]| Formula::same(x, y, false)));
-            let [holds, fault, enabled] = [guard.holds, guard.fault, enabled].map(|it| Formula::all([distinct.clone(), it]));
+            let [holds, fault, enabled] =
+                [guard.holds, guard.fault, enabled].map(|it| Formula::all([distinct.clone(), it]));
             let (name, parameters) = (action.name.clone(), parameters.clone());
             let draft = Draft { name, parameters, guard: Condition { holds, fault }, enabled, parties };
             self.add_step(draft, Some(id), &action.body.block)?;
@@ -109,13 +127,20 @@ impl Translation<'_> {
     }
 
     /// Completes a step with the transitions of its parties and with `block`, whose parameters are bound.
-    pub(super) fn add_step(&mut self, draft: Draft, action: Option<ActionId>, block: &[Statement]) -> Translated<()> {
+    pub(super) fn add_step(
+        &mut self,
+        draft: Draft,
+        action: Option<ActionId>,
+        block: &[Statement],
+    ) -> Translated<()> {
         let Draft { name, parameters, guard, enabled, parties } = draft;
         let (locals, mut updates) = (self.locals.clone(), Updates::new());
-        let (mut fires, mut ready, mut enabled) = (vec![guard.holds.clone()], vec![guard.holds], vec![enabled]);
+        let (mut fires, mut ready, mut enabled) =
+            (vec![guard.holds.clone()], vec![guard.holds], vec![enabled]);
         let mut faults = Vec::new();
         for Party { port, ty, members } in parties {
-            let (mut guards, mut safe, mut own_faults, mut blocks) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+            let (mut guards, mut safe, mut own_faults, mut blocks) =
+                (Vec::new(), Vec::new(), Vec::new(), Vec::new());
             for (_, transition) in self.protocol.transitions_on(ty, port) {
                 self.locals = [(LocalId::new(0), only(Term::Element(argument(0))))].into_iter().collect();
                 let Condition { holds, fault } = self.condition(&transition.body.guard)?;
@@ -128,22 +153,32 @@ impl Translation<'_> {
                 blocks.push(own);
             }
             let (inside, outside) = match &members {
-                Members::One(name) => (Formula::same(argument(0), *name, true), Formula::same(argument(0), *name, false)),
+                Members::One(name) => {
+                    (Formula::same(argument(0), *name, true), Formula::same(argument(0), *name, false))
+                }
                 Members::All { inside, outside } => (inside.clone(), outside.clone()),
             };
             for field in blocks.iter().flat_map(Updates::keys).copied().sorted().dedup().collect_vec() {
                 let choices = blocks.iter_mut().zip(&safe).filter_map(|(block, safe)| {
-                    choice(&Formula::all([inside.clone(), safe.clone()]), block.remove(&field).map_or(Update::Keep, |own| own.0))
+                    choice(
+                        &Formula::all([inside.clone(), safe.clone()]),
+                        block.remove(&field).map_or(Update::Keep, |own| own.0),
+                    )
                 });
                 overlay(&mut updates, field, choices.collect(), &outside)?;
             }
             let other = self.fresh();
             let of_members = |is_all: bool, parts: &[Formula]| {
-                let (body, at) = (Formula::any(parts.iter().cloned()), |name: Name| move |own: Name| if own == argument(0) { name } else { own });
+                let (body, at) = (Formula::any(parts.iter().cloned()), |name: Name| {
+                    move |own: Name| if own == argument(0) { name } else { own }
+                });
                 match &members {
                     Members::One(name) => body.renamed(&at(*name)),
                     Members::All { .. } => {
-                        let body = Formula::junction(!is_all, [if is_all { &outside } else { &inside }.clone(), body]);
+                        let body = Formula::junction(
+                            !is_all,
+                            [if is_all { &outside } else { &inside }.clone(), body],
+                        );
                         quantify(is_all, Some((other, component_sort(ty))), vec![body.renamed(&at(other))])
                     }
                 }
@@ -159,7 +194,8 @@ impl Translation<'_> {
         fires.extend([guard.fault.negated(), in_block.negated()]);
         ready.push(Formula::any(faults.into_iter().chain([in_block])));
         let fault = self.bounded(Formula::any([guard.fault, Formula::all(ready)]))?;
-        self.faults.push(parameters.iter().rfold(fault, |body, &(name, sort)| Formula::exists(name, sort, body)));
+        self.faults
+            .push(parameters.iter().rfold(fault, |body, &(name, sort)| Formula::exists(name, sort, body)));
         let (guard, enabled) = (self.bounded(Formula::all(fires))?, self.bounded(Formula::all(enabled))?);
         if self.actions.len() == MAX_ITEMS {
             return unsupported("the model has too many steps");
@@ -188,7 +224,9 @@ impl Translation<'_> {
                 Statement::Assign { place, value } => {
                     faults.push(expression::fault(&self.address(place)?));
                     if let Some(value) = value {
-                        faults.push(expression::fault(&self.checked(value, &self.protocol.variables[place.variable].ty)?));
+                        faults.push(expression::fault(
+                            &self.checked(value, &self.protocol.variables[place.variable].ty)?,
+                        ));
                     }
                 }
                 Statement::Let(local, value) => faults.push(self.bind(local, value)?),
@@ -207,7 +245,12 @@ impl Translation<'_> {
     }
 
     /// Adds the assignments of `block`, which is inside `frames`, to `updates`.
-    fn block<'b>(&mut self, block: &'b [Statement], frames: &mut Vec<Frame<'b>>, updates: &mut Updates) -> Translated<()> {
+    fn block<'b>(
+        &mut self,
+        block: &'b [Statement],
+        frames: &mut Vec<Frame<'b>>,
+        updates: &mut Updates,
+    ) -> Translated<()> {
         let depth = frames.len();
         for statement in block {
             let inner = match statement {
@@ -220,7 +263,9 @@ impl Translation<'_> {
                     continue;
                 }
                 Statement::Let(..) => return unsupported("a step has too many `let` statements"),
-                Statement::If(test, then, otherwise) => vec![(Frame::If(test, true), then), (Frame::If(test, false), otherwise)],
+                Statement::If(test, then, otherwise) => {
+                    vec![(Frame::If(test, true), then), (Frame::If(test, false), otherwise)]
+                }
                 Statement::For(local, body) => vec![(Frame::For(local), body)],
             };
             for (frame, body) in inner {
@@ -234,13 +279,24 @@ impl Translation<'_> {
     }
 
     /// Adds one assignment, which is executed if `path` holds and `frames` lead to it.
-    fn assign(&mut self, frames: &[Frame<'_>], path: Formula, place: &Place, value: Option<&Expr>, updates: &mut Updates) -> Translated<()> {
-        let Some((frame, inner)) = frames.split_first() else { return self.write(&path, place, value, updates) };
+    fn assign(
+        &mut self,
+        frames: &[Frame<'_>],
+        path: Formula,
+        place: &Place,
+        value: Option<&Expr>,
+        updates: &mut Updates,
+    ) -> Translated<()> {
+        let Some((frame, inner)) = frames.split_first() else {
+            return self.write(&path, place, value, updates);
+        };
         let path = match *frame {
             Frame::Let(local, bound) => self.bind(local, bound).map(|_| path)?,
             Frame::If(test, truth) => Formula::all([path, self.condition(test)?.holds.negated_if(!truth)]),
             Frame::For(local) if local.ty.component().is_none() => {
-                return self.for_each(local, |own| own.assign(inner, path.clone(), place, value, updates)).map(drop);
+                return self
+                    .for_each(local, |own| own.assign(inner, path.clone(), place, value, updates))
+                    .map(drop);
             }
             Frame::For(local) => {
                 // The rounds are independent, and only the round for one of its arguments can assign a place.
@@ -254,14 +310,20 @@ impl Translation<'_> {
         if path.is(false) { Ok(()) } else { self.assign(inner, path, place, value, updates) }
     }
 
-    fn write(&mut self, path: &Formula, place: &Place, value: Option<&Expr>, updates: &mut Updates) -> Translated<()> {
+    fn write(
+        &mut self,
+        path: &Formula,
+        place: &Place,
+        value: Option<&Expr>,
+        updates: &mut Updates,
+    ) -> Translated<()> {
         let (address, ty) = (self.address(place)?, &self.protocol.variables[place.variable].ty);
         let value = value.map(|value| self.checked(value, ty)).transpose()?;
         for field in address.iter().filter_map(|case| case.result.as_ref()?.0).unique() {
             let is_hit = expression::formula(&address, |address| match address {
-                Some((own, arguments)) if *own == Some(field) => {
-                    Formula::all(arguments.iter().enumerate().map(|(position, term)| denotes(term, argument(position))))
-                }
+                Some((own, arguments)) if *own == Some(field) => Formula::all(
+                    arguments.iter().enumerate().map(|(position, term)| denotes(term, argument(position))),
+                ),
                 _ => Formula::constant(false),
             });
             let values = &self.sources[&field].values;
@@ -270,7 +332,9 @@ impl Translation<'_> {
                 Term::Constant(value) => Update::Constant(bit(values, *value)),
                 Term::Element(name) => Update::Element(*name),
                 Term::Reference(atom) => Update::Copy(atom.clone()),
-                Term::Table(atom, table) => Update::Table(atom.clone(), table.iter().map(|own| bit(values, *own)).collect()),
+                Term::Table(atom, table) => {
+                    Update::Table(atom.clone(), table.iter().map(|own| bit(values, *own)).collect())
+                }
                 Term::New(_) | Term::Count(..) => unreachable!("no block has such a term"),
             };
             let update = value.as_ref().map_or(Update::Any, |cases| expression::update(cases, leaf));

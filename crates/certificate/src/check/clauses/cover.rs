@@ -16,12 +16,14 @@ const MAX_RENAMINGS: usize = 1_000_000;
 const MAX_DEPTH: usize = 1_000;
 
 /// A cube, with its literals grouped by the number of elements that they need.
+#[derive(Clone)]
 struct Clause {
     sorts: Vec<SortId>,
     levels: Vec<Vec<(Atom, Values)>>,
 }
 
 /// A list of clauses.
+#[derive(Clone)]
 pub(super) struct Clauses(Vec<Clause>);
 
 /// The renamings of clauses that intersect a case.
@@ -40,9 +42,14 @@ impl Renamings<'_> {
     /// Extends the image in every way. Returns `true` as soon as the case implies a renaming.
     fn extend(&mut self, clause: &Clause) -> Result<bool, Stop> {
         let (level, before, theory) = (self.image.len(), self.open.len(), self.tableau.theory);
-        let is_possible = clause.levels[level].iter().all(|(atom, values)| match self.tableau.fact(atom, values, |name| self.image[position(name)]) {
-            Ok(fact) => self.branch.decides(theory, fact).unwrap_or_else(|| (self.open.push(fact), self.is_listing).1),
-            Err(truth) => truth,
+        let is_possible = clause.levels[level].iter().all(|(atom, values)| {
+            match self.tableau.fact(atom, values, |name| self.image[position(name)]) {
+                Ok(fact) => self
+                    .branch
+                    .decides(theory, fact)
+                    .unwrap_or_else(|| (self.open.push(fact), self.is_listing).1),
+                Err(truth) => truth,
+            }
         });
         match clause.sorts.get(level) {
             _ if !is_possible => {}
@@ -71,7 +78,14 @@ impl Renamings<'_> {
 /// Returns the cycles of length three, which no order has. Totality and asymmetry are built into the facts.
 fn cycles(theory: &Theory, sorts: &[SortId]) -> Vec<Vec<Fact>> {
     let triples = (0..sorts.len() as u8).array_combinations().filter_map(|triple: [u8; 3]| {
-        Some((triple.map(|own| theory.sorts[sorts[usize::from(own)]].order).into_iter().all_equal_value().ok()??, triple))
+        Some((
+            triple
+                .map(|own| theory.sorts[sorts[usize::from(own)]].order)
+                .into_iter()
+                .all_equal_value()
+                .ok()??,
+            triple,
+        ))
     });
     let cycle = |((order, [x, y, z]), [along, against]): ((_, [u8; 3]), [u64; 2])| {
         vec![(pair(order, x, y), along), (pair(order, y, z), along), (pair(order, x, z), against)]
@@ -81,7 +95,12 @@ fn cycles(theory: &Theory, sorts: &[SortId]) -> Vec<Vec<Fact>> {
 
 /// Shows that every state of `facts` satisfies one of the conjunctions `open`. Returns the places whose facts that
 /// needs, or `None` if it is false.
-fn refute(tableau: &Tableau<'_>, mut facts: Branch, mut open: Vec<&[Fact]>, depth: usize) -> Result<Option<Vec<Place>>, Stop> {
+fn refute(
+    tableau: &Tableau<'_>,
+    mut facts: Branch,
+    mut open: Vec<&[Fact]>,
+    depth: usize,
+) -> Result<Option<Vec<Place>>, Stop> {
     let (theory, mut forced) = (tableau.theory, Vec::<(Place, &[Fact])>::new());
     let mut needed = 'search: loop {
         tableau.budget.check().and(if depth < MAX_DEPTH { Ok(()) } else { Err(Stop::Work) })?;
@@ -90,7 +109,8 @@ fn refute(tableau: &Tableau<'_>, mut facts: Branch, mut open: Vec<&[Fact]>, dept
             if conjunction.iter().any(|fact| facts.decides(theory, *fact) == Some(false)) {
                 continue;
             }
-            match conjunction.iter().filter(|fact| facts.decides(theory, **fact).is_none()).collect_vec()[..] {
+            match conjunction.iter().filter(|fact| facts.decides(theory, **fact).is_none()).collect_vec()[..]
+            {
                 [] => break 'search conjunction.iter().map(|(place, _)| *place).collect_vec(),
                 [&(place, mask)] => {
                     facts.assume(theory, (place, !mask));
@@ -102,7 +122,9 @@ fn refute(tableau: &Tableau<'_>, mut facts: Branch, mut open: Vec<&[Fact]>, dept
                 }
             }
         }
-        let Some((_, (place, mask))) = choices.into_iter().min_by_key(|(length, _)| *length) else { return Ok(None) };
+        let Some((_, (place, mask))) = choices.into_iter().min_by_key(|(length, _)| *length) else {
+            return Ok(None);
+        };
         if forced.len() == before {
             let mut needed = Vec::new();
             for mask in [!mask, mask] {
@@ -144,7 +166,14 @@ impl Clauses {
 
     /// Whether every state of `branch` is in the cube of some clause.
     pub(super) fn cover(&self, tableau: &Tableau<'_>, branch: &Branch) -> Result<bool, Rejection> {
-        let mut renamings = Renamings { tableau, branch, is_listing: false, found: Vec::new(), image: Vec::new(), open: Vec::new() };
+        let mut renamings = Renamings {
+            tableau,
+            branch,
+            is_listing: false,
+            found: Vec::new(),
+            image: Vec::new(),
+            open: Vec::new(),
+        };
         for (is_listing, clause) in [false, true].into_iter().cartesian_product(&self.0) {
             renamings.is_listing = is_listing;
             if renamings.extend(clause).map_err(Rejection::Stopped)? {

@@ -13,19 +13,26 @@ use crate::data::clauses::{self as data, ClauseCertificate, NOT};
 type Read<T> = Result<T, Rejection>;
 
 fn find<'a>(names: impl IntoIterator<Item = &'a String>, name: &str, what: &str) -> Read<usize> {
-    names.into_iter().position(|own| own == name).map_or_else(|| reject(format!("unknown {what} `{name}`")), Ok)
+    names
+        .into_iter()
+        .position(|own| own == name)
+        .map_or_else(|| reject(format!("unknown {what} `{name}`")), Ok)
 }
 
-/// Returns the theory with the certificate's witness variables, and the proof.
-///
-/// # Errors
-/// A name is unknown, or a cube is not well-formed.
-pub fn read(original: &Theory, certificate: &ClauseCertificate) -> Result<(Theory, Proof), Rejection> {
+/// Returns the theory with the certificate's witness variables, and the proof without its splits.
+pub(super) fn invariant(
+    original: &Theory,
+    certificate: &ClauseCertificate,
+) -> Result<(Theory, Proof), Rejection> {
     let mut theory = original.clone();
     for data::Witness { name, anchors, cubes } in &certificate.witnesses {
-        let (anchors, cubes) = (sorts(original, anchors)?, cubes.iter().map(|own| cube(original, own)).collect::<Read<Vec<_>>>()?);
+        let (anchors, cubes) = (
+            sorts(original, anchors)?,
+            cubes.iter().map(|own| cube(original, own)).collect::<Read<Vec<_>>>()?,
+        );
         let is_new = theory.fields.iter().all(|field| field.name != *name);
-        if !is_new || anchors.len() > MAX_ARITY || cubes.iter().any(|cube| !cube.sorts.starts_with(&anchors)) {
+        if !is_new || anchors.len() > MAX_ARITY || cubes.iter().any(|cube| !cube.sorts.starts_with(&anchors))
+        {
             return reject(format!("the witness variable `{name}` is not well-formed"));
         }
         let (arguments, meaning) = (anchors.into_iter().map(Some).collect(), Meaning::Witness(cubes));
@@ -33,47 +40,65 @@ pub fn read(original: &Theory, certificate: &ClauseCertificate) -> Result<(Theor
     }
     let clauses: Vec<Cube> = certificate.clauses.iter().map(|own| cube(&theory, own)).try_collect()?;
     let mut literals = clauses.iter().flat_map(|cube| &cube.literals);
-    if literals.any(|(atom, values)| theory.fields[atom.field].witness().is_some() && values.bits() != FALSE) {
+    if literals.any(|(atom, values)| theory.fields[atom.field].witness().is_some() && values.bits() != FALSE)
+    {
         return reject("a clause can only say that a witness variable is false");
     }
     let starts = certificate.start.iter().map(|start| cube(&theory, &start.cube)).try_collect()?;
-    let splits = certificate.splits.iter().map(|own| split(&theory, own)).try_collect()?;
-    Ok((theory, Proof { clauses, starts, splits }))
+    Ok((theory, Proof { clauses, starts, splits: Vec::new() }))
 }
 
 fn sorts(theory: &Theory, names: &[String]) -> Read<Vec<SortId>> {
-    names.iter().map(|name| find(theory.sorts.iter().map(|sort| &sort.name), name, "type").map(SortId::new)).collect()
+    names
+        .iter()
+        .map(|name| find(theory.sorts.iter().map(|sort| &sort.name), name, "type").map(SortId::new))
+        .collect()
 }
 
 /// Whether the element at `position` exists, and is of this sort or else a component.
 fn fits(theory: &Theory, sorts: &[SortId], position: usize, wanted: Option<SortId>) -> bool {
-    sorts.get(position).is_some_and(|sort| wanted.map_or(theory.is_component(*sort), |wanted| wanted == *sort))
+    sorts
+        .get(position)
+        .is_some_and(|sort| wanted.map_or(theory.is_component(*sort), |wanted| wanted == *sort))
 }
 
 fn atom(theory: &Theory, sorts: &[SortId], text: &str) -> Read<Atom> {
     let malformed = || reject(format!("`{text}` is not a field with fitting arguments"));
-    let Some((name, arguments)) = text.strip_suffix(')').and_then(|text| text.rsplit_once('(')) else { return malformed() };
+    let Some((name, arguments)) = text.strip_suffix(')').and_then(|text| text.rsplit_once('(')) else {
+        return malformed();
+    };
     let id = FieldId::new(find(theory.fields.iter().map(|field| &field.name), name, "field")?);
-    let Ok(positions) = arguments.split_terminator(", ").map(str::parse).collect::<Result<Vec<usize>, _>>() else { return malformed() };
+    let Ok(positions) = arguments.split_terminator(", ").map(str::parse).collect::<Result<Vec<usize>, _>>()
+    else {
+        return malformed();
+    };
     let field = &theory.fields[id];
     let is_fitting = positions.len() == field.arguments.len()
-        && positions.iter().zip(&field.arguments).all(|(position, sort)| fits(theory, sorts, *position, *sort))
+        && positions
+            .iter()
+            .zip(&field.arguments)
+            .all(|(position, sort)| fits(theory, sorts, *position, *sort))
         && (!field.is_irreflexive() || positions.iter().all_unique());
     if is_fitting { Ok(Atom::new(id, positions.into_iter().map(element))) } else { malformed() }
 }
 
 fn literal(theory: &Theory, sorts: &[SortId], words: &[String]) -> Read<(Atom, Values)> {
     let Some((first, words)) = words.split_first() else { return reject("a literal is empty") };
-    let (atom, mut values) = (atom(theory, sorts, first)?, Values { mask: 0, names: Default::default(), is_complement: false });
+    let (atom, mut values) =
+        (atom(theory, sorts, first)?, Values { mask: 0, names: Default::default(), is_complement: false });
     for (position, word) in words.iter().enumerate() {
         match &theory.fields[atom.field].range {
             Range::Finite(names) => values.mask |= 1 << find(names, word, "value")?,
             Range::Reference { .. } if word == NOT && position == 0 => values.is_complement = true,
             Range::Reference { .. } if word == "none" => values.mask = NONE,
-            Range::Reference { sort, .. } => match word.strip_prefix('#').and_then(|number| number.parse().ok()) {
-                Some(target) if fits(theory, sorts, target, Some(*sort)) => values.names.push(element(target)),
-                _ => return reject(format!("`{word}` is not a value of `{first}`")),
-            },
+            Range::Reference { sort, .. } => {
+                match word.strip_prefix('#').and_then(|number| number.parse().ok()) {
+                    Some(target) if fits(theory, sorts, target, Some(*sort)) => {
+                        values.names.push(element(target))
+                    }
+                    _ => return reject(format!("`{word}` is not a value of `{first}`")),
+                }
+            }
         }
     }
     Ok((atom, values))
@@ -84,15 +109,20 @@ fn cube(theory: &Theory, cube: &data::Cube) -> Read<Cube> {
         return reject(format!("a cube has more than {MAX_ELEMENTS} elements"));
     }
     let sorts = sorts(theory, &cube.elements)?;
-    Ok(Cube { literals: cube.literals.iter().map(|words| literal(theory, &sorts, words)).try_collect()?, sorts })
+    Ok(Cube {
+        literals: cube.literals.iter().map(|words| literal(theory, &sorts, words)).try_collect()?,
+        sorts,
+    })
 }
 
-fn split(theory: &Theory, split: &data::Split) -> Read<Split> {
+pub(super) fn split(theory: &Theory, split: &data::Split) -> Read<Split> {
     let cube = cube(theory, &split.cube)?;
     let by = match &split.by {
         data::Cases::Disabled { step, arguments } => {
-            let parameters = theory.steps.as_slice().get(*step).map(|step| step.parameters.iter().map(|(_, sort)| *sort));
-            let wanted = parameters.map(|all| all.filter(|sort| theory.is_component(*sort)).map(Some).collect_vec());
+            let parameters =
+                theory.steps.as_slice().get(*step).map(|step| step.parameters.iter().map(|(_, sort)| *sort));
+            let wanted =
+                parameters.map(|all| all.filter(|sort| theory.is_component(*sort)).map(Some).collect_vec());
             if wanted != Some(arguments.iter().map(|position| cube.sorts.get(*position).copied()).collect()) {
                 return reject(format!("step {step} does not exist, or has other parameters"));
             }

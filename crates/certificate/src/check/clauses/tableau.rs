@@ -108,14 +108,26 @@ fn place(atom: &Atom, element: impl Fn(Name) -> usize) -> Place {
 impl Tableau<'_> {
     /// Returns a literal as a fact, or its truth if the laws of the field decide it. Of the two ways to state an order,
     /// the one with ascending arguments is used.
-    pub(super) fn fact(&self, atom: &Atom, values: &Values, element: impl Fn(Name) -> usize) -> Result<Fact, bool> {
+    pub(super) fn fact(
+        &self,
+        atom: &Atom,
+        values: &Values,
+        element: impl Fn(Name) -> usize,
+    ) -> Result<Fact, bool> {
         let listed = values.names.iter().fold(values.mask, |mask, name| mask | 2 << element(*name));
-        let (mask, (id, packed)) = (if values.is_complement { !listed } else { listed }, place(atom, element));
+        let (mask, (id, packed)) =
+            (if values.is_complement { !listed } else { listed }, place(atom, element));
         let (field, arity, arguments) = (&self.theory.fields[id], atom.arguments.len(), packed.to_le_bytes());
-        if arity > 1 && field.is_irreflexive() && (1..arity).any(|own| arguments[..own].contains(&arguments[own])) {
+        if arity > 1
+            && field.is_irreflexive()
+            && (1..arity).any(|own| arguments[..own].contains(&arguments[own]))
+        {
             Err(mask & FALSE != 0)
         } else if arity == 2 && arguments[0] > arguments[1] && field.is_order() {
-            Ok((pair(id, arguments[1], arguments[0]), if mask & TRUE != 0 { FALSE } else { 0 } | if mask & FALSE != 0 { TRUE } else { 0 }))
+            Ok((
+                pair(id, arguments[1], arguments[0]),
+                if mask & TRUE != 0 { FALSE } else { 0 } | if mask & FALSE != 0 { TRUE } else { 0 },
+            ))
         } else {
             Ok(((id, packed), mask))
         }
@@ -124,12 +136,15 @@ impl Tableau<'_> {
     /// Returns the truth of a formula without quantifiers, if the facts obviously decide it.
     fn truth(&self, branch: &Branch, formula: &Formula, names: &[(Name, usize)]) -> Option<bool> {
         match formula {
-            Formula::Test(atom, values) => {
-                self.fact(atom, values, |name| lookup(names, name)).map_or_else(Some, |fact| branch.decides(self.theory, fact))
+            Formula::Test(atom, values) => self
+                .fact(atom, values, |name| lookup(names, name))
+                .map_or_else(Some, |fact| branch.decides(self.theory, fact)),
+            Formula::Same(left, right, is_equal) => {
+                Some((lookup(names, *left) == lookup(names, *right)) == *is_equal)
             }
-            Formula::Same(left, right, is_equal) => Some((lookup(names, *left) == lookup(names, *right)) == *is_equal),
             Formula::And(parts) | Formula::Or(parts) => {
-                let (decisive, mut result) = (matches!(formula, Formula::Or(_)), Some(matches!(formula, Formula::And(_))));
+                let (decisive, mut result) =
+                    (matches!(formula, Formula::Or(_)), Some(matches!(formula, Formula::And(_))));
                 for part in parts.iter() {
                     match self.truth(branch, part, names) {
                         Some(truth) if truth == decisive => return Some(decisive),
@@ -149,7 +164,10 @@ impl Tableau<'_> {
 
     /// Returns each element of a sort with `branch`, and a new one with a larger branch.
     fn choose(&self, branch: Branch, sort: SortId) -> Result<Vec<(usize, Branch)>, Rejection> {
-        let (mut all, mut larger) = (branch.sorts.iter().positions(|own| *own == sort).map(|own| (own, branch.clone())).collect_vec(), branch);
+        let (mut all, mut larger) = (
+            branch.sorts.iter().positions(|own| *own == sort).map(|own| (own, branch.clone())).collect_vec(),
+            branch,
+        );
         larger.sorts.push(sort);
         let is_small = larger.sorts.len() <= MAX_ELEMENTS;
         all.push((larger.sorts.len() - 1, larger));
@@ -157,10 +175,15 @@ impl Tableau<'_> {
     }
 
     /// Returns one branch for each way to place the parameters of a step.
-    pub(super) fn place(&self, branch: Branch, parameters: &[(Name, SortId)]) -> Result<Vec<Branch>, Rejection> {
+    pub(super) fn place(
+        &self,
+        branch: Branch,
+        parameters: &[(Name, SortId)],
+    ) -> Result<Vec<Branch>, Rejection> {
         parameters.iter().try_fold(vec![branch], |branches, &(name, sort)| {
             let choices = branches.into_iter().map(|branch| self.choose(branch, sort)).flatten_ok();
-            let placed = choices.map_ok(|(own, branch)| Branch { parameters: bind(&branch.parameters, name, own), ..branch });
+            let placed = choices
+                .map_ok(|(own, branch)| Branch { parameters: bind(&branch.parameters, name, own), ..branch });
             let placed: Vec<_> = placed.take(MAX_CASES).try_collect()?;
             if placed.len() < MAX_CASES { Ok(placed) } else { Err(Rejection::Stopped(Stop::Work)) }
         })
@@ -171,7 +194,10 @@ impl Tableau<'_> {
         let (mut open, mut done) = (vec![branch], Vec::new());
         while let Some(mut branch) = open.pop() {
             let Some((formula, names)) = branch.open.pop() else {
-                self.budget.check().and(if done.len() < MAX_CASES { Ok(()) } else { Err(Stop::Work) }).map_err(Rejection::Stopped)?;
+                self.budget
+                    .check()
+                    .and(if done.len() < MAX_CASES { Ok(()) } else { Err(Stop::Work) })
+                    .map_err(Rejection::Stopped)?;
                 done.push(branch);
                 continue;
             };
@@ -183,20 +209,31 @@ impl Tableau<'_> {
                 (Some(truth), _) => open.extend(truth.then_some(branch)),
                 (_, Formula::Same(..)) => unreachable!("equality is always decided"),
                 (_, Formula::Test(atom, values)) => {
-                    self.fact(atom, values, |name| lookup(&names, name)).into_iter().for_each(|fact| branch.assume(self.theory, fact));
+                    self.fact(atom, values, |name| lookup(&names, name))
+                        .into_iter()
+                        .for_each(|fact| branch.assume(self.theory, fact));
                     open.push(branch);
                 }
-                (_, Formula::And(parts)) => open.push(parts.iter().rfold(branch, |branch, part| then(branch, part, &names))),
+                (_, Formula::And(parts)) => {
+                    open.push(parts.iter().rfold(branch, |branch, part| then(branch, part, &names)))
+                }
                 (_, Formula::Or(parts)) => {
                     self.budget.check().map_err(Rejection::Stopped)?;
                     let possible = parts.iter().filter(|part| self.truth(&branch, part, &names).is_none());
                     open.extend(possible.map(|part| then(branch.clone(), part, &names)));
                 }
                 (_, Formula::Exists(name, sort, body)) => {
-                    open.extend(self.choose(branch, *sort)?.into_iter().map(|(own, branch)| then(branch, body, &bind(&names, *name, own))));
+                    open.extend(
+                        self.choose(branch, *sort)?
+                            .into_iter()
+                            .map(|(own, branch)| then(branch, body, &bind(&names, *name, own))),
+                    );
                 }
                 (_, Formula::Target(name, atom, body)) => {
-                    let sort = self.theory.fields[atom.field].range.sort().unwrap_or_else(|| unreachable!("it is a reference"));
+                    let sort = self.theory.fields[atom.field]
+                        .range
+                        .sort()
+                        .unwrap_or_else(|| unreachable!("it is a reference"));
                     // The name may occur in the atom, where it has its outer meaning.
                     let target = place(atom, |name| lookup(&names, name));
                     for (own, mut branch) in self.choose(branch, sort)? {
@@ -223,7 +260,11 @@ impl Tableau<'_> {
         while let Some(mut branch) = open.pop() {
             for (formula, names, applied) in branch.universals.iter_mut().rev() {
                 let Formula::Forall(name, sort, body) = formula else { unreachable!("it is universal") };
-                let new = branch.sorts.iter().positions(|own| own == sort).filter(|own| (branch.eligible & !*applied) >> own & 1 == 1);
+                let new = branch
+                    .sorts
+                    .iter()
+                    .positions(|own| own == sort)
+                    .filter(|own| (branch.eligible & !*applied) >> own & 1 == 1);
                 branch.open.extend(new.map(|own| (Formula::clone(body), bind(names, *name, own))));
                 *applied = branch.eligible;
             }
@@ -242,13 +283,16 @@ impl Tableau<'_> {
         formula.map_literals(&|literal| {
             let Formula::Test(atom, values) = literal else { return literal.clone() };
             match (self.theory.definition(atom), step.updates.get(&atom.field)) {
-                (Some(definition), _) if definition.atoms().any(|own| step.updates.contains_key(&own.field)) => {
+                (Some(definition), _)
+                    if definition.atoms().any(|own| step.updates.contains_key(&own.field)) =>
+                {
                     self.before(step, &definition.negated())
                 }
                 (_, Some(update)) => {
                     // The update names the field's arguments by their positions.
                     let formal = Atom::new(atom.field, (0..atom.arguments.len()).map(Name::new));
-                    outcome(update, &formal, values).renamed(&|name| atom.arguments.get(name.index()).copied().unwrap_or(name))
+                    outcome(update, &formal, values)
+                        .renamed(&|name| atom.arguments.get(name.index()).copied().unwrap_or(name))
                 }
                 _ => literal.clone(),
             }
@@ -264,12 +308,17 @@ fn outcome(update: &Update, atom: &Atom, values: &Values) -> Formula {
         Update::Copy(source) => Formula::Test(source.clone(), values.clone()),
         Update::Any => Formula::constant(true),
         Update::Constant(value) => Formula::constant(is_listed(*value)),
-        Update::Element(name) => {
-            Formula::junction(values.is_complement, values.names.iter().map(|own| Formula::same(*name, *own, !values.is_complement)))
+        Update::Element(name) => Formula::junction(
+            values.is_complement,
+            values.names.iter().map(|own| Formula::same(*name, *own, !values.is_complement)),
+        ),
+        Update::Table(source, table) => {
+            source.within(table.iter().rfold(0, |mask, value| mask << 1 | Mask::from(is_listed(*value))))
         }
-        Update::Table(source, table) => source.within(table.iter().rfold(0, |mask, value| mask << 1 | Mask::from(is_listed(*value)))),
         Update::Choice(all) => Formula::any(all.iter().map(|own| outcome(own, atom, values))),
         Update::If(condition, own) => Formula::all([condition.clone(), outcome(own, atom, values)]),
-        Update::Target(name, source, own) => Formula::target(*name, source.clone(), outcome(own, atom, values)),
+        Update::Target(name, source, own) => {
+            Formula::target(*name, source.clone(), outcome(own, atom, values))
+        }
     }
 }

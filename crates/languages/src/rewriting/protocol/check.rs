@@ -1,8 +1,8 @@
 //! Checks a protocol by searching its instances in order of size.
 //!
 //! One pass serves all properties, and ends when all are decided. For selected instances, the pass is exhaustive. For
-//! all sizes, a short pass comes first. The prover gets the properties that remain open, and a long pass those that it
-//! does not prove.
+//! all sizes, a short pass comes first. The clause engine gets the properties that remain open, the product those
+//! that it leaves, and a long pass those that are still not proved.
 
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
@@ -12,6 +12,7 @@ use paramcheck_interface::{
     PropertyId, Reason, Status, Unknown,
 };
 use paramcheck_model::system::System;
+use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::enumerate::smallest_size;
 use paramcheck_protocol::instance::signature;
 use paramcheck_protocol::model::{ActionId, Expr, ExprKind};
@@ -22,23 +23,24 @@ use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Outcome, Phase};
 use paramcheck_text::source::Span;
 use paramcheck_verdict::Status as Found;
+use paramcheck_verdict::protocol::walk::Walk;
 use paramcheck_verdict::protocol::{Violation, search};
 
 use super::explore::Prepared;
-use super::product::Prover;
+use super::product::{self, Prover};
 use super::semantics::Reference;
 use super::temporal::Temporal;
-use super::{Goal, ProtocolModel};
+use super::{Goal, ProtocolModel, clauses};
 use crate::concrete::relevant_scope;
 use crate::rewriting::checker::only_on_instances;
 use crate::rewriting::instance::{Instance, MAX_SIZE, Selected, reduction, search_limits, withdraw};
 use crate::rewriting::{sizes, words};
 
 /// The default number of states that the search for counterexamples visits, over all sizes.
-const SWEEP_STATES: usize = 300_000;
+pub(super) const SWEEP_STATES: usize = 300_000;
 
 /// The number of states that the search visits before the prover runs.
-const SHORT_SWEEP_STATES: usize = 10_000;
+const SHORT_SWEEP_STATES: usize = 3_000;
 
 /// The number of states that preparing an instance counts as, in addition to one per command and slot.
 const INSTANCE_COST: usize = 100;
@@ -80,6 +82,8 @@ pub(super) struct Task<'a> {
 pub(super) enum Attempt {
     /// The property is proved, with this result.
     Proved(Box<CheckResult>),
+    /// A random walk in this instance violates the property.
+    Walk(RewritingTree, Walk),
     /// No proof was found, for these reasons.
     Failed { remarks: Vec<String>, details: Vec<Detail> },
 }
@@ -87,6 +91,14 @@ pub(super) enum Attempt {
 impl<'a> Task<'a> {
     pub(super) fn new(property: &'a Property, goal: &'a Goal) -> Self {
         Task { property, goal, result: None, limit: None, attempt: None }
+    }
+
+    /// Records a reason why no proof was found.
+    pub(super) fn fail(&mut self, detail: Detail) {
+        let none = || Attempt::Failed { remarks: Vec::new(), details: Vec::new() };
+        if let Attempt::Failed { details, .. } = self.attempt.get_or_insert_with(none) {
+            details.push(detail);
+        }
     }
 
     fn is_open(&self) -> bool {
@@ -105,12 +117,12 @@ pub(super) struct Totals {
     pub(super) cost: usize,
     /// The cost of the transitions of one state, on average in the last instance.
     branching: usize,
-    has_initial_state: bool,
+    pub(super) has_initial_state: bool,
     pub(super) has_fault: bool,
     /// Whether symmetric states were counted once in some instance.
     is_reduced: bool,
     /// For each action, whether it has been enabled.
-    was_enabled: IndexVec<ActionId, bool>,
+    pub(super) was_enabled: IndexVec<ActionId, bool>,
 }
 
 impl Checker for Sweep<'_> {
@@ -223,25 +235,41 @@ impl<'a> Sweep<'a> {
         tasks: &mut [Task<'_>],
         budget: &Budget,
     ) -> Result<Totals, Failure> {
-        let mut totals = Totals::default();
-        for allowance in [allowance.min(SHORT_SWEEP_STATES), allowance].into_iter().dedup() {
-            let has_fault = totals.has_fault;
-            tasks.iter_mut().for_each(|task| task.limit = None);
-            totals = self.pass(selected, Some(allowance), tasks, budget)?;
-            totals.has_fault |= has_fault;
-            if let Some(prover) = self.prover.as_ref().filter(|_| totals.has_initial_state) {
-                let is_new = |task: &&mut Task<'_>| task.result.is_none() && task.attempt.is_none();
-                for task in tasks.iter_mut().filter(is_new).filter(|task| !self.is_typed(task)) {
-                    if let Err(bug) = prover.prove(self, task, budget) {
-                        task.result = Some(Err(bug));
-                    }
-                }
-            }
-            let is_done = |task: &Task<'_>| task.limit.is_none() || self.is_settled(task, &totals);
-            if budget.check().is_err() || tasks.iter().all(is_done) {
-                break;
+        let mut totals = self.pass(selected, Some(allowance.min(SHORT_SWEEP_STATES)), tasks, budget)?;
+        let is_new = |task: &Task<'_>| {
+            task.result.is_none() && matches!(task.goal, Goal::Safety(_)) && !self.is_typed(task)
+        };
+        if self.prover.as_ref().is_some_and(|prover| prover.is_bounded) && tasks.iter().any(is_new) {
+            clauses::prove(self, tasks, &is_new, &mut totals, budget)?;
+        }
+        for task in tasks.iter_mut().filter(|task| is_new(task) && totals.has_initial_state) {
+            if let (Some(prover), None | Some(Attempt::Failed { .. })) = (&self.prover, &task.attempt) {
+                prover.prove(self, task, budget)?;
             }
         }
+        let is_done = |task: &Task<'_>| task.limit.is_none() || self.is_settled(task, &totals);
+        if allowance > SHORT_SWEEP_STATES && budget.check().is_ok() && !tasks.iter().all(is_done) {
+            tasks.iter_mut().for_each(|task| task.limit = None);
+            let known = Totals {
+                was_enabled: totals.was_enabled,
+                has_fault: totals.has_fault,
+                has_initial_state: totals.has_initial_state,
+                ..Totals::default()
+            };
+            totals = self.pass_from(known, selected, Some(allowance), tasks, budget)?;
+        }
+        for task in tasks.iter_mut().filter(|task| task.result.is_none()) {
+            if let (Goal::Safety(violation), Some(Attempt::Walk(tree, run))) =
+                (task.goal, task.attempt.clone())
+            {
+                let shortest = product::search(self, task, tree.clone(), budget).and_then(|task| task.result);
+                task.result =
+                    shortest.or_else(|| clauses::violated(self.model, task, violation, (tree, run), budget));
+            }
+        }
+        totals.has_fault |= tasks
+            .iter()
+            .any(|task| task.result.is_some() && matches!(task.goal, Goal::Safety(Violation::Fault)));
         Ok(totals)
     }
 
@@ -254,11 +282,20 @@ impl<'a> Sweep<'a> {
         tasks: &mut [Task<'_>],
         budget: &Budget,
     ) -> Result<Totals, Failure> {
+        let was_enabled = self.model.protocol.actions.iter().map(|_| false).collect();
+        self.pass_from(Totals { was_enabled, ..Totals::default() }, selected, allowance, tasks, budget)
+    }
+
+    /// Like [`Sweep::pass`], with what an earlier search has found.
+    fn pass_from(
+        &self,
+        mut totals: Totals,
+        selected: &Selected,
+        allowance: Option<usize>,
+        tasks: &mut [Task<'_>],
+        budget: &Budget,
+    ) -> Result<Totals, Failure> {
         let model = self.model;
-        let mut totals = Totals {
-            was_enabled: model.protocol.actions.iter().map(|_| false).collect(),
-            ..Totals::default()
-        };
         let mut instances = selected.all(&model.core.system, model.signature());
         let is_idle = |task: &Task<'_>, totals: &Totals| allowance.is_some() && self.is_settled(task, totals);
         while tasks.iter().any(|task| task.is_open() && !is_idle(task, &totals)) {

@@ -3,7 +3,7 @@
 use paramcheck_interface::{About, Failure};
 use paramcheck_text::limits::Budget;
 
-use super::{ProtocolModel, product, programs};
+use super::{ProtocolModel, clauses, product, programs};
 use crate::rewriting::{cubicle, expanded};
 
 pub(super) fn emit(
@@ -14,6 +14,8 @@ pub(super) fn emit(
 ) -> Result<String, Failure> {
     if programs::writes(format) {
         return programs::emit(model, format, about, budget);
+    } else if format == clauses::SMT.name {
+        return clauses::emit(model, about, budget);
     } else if format == expanded::RWS.name {
         return match model.dialect.is_imported {
             true => cubicle::translation(&model.core.source),

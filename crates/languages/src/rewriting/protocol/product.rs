@@ -1,33 +1,27 @@
-//! The operations that go through the product of a protocol: proofs for all sizes, certificates, Petri nets and
+//! The operations that go through the product of a protocol: proofs for all sizes, Petri nets and
 //! WSkS formulas. The states of the product appear only in certificates and exports.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use itertools::Itertools;
-use paramcheck_certificate::check::{self, Rejection};
 use paramcheck_certificate::data::Certificate;
 use paramcheck_driver::text::plural;
-use paramcheck_interface::{
-    About, Bug, Certified, CheckResult, Detail, Failure, Kind, Model, Options, Property, PropertyId, Reason,
-};
+use paramcheck_interface::{About, Bug, CheckResult, Detail, Failure, Options, Property, PropertyId, Reason};
 use paramcheck_model::component::{State, Transition};
-use paramcheck_model::error::print::print_formula;
 use paramcheck_model::rule::Atom;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
-use paramcheck_protocol::product::{self, NoProduct, Product, Variables};
+use paramcheck_protocol::product::{NoProduct, Product, Variables};
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Phase, Stop};
-use paramcheck_text::source::SourceFile;
+use paramcheck_text::limits::{Budget, Phase};
 use paramcheck_verdict::protocol::Violation;
 use paramcheck_verdict::{EngineChoice, Proved, Status, Tuning, decide};
 
-use super::check::{Attempt, Sweep, Task};
+use super::certificate::{self, Evidence, error_text};
+use super::check::{Attempt, SWEEP_STATES, Sweep, Task};
 use super::{Goal, ProtocolModel};
-use crate::concrete::relevant_scope;
-use crate::rewriting::certificate::{self, Document};
 use crate::rewriting::instance::{self, Instance, Selected};
 use crate::rewriting::loaded::{self, Core};
 use crate::rewriting::{checker, formula, safety, words};
@@ -41,14 +35,9 @@ const MAX_STATES: usize = 10_000;
 /// An engine for all sizes, with its limits.
 pub(super) struct Prover {
     tuning: Tuning,
-    /// Whether [`MAX_WORK`] applies. It does not if the user has chosen MONA or the kinds of invariants.
-    is_bounded: bool,
-}
-
-/// The evidence of a proof on the product.
-struct Evidence {
-    certificate: Option<Certificate>,
-    explanation: Vec<String>,
+    /// Whether [`MAX_WORK`] applies. It does not if the user has chosen MONA or the kinds of invariants, and
+    /// clauses are then not tried.
+    pub(super) is_bounded: bool,
 }
 
 impl Prover {
@@ -65,12 +54,13 @@ impl Prover {
     pub(super) fn prove(&self, sweep: &Sweep<'_>, task: &mut Task<'_>, budget: &Budget) -> Result<(), Bug> {
         let Goal::Safety(violation) = task.goal else { return Ok(()) };
         budget.progress.enter(Phase::Proving);
+        // After the clause engine, its reason is the one that helps.
+        let detail: fn(_, String) -> _ = if self.is_bounded { Detail::verbose } else { Detail::new };
         let product = match product_for(sweep.model, task.property, violation, budget) {
             Ok(product) => product,
             Err(NoProduct::Stopped(_)) => return Ok(()),
             Err(reason) => {
-                let remarks = vec![format!("no proof was attempted, because {reason}")];
-                task.attempt = Some(Attempt::Failed { remarks, details: Vec::new() });
+                task.fail(detail("product", format!("not tried, because {reason}")));
                 return Ok(());
             }
         };
@@ -102,38 +92,40 @@ impl Prover {
                 }
             }
             Status::Unknown(unresolved) if unresolved.is_beyond_invariants() => {
-                "no invariants of the product of the variables imply the property".to_owned()
+                "no trap or mutex over the values of the variables implies the property".to_owned()
             }
             Status::Unknown(unresolved) if unresolved.why.reason == Reason::WorkLimit => {
-                "the search for a proof reached its work limit, which does not apply with `--invariants`"
+                "the search for traps and mutexes reached its work limit; `--invariants trap,mutex` lifts it"
                     .to_owned()
             }
             Status::Unknown(unresolved) => format!("the search for a proof stopped: {}", unresolved.why.text),
         };
-        task.attempt = Some(Attempt::Failed { remarks: vec![remark], details: vec![size(&product.system)] });
+        task.fail(detail("product", remark));
+        task.fail(size(&product.system));
         Ok(())
     }
 }
 
 /// Returns the product on which a property is proved.
-fn product_for(
+pub(super) fn product_for(
     model: &ProtocolModel,
     property: &Property,
     violation: &Violation,
     budget: &Budget,
 ) -> Result<Product, NoProduct> {
-    let goal = match violation {
-        Violation::Fault => product::Goal::Fault,
-        Violation::Condition(error) => product::Goal::Condition(error),
-    };
-    Product::new(&model.protocol, &[(&property.name, goal)], Variables::Cone, budget)
+    Product::new(&model.protocol, &[(&property.name, violation.goal())], Variables::Cone, budget)
 }
 
 /// Searches the instance of `tree` for a counterexample. Returns `None` if the instance cannot be built.
-fn search<'a>(sweep: &Sweep<'_>, task: &Task<'a>, tree: RewritingTree, budget: &Budget) -> Option<Task<'a>> {
+pub(super) fn search<'a>(
+    sweep: &Sweep<'_>,
+    task: &Task<'a>,
+    tree: RewritingTree,
+    budget: &Budget,
+) -> Option<Task<'a>> {
     let selected = Selected::One(Box::new(Instance::unfold(&sweep.model.core.system, tree, budget).ok()?));
     let mut tasks = [Task::new(task.property, task.goal)];
-    let allowance = sweep.options.max_states.unwrap_or(Tuning::default().max_states);
+    let allowance = sweep.options.max_states.unwrap_or(SWEEP_STATES);
     sweep.pass(&selected, Some(allowance), &mut tasks, budget).ok()?;
     tasks.into_iter().next()
 }
@@ -141,7 +133,7 @@ fn search<'a>(sweep: &Sweep<'_>, task: &Task<'a>, tree: RewritingTree, budget: &
 /// Returns the numbers of local states of a product.
 fn size(system: &System) -> Detail {
     let sizes = system.types.iter().map(|ty| format!("{} of {}", plural(ty.states.len(), "state"), ty.name));
-    Detail::verbose("product", words::listed(&sizes.collect_vec()))
+    Detail::verbose("product-size", words::listed(&sizes.collect_vec()))
 }
 
 /// Returns the result for a proof on the product `system`.
@@ -159,72 +151,9 @@ fn proof(sweep: &Sweep<'_>, task: &Task<'_>, system: &System, proved: Proved) ->
     });
     let details = safety::proof_details(&proved).into_iter().chain([size]).collect();
     let certificate = proved.certificate.map(|own| Certificate { formula: error_text(task.property), ..own });
-    let evidence = Arc::new(Evidence { certificate, explanation });
+    let evidence =
+        Arc::new(Evidence { certificate: certificate.map(certificate::Certificate::Product), explanation });
     CheckResult { details, evidence: Some(evidence), ..sweep.result(task, proof.into()) }
-}
-
-/// Returns the error condition of a property, as a certificate states it.
-fn error_text(property: &Property) -> String {
-    if property.kind == Kind::Invariant {
-        format!("!({})", property.formula)
-    } else {
-        property.formula.clone()
-    }
-}
-
-fn evidence(result: &CheckResult) -> Option<&Evidence> {
-    result.evidence.as_ref()?.downcast_ref()
-}
-
-/// Explains `result`, if it is a proof on the product.
-pub(super) fn explain(result: &CheckResult) -> Option<Vec<String>> {
-    Some(evidence(result)?.explanation.clone())
-}
-
-/// Returns the certificate of `result` as JSON, if it has one.
-pub(super) fn write_certificate(result: &CheckResult) -> Option<String> {
-    Some(serde_json::to_string_pretty(evidence(result)?.certificate.as_ref()?).ok()? + "\n")
-}
-
-/// Checks a certificate against a product that is built from the model.
-pub(super) fn certify(
-    model: &ProtocolModel,
-    file: &SourceFile,
-    budget: &Budget,
-) -> Result<Certified, Failure> {
-    let Document::Safety(mut certificate) = certificate::read(file)? else {
-        return Ok(Certified::Rejected(
-            "liveness certificates do not apply to models with variables".to_owned(),
-        ));
-    };
-    // If the property was defined on the command line, take its definition from the certificate.
-    let (mut model, name) = (model.clone(), certificate.error.clone());
-    let declared = model.properties.iter().position(|property| property.name == name).map(PropertyId::new);
-    let definition = SourceFile::new(&file.name, format!("{name} = {}", certificate.formula));
-    let id = declared.or_else(|| model.define(&definition, Some(Kind::Error)).property);
-    let (property, Goal::Safety(violation)) = model.get(id.ok_or_else(|| certificate::undefined(&name))?)?
-    else {
-        return Ok(Certified::Rejected(format!("the model's `{name}` is a different kind of property")));
-    };
-    let system = match product_for(&model, property, violation, budget) {
-        Ok(product) => product.system,
-        Err(NoProduct::Stopped(stop)) => return Err(stop.into()),
-        Err(reason) => return Ok(Certified::Rejected(reason.to_string())),
-    };
-    // The certificate states the condition in terms of the model. The claim that is reported never depends on that.
-    let error = &system.errors.as_slice()[0];
-    certificate.formula = print_formula(&system, &error.formula);
-    match check::check(&system, error, &certificate, budget) {
-        Ok(()) => {
-            let scope = relevant_scope(model.scope(), property);
-            let mut result =
-                CheckResult::new(property.clone(), scope, certificate::proof(&certificate).into());
-            result.remarks.extend(declared.is_none().then(|| certificate::self_defined(property)));
-            Ok(Certified::Accepted(Box::new(result)))
-        }
-        Err(Rejection::Stopped(stop)) if stop != Stop::Work => Err(stop.into()),
-        Err(rejection) => Ok(Certified::Rejected(rejection.to_string())),
-    }
 }
 
 /// Exports the product: as a WSkS formula for all sizes, or as the Petri net of an instance.

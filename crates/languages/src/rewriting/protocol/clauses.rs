@@ -1,0 +1,289 @@
+//! Proofs for all sizes by clause invariants: the results, their explanation, and their proof obligations.
+
+use std::sync::Arc;
+
+use itertools::Itertools;
+use paramcheck_certificate::data::clauses::ClauseCertificate;
+use paramcheck_clauses::induction::{Counterexample, Induction};
+use paramcheck_clauses::print::Printer;
+use paramcheck_clauses::{Obstacle, Outcome, Outcomes, smt};
+use paramcheck_driver::text::{grouped, plural};
+use paramcheck_interface::{
+    About, Bug, CheckResult, CheckedBy, Decided, Detail, Failure, Needs, Output, Proof, PropertyId,
+};
+use paramcheck_logic::cube::Cube;
+use paramcheck_logic::proof;
+use paramcheck_logic::theory::Meaning;
+use paramcheck_model::tree::RewritingTree;
+use paramcheck_protocol::semantics::Interpreter;
+use paramcheck_protocol::theory::{NoTheory, Translation};
+use paramcheck_protocol_engine::system::ProtocolSystem;
+use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::{self, Budget, Phase};
+use paramcheck_verdict::protocol::Violation;
+use paramcheck_verdict::protocol::clauses::{Claim, Searched, search};
+use paramcheck_verdict::protocol::walk::{self, Walk};
+
+use super::certificate::{Certificate, Evidence, error_text};
+use super::check::{Attempt, Sweep, Task, Totals};
+use super::semantics::Reference;
+use super::{Goal, ProtocolModel};
+use crate::concrete::relevant_scope;
+use crate::rewriting::instance::Instance;
+use crate::rewriting::{formula, words};
+
+pub(in crate::rewriting) const SMT: Output = Output {
+    name: "smt",
+    help: "The proof obligations of a clause invariant, in SMT-LIB",
+    extensions: &["smt"],
+    needs: Needs::Nothing,
+};
+
+/// Returns the method of a proof with this certificate.
+pub(super) fn method(certificate: &ClauseCertificate) -> Proof {
+    Proof::new(
+        if certificate.clauses.is_empty() { "no invariant needed" } else { "clause invariant" },
+        CheckedBy::Certificate,
+    )
+}
+
+/// Translates the safety properties that `select` does not reject. It says whether each is wanted, or only a lemma.
+/// Returns the claims, and the wanted properties that have no translation.
+fn claims<'a>(
+    model: &'a ProtocolModel,
+    translation: &mut Translation<'_>,
+    select: impl Fn(&str) -> Option<bool>,
+) -> (Vec<Claim<'a>>, Vec<(&'a str, NoTheory)>) {
+    let (mut claims, mut failures) = (Vec::new(), Vec::new());
+    for (property, goal) in model.properties.iter().zip(&model.goals) {
+        let (Goal::Safety(violation), Some(is_wanted)) = (goal, select(&property.name)) else { continue };
+        match translation.goal(violation.goal()) {
+            Ok(goal) if is_wanted || !goal.is_deadlock && violation.condition().is_some() => {
+                let own = paramcheck_clauses::Property { source: violation.goal(), goal, is_wanted };
+                claims.push(Claim { property: own, name: &property.name, formula: error_text(property) });
+            }
+            Ok(_) => {}
+            Err(reason) => failures.push((property.name.as_str(), reason)),
+        }
+    }
+    (claims, failures)
+}
+
+/// Tries to prove the tasks that `is_new`, and records the outcomes in them and in `totals`.
+pub(super) fn prove(
+    sweep: &Sweep<'_>,
+    tasks: &mut [Task<'_>],
+    is_new: &dyn Fn(&Task<'_>) -> bool,
+    totals: &mut Totals,
+    budget: &Budget,
+) -> Result<(), Bug> {
+    let unsupported = |reason: &NoTheory| {
+        let remarks = matches!(reason, NoTheory::Unsupported(_))
+            .then(|| format!("clauses were not tried, because {reason}"));
+        Some(Attempt::Failed { remarks: remarks.into_iter().collect(), details: Vec::new() })
+    };
+    budget.progress.enter(Phase::Proving);
+    let mut translation = match Translation::new(&sweep.model.protocol, budget) {
+        Ok(translation) => translation,
+        Err(reason) => {
+            tasks.iter_mut().filter(|task| is_new(task)).for_each(|task| task.attempt = unsupported(&reason));
+            return Ok(());
+        }
+    };
+    let select = |name: &str| {
+        tasks
+            .iter()
+            .find(|task| task.property.name == name)
+            .map_or(Some(false), |task| is_new(task).then_some(true))
+    };
+    let (claims, failures) = claims(sweep.model, &mut translation, select);
+    let Searched { outcomes: Outcomes { theory, outcomes, enabled, size, samples }, certificates } =
+        search(&translation, &claims, budget)?;
+    enabled.into_iter().for_each(|action| totals.was_enabled[action] = true);
+    totals.has_initial_state |= samples > 0;
+    let printer = Printer { translation: &translation, theory: &theory };
+    for task in tasks.iter_mut().filter(|task| is_new(task)) {
+        let Some(position) = claims.iter().position(|claim| claim.name == task.property.name) else {
+            task.attempt = failures
+                .iter()
+                .find(|(name, _)| *name == task.property.name)
+                .and_then(|(_, reason)| unsupported(reason));
+            continue;
+        };
+        let failed = |remark: String, details| Attempt::Failed { remarks: vec![remark], details };
+        task.attempt = Some(match (&outcomes[position], &certificates[position]) {
+            (Outcome::Proved(proof), Some(Ok(certificate))) => {
+                let size =
+                    Detail::verbose("clauses", grouped(proof.clauses.len())).with_value(proof.clauses.len());
+                let evidence = Evidence {
+                    certificate: Some(Certificate::Clauses(certificate.clone())),
+                    explanation: explain(printer, proof),
+                };
+                let result = sweep.result(task, method(certificate).into());
+                Attempt::Proved(Box::new(CheckResult {
+                    details: vec![size],
+                    evidence: Some(Arc::new(evidence)),
+                    ..result
+                }))
+            }
+            (Outcome::Proved(_), _) => {
+                failed("a clause invariant was found, but a limit stopped its check".to_owned(), Vec::new())
+            }
+            (Outcome::Violated { tree, run }, _) => {
+                budget.progress.record(&task.property.name, limits::Outcome::Violated);
+                Attempt::Walk(tree.clone(), run.clone())
+            }
+            (Outcome::Unknown(obstacle, induction), _) => {
+                let sampled =
+                    format!("{} with up to {}", plural(samples, "state"), plural(size, "component"));
+                let details = induction.iter().map(|induction| describe(printer, induction, &claims));
+                failed(
+                    obstacle_text(printer, obstacle),
+                    details.chain([Detail::verbose("samples", sampled)]).collect(),
+                )
+            }
+        });
+    }
+    Ok(())
+}
+
+/// Returns the clauses as invariants that can be pasted into the model.
+fn explain(printer: Printer<'_>, proof: &proof::Proof) -> Vec<String> {
+    fn has_variable(printer: Printer<'_>, cube: &Cube) -> bool {
+        cube.literals.iter().any(|(atom, _)| match &printer.theory.fields[atom.field].meaning {
+            Meaning::Witness(cubes) => cubes.iter().any(|cube| has_variable(printer, cube)),
+            meaning => matches!(meaning, Meaning::Variable { .. }),
+        })
+    }
+    let (clauses, shapes): (Vec<_>, Vec<_>) =
+        proof.clauses.iter().partition(|cube| has_variable(printer, cube));
+    let (expressible, others): (Vec<_>, Vec<_>) =
+        clauses.into_iter().partition(|cube| printer.is_expressible(cube));
+    let mut lines = printer
+        .invariants(expressible)
+        .into_iter()
+        .zip(1..)
+        .map(|(text, number)| format!("invariant why{number} = {text};"))
+        .collect_vec();
+    lines.extend(printer.invariants(others).into_iter().map(|text| format!("// {text}")));
+    lines.extend((!shapes.is_empty()).then(|| {
+        format!("// and {} about the topology, proved by the tree engine", plural(shapes.len(), "clause"))
+    }));
+    lines.extend(lines.is_empty().then(|| "the property holds in every state, reachable or not".to_owned()));
+    lines
+}
+
+/// Says what has stopped the search for clauses, and what lemma would help.
+fn obstacle_text(printer: Printer<'_>, obstacle: &Obstacle) -> String {
+    let cube = |cube: &Cube| {
+        format!("`{}` for {}", printer.literals(cube, cube.sorts.len()), printer.components(cube))
+    };
+    match obstacle {
+        Obstacle::Blocked(steps) if !steps.is_empty() => {
+            let names = steps
+                .iter()
+                .map(|step| format!("`{}`", printer.theory.steps[*step].name))
+                .unique()
+                .collect_vec();
+            format!(
+                "the proof needs to know that some component blocks {}; an invariant with `exists` can say so",
+                words::listed(&names)
+            )
+        }
+        Obstacle::Blocked(_) => {
+            "the proof needs to know that a certain component exists; an invariant with `exists` can say so"
+                .to_owned()
+        }
+        Obstacle::Width(widest) => {
+            format!("the clauses kept growing, up to one that excludes {}", cube(widest))
+        }
+        Obstacle::Deadlock(stuck) => format!(
+            "no step is known to be enabled if {}; an invariant with `exists` can name a component that can move",
+            cube(stuck)
+        ),
+        Obstacle::Start => "a clause could not be proved for the initial states of all instances".to_owned(),
+        Obstacle::Effort => "the search for clauses reached its limit".to_owned(),
+    }
+}
+
+/// Describes why a property is not inductive.
+fn describe(printer: Printer<'_>, induction: &Induction, claims: &[Claim<'_>]) -> Detail {
+    let Counterexample { before, step, arguments, has_universals, after } = match induction {
+        Induction::Counterexample(counterexample) => counterexample,
+        Induction::Relative(others) => {
+            let names = others.iter().map(|position| claims[*position].name).collect_vec();
+            let quoted = names.iter().map(|name| format!("`{name}`")).collect_vec();
+            return Detail::new("inductive-given", words::listed(&quoted)).with_value(names);
+        }
+    };
+    let (names, used) = (printer.names(before, &[], 0), before.sorts.len());
+    let step = format!(
+        "{}({})",
+        printer.theory.steps[*step].name,
+        arguments.iter().map(|element| &names[*element]).format(", ")
+    );
+    let parts = [
+        ("components", printer.components(before)),
+        ("before", printer.literals(before, used)),
+        ("step", step),
+        ("after", printer.literals(after, used)),
+    ];
+    let mut lines =
+        vec!["this step violates the property, but its first state may be unreachable".to_owned()];
+    lines.extend(
+        parts.iter().filter(|(_, text)| !text.is_empty()).map(|(key, text)| format!("{key}: {text}")),
+    );
+    lines.extend(
+        has_universals.then(|| "the universal guard was required of these components only".to_owned()),
+    );
+    lines.push("if no run reaches `before`, say why in another invariant".to_owned());
+    Detail::new("counterexample-to-induction", lines.join("\n"))
+        .with_value(serde_json::Value::from_iter(parts))
+}
+
+/// Returns the result for a random walk that violates a property, or `None` if a limit prevents its replay.
+pub(super) fn violated(
+    model: &ProtocolModel,
+    task: &Task<'_>,
+    violation: &Violation,
+    (tree, run): (RewritingTree, Walk),
+    budget: &Budget,
+) -> Option<Decided> {
+    let budget = budget.for_evidence();
+    let unfolded = Instance::unfold(&model.core.system, tree, &budget).ok()?;
+    let instance = model.instance(&unfolded.net, &budget).ok()?;
+    let (system, interpreter) = (
+        ProtocolSystem::without_initial_states(&instance, &budget).ok()?,
+        Interpreter::new(&instance, &budget),
+    );
+    Some(walk::counterexample(&interpreter, &system, run, violation).ok()?.and_then(|run| {
+        let scope = relevant_scope(unfolded.scope(&model.core), task.property);
+        let mut result = Reference::new(model, interpreter).violated(task.property, violation, run, scope)?;
+        result
+            .remarks
+            .push("a random walk found this counterexample, so there may be a smaller one".to_owned());
+        Ok(result)
+    }))
+}
+
+/// Writes the obligations of the proof of one property.
+pub(super) fn emit(model: &ProtocolModel, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+    let (property, goal) = model.get(about.properties.first().copied().unwrap_or(PropertyId::new(0)))?;
+    let (Goal::Safety(_), 0 | 1) = (goal, about.properties.len()) else { return Err(formula::no_error()) };
+    let failure = |reason: &dyn std::fmt::Display| match budget.check() {
+        Err(stop) => stop.into(),
+        Ok(()) => Failure::input(
+            &NOT_WRITABLE,
+            format!("`{}` has no clause invariant, because {reason}", property.name),
+            "check the property to see why",
+        ),
+    };
+    let mut translation = Translation::new(&model.protocol, budget).map_err(|reason| failure(&reason))?;
+    let (claims, _) = claims(model, &mut translation, |name| Some(name == property.name));
+    let Outcomes { theory, outcomes, .. } = search(&translation, &claims, budget)?.outcomes;
+    match claims.iter().zip(&outcomes).find(|(claim, _)| claim.property.is_wanted) {
+        Some((claim, Outcome::Proved(proof))) => Ok(smt::obligations(&theory, &claim.property.goal, proof)),
+        _ => Err(failure(&"none was found")),
+    }
+}

@@ -1,0 +1,319 @@
+//! Proofs by clauses: the cases get their verdicts, no proof contradicts an instance, and no forgery is accepted.
+
+use itertools::Itertools;
+use paramcheck::{Budget, CheckResult, Failure, Model, Options, PropertyId, Selection, SourceFile, Verdict};
+use paramcheck_certificate::data::clauses::{Cases, ClauseCertificate};
+use paramcheck_driver::check_with_defaults;
+use paramcheck_interface::{About, Certified};
+use paramcheck_text::index::Idx;
+
+use super::differential::Context;
+use super::known::cases;
+use super::{check, load, sized, source, try_load};
+use crate::suite::conformance::traces::replay;
+use crate::suite::support::corpus;
+use crate::suite::support::random::protocol::{self as random, Fragment};
+use crate::suite::support::scale::{assert_enough, every, is_sampled, seeds};
+use crate::suite::support::tools::Session;
+
+/// Checks the default properties for all sizes. The search of instances stops at once, so that the engines also get
+/// the properties that are violated. Returns nothing for an invalid model.
+fn prove(model: &mut dyn Model, budget: &Budget) -> Vec<CheckResult> {
+    let (properties, options) = (paramcheck::select(model, &[]).properties, Options::default());
+    match check_with_defaults(model, &properties, &Options { max_states: Some(1), ..options }, budget) {
+        Err(Failure::Input(_) | Failure::Stopped(_)) => Vec::new(),
+        results => results.unwrap(),
+    }
+}
+
+fn case(name: &str) -> String {
+    corpus::read(&format!("tests/cases/data/{name}.rws")).text
+}
+
+/// The properties whose names begin with `prefix`.
+fn named(model: &dyn Model, prefix: &str) -> Vec<PropertyId> {
+    model
+        .properties()
+        .iter()
+        .positions(|property| property.name.starts_with(prefix))
+        .map(PropertyId::new)
+        .collect()
+}
+
+fn result(model: &dyn Model, property: &str) -> CheckResult {
+    let options = Options { max_states: Some(1), ..Options::default() };
+    check_with_defaults(model, &named(model, property), &options, &Budget::unlimited()).unwrap().remove(0)
+}
+
+fn certificate(text: &str, property: &str) -> ClauseCertificate {
+    let model = load(&source(text));
+    let result = result(&*model, property);
+    serde_json::from_str(&model.family().unwrap().certificate(&result).unwrap()).unwrap()
+}
+
+/// Returns the reason why a certificate is rejected, if it is.
+fn rejection(text: &str, certificate: &ClauseCertificate) -> Option<String> {
+    let file = SourceFile::new("proof.json", serde_json::to_string(certificate).unwrap());
+    match load(&source(text)).family().unwrap().certify(&file, &Budget::unlimited()).unwrap() {
+        Certified::Accepted(_) => None,
+        Certified::Rejected(reason) => Some(reason),
+    }
+}
+
+/// Asserts that no proof has a counterexample in a small instance, and that every counterexample replays. Returns the
+/// numbers of proofs by clauses and of counterexamples.
+fn compare(text: &str, largest: usize) -> [usize; 2] {
+    let Some(mut model) = try_load(&source(text)).model else { return [0, 0] };
+    let results = prove(&mut *model, &Budget::unlimited().with_work(2_000));
+    let proved = results.iter().filter(|result| result.verdict() == Verdict::Proved).collect_vec();
+    let is_by_clauses = |result: &&&CheckResult| result.details.iter().any(|detail| detail.key == "clauses");
+    for size in (1..=largest).filter(|_| !proved.is_empty()) {
+        let explored =
+            sized(&*model, size..=size).and_then(|mut instances| check(&mut *instances, Some(3_000)));
+        for violated in explored.iter().flatten().filter(|result| result.verdict() == Verdict::Violated) {
+            assert!(
+                proved.iter().all(|result| result.property != violated.property),
+                "{} at size {size}",
+                violated.property.name
+            );
+        }
+    }
+    let traces = results.iter().filter_map(CheckResult::trace).map(|trace| replay(&source(text), trace));
+    [proved.iter().filter(is_by_clauses).count(), traces.count()]
+}
+
+fn compare_random(fragment: Fragment, seeds: impl Iterator<Item = u64>) {
+    let (mut proofs, mut traces) = (0, 0);
+    for seed in seeds {
+        let (text, _) = random::protocol(seed, fragment);
+        let _context = Context(seed, &text);
+        let [proved, violated] = compare(&text, 4);
+        (proofs, traces) = (proofs + proved, traces + violated);
+    }
+    assert_enough!(proofs >= 30 && traces >= 30, "{proofs} proofs, {traces} traces");
+}
+
+#[test]
+fn no_proof_in_the_finite_fragment_has_a_counterexample() {
+    compare_random(Fragment::Finite, seeds(60, 3_000));
+}
+
+#[test]
+fn no_proof_in_the_relational_fragment_has_a_counterexample() {
+    compare_random(Fragment::Relational, seeds(100, 7_000));
+}
+
+/// Returns the texts that differ from `text` in one line: it is missing, or it has one other operator or constant.
+fn mutations(text: &str) -> Vec<String> {
+    let lines = text.lines().collect_vec();
+    let edits = [
+        ("==", "!="),
+        ("!=", "=="),
+        (" & ", " | "),
+        ("true", "false"),
+        ("false", "true"),
+        ("forall", "exists"),
+        ("!", ""),
+    ];
+    let own = lines
+        .iter()
+        .enumerate()
+        .filter(|(_, line)| !line.trim().is_empty() && !line.trim().starts_with("//"));
+    let changed = own.flat_map(|(number, line)| {
+        let edited =
+            edits.iter().filter(|(old, _)| line.contains(old)).map(|(old, new)| line.replacen(old, new, 1));
+        edited.chain([String::new()]).map(move |line| (number, line))
+    });
+    changed
+        .map(|(number, line)| [&lines[..number], &[line.as_str()], &lines[number + 1..]].concat().join("\n"))
+        .collect()
+}
+
+#[test]
+fn no_proof_for_a_mutated_case_has_a_counterexample() {
+    let correct =
+        cases().into_iter().filter(|case| case.properties.values().any(|it| it["verdict"] == "proved"));
+    let mut proofs = 0;
+    for text in every(47, 1, correct.flat_map(|case| mutations(&case.source.text))) {
+        let _context = Context(0, &text);
+        proofs += compare(&text, 4)[0];
+    }
+    assert_enough!(proofs >= 10, "{proofs} proofs");
+}
+
+#[test]
+fn the_cases_have_their_proofs() {
+    let mut beyond = Vec::new();
+    for case in
+        cases().into_iter().filter(|case| case.properties.values().any(|it| it["verdict"] == "proved"))
+    {
+        let mut model = load(&case.source);
+        for result in prove(&mut *model, &Budget::unlimited()) {
+            let (name, Some(expected)) = (&result.property.name, case.properties.get(&result.property.name))
+            else {
+                continue;
+            };
+            let (verdict, name) = (result.verdict().name(), format!("{}: {name}", case.source.name));
+            assert!(expected["verdict"] == verdict || expected["or"] == verdict, "{name} is {verdict}");
+            beyond.extend((!expected["or"].is_null()).then(|| format!("{name} is {verdict}")));
+        }
+    }
+    insta::assert_snapshot!("properties_that_may_be_unknown", beyond.join("\n"));
+}
+
+/// The properties whose proofs the other tests use: one for each feature of the engine.
+const PROOFS: [(&str, &str); 9] = [
+    ("german", "fresh"),
+    ("german", "deadlock"),
+    ("futex", "deadlock"),
+    ("credits", "balance"),
+    ("bakery", "critical"),
+    ("shapes-star", "three"),
+    ("szymanski-flags", "critical"),
+    ("tree-msi", "coherent"),
+    ("tree-maximum", "bound"),
+];
+
+#[test]
+fn the_printed_invariants_can_be_pasted_and_are_proved() {
+    for (name, property) in PROOFS.into_iter().filter(|(name, _)| *name == "german" || is_sampled(name, 2)) {
+        let model = load(&source(&case(name)));
+        let result = result(&*model, property);
+        let why = model
+            .family()
+            .unwrap()
+            .explain(&result, &Selection::Typical, false, &Budget::unlimited())
+            .unwrap();
+        let text = format!("{}\n{}", case(name), why.remarks.join("\n"));
+        let (_context, model) = (Context(0, &text), load(&source(&text)));
+        let pasted = named(&*model, "why");
+        let options = Options { max_states: Some(2_000), ..Options::default() };
+        let results = check_with_defaults(&*model, &pasted, &options, &Budget::unlimited()).unwrap();
+        assert!(
+            !results.is_empty() && results.iter().all(|result| result.verdict() == Verdict::Proved),
+            "{results:#?}"
+        );
+    }
+}
+
+#[test]
+fn a_certificate_is_rejected_for_a_model_with_a_planted_bug() {
+    for (name, bug, property) in [
+        ("german", "german-hasty", "coherent"),
+        ("bakery", "bakery-no-choosing", "critical"),
+        ("futex", "futex-lost-wakeup", "deadlock"),
+        ("semaphore", "semaphore-twice", "crowd"),
+        ("tree-msi", "tree-msi-no-recall", "inclusive"),
+        ("abp", "abp-overtaking", "intact"),
+    ] {
+        let certificate = certificate(&case(name), property);
+        assert_eq!(rejection(&case(name), &certificate), None, "{name}");
+        assert!(rejection(&case(bug), &certificate).is_some(), "{bug}");
+    }
+}
+
+#[test]
+fn every_part_of_a_certificate_is_needed() {
+    for (name, property) in [
+        ("futex", "deadlock"),
+        ("shapes-ring", "deadlock"),
+        ("szymanski-flags", "critical"),
+        ("credits", "balance"),
+    ] {
+        let (text, mut forgeries) = (case(name), Vec::new());
+        let original = certificate(&text, property);
+        let mut forge = |edit: &dyn Fn(&mut ClauseCertificate)| {
+            let mut forged = original.clone();
+            edit(&mut forged);
+            forgeries.extend((forged != original).then_some(forged));
+        };
+        forge(&|it| it.clauses.clear());
+        forge(&|it| it.start.clear());
+        forge(&|it| it.splits.clear());
+        forge(&|it| it.splits.retain(|split| matches!(split.by, Cases::Values(_))));
+        forge(&|it| it.witnesses.iter_mut().for_each(|witness| witness.cubes.clear()));
+        forge(&|it| it.start.iter_mut().for_each(|start| start.cube.literals.clear()));
+        forge(&|it| it.splits.iter_mut().for_each(|split| split.cube.literals.clear()));
+        forge(&|it| it.kind.push('x'));
+        for position in 0..original.clauses.len() {
+            // No literal can go, because a sample would then be in the cube.
+            forge(&|it| drop(it.clauses[position].literals.pop()));
+            forge(&|it| drop(it.clauses[position].elements.pop()));
+        }
+        forgeries.iter().for_each(|forged| assert!(rejection(&text, forged).is_some(), "{name}: {forged:?}"));
+    }
+}
+
+#[test]
+fn forged_certificates_are_rejected_for_their_reason() {
+    let text = "var owner: P? = none; component P { var on, first: bool = false; } link next(x, y);
+        system line P[first = true], many P by next; action go(p: P) when forall q in P: !q.on { p.on := true; owner := p; }
+        error some = exists p in P: p.on;";
+    let witness =
+        r#"{"name": "W", "anchors": [], "cubes": [{"elements": ["P"], "literals": [["P.on(0)", "true"]]}]}"#;
+    let disabled =
+        r#"{"cube": {"elements": ["P"], "literals": []}, "by": {"disabled": {"step": 0, "arguments": [0]}}}"#;
+    for (literals, splits, reason) in [
+        (r#"["P.on(0)", "true"]"#, "", "`go` may violate clause 0"),
+        (r#"["P.on(0)", "false"]"#, "", "may be false in an initial state"),
+        // This holds in the smallest instance, but it needs a proof by the tree engine.
+        (r#"["next(0, 1)", "false"], ["left of(0, 1)", "true"]"#, "", "may be false in an initial state"),
+        (r#"["W()", "true"]"#, "", "only say that a witness variable is false"),
+        (r#"["P.on(2)", "true"]"#, "", "fitting arguments"),
+        (r#"["next(0, 0)", "true"]"#, "", "fitting arguments"),
+        (r##"["owner()", "#2"]"##, "", "is not a value"),
+        (r#"["P.on(0)", "maybe"]"#, "", "unknown value"),
+        (r#"["P.on(0)"]"#, "", "do not exclude the error"),
+        (r#"["P.on(0)"]"#, disabled, "the error is not a deadlock"),
+    ] {
+        let json = format!(
+            r#"{{"format": "paramcheck-certificate", "version": 2, "kind": "clauses", "error": "some", "formula": "",
+            "witnesses": [{witness}], "clauses": [{{"elements": ["P", "P"], "literals": [{literals}]}}], "start": [], "splits": [{splits}]}}"#
+        );
+        let found = rejection(text, &serde_json::from_str(&json).unwrap());
+        assert!(found.as_ref().is_some_and(|found| found.contains(reason)), "{literals}: {found:?}");
+    }
+}
+
+/// Every sampled instance has the property that all nodes but the last are near the first.
+#[test]
+fn a_fact_about_small_instances_is_not_taken_for_granted() {
+    let rules = (0..9)
+        .map(|level| format!("L{level}(x) <- new y . <next(x, y)> (P(x), L{}(y)) | P(x);", level + 1))
+        .join("\n");
+    let text = format!(
+        "component P {{ var far, seen: bool = false; }} link next(x, y);
+        Main() <- new x . (L0(x)); {rules} L9(x) <- P[far = true](x) | new y . <next(x, y)> (P(x), L9(y));
+        action see(p, q: P) when next(p, q) & q.far {{ p.seen := true; }} invariant blind = forall p in P: !p.seen;"
+    );
+    let result = result(&*load(&source(&text)), "blind");
+    assert_eq!(result.verdict(), Verdict::Violated);
+    replay(&source(&text), result.trace().unwrap());
+}
+
+#[test]
+#[ignore = "runs Z3"]
+fn z3_confirms_the_proof_obligations() {
+    for (name, property) in PROOFS {
+        let model = load(&source(&case(name)));
+        let properties = named(&*model, property);
+        let script = model
+            .emit("smt", &About { properties: &properties, ..About::default() }, &Budget::unlimited())
+            .unwrap();
+        let answers = |script: &str| {
+            let mut session = Session::new();
+            session.write("proof.smt", script);
+            session.output("z3", &["-smt2", "proof.smt"])
+        };
+        assert_eq!(
+            answers(&script),
+            "unsat\n".repeat(script.matches("(check-sat)").count()),
+            "{name}: {property}"
+        );
+        if name == "credits" {
+            let forged =
+                script.replacen("(define-fun invariant () Bool (and", "(define-fun invariant () Bool (or", 1);
+            assert!(answers(&forged).lines().any(|answer| answer == "sat"));
+        }
+    }
+}
