@@ -51,8 +51,11 @@ const FOR_MODELS: Allowance = Allowance { time: Duration::from_secs(400), memory
 /// Small, since some random formulas would keep MONA busy for minutes.
 const FOR_RANDOM: Allowance = Allowance { time: Duration::from_secs(60), memory: 24 << 20 };
 
-/// The only query on the corpus for which MONA exceeds the memory limit.
-const TOO_LARGE: &str = "tests/cases/more/tree3-wave.rs, deadlock by at-least:2";
+/// The queries on the corpus for which MONA is known to run out of memory.
+const TOO_LARGE: [&str; 2] = [
+    "tests/cases/more/tree3-wave.rs, deadlock by at-least:2",
+    "tests/cases/classic/dining-cryptographers.rs, deadlock by trap, mutex, siphon",
+];
 
 /// Every kind alone, the paper's pair, and all together.
 fn choices() -> Vec<Vec<InvariantKind>> {
@@ -255,7 +258,10 @@ fn engines_agree_on_all_models() {
     let tally = for_each(&cases, |(number, case), tally| {
         compare(case, is_exhaustive || is_long() && number % 9 == 0, FOR_MODELS, tally);
     });
-    assert!(tally.open.iter().all(|open| open.starts_with(TOO_LARGE)), "{tally:#?}");
+    assert!(
+        tally.open.iter().all(|open| TOO_LARGE.iter().any(|known| open.starts_with(known))),
+        "{tally:#?}"
+    );
     check_open(&tally, 2);
     assert_enough!(tally.unsatisfiable.min(tally.satisfiable) > cases.len() / 5, "{tally:?}");
     assert_enough!(tally.refutations_tried > tally.satisfiable / 2, "{tally:?}");

@@ -97,7 +97,7 @@ pub fn lower_with(model: &ast::Model, constants: &Constants) -> Lowered {
         return failed(error.help("check the model with `paramcheck FILE`"));
     }
     if !plain::has_abbreviations(model) {
-        return lower_expanded(model);
+        return lower_expanded(model, AtomOrder::Inferred);
     }
     let warnings = plain::named_invariants(model);
     let mut model = match expand_shape(model) {
@@ -110,7 +110,7 @@ pub fn lower_with(model: &ast::Model, constants: &Constants) -> Lowered {
         definitions.extend(matches!(item, ast::Item::Definition(_)).then(|| error.name.text.clone()));
         *item = ast::Item::Error(error);
     }
-    let mut lowered = lower_expanded(&model);
+    let mut lowered = lower_expanded(&model, AtomOrder::Inferred);
     if let Some(system) = &mut lowered.system {
         let (named, errors): (_, Vec<_>) =
             system.errors.iter().cloned().partition(|error| definitions.contains(&error.name));
@@ -121,9 +121,18 @@ pub fn lower_with(model: &ast::Model, constants: &Constants) -> Lowered {
     lowered
 }
 
+/// Whether two rules that differ only in the order of their atoms are distinct.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AtomOrder {
+    /// Only if an interaction or a plain error condition refers to the order of components.
+    Inferred,
+    /// Always, because the caller has other conditions that may refer to it.
+    Significant,
+}
+
 /// Lowers the components, links, rules, plain error conditions and liveness properties of a model, and ignores
 /// all data. Its shape must have been expanded by [`expand_shape`].
-pub fn lower_expanded(model: &ast::Model) -> Lowered {
+pub fn lower_expanded(model: &ast::Model, order: AtomOrder) -> Lowered {
     let has_shape = model.items.iter().any(|item| matches!(item, ast::Item::Shape(_)));
     let mut report = names::Report::default();
     let mut budget = link::Budget::new();
@@ -145,7 +154,7 @@ pub fn lower_expanded(model: &ast::Model) -> Lowered {
     let lives = live::lower_lives(model, &draft, &mut report);
     let fairness = fairness::lower_fairness(model, &draft.components, &mut report);
     let findings = finish::Findings { draft: &draft, derivable, owners, types, conditions };
-    let system = finish::finish(&findings, errors, lives, fairness, &mut report);
+    let system = finish::finish(&findings, order, errors, lives, fairness, &mut report);
     let system = system.filter(|system| root::check_smallest_size(&draft, system, &mut report));
     if let Some(system) = &system {
         structure::check(system, &mut report);

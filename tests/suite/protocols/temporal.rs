@@ -6,6 +6,7 @@ use paramcheck_driver::{Request, check_with_defaults};
 use paramcheck_model::system::System;
 use pretty_assertions::assert_eq;
 
+use super::differential::Context;
 use super::{load, sized, source};
 use crate::suite::conformance::traces::replay;
 use crate::suite::support::random::{Random, live};
@@ -57,14 +58,10 @@ fn an_unused_variable_changes_no_verdict() {
         let (fairness, properties) = declarations(&system, &mut Random::new(!seed));
         let (plain, padded) =
             (format!("{text}\n{fairness}"), format!("{text}\n{fairness}var unused: bool = any;\n"));
+        let _context = Context(seed, &padded);
         let Some(expected) = check(&plain, 3, &properties) else { continue };
         for (expected, found) in expected.iter().zip_eq(check(&padded, 3, &properties).unwrap()) {
-            assert_eq!(
-                found.verdict(),
-                expected.verdict(),
-                "seed {seed}: {}\n{padded}",
-                found.property.formula
-            );
+            assert_eq!(found.verdict(), expected.verdict(), "{}", found.property.formula);
             found.trace().map(|trace| replay(&source(&padded), trace));
             verdicts.push(found.verdict());
         }
@@ -89,6 +86,22 @@ fn an_action_is_fair_to_each_choice_of_components_but_not_of_values() {
     for (more, verdict) in cases {
         let results = check(&format!("{model}{more}"), 2, &["live ends = idle ~> done".to_owned()]).unwrap();
         assert_eq!(results[0].verdict(), verdict, "{more}");
+    }
+}
+
+#[test]
+fn a_cycle_replays_although_its_steps_have_twins() {
+    let component = "component P { states idle, done; init idle; idle -p-> idle;";
+    let twins = [
+        format!("{component} }}\nS() <- new x . <p(x)> (T(x));\nT(x) <- <p(x)> (P(x));"),
+        format!(
+            "{component} idle -> idle when !b; idle -> idle when b == b; }}\nS() <- new x . <p(x)> (P(x));"
+        ),
+    ];
+    for (model, strength) in twins.iter().cartesian_product(["weak", "strong"]) {
+        let text = format!("{model}\nvar b: bool = false;\nfair {strength} *;");
+        let results = check(&text, 1, &["live ends = idle ~> done".to_owned()]).unwrap();
+        replay(&source(&text), results[0].trace().expect("a counterexample"));
     }
 }
 

@@ -39,6 +39,7 @@ pub(super) struct Findings<'f, 'a> {
 /// Builds the system if no error has been reported. Duplicate rules are dropped with a warning.
 pub(super) fn finish(
     findings: &Findings,
+    order: super::AtomOrder,
     named: Vec<NamedError>,
     lives: Vec<NamedLiveness>,
     fairness: Fairness,
@@ -48,7 +49,8 @@ pub(super) fn finish(
     let root = draft.root.filter(|_| !report.has_errors())?;
     let mut predicates = findings.predicates();
     let mut rules = IndexVec::new();
-    let is_ordered = duplicate::is_ordered(draft)
+    let is_ordered = order == super::AtomOrder::Significant
+        || duplicate::is_ordered(draft)
         || named.iter().any(|error| error.formula.relations().contains(&Relation::Left));
     let mut reordered_duplicate = None;
     let mut seen = FxHashMap::default();

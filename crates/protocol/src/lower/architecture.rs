@@ -5,7 +5,7 @@
 //! or for symmetries, takes links and initial values into account without knowing about them.
 
 use itertools::Itertools;
-use paramcheck_model::lower::{MARKER, link_marker, lower_expanded};
+use paramcheck_model::lower::{AtomOrder, MARKER, link_marker, lower_expanded};
 use paramcheck_model::syntax::ast::{
     Atom, Component, ComponentItem, Guard, Interaction, Item, Model, PortAtom, StateSet,
 };
@@ -94,7 +94,7 @@ pub(super) fn lower(model: &Model, report: &mut Vec<Diagnostic>) -> Option<Syste
         Item::System(_) | Item::Shape(_) | Item::Critical(_) | Item::Liveness(_) => Some(item.clone()),
         _ => None,
     });
-    let lowered = lower_expanded(&Model { items: items.collect() });
+    let lowered = lower_expanded(&Model { items: items.collect() }, AtomOrder::Significant);
     let is_relevant = relevance(model);
     report.extend(lowered.diagnostics.into_iter().filter(is_relevant));
     lowered.system

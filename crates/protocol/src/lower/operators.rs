@@ -276,14 +276,6 @@ impl Scope<'_> {
                 unreachable!("only formulas have this relation")
             }
         };
-        if let (TreeRelation::Left, Some(rule)) = (relation, &system.reordered_duplicate) {
-            let message = format!(
-                "the order of components is tested, but rule {rule} was dropped as a reordered duplicate"
-            );
-            return Err(
-                Diagnostic::new(&errors::ORDER_IGNORED, message, span, "").help("remove the duplicate rule")
-            );
-        }
         self.related(Relation::Tree(relation), arguments.into_iter(), span)
     }
 }

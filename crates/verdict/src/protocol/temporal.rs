@@ -174,9 +174,16 @@ fn unfair_cycle(
     taken: &[Step],
 ) -> Option<String> {
     let units = |step: &Step| assumption.units(instance, &step.label(instance));
-    let units_of =
-        |steps: &[Step]| steps.iter().flat_map(units).map(|(unit, _)| unit).collect::<FxHashSet<_>>();
-    let (taken, by_state) = (units_of(taken), enabled.iter().map(|steps| units_of(steps)).collect_vec());
+    let units_of = |step| units(step).into_iter().map(|(unit, _)| unit);
+    let by_state: Vec<FxHashSet<_>> =
+        enabled.iter().map(|steps| steps.iter().flat_map(units_of).collect()).collect();
+    // A trace does not distinguish steps with the same name and effect. They can take turns in successive rounds.
+    let alike = itertools::izip!(states, enabled, taken).flat_map(|(state, steps, own)| {
+        let looks = |step: &Step| (instance.step_name(state, step), step.label(instance).participants);
+        let twins = steps.iter().filter(move |step| step.target == own.target && looks(step) == looks(own));
+        twins.chain([own])
+    });
+    let taken: FxHashSet<_> = alike.flat_map(units_of).collect();
     let is_starved = |(unit, strength): (_, Strength)| {
         !taken.contains(&unit)
             && (strength == Strength::Strong

@@ -154,11 +154,13 @@ fn an_interrupt_in_one_process_ends_all() {
 
 #[test]
 fn a_limit_in_one_process_ends_all() {
-    for limit in [["--time-limit", "0.3"], ["--memory-limit", "48"]] {
+    let limited = |limit: [&str; 2]| {
         let hosts = Hosts::new(2);
-        let runs = wait([hosts.start(&ENDLESS, 0), hosts.start(&[&ENDLESS[..], &limit].concat(), 1)]);
-        assert_undecided(&runs, 3, "level");
-    }
+        wait([hosts.start(&ENDLESS, 0), hosts.start(&[&ENDLESS[..], &limit].concat(), 1)])
+    };
+    assert_undecided(&limited(["--memory-limit", "48"]), 3, "level");
+    // On a slow machine, the time is up before the search has reached a level.
+    assert_reports(&limited(["--time-limit", "0.3"]), 3, "");
 }
 
 #[test]

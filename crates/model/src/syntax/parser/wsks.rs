@@ -200,4 +200,5 @@ fn is_relation(input: Input<'_>) -> bool {
     matches!(input.kind(), TokenKind::Symbol(Symbol::Equal | Symbol::NotEqual | Symbol::DoubleEqual))
         || ["in", "notin", "sub"].iter().any(|word| input.at_word(word))
         || (super::structure::at_word(input) && input.peek_at(1).kind == TokenKind::Name)
+        || super::structure::at_closure(input)
 }
