@@ -4,6 +4,8 @@ use itertools::Itertools;
 use paramcheck_logic::formula::{TRUE, Update};
 use paramcheck_logic::theory::{FieldId, Meaning, StepId};
 use paramcheck_model::error::structure::Relation;
+use paramcheck_protocol::model::Domain;
+use paramcheck_protocol::theory::Translation;
 use paramcheck_text::limits::Stop;
 
 use crate::Obstacle;
@@ -183,9 +185,11 @@ impl<'a> Strategy<'a> {
 
     /// Returns the width at which clauses count as growing without end.
     fn max_width(&self) -> Result<usize, Stop> {
-        let Search { theory, properties, .. } = &self.search;
+        let Search { theory, properties, samples, .. } = &self.search;
+        let Translation { protocol, sources, .. } = samples.translation;
         let counters = theory.steps.iter().flat_map(|step| &step.updates).filter(|(field, update)| {
             theory.fields[**field].arguments.is_empty()
+                && matches!(protocol.variables[sources[*field].variable].ty.domain, Domain::Range { .. })
                 && update.parts().any(|it| matches!(it, Update::Table(atom, _) if atom.field == **field))
         });
         let mut width = counters
@@ -275,7 +279,7 @@ impl<'a> Strategy<'a> {
         let orders =
             [None].into_iter().chain(self.search.relations.iter().copied().filter(is_order).map(Some));
         let (templates, end) = (
-            witnesses::templates(theory).into_iter().cartesian_product(orders.collect_vec()),
+            witnesses::templates(self.search.samples.translation).into_iter().cartesian_product(orders.collect_vec()),
             self.search.effort.spent() + WORK / 3,
         );
         for (base, (template, order)) in

@@ -1,10 +1,15 @@
 //! Proposes witness variables: derived Booleans that say "some component is like this", relative to up to two others,
 //! its *anchors*. Any definition is sound, so these are only heuristics.
 
+use std::collections::BTreeSet;
+
 use itertools::Itertools;
 use paramcheck_logic::cube::element;
 use paramcheck_logic::formula::{Atom, Formula, Mask, Name, TRUE};
 use paramcheck_logic::theory::{Field, FieldId, Meaning, Range, SortId, Theory};
+use paramcheck_model::component::{PortId, StateId, TypeId};
+use paramcheck_protocol::model::Protocol;
+use paramcheck_protocol::theory::{Source, Translation};
 use paramcheck_text::limits::Stop;
 
 use crate::cube::{Cube, bits};
@@ -205,16 +210,14 @@ pub(crate) fn candidates(theory: &mut Theory, effort: &Effort) -> Proposed {
     all.iter().map(|formula| define(theory, effort, &[], formula)).flatten_ok().collect()
 }
 
-/// A value of a variable that some component may have.
-#[derive(Clone, Copy)]
-pub(crate) struct Template {
-    field: FieldId,
-    sort: SortId,
-    value: Mask,
-}
+/// Some values that a component may have in a variable, for each of some types.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(crate) struct Template(Vec<(FieldId, SortId, Mask)>);
 
-/// Returns a template for each value of each finite variable of a component. Variables with few values come first.
-pub(crate) fn templates(theory: &Theory) -> Vec<Template> {
+/// Returns the templates: first those for the [`hidden_flag`]s, and then one for each value of each finite variable of a
+/// component. Variables with few values come first.
+pub(crate) fn templates(translation: &Translation<'_>) -> Vec<Template> {
+    let Translation { theory, protocol, sources, .. } = translation;
     let variables = theory.fields.enumerate().filter_map(|(id, field)| {
         match (&field.meaning, &field.arguments[..], &field.range) {
             (Meaning::Variable { .. }, &[Some(sort)], Range::Finite(_)) => {
@@ -224,26 +227,61 @@ pub(crate) fn templates(theory: &Theory) -> Vec<Template> {
         }
     });
     let variables =
-        variables.filter(|(id, ..)| theory.steps.iter().any(|step| step.updates.contains_key(id)));
-    let values = |(field, sort, all): (_, _, Mask)| {
-        bits(all).map(move |bit| Template { field, sort, value: 1 << bit })
+        variables.filter(|(id, ..)| theory.steps.iter().any(|step| step.updates.contains_key(id))).collect_vec();
+    let flag = |port| {
+        let tests = variables.iter().filter_map(|&(field, sort, all)| {
+            let (Source { variable, values, .. }, ty) = (&sources[&field], theory.component_type(sort)?);
+            let states = protocol.states[ty].as_ref().filter(|own| own.variable == *variable)?;
+            let flag = hidden_flag(protocol, ty, port);
+            let bits = values.iter().positions(|value| flag.iter().any(|state| states.values[*state] == *value));
+            let mask: Mask = bits.map(|bit| 1 << bit).sum();
+            (mask.count_ones() > 1 && mask != all).then_some((field, sort, mask))
+        });
+        Some(Template(tests.collect())).filter(|own| !own.0.is_empty())
     };
-    variables.sorted_by_key(|(.., all)| *all).flat_map(values).collect()
+    let values = |&(field, sort, all): &(_, _, Mask)| bits(all).map(move |bit| Template(vec![(field, sort, 1 << bit)]));
+    let singles = variables.iter().sorted_by_key(|(.., all)| *all).flat_map(values);
+    protocol.architecture.ports.indices().filter_map(flag).unique().chain(singles).collect()
+}
+
+/// Recovers a Boolean variable that was multiplied into the states of a type, and that `port` sets. Returns the states
+/// in which it is true: a set with the targets of `port`, such that each port leads only into it, only out of it, or
+/// keeps the membership.
+fn hidden_flag(protocol: &Protocol, ty: TypeId, port: PortId) -> BTreeSet<StateId> {
+    let internal = protocol.actions.iter().filter_map(|action| Some((None, action.arrow.as_ref()?)));
+    let arrows = protocol.port_transitions.iter().map(|own| (Some(own.port), &own.arrow)).chain(internal);
+    let edges = arrows.filter(|(_, arrow)| arrow.owner == ty).flat_map(|(port, arrow)| {
+        arrow.from.iter().map(move |from| (port, [*from, arrow.to.unwrap_or(*from)]))
+    });
+    let edges = edges.into_group_map();
+    let mut flag: BTreeSet<_> = edges.get(&Some(port)).into_iter().flatten().map(|[_, to]| *to).collect();
+    loop {
+        let keeping = edges.values().filter(|own| !own.iter().map(|[_, to]| flag.contains(to)).all_equal());
+        let crossing = keeping.flatten().filter(|[from, to]| flag.contains(from) != flag.contains(to));
+        match crossing.flatten().copied().collect_vec() {
+            ends if ends.is_empty() => return flag,
+            ends => flag.extend(ends),
+        }
+    }
 }
 
 impl Template {
-    /// Returns "some component has the value" if there is no `relation`, and otherwise "x is related to one that has
-    /// it" and "one that has it is related to x".
+    /// Returns "some component has one of the values" if there is no `relation`, and otherwise "x is related to such a
+    /// component" and "such a component is related to x".
     pub(crate) fn witnesses(
-        self,
+        &self,
         theory: &mut Theory,
         effort: &Effort,
         relation: Option<FieldId>,
     ) -> Result<Vec<Vec<FieldId>>, Stop> {
-        let has_value = Atom::new(self.field, [element(1)]).within(self.value);
         let sides = relation
             .map_or(vec![Formula::constant(true)], |own| vec![related(own, [0, 1]), related(own, [1, 0])]);
-        let formula = |side| Formula::exists(element(1), self.sort, Formula::all([side, has_value.clone()]));
+        let formula = |side: Formula| {
+            Formula::any(self.0.iter().map(|&(field, sort, values)| {
+                let has_value = Atom::new(field, [element(1)]).within(values);
+                Formula::exists(element(1), sort, Formula::all([side.clone(), has_value]))
+            }))
+        };
         sides
             .into_iter()
             .map(|side| for_all_types(theory, effort, usize::from(relation.is_some()), &formula(side)))

@@ -10,6 +10,7 @@
 pub mod instance;
 pub mod lower;
 pub mod model;
+pub mod plain;
 pub mod product;
 pub mod semantics;
 pub mod temporal;

@@ -2,7 +2,8 @@
 //! of the trusted base of their proofs.
 //!
 //! This file declares the fields. `expression` translates expressions, `conditions` the operands that only properties
-//! have, `steps` actions and blocks, and `interactions` the interactions of the rules.
+//! have, `steps` actions and blocks, and `interactions` the interactions of the rules. `tables` keeps the formulas for
+//! large automata small.
 //!
 //! The theory depends only on the protocol's behavior and patterns, so one certificate can use several properties.
 
@@ -10,6 +11,7 @@ mod conditions;
 mod expression;
 mod interactions;
 mod steps;
+mod tables;
 
 use std::sync::Arc;
 
@@ -28,7 +30,7 @@ use crate::product::Goal;
 use expression::Cases;
 
 /// The maximum number of values of a finite type that a field can have.
-const MAX_VALUES: usize = 64;
+pub(crate) const MAX_VALUES: usize = 64;
 
 /// The maximum number of fields, and of steps.
 const MAX_ITEMS: usize = 2_000;

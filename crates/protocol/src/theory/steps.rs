@@ -54,7 +54,12 @@ pub(super) struct Draft {
     pub(super) parties: Vec<Party>,
 }
 
-fn choice(condition: &Formula, update: Update) -> Option<Update> {
+/// Returns the substitution of `name` for the first [`argument`].
+fn at(name: Name) -> impl Fn(Name) -> Name {
+    move |own| if own == argument(0) { name } else { own }
+}
+
+pub(super) fn choice(condition: &Formula, update: Update) -> Option<Update> {
     match condition {
         _ if condition.is(false) => None,
         _ if condition.is(true) => Some(update),
@@ -159,19 +164,23 @@ impl Translation<'_> {
                 Members::All { inside, outside } => (inside.clone(), outside.clone()),
             };
             for field in blocks.iter().flat_map(Updates::keys).copied().sorted().dedup().collect_vec() {
-                let choices = blocks.iter_mut().zip(&safe).filter_map(|(block, safe)| {
-                    choice(
-                        &Formula::all([inside.clone(), safe.clone()]),
-                        block.remove(&field).map_or(Update::Keep, |own| own.0),
-                    )
-                });
-                overlay(&mut updates, field, choices.collect(), &outside)?;
+                let results = blocks.iter_mut().map(|own| own.remove(&field).map_or(Update::Keep, |own| own.0));
+                let (cases, never) = (safe.iter().cloned().zip(results), Formula::constant(false));
+                match members {
+                    // Only an embedded system assigns a shared variable on a port. The value is a constant.
+                    Members::One(name) if self.theory.fields[field].arguments.is_empty() => {
+                        let cases = cases.map(|(safe, update)| (safe.renamed(&at(name)), update));
+                        overlay(&mut updates, field, vec![self.tabulated(field, cases)], &never)?;
+                    }
+                    _ => {
+                        let own = choice(&inside, self.tabulated(field, cases));
+                        overlay(&mut updates, field, own.into_iter().collect(), &outside)?;
+                    }
+                }
             }
             let other = self.fresh();
             let of_members = |is_all: bool, parts: &[Formula]| {
-                let (body, at) = (Formula::any(parts.iter().cloned()), |name: Name| {
-                    move |own: Name| if own == argument(0) { name } else { own }
-                });
+                let body = self.union(parts);
                 match &members {
                     Members::One(name) => body.renamed(&at(*name)),
                     Members::All { .. } => {
