@@ -25,11 +25,15 @@ pub(super) fn operand(input: Input<'_>) -> ParseResult<'_, WsksFormula> {
             malformed("relations are infix in a `wsks` formula", token.span)
                 .help(format!("write `x {}+ y`", shortened(text))),
         ),
-        TokenKind::Name if input.is_ahead(1, Symbol::LeftParen) => {
+        TokenKind::Name if input.is_ahead(1, Symbol::LeftParen) && input.is_ahead(3, Symbol::Comma) => {
             input.fail(malformed("a link cannot be tested inside a `wsks` formula", token.span).help(
                 format!("use a quantifier instead: `exists x, y in Node: {}(x, y) & …`", shortened(text)),
             ))
         }
+        TokenKind::Name if input.is_ahead(1, Symbol::LeftParen) => input.fail(
+            malformed(format!("`{}(…)` is not valid in a `wsks` formula", shortened(text)), token.span)
+                .help(format!("to test the state of `x`, write `x in {}`", shortened(text))),
+        ),
         TokenKind::Name => atom(input),
         TokenKind::Symbol(Symbol::Hash) => input.fail(
             malformed("a count cannot be used inside a `wsks` formula", token.span)
