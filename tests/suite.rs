@@ -13,6 +13,7 @@ mod suite {
     mod cases;
     mod certificate;
     mod choices;
+    mod clauses;
     mod cli;
     mod components;
     mod conformance;
@@ -42,7 +43,6 @@ mod suite {
     mod naive;
     mod never;
     mod page;
-    mod pairs;
     mod phases;
     mod picture;
     mod processes;

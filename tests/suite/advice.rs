@@ -30,7 +30,7 @@ const THIEF: &str = include_str!("../cases/classic/loose-mutex-thief.rs");
 fn open(text: &str, error: &str, options: &Tuning) -> (System, NamedError, Unresolved, Advice) {
     let system = system(text);
     let error = system.error_named(error).unwrap();
-    let invariants = InvariantChoice { exclusive: false, ..options.invariants.clone() };
+    let invariants = InvariantChoice { clauses: false, ..options.invariants.clone() };
     let by_sets = Tuning { invariants, ..options.clone() };
     let Status::Unknown(unknown) = decide(&system, &error, &by_sets).unwrap().status else {
         panic!("{} is not open", error.name)
@@ -85,7 +85,7 @@ fn two_types_may_need_history_states() {
     is_proved(&found.system, &found.error);
     // Without lemmas, neither history suffices alone.
     let mut by_sets = fast();
-    by_sets.invariants.exclusive = false;
+    by_sets.invariants.clauses = false;
     for memory in found.memories.iter().filter(|_| is_long()) {
         let after = with_history(&system, &error, memory.component, memory.history).unwrap();
         let status = decide(&after.system, &after.error, &by_sets).unwrap().status;
@@ -212,7 +212,7 @@ fn advice_about_invariants_is_not_circular() {
             InvariantChoice::only([InvariantKind::TRAP]),
             InvariantChoice {
                 dead_interactions: true,
-                exclusive: true,
+                clauses: true,
                 ..InvariantChoice::only([InvariantKind::MUTEX])
             },
         ] {
@@ -228,7 +228,7 @@ fn advice_about_invariants_is_not_circular() {
                     Suggestion::DefaultInvariants => Some(InvariantChoice::default()),
                     Suggestion::Invariants(kinds) => Some(InvariantChoice {
                         dead_interactions: true,
-                        exclusive: true,
+                        clauses: true,
                         ..InvariantChoice::only(kinds.iter().copied())
                     }),
                     _ => None,

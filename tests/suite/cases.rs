@@ -96,7 +96,7 @@ fn the_smallest_potential_counterexample_of_all_cases_is_reported() {
 fn forged_cases_are_rejected() {
     let (system, error) = with_error(DEPOTS, "overloaded");
     let honest = prove(&system, &error, JOINS);
-    let forgeries: [fn(&mut Certificate, usize); 9] = [
+    let forgeries: [fn(&mut Certificate, usize); 8] = [
         |it, at| drop(it.cases.remove(at)),
         |it, at| it.cases.truncate(at),
         |it, at| it.cases.push(it.cases[at].clone()),
@@ -104,7 +104,6 @@ fn forged_cases_are_rejected() {
         |it, at| it.cases[at].proof = it.cases[(at + 1) % 4].proof.clone(),
         |it, at| it.cases[at].formula = it.cases[at].formula.replace(">= 2", ">= 3"),
         |it, at| it.cases[at].dropped = 1,
-        |it, at| it.cases[at].views = vec![0],
         |it, at| it.proof = it.cases[at].proof.clone(),
     ];
     for ((number, forge), at) in forgeries.iter().enumerate().cartesian_product(0..4) {
@@ -144,20 +143,6 @@ fn cases_may_need_dropped_interactions() {
     let mut forged = honest.clone();
     forged.cases[0].dropped = 0;
     assert!(verify(&system, &error, &forged).is_err());
-}
-
-#[test]
-fn cases_may_need_pairs() {
-    let fifo = include_str!("../../examples/chains/fifo.rws");
-    let (system, error) = with_error(fifo, "#gotb >= 1 | #mixed >= 1 | overtaken | lost");
-    let honest = prove(&system, &error, u64::MAX);
-    let with_views = honest.cases.iter().positions(|case| !case.views.is_empty()).collect_vec();
-    assert!(!with_views.is_empty());
-    for at in with_views {
-        let mut forged = honest.clone();
-        forged.cases[at].views.clear();
-        assert!(verify(&system, &error, &forged).is_err(), "case {at}");
-    }
 }
 
 /// A ring with one token. Each node is in `a`, `b` or `c` while it has the token.

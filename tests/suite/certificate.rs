@@ -92,7 +92,6 @@ fn configuration(
         state: (*state).to_owned(),
     };
     Configuration {
-        seen: Vec::new(),
         predicate: predicate.to_owned(),
         places: places.iter().map(place).collect(),
         error,
@@ -116,7 +115,7 @@ fn certificate(system: &str, error: &str, formula: &str, proof: Proof) -> Certif
         error: error.to_owned(),
         formula: formula.to_owned(),
         dropped: Vec::new(),
-        pairs: None,
+        lemmas: Vec::new(),
         proof,
         cases: Vec::new(),
     }
@@ -210,8 +209,6 @@ fn dead_moved() -> Certificate {
     let drop = |interaction, combination: [Move; 2], proof| DroppedInteraction {
         picked: vec![],
         choice: None,
-        pairs: None,
-        views: vec![],
         rule: "Three.1".to_owned(),
         interaction,
         combination: combination.to_vec(),

@@ -107,7 +107,7 @@ fn no_model_has_a_warning() {
 fn the_car_park_needs_bounds_of_three_or_weights() {
     let text = fs::read_to_string(examples().join("stars/car-park.rws")).unwrap();
     let system = system("car-park.rws", &text);
-    let counted = |k| InvariantChoice { last_resort: vec![], exclusive: false, ..InvariantChoice::up_to(k) };
+    let counted = |k| InvariantChoice { last_resort: vec![], clauses: false, ..InvariantChoice::up_to(k) };
     let overfull = |invariants| {
         let tuning = Tuning { invariants, max_states: 10_000, ..Tuning::default() };
         decide(&system, &system.error_named("overfull").unwrap(), &tuning).unwrap().status

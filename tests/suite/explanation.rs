@@ -13,7 +13,6 @@ use std::path::Path;
 
 use paramcheck_explanation::{Explained, Set, ShownSet, explain};
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::pairs::view::{Layout, Owner, View};
 use paramcheck_model::component::StateId;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
@@ -204,7 +203,7 @@ fn members<'a>(
     all
 }
 
-/// Asserts that, in every reachable marking of small instances, all invariants and lemmas hold and no dead
+/// Asserts that, in every reachable marking of small instances, all invariants hold and no dead
 /// transition is enabled. Returns the number of invariants that were evaluated.
 fn assert_true(system: &System, explained: &Explained, what: &str) -> usize {
     let smallest = usize::try_from(smallest_size(system)).expect("small");
@@ -221,18 +220,9 @@ fn assert_true(system: &System, explained: &Explained, what: &str) -> usize {
                 let fires = net.enabled(marking).any(|id| is_never(system, &net, id.index(), never));
                 assert!(!fires, "{what}: {} {} fires", never.rule, never.text);
             }
-            for pair in &explained.explanation.reason.exclusive {
-                assert!(!has_view(system, (&tree, &net), marking, pair), "{what}: {pair:?}");
-            }
         });
     }
     evaluated
-}
-
-fn has_view(system: &System, (tree, net): (&RewritingTree, &Net), marking: &Marking, view: &View) -> bool {
-    let is_in =
-        |Owner { node, atom }, state| net.component_at(node, atom).is_some_and(|id| marking[id] == state);
-    Layout::new(system, tree).occurrences(view, is_in).next().is_some()
 }
 
 fn is_never(
@@ -257,16 +247,14 @@ fn is_never(
     rule.label == never.rule && text.collect::<Vec<_>>().join(", ") == never.text
 }
 
-/// Whether `marking` of the instance contradicts one of `sets`, a dead interaction or a lemma of the main
-/// reason.
+/// Whether `marking` of the instance contradicts one of `sets` or a dead interaction of the main reason.
 fn contradicts(system: &System, explained: &Explained, sets: &[Member], marking: &Marking) -> bool {
     let (net, reason) = (&explained.net, &explained.explanation.reason);
     let by_set = sets.iter().any(|set| set.excludes(marking));
     let by_never = !reason.enabled.is_empty()
         && (explained.explanation.never_fires.iter())
             .any(|never| net.enabled(marking).any(|id| is_never(system, net, id.index(), never)));
-    let by_pair = reason.exclusive.iter().any(|pair| has_view(system, (&explained.tree, net), marking, pair));
-    by_set || by_never || by_pair
+    by_set || by_never
 }
 
 /// The maximum number of markings that are enumerated. Larger instances are searched by a solver.
@@ -381,7 +369,7 @@ fn explanations_of_random_systems_are_true() {
         InvariantChoice::default(),
         InvariantChoice { dead_interactions: true, ..InvariantChoice::only(InvariantKind::all_up_to(2)) },
         InvariantChoice::only([InvariantKind::Parity, InvariantKind::LINEAR, InvariantKind::Modulo(3)]),
-        InvariantChoice { exclusive: true, ..InvariantChoice::only([InvariantKind::Exactly(2)]) },
+        InvariantChoice { clauses: true, ..InvariantChoice::only([InvariantKind::Exactly(2)]) },
     ];
     let (mut proofs, mut evaluated) = (0, 0);
     for seed in support::seeds(12, 100) {
@@ -391,7 +379,9 @@ fn explanations_of_random_systems_are_true() {
                 (&choices[seed as usize % choices.len()], format!("seed {seed}, {}\n{text}", error.name));
             let Some(explained) = explained_briefly(&system, &error, choice, &what) else { continue };
             evaluated += assert_true(&system, &explained, &what);
-            assert_excludes(&system, &error, &explained, &what);
+            if explained.explanation.lemmas.is_empty() {
+                assert_excludes(&system, &error, &explained, &what);
+            }
             instances::assert_claim(&system, &error, &explained, &what);
             proofs += 1;
         }
@@ -423,12 +413,11 @@ fn dead_transitions_and_lemmas_have_their_own_reasons() {
         "{found:?}"
     );
 
-    let line = support::case("classic/abp-chain.rs");
-    let error = line.error_named("forbidden").expect("it is defined");
+    let line = support::case("open/pipe.rs");
+    let error = line.error_named("deadlock").expect("it is defined");
     let found = explained(&line, &error, &InvariantChoice::default()).expect("it is proved");
-    assert_true(&line, &found, "abp");
-    assert_excludes(&line, &error, &found, "abp");
-    assert!(!found.explanation.reason.exclusive.is_empty(), "{found:?}");
+    assert_true(&line, &found, "pipe");
+    assert!(!found.explanation.lemmas.is_empty(), "{found:?}");
 }
 
 /// A ring with a rule that creates `nodes` nodes at once.

@@ -54,8 +54,14 @@ impl Offer {
     fn by_engine(system: &System, live: &NamedLiveness, effort: u64) -> Option<Offer> {
         let kinds = InvariantChoice::only([InvariantKind::TRAP, InvariantKind::MUTEX]);
         let engine = Direct::new(system).with_effort(effort);
-        let outcome =
-            engine.decide_live(live, &system.fairness, &kinds, &mut |_| false, &Budget::unlimited());
+        let outcome = engine.decide_live(
+            live,
+            &system.fairness,
+            &kinds,
+            &|_, _| None,
+            &mut |_| false,
+            &Budget::unlimited(),
+        );
         let LivenessOutcome::Proved(proof) = outcome else { return None };
         let offer = Offer { system: system.clone(), live: live.clone(), proof: *proof };
         assert_eq!(offer.check(), Ok(()), "{live:?}\n{system:?}");

@@ -1,8 +1,6 @@
 //! Tests of the last-resort invariants: weighted invariants, compared with brute force on small nets, and
 //! lemmas.
 
-use paramcheck_certificate::check;
-use paramcheck_certificate::data::Certificate;
 use paramcheck_invariants::direct::{Direct, Outcome};
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::component::StateId;
@@ -11,7 +9,6 @@ use paramcheck_nets::instance::marking::{ErrorCheck, Marking, from_tree};
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_text::index::Idx;
-use paramcheck_text::limits::Budget;
 use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
 
 use super::support::scale::assert_enough;
@@ -109,9 +106,9 @@ fn the_last_resort_only_adds_proofs() {
         stages: vec![vec![InvariantKind::Exactly(2)]],
         dead_interactions: true,
         last_resort: vec![InvariantKind::LINEAR, InvariantKind::Modulo(3)],
-        exclusive: true,
+        clauses: true,
     };
-    let without = InvariantChoice { last_resort: vec![], exclusive: false, ..with.clone() };
+    let without = InvariantChoice { last_resort: vec![], clauses: false, ..with.clone() };
     let (mut proved, mut more) = (0, 0);
     for seed in support::seeds(30, 200) {
         let Some((text, system)) = random::system(seed) else { continue };
@@ -127,7 +124,7 @@ fn the_last_resort_only_adds_proofs() {
             } else if let Status::Proved(by) = with {
                 more += 1;
                 assert!(
-                    by.exclusive > 0 || by.invariants.iter().any(|kind| kind.is_weighted()),
+                    by.uses_clauses() || by.invariants.iter().any(|kind| kind.is_weighted()),
                     "{:?}",
                     by.invariants
                 );
@@ -164,64 +161,27 @@ fn a_proof_that_needs_weights() {
     }
 }
 
-/// Proving that the alternating bit protocol loses no message needs lemmas that are only inductive together.
-#[test]
-fn a_proof_that_needs_lemmas() {
-    let system = support::case("classic/abp-chain.rs");
-    let error = system.error_named("forbidden").expect("the error is defined");
-    let options = Tuning { max_states: 1_000, ..Tuning::default() };
-    let Status::Proved(proved) = decide(&system, &error, &options).expect("no bug").status else {
-        panic!("not proved");
-    };
-    let certificate = proved.certificate.expect("a certificate");
-    let mut pairs = certificate.pairs.clone().expect("pairs");
-    assert_eq!(proved.exclusive, pairs.exclusive.len());
-    let is_accepted =
-        |certificate: &Certificate| check::check(&system, &error, certificate, &Budget::unlimited()).is_ok();
-    assert!(is_accepted(&certificate));
-    // Lemmas are used only if they are selected, and `tried` shows the difference.
-    let by = |kinds: &[InvariantKind], exclusive| {
-        let invariants = InvariantChoice { exclusive, ..InvariantChoice::only(kinds.iter().copied()) };
-        let options = Tuning { max_states: 1_000, invariants, ..Tuning::default() };
-        decide(&system, &error, &options).expect("no bug").status
-    };
-    let kinds = if proved.invariants.is_empty() { vec![InvariantKind::TRAP] } else { proved.invariants };
-    assert!(matches!(by(&kinds, true), Status::Proved(proved) if proved.exclusive > 0));
-    assert!(matches!(by(&kinds, false), Status::Unknown(open) if open.tried == kinds && !open.exclusive));
-    assert!(!is_accepted(&Certificate { pairs: None, ..certificate.clone() }));
-    // The lemma that sender and receiver never disagree is not inductive on its own.
-    pairs.exclusive.retain(|view| view.places.iter().map(|place| &place.state).eq(["s1", "r0"]));
-    assert!(!pairs.exclusive.is_empty());
-    let rejected = check::check(
-        &system,
-        &error,
-        &Certificate { pairs: Some(pairs), ..certificate },
-        &Budget::unlimited(),
-    );
-    assert!(matches!(rejected, Err(check::Rejection::View { .. })), "{rejected:?}");
-}
-
 /// Errors proved with lemmas are unreachable in small instances, and enabling lemmas loses no proof. If they
 /// do not help, the result reports that they were tried.
 #[test]
-fn exclusive_states_only_add_proofs() {
+fn clauses_only_add_proofs() {
     let (mut proved, mut more) = (0, 0);
     for seed in support::seeds(25, 200) {
         let Some((text, system)) = random::system(seed) else { continue };
         for error in support::errors(&system) {
             let case = format!("seed {seed}, {}\n{text}", error.name);
-            let statuses = [true, false].map(|exclusive| {
+            let statuses = [true, false].map(|clauses| {
                 let invariants =
-                    InvariantChoice { exclusive, ..InvariantChoice::only([InvariantKind::Exactly(2)]) };
+                    InvariantChoice { clauses, ..InvariantChoice::only([InvariantKind::Exactly(2)]) };
                 support::decide_briefly(&system, &error, &invariants, &case)
             });
             let [Some(with), Some(without)] = statuses else { continue };
-            let has_used_pairs = match &without {
-                Status::Proved(proof) => proof.exclusive > 0,
-                Status::Unknown(open) => open.exclusive,
+            let has_used_clauses = match &without {
+                Status::Proved(proof) => proof.uses_clauses(),
+                Status::Unknown(open) => open.clauses,
                 Status::Violated(_) => false,
             };
-            assert!(!has_used_pairs, "{case}");
+            assert!(!has_used_clauses, "{case}");
             match (without, with) {
                 (Status::Proved(_), with) => {
                     proved += 1;
@@ -229,7 +189,7 @@ fn exclusive_states_only_add_proofs() {
                 }
                 (_, Status::Proved(proof)) => {
                     more += 1;
-                    assert!(proof.exclusive > 0, "{case}");
+                    assert!(proof.uses_clauses(), "{case}");
                     for net in
                         (1..=3).flat_map(|size| trees(&system, size)).map(|tree| unfold(&system, &tree))
                     {
@@ -239,7 +199,7 @@ fn exclusive_states_only_add_proofs() {
                     }
                 }
                 (_, Status::Unknown(open)) => {
-                    assert!(open.exclusive && open.tried == [InvariantKind::Exactly(2)], "{case}");
+                    assert!(open.clauses && open.tried == [InvariantKind::Exactly(2)], "{case}");
                 }
                 (_, Status::Violated(_)) => {}
             }

@@ -44,8 +44,14 @@ fn prove_within(
     budget: &Budget,
 ) -> Option<LivenessCertificate> {
     let kinds = InvariantChoice::only([InvariantKind::TRAP, InvariantKind::MUTEX]);
-    let outcome =
-        Direct::new(system).with_effort(10_000).decide_live(live, fairness, &kinds, &mut |_| false, budget);
+    let outcome = Direct::new(system).with_effort(10_000).decide_live(
+        live,
+        fairness,
+        &kinds,
+        &|_, _| None,
+        &mut |_| false,
+        budget,
+    );
     let LivenessOutcome::Proved(certificate) = outcome else { return None };
     assert_eq!(check(system, live, fairness, &certificate, &Budget::unlimited()), Ok(()), "{name}");
     Some(*certificate)

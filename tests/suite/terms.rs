@@ -48,7 +48,7 @@ fn traps_and_mutexes_prove_what_they_do_with_mona() {
 }
 
 #[test]
-fn pairs_alone_refute_errors_of_each_relation() {
+fn clauses_alone_refute_errors_of_each_relation() {
     let cases = [
         ("queue-order", "overtaken"),
         ("cluster-leaders", "rivals"),
@@ -58,14 +58,14 @@ fn pairs_alone_refute_errors_of_each_relation() {
     for (model, error) in cases {
         let system = support::case(&format!("structure/{model}.rs"));
         let options = Tuning {
-            invariants: InvariantChoice { exclusive: true, ..InvariantChoice::only([]) },
+            invariants: InvariantChoice { clauses: true, ..InvariantChoice::only([]) },
             ..Tuning::default()
         };
         let status = decide(&system, &system.error_named(error).expect("it is defined"), &options)
             .expect("no bug")
             .status;
         assert!(
-            matches!(status, Status::Proved(proved) if proved.exclusive > 0 && proved.invariants.is_empty()),
+            matches!(status, Status::Proved(proved) if proved.uses_clauses() && proved.invariants.is_empty()),
             "{model}"
         );
     }

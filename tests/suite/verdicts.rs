@@ -98,7 +98,7 @@ const QUEUE: &str = "
 
 /// Decides an error without lemmas, which would capture the order of the queue.
 fn decide_queue(error: &str, mut options: Tuning) -> Status {
-    options.invariants.exclusive = false;
+    options.invariants.clauses = false;
     let system = load(QUEUE).system.unwrap();
     decide(&system, &system.error_named(error).unwrap(), &options).unwrap().status
 }

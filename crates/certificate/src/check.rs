@@ -4,7 +4,7 @@
 //! It resolves the certificate against the model ([`resolve`]), and then verifies the claims in a single pass over the
 //! rules ([`closure`]). `docs/internals/certificates.md` explains why an accepted certificate is a proof.
 //!
-//! Invariant: no code is shared with the engine. The checker imports only the model, the limits and the certificate
+//! Invariant: no code is shared with the engine. The checker imports only the model, its translations, the limits and the certificate
 //! format. The table of invariant kinds, the evaluation of errors and the semantics of interactions are deliberately
 //! implemented a second time.
 //!
@@ -28,9 +28,9 @@
 //!
 //! 12. [`quantified_interaction`]: interactions with `all` and `some`.
 //! 13. [`terms`]: structural formulas.
-//! 14. [`pairs`]: lemmas (exclusive views).
-//! 15. [`cases`]: proofs by cases.
-//! 16. [`clauses`]: proofs by clauses, for models with variables. It uses [`check`] for initial states.
+//! 14. [`cases`]: proofs by cases.
+//! 15. [`clauses`]: proofs by clauses. It uses [`check`] for initial states.
+//! 16. [`lemmas`]: facts that have certificates of their own.
 //! 17. [`live`]: liveness properties. It also uses [`check`], the function in this file that puts the others together.
 
 mod base;
@@ -40,8 +40,8 @@ mod closure;
 mod extension;
 mod formula;
 mod kind;
+pub mod lemmas;
 pub mod live;
-mod pairs;
 mod premises;
 mod quantified_interaction;
 mod query;
@@ -56,7 +56,6 @@ use rustc_hash::FxHashSet;
 use self::base::{Combination, Move, Names};
 use self::extension::{Extensions, Stack};
 use self::formula::Formula;
-use self::pairs::Used;
 use self::query::Query;
 use self::rejection::Section;
 use crate::data::{self, Certificate, Proof};
@@ -85,27 +84,20 @@ pub fn check(
     budget: &Budget,
 ) -> Result<(), Rejection> {
     check_header(system, error, certificate)?;
+    let (system, error) = &lemmas::check(system, error, &certificate.lemmas, budget)?;
     let whole = certificate.cases.is_empty().then(|| Formula::new(&error.formula)).transpose()?;
     premises::check(system)?;
     let names = Names::of(system);
     let dropped = resolve_dropped(system, &names, &certificate.dropped)?;
-    let exclusive = pairs::check(system, &names, certificate.pairs.as_ref(), &dropped, budget)?.used();
     let checker = Checker { system, names, offers: query::offers(system), budget };
-    let mut table = pairs::Table::default();
     for (index, (combination, claim)) in dropped.iter().zip(&certificate.dropped).enumerate() {
         // Each proof may assume only the interactions that were dropped before it.
         let (before, _) = dropped.split_at(index);
-        if claim.pairs.is_some() {
-            table = pairs::check(system, &checker.names, claim.pairs.as_ref(), before, budget)?;
-        }
-        let views = table.only(&claim.views).map_err(|problem| Rejection::Dropped { index, problem })?;
         let section = Section::Dropped(index);
-        checker.check(section, Formula::single_pattern(), Some(combination), before, &views, &claim.proof)?;
+        checker.check(section, Formula::single_pattern(), Some(combination), before, &claim.proof)?;
     }
     match whole {
-        Some(formula) => {
-            checker.check(Section::Main, formula, None, &dropped, &exclusive, &certificate.proof)
-        }
+        Some(formula) => checker.check(Section::Main, formula, None, &dropped, &certificate.proof),
         None => checker.check_cases(error, certificate, &dropped),
     }
 }
@@ -221,40 +213,38 @@ impl Checker<'_> {
         certificate: &Certificate,
         dropped: &[Combination],
     ) -> Result<(), Rejection> {
-        let Certificate { pairs, proof, cases, .. } = certificate;
-        if pairs.is_some() || *proof != Proof::default() {
-            let problem = "`pairs` and `proof` must be empty in a proof by cases".to_owned();
+        let Certificate { proof, cases, .. } = certificate;
+        if *proof != Proof::default() {
+            let problem = "`proof` must be empty in a proof by cases".to_owned();
             return Err(Rejection::Case { index: 0, problem });
         }
         let formulas = cases::formulas(self.system, &error.formula, cases, self.budget)?;
-        let mut table = pairs::Table::default();
         for (index, (case, formula)) in cases.iter().zip(&formulas).enumerate() {
             let reject = |problem| Rejection::Case { index, problem };
             let gone = dropped.get(..case.dropped);
             let gone =
                 gone.ok_or_else(|| reject(format!("fewer than {} interactions are dropped", case.dropped)))?;
-            if case.pairs.is_some() {
-                table = pairs::check(self.system, &self.names, case.pairs.as_ref(), gone, self.budget)?;
-            }
-            let known = table.only(&case.views).map_err(reject)?;
-            self.check(Section::Case(index), Formula::new(formula)?, None, gone, &known, &case.proof)?;
+            self.check(Section::Case(index), Formula::new(formula)?, None, gone, &case.proof)?;
         }
         Ok(())
     }
 
     /// Checks one proof: that the error `formula` is unreachable or, given a `suspect`, that its pre-places
-    /// are never all marked. The proof may ignore the `dropped` transitions and all markings that contain an
-    /// `exclusive` view.
+    /// are never all marked. The proof may ignore the `dropped` transitions.
     fn check(
         &self,
         section: Section,
         formula: Formula,
         suspect: Option<&Combination>,
         dropped: &[Combination],
-        exclusive: &Used,
         proof: &Proof,
     ) -> Result<(), Rejection> {
         self.budget.check()?;
+        let parts = proof.parts.iter().filter(|part| part.kind.starts_with("linear"));
+        let mut weights = parts.flat_map(|part| part.weights.iter().flatten());
+        if weights.any(|weight| weight.unsigned_abs() > 1) && self.system.has_quantified_interactions() {
+            return Err(Rejection::Unsupported { what: "large weights together with `all` or `some`" });
+        }
         let query = Query {
             system: self.system,
             section,
@@ -262,7 +252,6 @@ impl Checker<'_> {
             formula,
             suspect,
             dropped,
-            excluded: &exclusive.excluded(),
             offers: &self.offers,
         };
         let resolved = resolve::resolve(&query, &self.names, proof)?;
@@ -273,7 +262,6 @@ impl Checker<'_> {
         // Quantified interactions come first, because they add to the error state that terms read.
         quantified_interaction::extend(&mut extensions, &query, &resolved, proof, self.budget)?;
         terms::extend(&mut extensions, &query, &resolved, proof, self.budget)?;
-        exclusive.extend(&mut extensions, section, proof)?;
         closure::check(&query, &resolved, extensions, self.budget)
     }
 }

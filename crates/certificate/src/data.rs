@@ -16,7 +16,6 @@
 
 pub mod clauses;
 pub mod live;
-pub mod pairs;
 pub mod terms;
 
 use serde::{Deserialize, Serialize};
@@ -45,26 +44,19 @@ pub struct Certificate {
     /// The error's printed definition, with references to other errors expanded (`deadlock`,
     /// `#Node.busy >= 2`, `pattern forbidden`).
     pub formula: String,
+    /// Lemmas. Each proof may assume the earlier ones, and the rest of the certificate assumes all.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lemmas: Vec<Lemma>,
     /// Interactions that never fire. Each proof may assume that the earlier ones are dropped.
     pub dropped: Vec<DroppedInteraction>,
-    /// Views that no reachable marking has, proved with all these interactions dropped.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub pairs: Option<pairs::Pairs>,
-    /// The proof of the error itself. It may ignore the dropped interactions and the markings that contain an
-    /// exclusive view. Empty in a proof by cases.
+    /// The proof of the error itself. It may ignore the dropped interactions. Empty in a proof by cases.
     pub proof: Proof,
-    /// The cases of the error, if it is proved by cases. Then `pairs` and `proof` are empty.
+    /// The cases of the error, if it is proved by cases. Then `proof` is empty.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub cases: Vec<Case>,
 }
 
 impl Certificate {
-    /// All its tables of exclusive views, in the order in which they are proved.
-    pub fn tables(&self) -> impl Iterator<Item = &pairs::Pairs> {
-        let of_cases = self.cases.iter().filter_map(|case| case.pairs.as_ref());
-        self.dropped.iter().filter_map(|dropped| dropped.pairs.as_ref()).chain(&self.pairs).chain(of_cases)
-    }
-
     /// All its proofs: those of the dropped interactions, then that of the error or those of its cases.
     pub fn proofs(&self) -> impl Iterator<Item = &Proof> {
         self.dropped.iter().map(|dropped| &dropped.proof).chain(self.error_proofs().map(|(proof, _)| proof))
@@ -77,20 +69,35 @@ impl Certificate {
     }
 }
 
+/// A fact about all reachable markings, with its proof.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Lemma {
+    /// One set with one state, which no component is ever in. Or two sets, such that no component in a state of the
+    /// first is ever left of one in a state of the second.
+    pub never: Vec<Vec<Place>>,
+    /// The proof.
+    pub proof: LemmaProof,
+}
+
+/// The certificate of a lemma.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum LemmaProof {
+    /// A proof by traps, mutexes and other sets.
+    Sets(Box<Certificate>),
+    /// A proof by clauses.
+    Clauses(Box<clauses::ClauseCertificate>),
+}
+
 /// One disjunct of an error, with the proof that it is unreachable.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Case {
     /// The disjunct, printed like [`Certificate::formula`].
     pub formula: String,
-    /// The number of dropped interactions that `pairs` and `proof` assume, counted from the first.
+    /// The number of dropped interactions that `proof` assumes, counted from the first.
     pub dropped: usize,
-    /// A new table of views that no reachable marking has.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub pairs: Option<pairs::Pairs>,
-    /// The views that `proof` uses: positions in this case's table, or else in that of the last case with one.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub views: Vec<usize>,
     /// The proof. Its error states are those of the disjunct.
     pub proof: Proof,
 }
@@ -113,12 +120,6 @@ pub struct DroppedInteraction {
     /// transition, whatever the others do.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub choice: Option<DroppedChoice>,
-    /// A new table: views that no reachable marking has, proved with the interactions before this one dropped.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub pairs: Option<pairs::Pairs>,
-    /// The views that its proof uses: positions in its own table, or else in the last one before it.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub views: Vec<usize>,
     /// The proof that its pre-places are never all marked: one pattern, `patterns == [true]` where it
     /// occurred.
     pub proof: Proof,
@@ -258,9 +259,6 @@ pub struct Configuration {
     pub places: Vec<Place>,
     /// The information needed to evaluate the error.
     pub error: ErrorState,
-    /// A subset of the pieces of used views that the marking contains.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub seen: Vec<pairs::Piece>,
     /// Sets that may still refute the marking. A configuration with fewer sets is easier to justify but less
     /// useful. An entry whose counts rule out any refutation (a marked trap, or a mutex that starts with two
     /// places) claims nothing and is ignored.

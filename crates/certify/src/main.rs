@@ -18,8 +18,9 @@ use std::io::Write;
 use std::path::Path;
 use std::process::ExitCode;
 
-use paramcheck_certificate::check::{Rejection, check, live};
+use paramcheck_certificate::check::{Rejection, check, clauses, live};
 use paramcheck_certificate::data::Certificate;
+use paramcheck_certificate::data::clauses::ClauseCertificate;
 use paramcheck_certificate::data::live::{Heading, LivenessCertificate};
 use paramcheck_model::error::{NamedError, print::print_formula};
 use paramcheck_model::live::{NamedLiveness, Strength};
@@ -105,22 +106,48 @@ fn certify(
         let certificate = serde_json::from_str(&text.text).map_err(|error| unreadable(text, &error))?;
         return certify_live(system, &certificate, definition, fairness);
     }
-    let certificate: Certificate = safety_certificate(text, fairness)?;
-    let known = system.error_named(&certificate.error);
+    let document = Document::read(text, fairness)?;
+    let (name, formula) = document.property();
+    let known = system.error_named(name);
     let is_claimed = definition.is_none() && known.is_none();
     let error = match (definition, known) {
         (Some(text), _) => define(system, text)?,
         (None, Some(error)) => error,
         // Check the claim against the certificate's own definition of the error.
-        (None, None) => {
-            let Certificate { error: name, formula, .. } = &certificate;
-            define(system, &format!("{name} = {formula}")).map_err(|_| undefined(name))?
-        }
+        (None, None) => define(system, &format!("{name} = {formula}")).map_err(|_| undefined(name))?,
     };
     // Print the formula that is checked, not the certificate's text.
     let claim =
         format!("{} reaches `{}` ({})", system.name(), error.name, print_formula(system, &error.formula));
-    Ok(verdict(check(system, &error, &certificate, &Budget::unlimited()), &claim, is_claimed))
+    let checked = match &document {
+        Document::Sets(certificate) => check(system, &error, certificate, &Budget::unlimited()),
+        Document::Clauses(certificate) => {
+            clauses::check_system(system, &error, certificate, &Budget::unlimited())
+        }
+    };
+    Ok(verdict(checked, &claim, is_claimed))
+}
+
+/// The certificate of a safety property.
+enum Document {
+    Clauses(ClauseCertificate),
+    Sets(Certificate),
+}
+
+impl Document {
+    fn read(text: &SourceFile, fairness: Option<&OsStr>) -> Result<Document, String> {
+        match serde_json::from_str(&text.text) {
+            Ok(Heading { clauses: Some(_), .. }) => safety_certificate(text, fairness).map(Document::Clauses),
+            _ => safety_certificate(text, fairness).map(Document::Sets),
+        }
+    }
+
+    /// Returns the name and the error condition that the certificate states.
+    fn property(&self) -> (&str, &str) {
+        let (Document::Clauses(ClauseCertificate { error, formula, .. })
+        | Document::Sets(Certificate { error, formula, .. })) = self;
+        (error, formula)
+    }
 }
 
 /// Returns the exit code and the verdict for a safety property. `claim` names the system and the error.

@@ -4,8 +4,6 @@ use std::ffi::OsStr;
 
 use paramcheck_certificate::check::{check, clauses};
 use paramcheck_certificate::data::Certificate;
-use paramcheck_certificate::data::clauses::ClauseCertificate;
-use paramcheck_certificate::data::live::Heading;
 use paramcheck_model::error::print::print_formula;
 use paramcheck_model::syntax::parser::parse_safety;
 use paramcheck_model::system::System;
@@ -16,13 +14,7 @@ use paramcheck_protocol::theory::Translation;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
-use super::{safety_certificate, show, undefined, verdict};
-
-/// A certificate of either kind.
-enum Document {
-    Clauses(ClauseCertificate),
-    Product(Certificate),
-}
+use super::{Document, show, undefined, verdict};
 
 /// Checks a certificate. Returns the exit code and the verdict with the rules or the product, or a message about invalid input.
 pub(crate) fn certify(
@@ -31,13 +23,8 @@ pub(crate) fn certify(
     definition: Option<&str>,
     fairness: Option<&OsStr>,
 ) -> Result<((u8, String), System), String> {
-    let document = match serde_json::from_str(&text.text) {
-        Ok(Heading { clauses: Some(_), .. }) => Document::Clauses(safety_certificate(text, fairness)?),
-        _ => Document::Product(safety_certificate(text, fairness)?),
-    };
-    let (Document::Clauses(ClauseCertificate { error, formula, .. })
-    | Document::Product(Certificate { error, formula, .. })) = &document;
-    let (loaded, name) = (load(&model.text), error.as_str());
+    let document = Document::read(text, fairness)?;
+    let (loaded, (name, formula)) = (load(&model.text), document.property());
     let protocol = loaded.protocol.ok_or_else(|| show(model, &loaded.diagnostics))?;
     let declared = protocol.properties.iter().find(|property| property.name == name);
     let is_built_in = ["deadlock", FAULT].contains(&name);
@@ -72,7 +59,7 @@ pub(crate) fn certify(
                 System::clone(&protocol.architecture),
             )
         }
-        Document::Product(certificate) => {
+        Document::Sets(certificate) => {
             let product = Product::new(&protocol, &[(name, goal)], Variables::Cone, &budget);
             let system = product.map_err(|reason| inapplicable(&reason))?.system;
             // The certificate states the condition in terms of the model. The printed claim never depends on that.

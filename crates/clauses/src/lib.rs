@@ -26,6 +26,7 @@ mod witnesses;
 
 use paramcheck_explore::system::{Action, Packed};
 use paramcheck_logic::cube::Cube;
+pub use paramcheck_logic::proof::Depth;
 use paramcheck_logic::proof::Proof;
 use paramcheck_logic::theory::{Goal, StepId, Theory};
 use paramcheck_model::tree::RewritingTree;
@@ -123,13 +124,15 @@ pub fn prove(
     translation: &Translation<'_>,
     properties: &[Property<'_>],
     tree_engine: &mut dyn TreeEngine,
+    depth: Depth,
     budget: &Budget,
 ) -> Outcomes {
     let conditions = properties
         .iter()
         .filter_map(|it| if let product::Goal::Condition(error) = it.source { Some(error) } else { None });
     let samples = Samples::new(translation, signature(translation.protocol, conditions));
-    let mut strategy = Strategy::new(Search::new(samples, properties, tree_engine, Effort::new(budget)));
+    let mut strategy =
+        Strategy::new(Search::new(samples, properties, tree_engine, Effort::new(budget)), depth);
     // The caller learns from the budget that it is exhausted.
     let _ = strategy.run();
     let (open, Strategy { search, endings, .. }) = (strategy.open(false), strategy);

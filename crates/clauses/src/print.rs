@@ -5,6 +5,7 @@
 use itertools::Itertools;
 use paramcheck_logic::cube::{Cube, position};
 use paramcheck_logic::formula::{Atom, FALSE, Mask, NONE, TRUE, Values};
+use paramcheck_logic::proof::Proof;
 use paramcheck_logic::theory::{FieldId, Meaning, Range, SortId, Theory};
 use paramcheck_model::error::structure::Relation as TreeRelation;
 use paramcheck_protocol::model::{Domain, Relation};
@@ -61,8 +62,35 @@ fn membership(place: &str, names: &[String], mask: Mask, is_range: bool) -> Stri
 }
 
 impl Printer<'_> {
+    /// Returns the clauses of a proof as invariants that can be pasted into the model. Other lines are comments.
+    pub fn proof(&self, proof: &Proof) -> Vec<String> {
+        let (clauses, shapes): (Vec<_>, Vec<_>) =
+            proof.clauses.iter().partition(|cube| self.has_variable(cube));
+        let (expressible, others): (Vec<_>, Vec<_>) =
+            clauses.into_iter().partition(|cube| self.is_expressible(cube));
+        let numbered = self.invariants(expressible).into_iter().zip(1..);
+        let mut lines =
+            numbered.map(|(text, number)| format!("invariant why{number} = {text};")).collect_vec();
+        lines.extend(self.invariants(others).into_iter().map(|text| format!("// {text}")));
+        let noun = if shapes.len() == 1 { "clause" } else { "clauses" };
+        lines.extend((!shapes.is_empty()).then(|| {
+            format!("// and {} {noun} about the topology, proved by the tree engine", shapes.len())
+        }));
+        lines.extend(
+            lines.is_empty().then(|| "the property holds in every state, reachable or not".to_owned()),
+        );
+        lines
+    }
+
+    fn has_variable(&self, cube: &Cube) -> bool {
+        cube.literals.iter().any(|(atom, _)| match &self.theory.fields[atom.field].meaning {
+            Meaning::Witness(cubes) => cubes.iter().any(|cube| self.has_variable(cube)),
+            meaning => matches!(meaning, Meaning::Variable { .. }),
+        })
+    }
+
     /// Whether the model's language can test every field of `cube`. It cannot test for an interaction of a rule.
-    pub fn is_expressible(&self, cube: &Cube) -> bool {
+    fn is_expressible(&self, cube: &Cube) -> bool {
         cube.literals.iter().all(|(atom, _)| match &self.theory.fields[atom.field].meaning {
             Meaning::Witness(cubes) => cubes.iter().all(|cube| self.is_expressible(cube)),
             Meaning::Bound(_) | Meaning::CreatedBy(_) => {

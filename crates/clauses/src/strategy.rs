@@ -8,10 +8,10 @@ use paramcheck_protocol::model::Domain;
 use paramcheck_protocol::theory::Translation;
 use paramcheck_text::limits::Stop;
 
-use crate::Obstacle;
 use crate::cube::{Cube, Literal};
 use crate::search::{Attempt, Ending, Search};
 use crate::witnesses;
+use crate::{Depth, Obstacle};
 
 /// The work of one attempt.
 const WORK: u64 = 300_000_000;
@@ -37,15 +37,17 @@ pub(crate) struct Strategy<'a> {
     blocked: Vec<StepId>,
     /// Whether to try the properties that are not wanted themselves.
     needs_lemmas: bool,
+    depth: Depth,
 }
 
 impl<'a> Strategy<'a> {
-    pub(crate) fn new(search: Search<'a>) -> Self {
+    pub(crate) fn new(search: Search<'a>, depth: Depth) -> Self {
         Strategy {
             endings: vec![None; search.properties.len()],
             search,
             blocked: Vec::new(),
             needs_lemmas: false,
+            depth,
         }
     }
 
@@ -260,6 +262,12 @@ impl<'a> Strategy<'a> {
         }
         let (witnesses, max_width) = (self.blockers(&[])?, self.max_width()?);
         let first = Attempt { witnesses, max_guesses: 1_500, max_work: WORK, max_width, is_bounded: false };
+        if self.depth == Depth::Quick {
+            self.with_blockers(&mut Attempt { max_work: 2 * SHORT_WORK, ..first.clone() })?;
+            return self
+                .attempt(false, &Attempt { max_width: 2, is_bounded: true, max_work: SHORT_WORK, ..first })
+                .map(drop);
+        }
         let mut second = first.clone();
         if self.with_blockers(&mut second)?.iter().any(|obstacle| matches!(obstacle, Obstacle::Effort)) {
             self.walk()?;
@@ -279,7 +287,9 @@ impl<'a> Strategy<'a> {
         let orders =
             [None].into_iter().chain(self.search.relations.iter().copied().filter(is_order).map(Some));
         let (templates, end) = (
-            witnesses::templates(self.search.samples.translation).into_iter().cartesian_product(orders.collect_vec()),
+            witnesses::templates(self.search.samples.translation)
+                .into_iter()
+                .cartesian_product(orders.collect_vec()),
             self.search.effort.spent() + WORK / 3,
         );
         for (base, (template, order)) in
@@ -324,6 +334,7 @@ impl<'a> Strategy<'a> {
         for more in [Vec::new(), structural.clone(), candidates.clone(), [structural, candidates].concat()]
             .into_iter()
             .unique()
+            .take(if self.depth == Depth::Quick { 1 } else { usize::MAX })
         {
             let witnesses = [&blockers[..], &more].concat();
             self.attempt(

@@ -226,20 +226,24 @@ pub(crate) fn templates(translation: &Translation<'_>) -> Vec<Template> {
             _ => None,
         }
     });
-    let variables =
-        variables.filter(|(id, ..)| theory.steps.iter().any(|step| step.updates.contains_key(id))).collect_vec();
+    let variables = variables
+        .filter(|(id, ..)| theory.steps.iter().any(|step| step.updates.contains_key(id)))
+        .collect_vec();
     let flag = |port| {
         let tests = variables.iter().filter_map(|&(field, sort, all)| {
             let (Source { variable, values, .. }, ty) = (&sources[&field], theory.component_type(sort)?);
             let states = protocol.states[ty].as_ref().filter(|own| own.variable == *variable)?;
             let flag = hidden_flag(protocol, ty, port);
-            let bits = values.iter().positions(|value| flag.iter().any(|state| states.values[*state] == *value));
+            let bits =
+                values.iter().positions(|value| flag.iter().any(|state| states.values[*state] == *value));
             let mask: Mask = bits.map(|bit| 1 << bit).sum();
             (mask.count_ones() > 1 && mask != all).then_some((field, sort, mask))
         });
         Some(Template(tests.collect())).filter(|own| !own.0.is_empty())
     };
-    let values = |&(field, sort, all): &(_, _, Mask)| bits(all).map(move |bit| Template(vec![(field, sort, 1 << bit)]));
+    let values = |&(field, sort, all): &(_, _, Mask)| {
+        bits(all).map(move |bit| Template(vec![(field, sort, 1 << bit)]))
+    };
     let singles = variables.iter().sorted_by_key(|(.., all)| *all).flat_map(values);
     protocol.architecture.ports.indices().filter_map(flag).unique().chain(singles).collect()
 }

@@ -5,7 +5,6 @@
 //! marking. So another search checks the selected families against the whole instance, and extends the sample
 //! if it finds more markings ([`left_open`]).
 
-use paramcheck_invariants::pairs::view::{Layout, Owner, View};
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -43,17 +42,8 @@ pub(crate) fn enabling(net: &Net, dropped: &Dropped) -> Vec<Conjunction> {
     own.map(|transition| transition.moves.iter().map(|step| (step.component, step.from)).collect()).collect()
 }
 
-/// The places of each occurrence of `view` in an instance.
-pub(crate) fn occurrences(system: &System, tree: &RewritingTree, net: &Net, view: &View) -> Vec<Conjunction> {
-    let places = |owners: Vec<Owner>| {
-        let all = owners.into_iter().zip(&view.places);
-        all.map(|(Owner { node, atom }, (_, state))| Some((net.component_at(node, atom)?, *state))).collect()
-    };
-    Layout::new(system, tree).occurrences(view, |_, _| true).filter_map(places).collect()
-}
-
 /// Whether `marking` has all places of one of these combinations.
-pub(crate) fn is_any_marked(combinations: &[Conjunction], marking: &Marking) -> bool {
+fn is_any_marked(combinations: &[Conjunction], marking: &Marking) -> bool {
     combinations.iter().any(|places| places.iter().all(|(id, state)| marking[*id] == *state))
 }
 

@@ -35,8 +35,8 @@ mod writer;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Instant;
 
+use paramcheck_certificate::check::lemmas;
 use paramcheck_certificate::data::Certificate;
-use paramcheck_invariants::pairs::view::View;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -51,7 +51,7 @@ pub use shown::{Explanation, NeverFires, Reason, ShownSet};
 use goal::Goal;
 use grammar::Dropped;
 use instances::Instance;
-use writer::{Writer, used_views};
+use writer::Writer;
 
 /// The reason why there is no explanation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -181,6 +181,13 @@ fn explained(
     may_be_large: bool,
     budget: &Budget,
 ) -> Result<Explained, NotExplained> {
+    let (mut system, mut error, mut lemmas) = (system.clone(), error.clone(), Vec::new());
+    for written in &certificate.lemmas {
+        let lemma = lemmas::resolve(&system, written).map_err(|_| NotExplained::Foreign)?;
+        lemma.assume(&mut system, &mut error.formula);
+        lemmas.push(lemma.statement(&system));
+    }
+    let (system, error) = (&system, &error);
     let dropped = certificate.dropped.iter().map(|dead| Dropped::resolve(system, dead));
     let Examined { mut instances, checked, large, has_error } =
         examined(system, error, may_be_large, budget)?;
@@ -196,7 +203,6 @@ fn explained(
         system,
         large,
         dropped: dropped.collect::<Option<_>>().ok_or(NotExplained::Foreign)?,
-        pairs: used_views(system, certificate).ok_or(NotExplained::Foreign)?,
         instances,
         checked,
         budget,
@@ -207,9 +213,9 @@ fn explained(
     let covered = found.covered.iter().filter_map(|at| Some(writer.checked.get(*at)?.0.clone()));
     let covered: Vec<RewritingTree> = covered.filter(|_| has_error).collect();
     writer.instances.extend(found.added.iter().filter_map(|at| writer.checked.get(*at).cloned()));
-    let main = writer.reason(goal, found, dead_count)?;
+    let main = writer.reason(goal, found)?;
     let has_sets = proofs.iter().any(|(proof, _)| !proof.sets.is_empty());
-    let is_trivial = !has_error && !has_sets && dead_count == 0 && writer.pairs.is_empty();
+    let is_trivial = !has_error && !has_sets && dead_count == 0 && certificate.lemmas.is_empty();
     // The proof that a transition is dead may rely on the dead transitions that precede it.
     let mut needed: BTreeSet<usize> = main.needs();
     let mut open: Vec<usize> = needed.iter().copied().collect();
@@ -219,13 +225,9 @@ fn explained(
         else {
             return Err(NotExplained::Foreign);
         };
-        let table = certificate.dropped[..=position].iter().rev().find_map(|dead| dead.pairs.as_ref());
-        let table = table.map_or(&[][..], |table| &table.exclusive);
-        let views = claim.views.iter().map(|&at| View::resolve(system, table.get(at)?));
-        writer.pairs = views.collect::<Option<_>>().ok_or(NotExplained::Foreign)?;
         let goal = Goal::Fires(suspect);
         let found = writer.choice(goal, &[(&claim.proof, position)], position)?;
-        let reason = writer.reason(goal, found, position)?;
+        let reason = writer.reason(goal, found)?;
         open.extend(reason.needs().into_iter().filter(|position| needed.insert(*position)));
         let (rule, text) = (claim.rule.clone(), sentence::interaction(system, suspect));
         never_fires.insert(position, NeverFires { rule, text, reason });
@@ -238,13 +240,6 @@ fn explained(
     let all = if missing.is_empty() { None } else { representative::smallest_with_all(system, budget)? };
     let (tree, net) =
         writer.large.or_else(|| writer.instances.into_iter().next()).ok_or(NotExplained::TooLarge)?;
-    let reasons = never_fires.values().map(|never| &never.reason).chain([&main]);
-    let used: BTreeSet<View> = reasons.flat_map(|reason| reason.exclusive.iter().cloned()).collect();
-    let views = certificate.tables().filter(|_| !used.is_empty()).flat_map(|pairs| &pairs.exclusive);
-    let proved: BTreeSet<View> = views.filter_map(|view| View::resolve(system, view)).collect();
-    let lemmas = sentence::lemmas(system, &used, &proved);
-    let mut supporting_lemmas = sentence::lemmas(system, &proved, &proved);
-    supporting_lemmas.retain(|lemma| !lemmas.contains(lemma));
     let explanation = Explanation {
         missing_rules: missing.iter().map(|rule| system.rules[*rule].label.clone()).collect(),
         no_error_up_to: (!has_error && !is_trivial).then_some(representative::MAX_SEARCH_SIZE),
@@ -253,7 +248,6 @@ fn explained(
         never_fires: never_fires.into_values().collect(),
         is_trivial,
         lemmas,
-        supporting_lemmas,
         instead: None,
     };
     Ok(Explained { explanation, tree, net })

@@ -2,9 +2,8 @@
 //!
 //! An invariant is stated as a sentence if it has a simple form, and otherwise as a formula. In a formula,
 //! `#(Node in {a, b})` is the number of `Node` components that are in state `a` or `b`. A statement must
-//! never claim more than its family or its views prove.
+//! never claim more than its family proves.
 
-mod lemmas;
 mod nodes;
 mod places;
 mod sums;
@@ -20,7 +19,6 @@ use paramcheck_model::system::System;
 use crate::grammar::{Dropped, movers};
 use crate::pattern::Weighted;
 
-pub(crate) use lemmas::{in_rule, lemmas};
 pub(crate) use places::{length, words};
 pub(crate) use sums::{Sides, Steps};
 pub(crate) use symmetric_group::of_symmetric_group;
@@ -176,5 +174,16 @@ fn enumeration(items: impl Iterator<Item = impl Display>, word: &str) -> String 
     match items.collect_vec().split_last() {
         Some((last, others @ [_, ..])) => format!("{} {word} {last}", others.iter().join(", ")),
         only => only.map(|(item, _)| item.to_string()).unwrap_or_default(),
+    }
+}
+
+/// States that, wherever `rule` is applied, some of its variables are never in the given states at the same
+/// time. Each part has a noun for a variable, and its states.
+pub(crate) fn in_rule(rule: &str, parts: &[(String, String)]) -> String {
+    let Some(((noun, states), others)) = parts.split_last() else { return String::new() };
+    let conditions = others.iter().map(|(noun, states)| format!("{noun} is in {states}")).join(" and ");
+    match others {
+        [] => format!("in rule {rule}, {noun} is never in {states}"),
+        _ => format!("in rule {rule}, while {conditions}, {noun} is not in {states}"),
     }
 }

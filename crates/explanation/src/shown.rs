@@ -7,7 +7,6 @@ use std::rc::Rc;
 
 use itertools::Itertools;
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::pairs::view::View;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::net::Net;
@@ -39,22 +38,17 @@ pub struct Explanation {
     /// Whether no marking of any instance satisfies the error condition, so that the proof needs no
     /// invariant.
     pub is_trivial: bool,
-    /// The statements of the lemmas that the reasons use.
+    /// The statements of the lemmas that the proof assumes.
     pub lemmas: Vec<String>,
-    /// The statements of the other lemmas, which are proved in the same induction. It is empty if `lemmas`
-    /// is.
-    pub supporting_lemmas: Vec<String>,
     /// The kinds of invariants, if this explains a simpler proof than the one that was found first.
     pub instead: Option<String>,
 }
 
-/// The invariants, lemmas and dead transitions that make a goal unreachable.
+/// The invariants and dead transitions that make a goal unreachable.
 #[derive(Clone, Debug)]
 pub struct Reason {
     /// The families of invariants.
     pub sets: Vec<ShownSet>,
-    /// The lemmas, as views that no reachable marking has.
-    pub exclusive: Vec<View>,
     /// The dead transitions that some markings of the goal would enable, as indices into the certificate's
     /// list.
     pub enabled: Vec<usize>,

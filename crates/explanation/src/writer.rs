@@ -6,11 +6,9 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use paramcheck_certificate::data::{Certificate, Proof};
+use paramcheck_certificate::data::Proof;
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::pairs::view::View;
 use paramcheck_model::system::System;
-use paramcheck_nets::instance::net::Marking;
 use paramcheck_nets::instance::term::print_term;
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -55,28 +53,10 @@ pub(crate) struct Writer<'a> {
     /// The example instance, if it is too large to enumerate and therefore not in `instances`.
     pub(crate) large: Option<Instance>,
     pub(crate) dropped: Vec<Dropped>,
-    /// The exclusive views (lemmas) that the current proof uses.
-    pub(crate) pairs: Vec<View>,
     pub(crate) instances: Vec<Instance>,
     /// Further instances, against which the selection is checked.
     pub(crate) checked: Vec<Instance>,
     pub(crate) budget: &'a Budget,
-}
-
-/// The exclusive views that the proof of the error condition uses.
-pub(crate) fn used_views(system: &System, certificate: &Certificate) -> Option<Vec<View>> {
-    let used = certificate.pairs.iter().flat_map(|pairs| &pairs.exclusive).filter(|view| view.used);
-    let (mut used, mut table): (Vec<_>, &[_]) = (used.collect(), &[]);
-    for case in &certificate.cases {
-        table = case.pairs.as_ref().map_or(table, |pairs| &pairs.exclusive);
-        for &at in &case.views {
-            let view = table.get(at)?;
-            if !used.contains(&view) {
-                used.push(view);
-            }
-        }
-    }
-    used.into_iter().map(|view| View::resolve(system, view)).collect()
 }
 
 impl Writer<'_> {
@@ -90,7 +70,7 @@ impl Writer<'_> {
         dead_count: usize,
     ) -> Result<Found, NotExplained> {
         let (system, budget) = (self.system, self.budget);
-        let (dropped, pairs) = (&self.dropped[..dead_count], &self.pairs);
+        let dropped = &self.dropped[..dead_count];
         let mut grammar = Grammar::empty(system);
         for &(proof, assumed) in proofs {
             let dropped = dropped.get(..assumed).ok_or(NotExplained::Foreign)?;
@@ -104,9 +84,7 @@ impl Writer<'_> {
                 Found { grammar, cases, choice, is_sufficient: None, added: Vec::new(), covered: Vec::new() };
             return self.widened(found, goal, dead_count);
         };
-        let others: Vec<_> = (dropped.iter().map(|dead| large::enabling(net, dead)))
-            .chain(pairs.iter().map(|pair| large::occurrences(system, tree, net, pair)))
-            .collect();
+        let others: Vec<_> = dropped.iter().map(|dead| large::enabling(net, dead)).collect();
         let large = LargeInstance { system, grammar: &grammar, tree, net, others: &others, budget };
         let found = match large.markings(goal) {
             Err(NotExplained::Stopped(stop)) => return Err(NotExplained::Stopped(stop)),
@@ -200,47 +178,24 @@ impl Writer<'_> {
         Ok(None)
     }
 
-    /// The markings that each dead transition and each lemma excludes.
+    /// The markings that each dead transition excludes.
     fn others(&self, cases: &[Case], dead_count: usize) -> Vec<Excluded> {
-        let (dropped, pairs) = (&self.dropped[..dead_count], &self.pairs);
-        let per_marking = |holds: &dyn Fn(&Case, &Marking) -> bool| -> Excluded {
-            let of_case = |case: &Case| case.errors.iter().map(|marking| holds(case, marking)).collect();
-            cases.iter().map(of_case).collect()
-        };
-        let enabled =
-            dropped.iter().map(|dead| per_marking(&|case, marking| goal::enables(&case.net, marking, dead)));
-        let excluded = pairs.iter().map(|pair| {
-            let of_case = |case: &Case| {
-                let all = large::occurrences(self.system, &case.tree, &case.net, pair);
-                case.errors.iter().map(|marking| large::is_any_marked(&all, marking)).collect()
-            };
-            cases.iter().map(of_case).collect()
-        });
-        enabled.chain(excluded).collect()
+        let of_case =
+            |case: &Case, dead| case.errors.iter().map(|own| goal::enables(&case.net, own, dead)).collect();
+        self.dropped[..dead_count]
+            .iter()
+            .map(|dead| cases.iter().map(|case| of_case(case, dead)).collect())
+            .collect()
     }
 
     /// Describes the selection that excludes the goal.
-    pub(crate) fn reason(
-        &self,
-        goal: Goal<'_>,
-        found: Found,
-        dead_count: usize,
-    ) -> Result<Reason, NotExplained> {
+    pub(crate) fn reason(&self, goal: Goal<'_>, found: Found) -> Result<Reason, NotExplained> {
         let Found { grammar, cases, choice, is_sufficient, .. } = found;
-        let (dropped, pairs) = (&self.dropped[..dead_count], &self.pairs);
         let first = cases.first().ok_or(NotExplained::TooLarge)?;
         let sets = self.sets(&Rc::new(grammar), &cases, choice.families);
-        let (mut enabled, mut exclusive) = (Vec::new(), Vec::new());
-        for reason in choice.reasons {
-            match reason.checked_sub(dropped.len()) {
-                None => enabled.push(reason),
-                Some(pair) => exclusive.extend(pairs.get(pair).cloned()),
-            }
-        }
         Ok(Reason {
             sets,
-            exclusive,
-            enabled,
+            enabled: choice.reasons,
             is_sufficient,
             open: if matches!(goal, Goal::Anything) { 0 } else { choice.open },
             error_count: self.large.is_none().then_some(first.errors.len()),

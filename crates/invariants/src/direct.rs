@@ -16,25 +16,22 @@
 //! learned by earlier ones. An error condition with many disjuncts is split into [`cases`].
 //!
 //! For the paper's method alone, read [`grammar`], [`error`], [`frame`], [`sets`], [`fixpoint`],
-//! [`derivation`], [`refute`] and [`certify`]. Quantified interactions, exclusive views and structural
+//! [`derivation`], [`refute`] and [`certify`]. Quantified interactions and structural
 //! formulas are added through the trait in [`extension`] and combined in [`extensions`]. The effect of
 //! quantified interactions on invariants is in `sets/quantified_interaction.rs` and
 //! `refute/quantified_interaction.rs`.
 
-mod by_pairs;
 mod cases;
 mod certify;
 mod dead;
 mod derivation;
 mod engine;
 mod error;
-mod exclusive;
 mod extension;
 mod extensions;
 mod fixpoint;
 mod frame;
 mod grammar;
-mod lemmas;
 mod level;
 pub mod live;
 mod memory;
@@ -50,33 +47,27 @@ mod structure;
 mod summaries;
 mod unobserved;
 
-use std::rc::Rc;
-
 use itertools::Itertools;
-use rustc_hash::FxHashMap;
 
 use crate::firing::InteractionFiring;
 use crate::kind::InvariantKind;
 use crate::outcome::{self, BoundedExplorer, Halt};
-use crate::pairs::{Precision, view::View};
 use crate::strategy::{CheckResult, InvariantChoice, Prover, SHALLOW_STATES, Subject, THOROUGH_STATES, run};
 use crate::summary::Plan;
 use paramcheck_certificate::data::{self, Certificate, Proof};
 use paramcheck_model::error::{ErrorFormula, NamedError};
-use paramcheck_model::tree::{RewritingTree, TreeMarking};
 use paramcheck_nets::instance::marking;
 use paramcheck_nets::instance::unfold::NotUnfolded;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use cases::Case;
+use dead::DeadInteractions;
 use derivation::Derivation;
 use error::ErrorAutomaton;
-use exclusive::Recognizer;
 use extensions::Extensions;
 use fixpoint::Fixpoint;
 use frame::Frame;
 use grammar::SymbolId;
-use lemmas::Lemmas;
 use readiness::Readiness;
 use refute::Uniform;
 use sets::{Interned, SetState, Sets};
@@ -126,8 +117,7 @@ impl Direct<'_> {
                 let kinds =
                     evidence.proofs().flat_map(|proof| &proof.sets).filter_map(|set| set.kind.parse().ok());
                 let invariants = InvariantKind::sorted(kinds);
-                let exclusive = evidence.tables().map(|table| table.exclusive.len()).sum();
-                Outcome::Proved { invariants, dropped: evidence.dropped.len(), exclusive, evidence }
+                Outcome::Proved { invariants, dropped: evidence.dropped.len(), evidence }
             }
             Ok(None) => findings.without_proof(firings(session.dropped)),
             Err(stop) => findings.unfinished(stop.into(), firings(session.dropped)),
@@ -183,10 +173,6 @@ struct Session<'e, 'a> {
     /// The proved cases, each with its position.
     proved: Vec<(usize, data::Case)>,
     dropped: Vec<(InteractionFiring, Proof)>,
-    /// The exclusive views that were found so far.
-    tables: FxHashMap<Precision, Rc<[View]>>,
-    /// The views that support the proofs for dropped interactions.
-    supports: Vec<certify::Support>,
 }
 
 impl<'e, 'a> Session<'e, 'a> {
@@ -200,7 +186,7 @@ impl<'e, 'a> Session<'e, 'a> {
             budget,
             interned: Interned::default(),
             learned: vec![],
-            known: Lemmas::default(),
+            dead: DeadInteractions::default(),
             spent: 0,
             prefers_uniform: false,
         };
@@ -209,26 +195,14 @@ impl<'e, 'a> Session<'e, 'a> {
             let query = learner.query(None, ErrorAutomaton::new(&formula)?);
             open.push(Case::new(position, formula, query));
         }
-        Ok(Session {
-            learner,
-            open,
-            proved: vec![],
-            dropped: vec![],
-            tables: FxHashMap::default(),
-            supports: vec![],
-        })
+        Ok(Session { learner, open, proved: vec![], dropped: vec![] })
     }
 
-    /// Builds the certificate from the `proof` that [`Prover::check_subject`] or one of its variants returned for the
-    /// error.
-    fn certificate(mut self, error: &NamedError, proof: Proof) -> Box<Certificate> {
-        let pairs = self.open.pop().and_then(|whole| whole.pairs);
-        let mut certificate =
-            certify::certificate(self.learner.engine.system, error, &self.dropped, pairs, proof);
-        certificate.cases = cases::listed(self.proved);
-        for support in self.supports {
-            support.add_to(&mut certificate);
-        }
+    /// Builds the certificate from the `proof` that [`Prover::check_subject`] returned for the error.
+    fn certificate(self, error: &NamedError, proof: Proof) -> Box<Certificate> {
+        let mut certificate = certify::certificate(self.learner.engine.system, error, &self.dropped, proof);
+        certificate.cases =
+            self.proved.into_iter().sorted_by_key(|(position, _)| *position).map(|(_, case)| case).collect();
         Box::new(certificate)
     }
 }
@@ -269,7 +243,7 @@ impl Prover for Session<'_, '_> {
     }
 
     fn drop_dead(&mut self, firing: InteractionFiring, proof: Proof) {
-        self.learner.known.dead.insert(&firing);
+        self.learner.dead.insert(&firing);
         if self.learner.engine.system.rules[firing.rule].interactions[firing.interaction].is_quantified() {
             // Dropping a choice invalidates the summaries computed so far.
             self.learner.learned.clear();
@@ -282,25 +256,6 @@ impl Prover for Session<'_, '_> {
         for case in &mut self.open {
             case.is_stale = true;
         }
-    }
-
-    fn check_with_pairs(
-        &mut self,
-        precision: Precision,
-        kinds: &[InvariantKind],
-        effort: u64,
-        known: Option<&(RewritingTree, TreeMarking)>,
-    ) -> Result<CheckResult<Proof>, Stop> {
-        self.by_pairs(precision, kinds, effort, known)
-    }
-
-    fn check_in_rounds(
-        &mut self,
-        suspects: Vec<InteractionFiring>,
-        kinds: &[InvariantKind],
-        effort: u64,
-    ) -> Result<CheckResult<Proof>, Stop> {
-        self.in_rounds(suspects, kinds, effort)
     }
 }
 
@@ -321,13 +276,13 @@ enum WithoutSets {
 /// A learned automaton state, independent of the fixpoint in which it was learned.
 type Learned = (SymbolId, SetState);
 
-/// The invariants learned so far, and the lemmas that later queries may assume.
+/// The invariants learned so far, and the interactions that later queries may ignore.
 struct Learner<'e, 'a> {
     engine: &'e Direct<'a>,
     budget: &'e Budget,
     interned: Interned<'e>,
     learned: Vec<Learned>,
-    known: Lemmas,
+    dead: DeadInteractions,
     /// The total number of joins in all queries so far.
     spent: u64,
     /// Whether to learn uniform sets when possible; see [`Learner::restart`].
@@ -335,16 +290,15 @@ struct Learner<'e, 'a> {
 }
 
 impl<'e> Learner<'e, '_> {
-    /// Creates a query about a firing or about the error, under the current lemmas.
+    /// Creates a query about a firing or about the error, without the dead interactions.
     fn query<'q>(&self, firing: Option<&'q InteractionFiring>, error: ErrorAutomaton) -> Query<'q>
     where
         'e: 'q,
     {
-        let views = Recognizer::new(Rc::clone(&self.known.exclusive));
         let structure = Structure::new(self.engine, error.structures(), self.budget);
         // Planning quantified interactions may exhaust the budget, so it is left to `settle`.
-        let extensions = Extensions { views, readiness: None, structure };
-        let frame = Frame::new(self.engine, self.known.clone(), firing, error, extensions);
+        let extensions = Extensions { readiness: None, structure };
+        let frame = Frame::new(self.engine, self.dead.clone(), firing, error, extensions);
         Query { frame, without_sets: WithoutSets::Beyond(0) }
     }
 
@@ -361,9 +315,9 @@ impl<'e> Learner<'e, '_> {
     {
         // Many small queries could otherwise run without ever checking the budget.
         self.budget.check()?;
-        let Frame { extension, error, suspect, known, .. } = &mut query.frame;
+        let Frame { extension, error, suspect, dead, .. } = &mut query.frame;
         if extension.readiness.is_none() {
-            extension.readiness = Readiness::new(self.engine, error, *suspect, &known.dead, self.budget)?;
+            extension.readiness = Readiness::new(self.engine, error, *suspect, dead, self.budget)?;
         }
         let mut sets = self.sets(kinds)?;
         let mut left = effort;
@@ -451,10 +405,13 @@ impl<'e> Learner<'e, '_> {
             let uniform =
                 [Some(Uniform::ByType), Some(Uniform::ByAtom)].into_iter().filter(|_| self.prefers_uniform);
             for (uniform, &kind) in uniform.chain([None]).cartesian_product(kinds) {
-                let (dead, budget) = (&self.known.dead, self.budget);
+                let (dead, budget) = (&self.dead, self.budget);
                 let found = match uniform {
                     Some(uniform) => {
                         refute::find_uniform(&derivation.tree, net, uniform, dead, kind, &marked, budget)?
+                    }
+                    None if self.engine.has_large_weights && kind.is_weighted() => {
+                        refute::scaled::find(net, kind.cap(), &marked, budget)?
                     }
                     None => instance.refute(&joins, dead, kind, &marked, budget)?,
                 };
@@ -540,11 +497,10 @@ impl<'e> Learner<'e, '_> {
     fn sets(&mut self, kinds: &[InvariantKind]) -> Result<Sets<'e>, Stop> {
         let Direct { system, grammar, .. } = self.engine;
         if self.interned.summaries.is_none() {
-            let plan = Plan::of_steps(system, self.known.dead.all(), self.budget)?;
+            let plan = Plan::of_steps(system, self.dead.all(), self.budget)?;
             self.interned.summaries = plan.map(|plan| Summaries::new(grammar, plan));
         }
-        let mut sets =
-            Sets::new(system, grammar, self.known.dead.clone(), std::mem::take(&mut self.interned));
+        let mut sets = Sets::new(system, grammar, self.dead.clone(), std::mem::take(&mut self.interned));
         for (symbol, state) in &self.learned {
             self.budget.check()?;
             if kinds.contains(&state.kind) {

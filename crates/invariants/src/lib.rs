@@ -6,7 +6,6 @@
 //!
 //! - [`kind`]: the kinds of structural invariants.
 //! - [`direct`]: the engine. [`direct::live`] proves liveness properties with invariants and ranking functions.
-//! - [`pairs`]: lemmas about mutually exclusive states.
 //! - [`mod@strategy`]: the table of attempts that every engine follows.
 //! - [`outcome`], [`record`]: the results of an engine.
 //! - [`summary`]: the contribution of a subtree to quantified interactions.
@@ -43,7 +42,6 @@ mod intern;
 pub mod kind;
 mod meter;
 pub mod outcome;
-pub mod pairs;
 pub mod record;
 pub mod strategy;
 pub mod summary;

@@ -9,6 +9,7 @@
 
 use crate::firing::{Alive, InteractionFiring};
 use crate::kind::InvariantKind;
+use paramcheck_logic::proof::Depth;
 use paramcheck_model::tree::{RewritingTree, TreeMarking};
 use paramcheck_text::limits::Stop;
 
@@ -21,8 +22,6 @@ pub enum Outcome<P> {
         invariants: Vec<InvariantKind>,
         /// The number of dropped interactions.
         dropped: usize,
-        /// The number of exclusive views that the proof depends on.
-        exclusive: usize,
         /// The evidence.
         evidence: P,
     },
@@ -35,8 +34,6 @@ pub enum Outcome<P> {
         marking: TreeMarking,
         /// The kinds of invariants that the marking satisfies, cheapest first.
         kinds: Vec<InvariantKind>,
-        /// Whether the search excluded the markings that contain an exclusive view.
-        exclusive: bool,
         /// The dropped interactions.
         dropped: Vec<InteractionFiring>,
     },
@@ -144,7 +141,7 @@ impl From<Stop> for Halt {
 }
 
 /// Explores concrete instances while an engine works on all sizes. Its findings save time but are never part
-/// of a proof. The default methods find nothing.
+/// of the engine's proof. The default methods find nothing.
 pub trait BoundedExplorer {
     /// Whether the instance of `tree` reaches the error within about `states` explored states, in which case
     /// no proof exists. `marking` is the potential counterexample.
@@ -154,6 +151,11 @@ pub trait BoundedExplorer {
 
     /// Whether some small instance reaches the error within `states` explored states.
     fn finds(&mut self, _states: usize) -> bool {
+        false
+    }
+
+    /// Whether the clause engine proves the property, in which case the caller has a proof of its own.
+    fn proves(&mut self, _depth: Depth) -> bool {
         false
     }
 

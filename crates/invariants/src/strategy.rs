@@ -5,17 +5,17 @@
 //!
 //! The order is based on three observations. A problem that is hard for one set of kinds is often easy for
 //! another, so all sets get a little effort before any gets much. The error may well be reachable in a small
-//! instance, so some instances are explored before a proof gets more effort. Dead interactions, weighted
-//! kinds and pairs are the most expensive and the least often needed, so they come last. With quantified
-//! interactions, however, pairs prove most of the properties that traps and mutexes leave open, so they get a
-//! little effort directly after these.
+//! instance, so some instances are explored before a proof gets more effort. Dead interactions and weighted
+//! kinds are the most expensive and the least often needed, so they come last. With quantified interactions,
+//! clauses prove most of the properties that traps and mutexes leave open, so they are tried early.
 
 mod run;
 
 pub use run::{CheckResult, Findings, Prover, Subject, run};
 
+use paramcheck_logic::proof::Depth;
+
 use crate::kind::InvariantKind;
-use crate::pairs::Precision;
 
 /// The number of states to explore in small instances, or in the instance of a potential counterexample,
 /// before a proof gets more effort than [`MAX_TRY`].
@@ -34,10 +34,6 @@ const MAX_SECOND: u64 = 2_000_000;
 /// The maximum number of joins for a query with the last-resort kinds.
 const MAX_LAST: u64 = 2_000_000;
 
-/// The maximum number of joins for pairs before dead-interaction analysis, in a system with quantified
-/// interactions.
-const MAX_PAIRS: u64 = 10_000_000;
-
 /// The invariants that a proof may use.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InvariantChoice {
@@ -49,15 +45,14 @@ pub struct InvariantChoice {
     /// Kinds that are added to the last stage when everything else has failed. Only the direct engine
     /// supports them.
     pub last_resort: Vec<InvariantKind>,
-    /// Whether to also use lemmas about mutually exclusive states ([pairs](crate::pairs)). Only the direct
-    /// engine supports them.
-    pub exclusive: bool,
+    /// Whether the clause engine may prove the property, or lemmas for it. The caller runs that engine.
+    pub clauses: bool,
 }
 
 impl Default for InvariantChoice {
     /// Tries the cheapest invariants first: traps; siphons; mutexes; traps and mutexes; these with siphons
     /// and at-most-one sets; all kinds up to bound 2 with parity. Then come dead interactions, and finally
-    /// weighted sets and lemmas.
+    /// weighted sets and clauses.
     fn default() -> Self {
         Self::up_to(2)
     }
@@ -79,17 +74,17 @@ impl InvariantChoice {
             ],
             dead_interactions: true,
             last_resort: vec![Kind::LINEAR, Kind::Modulo(3)],
-            exclusive: true,
+            clauses: true,
         }
     }
 
-    /// Uses exactly these kinds in one stage, without dead-interaction analysis or lemmas.
+    /// Uses exactly these kinds in one stage, without dead-interaction analysis or clauses.
     pub fn only(kinds: impl IntoIterator<Item = InvariantKind>) -> Self {
         InvariantChoice {
             stages: vec![InvariantKind::sorted(kinds)],
             dead_interactions: false,
             last_resort: Vec::new(),
-            exclusive: false,
+            clauses: false,
         }
     }
 
@@ -101,18 +96,15 @@ impl InvariantChoice {
     /// Returns the table for an engine that supports effort limits and all kinds.
     pub(crate) fn attempts(&self, has_quantified_interactions: bool) -> Vec<Attempt> {
         let Some(all) = self.stages.last().cloned() else { return Vec::new() };
-        let mut table = Vec::new();
+        let (mut table, is_early) = (Vec::new(), self.clauses && has_quantified_interactions);
         for kinds in self.stages.iter().cloned() {
             table.push(Attempt::Try { kinds: kinds.clone(), effort: MAX_TRY });
             table.push(Attempt::Explore { states: SHALLOW_STATES });
             table.push(Attempt::Prove { kinds: kinds.clone(), effort: MAX_FIRST });
-            if self.exclusive
-                && has_quantified_interactions
-                && kinds == [InvariantKind::TRAP, InvariantKind::MUTEX]
-            {
-                table.extend(pairs(&[Precision::Order, Precision::Relations], &kinds, MAX_FIRST));
-            }
+            let is_next = is_early && kinds == [InvariantKind::TRAP, InvariantKind::MUTEX];
+            table.extend(is_next.then_some(Attempt::Clauses(Depth::Quick)));
         }
+        table.extend(is_early.then_some(Attempt::Clauses(Depth::Full)));
         for kinds in self.stages.iter().cloned() {
             table.push(Attempt::Prove { kinds, effort: MAX_SECOND });
         }
@@ -123,30 +115,18 @@ impl InvariantChoice {
         let with_weights = InvariantKind::sorted(all.iter().chain(&self.last_resort).copied());
         if self.dead_interactions {
             table.push(Attempt::Confirm { states: THOROUGH_STATES });
-            // Components with many states have hundreds of suspect choices, so even a large table is cheaper.
-            if self.exclusive && has_quantified_interactions {
-                table.extend(pairs(&Precision::ALL, &with_weights, MAX_PAIRS));
-            }
             table.push(Attempt::DropDead { kinds: all.clone(), effort: MAX_FIRST });
             table.push(Attempt::Explore { states: THOROUGH_STATES });
             table.push(Attempt::DropDead { kinds: all.clone(), effort: u64::MAX });
         }
-        // As a last resort, pairs get limited effort. Otherwise they were requested explicitly, and have no
-        // limit.
-        let mut effort = u64::MAX;
         if !self.last_resort.is_empty() {
-            effort = MAX_LAST;
-            table.push(Attempt::LastResort { kinds: with_weights.clone(), effort });
-        }
-        if self.exclusive {
-            table.extend(pairs(&Precision::ALL, &with_weights, effort));
-            table.extend(self.dead_interactions.then_some(Attempt::Rounds { kinds: with_weights, effort }));
+            table.push(Attempt::LastResort { kinds: with_weights, effort: MAX_LAST });
         }
         table
     }
 
     /// Returns the table for an engine that decides formulas. Such an engine has no effort limits, and no
-    /// formulas for weighted kinds or pairs.
+    /// formulas for weighted kinds or clauses.
     pub fn attempts_by_formulas(&self) -> Vec<Attempt> {
         let Some(all) = self.stages.last().cloned() else { return Vec::new() };
         let effort = u64::MAX;
@@ -154,10 +134,6 @@ impl InvariantChoice {
         let dead = self.dead_interactions.then_some(Attempt::DropDead { kinds: all, effort });
         std::iter::once(Attempt::NoInvariant).chain(stages).chain(dead).collect()
     }
-}
-
-fn pairs(precisions: &[Precision], kinds: &[InvariantKind], effort: u64) -> Vec<Attempt> {
-    precisions.iter().map(|&precision| Attempt::Pairs { precision, kinds: kinds.to_vec(), effort }).collect()
 }
 
 /// One row of the table. *Effort* is measured in joins of the direct engine.
@@ -213,24 +189,8 @@ pub enum Attempt {
         /// The effort.
         effort: u64,
     },
-    /// Tries a proof that rules out the markings with an exclusive view. Uses no sets if the last resort
-    /// exceeded its effort limit.
-    Pairs {
-        /// The precision of the views.
-        precision: Precision,
-        /// The kinds.
-        kinds: Vec<InvariantKind>,
-        /// The effort.
-        effort: u64,
-    },
-    /// Drops the interactions that pairs and sets together prove dead, recomputes both, and retries the
-    /// proof, until nothing changes. Omits sets under the same condition as [`Attempt::Pairs`].
-    Rounds {
-        /// The kinds.
-        kinds: Vec<InvariantKind>,
-        /// The effort.
-        effort: u64,
-    },
+    /// Lets the clause engine try to prove the property by itself.
+    Clauses(Depth),
 }
 
 #[cfg(test)]

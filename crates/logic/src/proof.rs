@@ -32,3 +32,12 @@ pub enum Cases {
     /// The values of an atom: the witnesses of a witness variable, or the targets of a reference.
     Values(Atom),
 }
+
+/// The extent of a search for a proof.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Depth {
+    /// Only the first attempts, with little work.
+    Quick,
+    /// All attempts.
+    Full,
+}

@@ -41,6 +41,7 @@ pub const EXTENSIONS: [&str; 2] = ["rws", "rs"];
 pub mod component;
 pub mod error;
 pub mod history;
+pub mod lemma;
 pub mod live;
 pub mod lower;
 pub mod phases;

@@ -31,20 +31,21 @@ use rules::{Move, Rewritten};
 /// The maximum number of transitions on a port that combines several.
 const MAX_COMBINATIONS: usize = 2_000;
 
-/// A system and an error condition, as a protocol.
+/// A system and some error conditions, as a protocol.
 pub struct Embedding {
     /// The protocol.
     pub protocol: Protocol,
-    /// The error condition.
-    pub error: Expr,
-    /// Whether the protocol has other components or variables than the system.
-    pub is_regrouped: bool,
+    /// The error conditions; `None` for one that has no counterpart. The first has one.
+    pub errors: Vec<Option<Expr>>,
+    /// Sentences that explain the components and the variables that the system does not have.
+    pub notes: Vec<String>,
 }
 
-/// Embeds a system. Returns `None` if its error condition has no counterpart.
-pub fn embed(system: &System, error: &ErrorFormula) -> Option<Embedding> {
-    let regrouped = Layout::regrouped(system).and_then(|layout| Builder::build(system, &layout, error));
-    regrouped.or_else(|| Builder::build(system, &Layout::unchanged(system), error))
+/// Embeds a system. The protocol depends only on it and on the first of `errors`. Returns `None` if it would be too
+/// large.
+pub fn embed(system: &System, errors: &[&ErrorFormula]) -> Option<Embedding> {
+    let regrouped = Layout::regrouped(system).and_then(|layout| Builder::build(system, &layout, errors));
+    regrouped.or_else(|| Builder::build(system, &Layout::unchanged(system), errors))
 }
 
 /// A variable that holds a state, or one digit of its number.
@@ -87,7 +88,7 @@ fn named(local: &Local) -> Expr {
 }
 
 impl<'a> Builder<'a> {
-    fn build(system: &'a System, layout: &'a Layout, error: &ErrorFormula) -> Option<Embedding> {
+    fn build(system: &'a System, layout: &'a Layout, errors: &[&ErrorFormula]) -> Option<Embedding> {
         let mut own = Builder { system, layout, variables: IndexVec::new(), digits: IndexVec::new() };
         let symbols = own.declare_variables();
         let Rewritten { architecture, ports, starts, links } = rules::rewrite(system, layout)?;
@@ -126,7 +127,26 @@ impl<'a> Builder<'a> {
             names: Default::default(),
             architecture: Arc::new(architecture),
         };
-        Some(Embedding { protocol, error: own.error(error)?, is_regrouped: layout.is_regrouped })
+        let errors = errors.iter().map(|error| own.error(error)).collect_vec();
+        let notes = system.types.indices().filter_map(|ty| own.note(&protocol.architecture, ty)).collect();
+        errors.first()?.is_some().then_some(Embedding { protocol, errors, notes })
+    }
+
+    /// Says where the state of a type is, unless it is in `state`.
+    fn note(&self, architecture: &System, ty: TypeId) -> Option<String> {
+        let (Home { host, is_shared, is_alone }, name) = (self.layout.homes[ty], &self.system.types[ty].name);
+        let variables = self.digits[ty].iter().map(|digit| &self.variables[digit.variable]);
+        Some(match variables.collect_vec()[..] {
+            [high, Variable { name: low, ty: Type { domain: Domain::Range { high: last, .. }, .. }, .. }] => {
+                format!("state number {} * {} + {low} of {name}, counted from 0", last + 1, high.name)
+            }
+            _ if is_shared => format!("{name} is the state of the only {name}"),
+            _ if is_alone => return None,
+            _ => format!(
+                "x.{name} is the state of the {name} in the group x of type {}",
+                architecture.types[host].name
+            ),
+        })
     }
 
     /// Declares the variables, and returns the names of their values.
@@ -136,23 +156,27 @@ impl<'a> Builder<'a> {
             let Home { host, is_shared, is_alone } = self.layout.homes[id];
             let name = if is_alone && !is_shared { "state" } else { &ty.name };
             let numbers = 0..ty.states.len() as i64;
-            let digits: Vec<(String, Type, IndexVec<StateId, i64>)> = match ty.states.len().div_ceil(MAX_VALUES) {
-                blocks if blocks > 1 && self.layout.is_regrouped => {
-                    let length = ty.states.len().div_ceil(blocks) as i64;
-                    let high = numbers.clone().map(|number| number / length).collect();
-                    let low = numbers.map(|number| number % length).collect();
-                    vec![
-                        (format!("{name}_block"), Type::range(0, blocks as i64 - 1), high),
-                        (format!("{name}_offset"), Type::range(0, length - 1), low),
-                    ]
-                }
-                _ => {
-                    let values: IndexVec<_, _> =
-                        ty.states.iter().map(|state| symbols.insert_full(state.name.as_str()).0 as i64).collect();
-                    let domain = Domain::Enumeration(values.iter().copied().sorted().collect());
-                    vec![(name.to_owned(), domain.into(), values)]
-                }
-            };
+            let digits: Vec<(String, Type, IndexVec<StateId, i64>)> =
+                match ty.states.len().div_ceil(MAX_VALUES) {
+                    blocks if blocks > 1 && self.layout.is_regrouped => {
+                        let length = ty.states.len().div_ceil(blocks) as i64;
+                        let high = numbers.clone().map(|number| number / length).collect();
+                        let low = numbers.map(|number| number % length).collect();
+                        vec![
+                            (format!("{name}_block"), Type::range(0, blocks as i64 - 1), high),
+                            (format!("{name}_offset"), Type::range(0, length - 1), low),
+                        ]
+                    }
+                    _ => {
+                        let values: IndexVec<_, _> = ty
+                            .states
+                            .iter()
+                            .map(|state| symbols.insert_full(state.name.as_str()).0 as i64)
+                            .collect();
+                        let domain = Domain::Enumeration(values.iter().copied().sorted().collect());
+                        vec![(name.to_owned(), domain.into(), values)]
+                    }
+                };
             let declare = |(name, ty, values): (String, Type, IndexVec<StateId, i64>)| {
                 let initial = one_of(&values, &self.layout.initial[id]);
                 let (owner, span) = ((!is_shared).then_some(host), Span::default());
@@ -174,7 +198,9 @@ impl<'a> Builder<'a> {
         let own = self.system.types[ty].transitions.iter().filter(|transition| transition.port == port);
         let pairs = own.map(|transition| (transition.to, transition.from)).sorted().collect_vec();
         let groups = pairs.chunk_by(|first, second| first.0 == second.0);
-        groups.map(|group| Edges { ty, from: group.iter().map(|pair| pair.1).collect(), to: group[0].0 }).collect()
+        groups
+            .map(|group| Edges { ty, from: group.iter().map(|pair| pair.1).collect(), to: group[0].0 })
+            .collect()
     }
 
     fn place(&self, digit: &Digit, host: &Local) -> Place {
@@ -194,8 +220,10 @@ impl<'a> Builder<'a> {
             let [read, value] = sides.map(|side| self.typed(digit, side));
             compare(Comparison::Equal, read, value)
         };
-        let (last, others) = self.digits[ty].split_last().unwrap_or_else(|| unreachable!("a type has a variable"));
-        let is_alike = |x: &StateId, y: &StateId| others.iter().all(|digit| digit.values[*x] == digit.values[*y]);
+        let (last, others) =
+            self.digits[ty].split_last().unwrap_or_else(|| unreachable!("a type has a variable"));
+        let is_alike =
+            |x: &StateId, y: &StateId| others.iter().all(|digit| digit.values[*x] == digit.values[*y]);
         let block = |block: &[StateId]| {
             let inside = condition(ExprKind::Or(block.iter().map(|state| is(last, *state)).collect()));
             condition(ExprKind::And(others.iter().map(|digit| is(digit, block[0])).chain([inside]).collect()))

@@ -68,7 +68,7 @@ pub enum Suggestion {
     PortPerPartner(SharedPort),
     /// Use the default invariants, which include kinds that were not tried.
     DefaultInvariants,
-    /// Use these kinds, with dead interactions and lemmas. The list has every kind that was tried and, for
+    /// Use these kinds, with dead interactions and clauses. The list has every kind that was tried and, for
     /// each potential counterexample, a kind that excludes it.
     Invariants(Vec<InvariantKind>),
     /// Search the instance of the potential counterexample with this state limit.
@@ -178,7 +178,7 @@ impl Query<'_> {
         let (given, default) = (&options.invariants, InvariantChoice::default());
 
         let in_use = with_last_resort(given);
-        let lacks_means = !given.dead_interactions || !given.exclusive && !unknown.exclusive;
+        let lacks_means = !given.dead_interactions || !given.clauses && !unknown.clauses;
         if !lacks_means && found.len() <= unknown.others.len() {
             return Ok((None, is_beyond_sets));
         }
@@ -186,7 +186,7 @@ impl Query<'_> {
         let by_default = with_last_resort(&default);
         let is_more = by_default.iter().any(|kind| !in_use.contains(kind))
             || default.dead_interactions && !given.dead_interactions
-            || default.exclusive && !given.exclusive;
+            || default.clauses && !given.clauses;
         let kinds = || unknown.tried.iter().chain(&given.last_resort).chain(&found).copied();
         if is_more && kinds().all(|kind| by_default.contains(&kind)) {
             return Ok((Some(Suggestion::DefaultInvariants), false));

@@ -1,8 +1,10 @@
 //! Bounded exploration of concrete instances for one property. It guides the engines and checks whether their
 //! potential counterexamples are reachable.
 
+use paramcheck_clauses::Depth;
 use paramcheck_explore::breadth_first::End;
 use paramcheck_explore::result::Limits;
+use paramcheck_interface::Bug;
 use paramcheck_invariants::firing::{Alive, Choice, InteractionFiring};
 use paramcheck_invariants::outcome::BoundedExplorer;
 use paramcheck_invariants::strategy::SHALLOW_STATES;
@@ -18,9 +20,9 @@ use paramcheck_nets::sweep::{ReachedError, Sweep};
 use paramcheck_nets::system::Reach;
 use paramcheck_nets::system::search::{Reduction, Until, explore_net, find_directed, reachable};
 use paramcheck_nets::system::trace::Trace;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::limits::{Budget, Phase, Stop};
 
-use super::{Explored, PotentialCounterexample};
+use super::{ClauseProof, Explored, PotentialCounterexample, clauses};
 
 /// The maximum number of markings visited to find the interactions that fire.
 const ALIVE_STATES: usize = 20_000;
@@ -43,13 +45,26 @@ pub(super) struct Explorer<'a> {
     budget: &'a Budget,
     /// An instance that reaches the error, once one was found.
     pub(super) reached: Option<Box<ReachedError>>,
+    /// The result of the clause engine, which has been run to this depth.
+    pub(super) by_clauses: Result<Option<ClauseProof>, Bug>,
+    depth: Option<Depth>,
     /// The last instance explored without reaching the error, and whether its exploration was exhaustive.
     last: Option<(RewritingTree, bool)>,
 }
 
 impl<'a> Explorer<'a> {
     pub(super) fn new(system: &'a System, error: &'a NamedError, threads: usize, budget: &'a Budget) -> Self {
-        Explorer { system, error, threads, is_known_safe: &|_| false, budget, reached: None, last: None }
+        Explorer {
+            system,
+            error,
+            threads,
+            is_known_safe: &|_| false,
+            budget,
+            reached: None,
+            by_clauses: Ok(None),
+            depth: None,
+            last: None,
+        }
     }
 
     /// Checks whether the instance of `tree` reaches the error, visiting at most `max_states` states per
@@ -216,6 +231,15 @@ impl BoundedExplorer for Explorer<'_> {
         self.reached.is_some()
     }
 
+    fn proves(&mut self, depth: Depth) -> bool {
+        if self.reached.is_none() && matches!(self.by_clauses, Ok(None)) && self.depth < Some(depth) {
+            self.budget.progress.enter(Phase::Proving);
+            (self.by_clauses, self.depth) =
+                (clauses::prove(self.system, self.error, depth, self.budget), Some(depth));
+        }
+        !matches!(self.by_clauses, Ok(None))
+    }
+
     fn alive(&mut self) -> Alive {
         let mut alive = Alive::default();
         let mut left = ALIVE_STATES;
@@ -225,6 +249,22 @@ impl BoundedExplorer for Explorer<'_> {
             left > 0
         });
         alive
+    }
+}
+
+/// An explorer that only records which interactions fire. Small instances are already known not to reach the
+/// error.
+pub(super) struct SeesFirings<'a>(Explorer<'a>);
+
+impl<'a> SeesFirings<'a> {
+    pub(super) fn new(system: &'a System, error: &'a NamedError, budget: &'a Budget) -> Self {
+        SeesFirings(Explorer::new(system, error, 1, budget))
+    }
+}
+
+impl BoundedExplorer for SeesFirings<'_> {
+    fn alive(&mut self) -> Alive {
+        self.0.alive()
     }
 }
 

@@ -37,6 +37,7 @@
 
 pub mod advice;
 mod bounded_exploration;
+mod clauses;
 pub mod crosscheck;
 pub mod export;
 mod finding;
@@ -55,12 +56,13 @@ mod tuning;
 mod vacuity;
 pub mod verifiers;
 
+pub use clauses::ClauseProof;
 pub use finding::{Finding, Proof, Rechecked};
 pub use paramcheck_invariants::strategy::InvariantChoice;
 pub use paramcheck_nets::system::Reach;
 pub use recheck::recheck;
 pub use reconcile::reconcile;
-pub use rewriting::{decide, proof_by};
+pub use rewriting::{decide, proof_by, proof_by_counting};
 pub use shared::Decider;
 #[cfg(feature = "wsks")]
 pub use tuning::MonaSetup;
@@ -128,13 +130,28 @@ pub struct Proved {
     pub invariants: Vec<InvariantKind>,
     /// The number of interactions that were dropped because they provably never fire.
     pub dropped: usize,
-    /// The number of lemmas used, each about a pair of mutually exclusive states.
-    pub exclusive: usize,
-    /// The certificate, accepted by `certificate::check`. `None` for a proof by MONA alone, which cannot be
-    /// rechecked.
+    /// The proof, if it consists of clauses alone.
+    pub clauses: Option<Box<ClauseProof>>,
+    /// The certificate, accepted by `certificate::check`. `None` for a proof by clauses alone, and for one by MONA,
+    /// which cannot be rechecked.
     pub certificate: Option<Certificate>,
     /// Signs that the property holds vacuously, if any. They are not part of the evidence.
     pub vacuous: Option<Vacuous>,
+}
+
+impl Proved {
+    /// The evidence of a proof by sets, with this accepted certificate.
+    fn by_sets(certificate: Certificate) -> Proved {
+        let kinds =
+            certificate.proofs().flat_map(|proof| &proof.sets).filter_map(|set| set.kind.parse().ok());
+        let (invariants, dropped) = (InvariantChoice::only(kinds).kinds(), certificate.dropped.len());
+        Proved { invariants, dropped, clauses: None, certificate: Some(certificate), vacuous: None }
+    }
+
+    /// Whether the proof needs clauses or lemmas.
+    pub fn uses_clauses(&self) -> bool {
+        self.clauses.is_some() || self.certificate.as_ref().is_some_and(|own| !own.lemmas.is_empty())
+    }
 }
 
 /// The details of an *unknown* verdict.
@@ -150,8 +167,8 @@ pub struct Unresolved {
     pub others: Vec<PotentialCounterexample>,
     /// The kinds of invariants whose search finished, cheapest first.
     pub tried: Vec<InvariantKind>,
-    /// Whether lemmas about mutually exclusive states were sought with all these kinds.
-    pub exclusive: bool,
+    /// Whether the clause engine was tried too.
+    pub clauses: bool,
     /// The interactions that were dropped because they provably never fire.
     pub dropped: Vec<InteractionFiring>,
     /// The instances that were explored without reaching the error.
@@ -167,7 +184,7 @@ impl Unresolved {
             potential_counterexample: None,
             others: Vec::new(),
             tried: Vec::new(),
-            exclusive: false,
+            clauses: false,
             dropped: Vec::new(),
             explored: Explored::default(),
         }

@@ -220,7 +220,12 @@ impl Query<'_> {
             self.search.sweep(FIRST_STATES);
             self.search.is_violated()
         };
-        engine.decide_live(self.live, fairness, &self.options.invariants, &mut is_real, &budget)
+        // A failure of the clause engine's own check only leaves the property open.
+        let invariants = &self.options.invariants;
+        let with_lemmas = |system: &System, error: &_| {
+            is_last.then(|| crate::clauses::with_lemmas(system, error, invariants, &budget).ok()?).flatten()
+        };
+        engine.decide_live(self.live, fairness, invariants, &with_lemmas, &mut is_real, &budget)
     }
 
     /// The engine's budget, which reserves most of the time for the last fairness level.

@@ -27,10 +27,10 @@ fn contradict(by_direct: &Status, by_mona: &Status) -> bool {
     match (by_direct, by_mona) {
         (Status::Proved(_), Status::Violated(_)) | (Status::Violated(_), Status::Proved(_)) => true,
         (Status::Unknown(open), Status::Proved(_)) => open.is_beyond_invariants(),
-        // Weights and pairs have no formula, so MONA does not search them.
+        // Weights and clauses have no formula, so MONA does not search them.
         (Status::Proved(proved), Status::Unknown(open)) => {
             let has_formula =
-                proved.exclusive == 0 && !proved.invariants.iter().any(|kind| kind.is_weighted());
+                !proved.uses_clauses() && !proved.invariants.iter().any(|kind| kind.is_weighted());
             has_formula && open.is_beyond_invariants()
         }
         _ => false,

@@ -7,10 +7,12 @@ use std::time::Instant;
 
 use paramcheck_certificate::check::{self};
 use paramcheck_certificate::data::Certificate;
+use paramcheck_clauses::Depth;
 use paramcheck_interface::{Bug, Reason, Unknown};
 use paramcheck_invariants::direct::Direct;
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::outcome::{MonaFailure, Outcome, Unfinished};
+use paramcheck_invariants::outcome::{BoundedExplorer, MonaFailure, Outcome, Unfinished};
+use paramcheck_invariants::strategy::SHALLOW_STATES;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -18,6 +20,7 @@ use paramcheck_nets::instance::enumerate::smallest_tree;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use super::bounded_exploration::Explorer;
+use super::clauses::with_lemmas;
 use super::recheck::{accepted, recheck};
 use super::shared::Decider;
 use super::vacuity::vacuous;
@@ -73,6 +76,27 @@ pub fn proof_by(
     Some(*certificate)
 }
 
+/// Searches for a proof by linear invariants whose weights are at most `bound`, with at most `effort` joins. Such an
+/// invariant can weigh each state of a counter by its value.
+///
+/// # Errors
+/// The certificate is rejected.
+pub fn proof_by_counting(
+    system: &System,
+    error: &NamedError,
+    bound: u8,
+    effort: u64,
+    budget: &Budget,
+) -> Result<Option<Proved>, Bug> {
+    let engine = Direct::within(system, budget).map(Direct::with_large_weights);
+    let found = engine
+        .ok()
+        .and_then(|engine| engine.prove_by(error, &[InvariantKind::Linear(bound)], effort, budget));
+    let Some(certificate) = found else { return Ok(None) };
+    let checked = accepted(&error.name, check::check(system, error, &certificate, budget))?;
+    Ok(checked.ok().map(|()| Proved::by_sets(*certificate)))
+}
+
 /// A system and an error condition, to be decided by either engine.
 pub(super) struct Query<'a, 's> {
     shared: &'a Decider<'s>,
@@ -97,11 +121,38 @@ impl Query<'_, '_> {
                 dropped: Vec::new(),
             },
         };
-        self.settle(outcome, explorer, |certificate: Box<Certificate>| {
-            options.budget.progress.enter(Phase::Certifying);
-            let checked = accepted(&error.name, check::check(system, error, &certificate, &options.budget))?;
-            Ok(checked.map(|()| Some(*certificate)))
-        })
+        let is_open = matches!(outcome, Outcome::PotentialCounterexample { .. } | Outcome::Unsettled { .. });
+        if is_open
+            && options.invariants.clauses
+            && !explorer.finds(SHALLOW_STATES)
+            && !explorer.proves(Depth::Quick)
+        {
+            if let Some(certificate) = with_lemmas(system, error, &options.invariants, &budget)?
+                && let Ok(Some(certificate)) = self.certify(certificate)?
+            {
+                return Ok(Status::Proved(Proved::by_sets(certificate)));
+            }
+            explorer.proves(Depth::Full);
+        }
+        if let Some(proof) = std::mem::replace(&mut explorer.by_clauses, Ok(None))? {
+            let clauses = Some(Box::new(proof));
+            return Ok(Status::Proved(Proved {
+                invariants: Vec::new(),
+                dropped: 0,
+                clauses,
+                certificate: None,
+                vacuous: None,
+            }));
+        }
+        self.settle(outcome, explorer, |certificate| self.certify(*certificate))
+    }
+
+    /// Returns a certificate once it is accepted, or the limit that stopped the checker.
+    fn certify(&self, certificate: Certificate) -> Result<Result<Option<Certificate>, Stop>, Bug> {
+        let Query { system, error, options, .. } = *self;
+        options.budget.progress.enter(Phase::Certifying);
+        let checked = accepted(&error.name, check::check(system, error, &certificate, &options.budget))?;
+        Ok(checked.map(|()| Some(certificate)))
     }
 
     #[cfg(feature = "wsks")]
@@ -132,9 +183,9 @@ impl Query<'_, '_> {
             explorer.potential_counterexample(tree, &marking).transpose().ok_or_else(|| Bug::new(invalid()))
         };
         let status = match outcome {
-            Outcome::Proved { invariants, dropped, exclusive, evidence } => match certify(evidence)? {
+            Outcome::Proved { invariants, dropped, evidence } => match certify(evidence)? {
                 Ok(certificate) => {
-                    Status::Proved(Proved { invariants, dropped, exclusive, certificate, vacuous: None })
+                    Status::Proved(Proved { invariants, dropped, clauses: None, certificate, vacuous: None })
                 }
                 Err(stop) => Status::Unknown(Unresolved { tried: invariants, ..Unresolved::because(stop) }),
             },
@@ -166,9 +217,10 @@ impl Query<'_, '_> {
                 }
                 Status::Unknown(unknown)
             }
-            Outcome::PotentialCounterexample { tree, marking, kinds, exclusive, dropped } => {
+            Outcome::PotentialCounterexample { tree, marking, kinds, dropped } => {
+                let clauses = options.invariants.clauses && options.engine == EngineChoice::Direct;
                 let mut unknown =
-                    Unresolved { tried: kinds, exclusive, dropped, ..Unresolved::because(not_proved(true)) };
+                    Unresolved { tried: kinds, clauses, dropped, ..Unresolved::because(not_proved(true)) };
                 match potential_counterexample(&explorer, (tree, marking))? {
                     Ok(found) => self.judge(found, &mut unknown, &mut explorer),
                     Err(stop) => unknown.why = stop.into(),

@@ -265,5 +265,5 @@ fn simple_kinds() -> Vec<InvariantKind> {
 /// The choice that tries `first`, then the simple kinds, and nothing else.
 pub(super) fn simple_after(first: Vec<InvariantKind>) -> InvariantChoice {
     let stages = vec![first, simple_kinds()];
-    InvariantChoice { stages, dead_interactions: false, last_resort: Vec::new(), exclusive: false }
+    InvariantChoice { stages, dead_interactions: false, last_resort: Vec::new(), clauses: false }
 }

@@ -76,7 +76,7 @@ impl<'a> Wsks<'a> {
         let dropped = session.dropped;
         Ok(match proved {
             Ok(Some((invariants, ()))) => {
-                Outcome::Proved { invariants, dropped: dropped.len(), exclusive: 0, evidence: () }
+                Outcome::Proved { invariants, dropped: dropped.len(), evidence: () }
             }
             Ok(None) => findings.without_proof(dropped),
             Err(Obstacle::NoFormula(error)) => Outcome::Unsupported(error.to_string()),

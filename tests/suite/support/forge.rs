@@ -73,10 +73,6 @@ pub(crate) enum Edit {
     ChangeWeightInPart(Which, usize, usize, i64),
     /// Changes the kind of a part.
     ChangePartKind(Which, usize, &'static str),
-    /// Removes an exclusive view.
-    RemoveExclusive(usize),
-    /// Adds a used copy of an exclusive view with a different first state.
-    ChangeExclusive(usize, String),
     /// Removes a dropped interaction.
     RemoveDropped(usize),
     /// Swaps a dropped interaction with the next one.
@@ -122,13 +118,6 @@ pub(crate) fn edits(system: &System, certificate: &Certificate) -> Vec<Edit> {
         edits_of_parts(system, which, proof, &mut edits);
     }
     edits_of_dropped(system, certificate, &mut edits);
-    for (position, view) in certificate.pairs.iter().flat_map(|pairs| &pairs.exclusive).enumerate() {
-        edits.push(Edit::RemoveExclusive(position));
-        let types = system.types.iter().filter(|one| one.name == view.places[0].component);
-        let others =
-            types.flat_map(|one| one.states.iter()).filter(|state| state.name != view.places[0].state);
-        edits.extend(others.map(|state| Edit::ChangeExclusive(position, state.name.clone())));
-    }
     edits
 }
 
@@ -166,7 +155,7 @@ pub(crate) fn forgeries(certificate: &Certificate) -> Vec<(&'static str, Certifi
         ("no parts", change(&|proof| proof.parts.clear())),
         ("no claims", change(&|proof| proof.configurations.iter_mut().for_each(|c| c.refuting.clear()))),
         ("all claims", change(&claim_everything)),
-        ("nothing excluded", Certificate { pairs: None, ..certificate.clone() }),
+        ("no lemmas", Certificate { lemmas: Vec::new(), ..certificate.clone() }),
         ("nothing dropped", Certificate { dropped: Vec::new(), ..certificate.clone() }),
     ]
 }
@@ -211,8 +200,8 @@ pub(crate) fn need(proof: &Proof, position: usize) -> Need {
     if others.peek().is_none() {
         return Need::Needed;
     }
-    let (seen, removed) = (&removed.seen, claims(removed));
-    match others.any(|(_, other)| other.seen == *seen && claims(other).is_subset(&removed)) {
+    let removed = claims(removed);
+    match others.any(|(_, other)| claims(other).is_subset(&removed)) {
         true => Need::Redundant,
         false => Need::Unclear,
     }
@@ -375,8 +364,6 @@ pub(crate) fn first_combinations(system: &System) -> Vec<DroppedInteraction> {
                     combination,
                     picked: vec![],
                     choice: None,
-                    pairs: None,
-                    views: vec![],
                     proof,
                 });
             }
@@ -454,17 +441,6 @@ impl Edit {
                 let part = &mut proof(&mut corrupted, which).parts[position];
                 part.kind = kind.to_owned();
                 reweigh(kind, &part.states, &mut part.weights);
-            }
-            Edit::RemoveExclusive(position) => {
-                // Overwrite the view with another one, so that the indices in configurations stay valid.
-                let views = &mut corrupted.pairs.get_or_insert_default().exclusive;
-                views[position] = views[(position + 1) % views.len()].clone();
-            }
-            Edit::ChangeExclusive(position, state) => {
-                let views = &mut corrupted.pairs.get_or_insert_default().exclusive;
-                let mut another = views[position].clone();
-                (another.places[0].state, another.used) = (state, true);
-                views.push(another);
             }
             Edit::RemoveDropped(index) => {
                 corrupted.dropped.remove(index);

@@ -62,7 +62,7 @@ pub(crate) fn repair(
         error: error.name.clone(),
         formula: print_formula(system, &error.formula),
         dropped,
-        pairs: None,
+        lemmas: Vec::new(),
         proof: start.clone(),
         cases: Vec::new(),
     };
@@ -129,7 +129,7 @@ fn claiming_everything(
         (least..=most).map(move |marked| Refuting { set, marked })
     });
     let refuting = claims.collect();
-    Configuration { predicate, places, error, seen: Vec::new(), refuting }
+    Configuration { predicate, places, error, refuting }
 }
 
 /// States, and their weights where the kind has some.

@@ -4,8 +4,6 @@
 //! it decides whether a transition is enabled; if a dropped one is, the marking is unreachable. For a set of
 //! places, it decides whether every remaining transition preserves the invariant.
 
-use std::collections::BTreeMap;
-
 use rustc_hash::FxHashSet;
 use smallvec::{SmallVec, smallvec};
 
@@ -22,9 +20,6 @@ use paramcheck_model::system::System;
 /// The number of transitions for each pair (pre, post), ascending.
 type Histogram = SmallVec<[((i64, i64), u128); 2]>;
 
-/// For each rule and list of its variables, the tuples of places that are never marked together.
-pub(super) type Excluded = BTreeMap<(RuleId, Vec<VariableId>), FxHashSet<Vec<Place>>>;
-
 /// An error, with the facts that its proof may assume.
 pub(super) struct Query<'a> {
     /// The model.
@@ -40,8 +35,6 @@ pub(super) struct Query<'a> {
     pub(super) suspect: Option<&'a Combination>,
     /// The dropped interactions, each once.
     pub(super) dropped: &'a [Combination],
-    /// Places that no reachable marking has together.
-    pub(super) excluded: &'a Excluded,
     /// The ports that each place offers.
     pub(super) offers: &'a FxHashSet<(TypeId, StateId, PortId)>,
 }
@@ -76,11 +69,6 @@ pub(super) enum Item {
         /// Their ports and variables.
         named: Vec<(PortId, VariableId)>,
     },
-    /// Mutually exclusive places are marked.
-    Excluded {
-        /// Each such list of places.
-        places: FxHashSet<Vec<Place>>,
-    },
     /// A pattern occurs.
     Pattern {
         /// Its bit in error states.
@@ -99,7 +87,7 @@ pub(super) enum Effect {
     Liveness,
     /// The pattern with this bit occurs.
     Pattern(usize),
-    /// A dropped transition is enabled, or two places exclude each other: such a marking is not reachable.
+    /// A dropped transition is enabled: such a marking is not reachable.
     Impossible,
 }
 
@@ -124,9 +112,6 @@ impl Query<'_> {
             items.extend(
                 named.map(|named| (named.iter().map(|named| named.1).collect(), Item::Tie { named })),
             );
-        }
-        for ((_, variables), places) in self.excluded.iter().filter(|((rule, _), _)| *rule == rule_id) {
-            items.push((variables.clone(), Item::Excluded { places: places.clone() }));
         }
         match self.suspect {
             Some(suspect)
@@ -174,8 +159,7 @@ impl Query<'_> {
                 };
                 if places.iter().zip(ports).all(offered) { Effect::Liveness } else { Effect::Nothing }
             }
-            Item::Excluded { places: listed } if listed.contains(places) => Effect::Impossible,
-            Item::Excluded { .. } | Item::Tie { .. } => Effect::Nothing,
+            Item::Tie { .. } => Effect::Nothing,
             Item::Pattern { bit, matches } => {
                 let all = places.iter().zip(matches).all(|(place, matching)| matching.contains(place));
                 if all { Effect::Pattern(*bit) } else { Effect::Nothing }

@@ -57,9 +57,9 @@ pub enum Rejection {
         /// The reason.
         problem: String,
     },
-    /// A view is malformed, or is not proved to be exclusive.
-    #[error("exclusive view {index}: {problem}")]
-    View {
+    /// A lemma is malformed, or is not proved.
+    #[error("lemma {index}: {problem}")]
+    Lemma {
         /// Its position in the certificate.
         index: usize,
         /// A description of the problem.

@@ -33,7 +33,6 @@ impl Unobserved {
             match item {
                 Item::Pattern { matches, .. } => observed.extend(matches.into_iter().flatten()),
                 Item::Interaction { .. } | Item::Tie { .. } => {}
-                Item::Excluded { .. } => return Self::default(),
             }
         }
         let first = query.system.types.enumerate().filter_map(|(component, definition)| {

@@ -90,7 +90,7 @@ fn moving_parameters(configurations: &[&Configuration], parameters: &[&str]) -> 
 /// The reason why no run ends in a violation, according to `proof`.
 fn by(proof: &Certificate) -> String {
     let kinds = proof.proofs().flat_map(|proof| &proof.sets).map(|set| set.kind.as_str()).unique();
-    match kinds.chain(proof.tables().next().map(|_| "clause")).join(" and ").as_str() {
+    match kinds.chain(proof.lemmas.first().map(|_| "clause")).join(" and ").as_str() {
         "" => "every such state has an enabled step".to_owned(),
         kinds => format!("{kinds} invariants exclude every such state in which no step has to occur"),
     }

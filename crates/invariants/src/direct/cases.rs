@@ -9,7 +9,7 @@
 
 use rustc_hash::FxHashMap;
 
-use paramcheck_certificate::data::{self, Proof, pairs::Pairs};
+use paramcheck_certificate::data::{self, Proof};
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::error::structure::Set;
 use paramcheck_model::error::{ErrorFormula, print::print_formula};
@@ -137,7 +137,7 @@ impl<'a> Atoms<'a> {
 }
 
 /// An instance and one of its markings.
-pub(super) type PotentialCounterexample = (RewritingTree, TreeMarking);
+type PotentialCounterexample = (RewritingTree, TreeMarking);
 
 /// A case that is not proved yet.
 pub(super) struct Case<'e> {
@@ -145,15 +145,13 @@ pub(super) struct Case<'e> {
     position: usize,
     formula: ErrorFormula,
     pub(super) query: Query<'e>,
-    /// Whether the lemmas have changed since `query` was prepared.
+    /// Whether an interaction has been dropped since `query` was prepared.
     pub(super) is_stale: bool,
     /// The invariants learned for this case. An error that is not split uses those of the [`Learner`].
     pub(super) learned: Vec<Learned>,
     prefers_uniform: bool,
     /// Its latest potential counterexample.
-    pub(super) potential_counterexample: Option<PotentialCounterexample>,
-    /// The exclusive views that its proof uses.
-    pub(super) pairs: Option<Pairs>,
+    potential_counterexample: Option<PotentialCounterexample>,
 }
 
 impl<'e> Case<'e> {
@@ -166,7 +164,6 @@ impl<'e> Case<'e> {
             learned: vec![],
             prefers_uniform: false,
             potential_counterexample: None,
-            pairs: None,
         }
     }
 
@@ -188,11 +185,7 @@ impl<'e, 'a> Session<'e, 'a> {
     ) -> Result<CheckResult<Proof>, Stop> {
         let Session { learner, open, proved, dropped, .. } = self;
         if let ([whole], []) = (&mut open[..], &proved[..]) {
-            let result = attempt(learner, whole)?;
-            if let CheckResult::PotentialCounterexample(tree, marking) = &result {
-                whole.potential_counterexample = Some((tree.clone(), marking.clone()));
-            }
-            return Ok(result);
+            return attempt(learner, whole);
         }
         let (mut at, mut is_exhausted) = (0, false);
         while let Some(case) = open.get_mut(at) {
@@ -201,9 +194,9 @@ impl<'e, 'a> Session<'e, 'a> {
             case.swap_learned(learner);
             match result? {
                 CheckResult::Proved(proof) => {
-                    let Case { position, formula, pairs, .. } = open.remove(at);
+                    let Case { position, formula, .. } = open.remove(at);
                     let formula = print_formula(learner.engine.system, &formula);
-                    let case = data::Case { formula, dropped: dropped.len(), pairs, views: vec![], proof };
+                    let case = data::Case { formula, dropped: dropped.len(), proof };
                     proved.push((position, case));
                     continue;
                 }
@@ -226,22 +219,4 @@ impl<'e, 'a> Session<'e, 'a> {
             None => CheckResult::Proved(Proof::default()),
         })
     }
-}
-
-/// The proved cases as a certificate lists them: in order, and without repeating a table of views.
-pub(super) fn listed(mut proved: Vec<(usize, data::Case)>) -> Vec<data::Case> {
-    proved.sort_by_key(|(position, _)| *position);
-    let mut cases: Vec<data::Case> = Vec::new();
-    for (_, mut case) in proved {
-        for (at, view) in case.pairs.iter_mut().flat_map(|table| &mut table.exclusive).enumerate() {
-            if std::mem::take(&mut view.used) {
-                case.views.push(at);
-            }
-        }
-        if case.pairs.as_ref() == cases.iter().rev().find_map(|earlier| earlier.pairs.as_ref()) {
-            case.pairs = None;
-        }
-        cases.push(case);
-    }
-    cases
 }

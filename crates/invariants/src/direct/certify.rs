@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use crate::firing::InteractionFiring;
 use paramcheck_certificate::check::FORMAT;
-use paramcheck_certificate::data::pairs::Pairs;
 use paramcheck_certificate::data::{
     Certificate, Configuration, DroppedChoice, DroppedInteraction, Move, ParameterSet, Part, Place,
     PredicateSet, Proof, Refuting, UNOBSERVED, VERSION,
@@ -28,7 +27,6 @@ pub(crate) fn certificate(
     system: &System,
     error: &NamedError,
     dropped: &[(InteractionFiring, Proof)],
-    pairs: Option<Pairs>,
     proof: Proof,
 ) -> Certificate {
     let dropped = dropped.iter().map(|(firing, proof)| firing.dropped(system, proof.clone())).collect();
@@ -38,28 +36,10 @@ pub(crate) fn certificate(
         system: system.name().to_owned(),
         error: error.name.clone(),
         formula: print_formula(system, &error.formula),
-        pairs,
+        lemmas: Vec::new(),
         dropped,
         proof,
         cases: Vec::new(),
-    }
-}
-
-/// The views that the proof for one excluded transition depends on.
-pub(super) struct Support {
-    /// The position of the transition among the dropped ones.
-    pub(super) position: usize,
-    /// The table of its round, if this is the first transition that needs it.
-    pub(super) table: Option<Pairs>,
-    /// Positions in that table.
-    pub(super) views: Vec<usize>,
-}
-
-impl Support {
-    /// Adds the views to the entry of the transition.
-    pub(super) fn add_to(self, certificate: &mut Certificate) {
-        let dropped = &mut certificate.dropped[self.position];
-        (dropped.pairs, dropped.views) = (self.table, self.views);
     }
 }
 
@@ -77,8 +57,6 @@ impl InteractionFiring {
                 quantified: choice.quantified,
                 transition: named_move(system, choice.component, choice.transition),
             }),
-            pairs: None,
-            views: Vec::new(),
             proof,
         }
     }
@@ -147,8 +125,7 @@ pub(crate) fn proof(
             });
             let (Cell { error, note, .. }, predicate) = (frame.cell(symbol, cell), predicate.name.clone());
             let error = frame.error.state(error);
-            let mut listed =
-                Configuration { predicate, places: places.collect(), error, seen: Vec::new(), refuting };
+            let mut listed = Configuration { predicate, places: places.collect(), error, refuting };
             frame.extension.write(id, note, &mut table, &mut listed);
             proof.configurations.push(listed);
         }

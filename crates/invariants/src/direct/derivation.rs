@@ -17,7 +17,15 @@ use super::level;
 use super::refute::Joins;
 use super::sets::{Part, SetState, Sets};
 use super::summaries::NOTHING;
-use crate::pairs::view::Owner;
+
+/// A component of an instance.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Owner {
+    /// The node of the tree that creates it.
+    pub(crate) node: usize,
+    /// Its position among the instance atoms of that node.
+    pub(crate) atom: usize,
+}
 
 /// One step of the derivation of a failing configuration.
 #[derive(Clone, Debug)]

@@ -12,7 +12,7 @@ use rustc_hash::FxHashMap;
 
 use paramcheck_certificate::data::ErrorState;
 use paramcheck_model::component::{StateId, TypeId};
-use paramcheck_model::error::structure::{Set, StructuralFormula};
+use paramcheck_model::error::structure::StructuralFormula;
 use paramcheck_model::error::{Comparison, ErrorFormula};
 use paramcheck_model::rule::PatternGroupId;
 use paramcheck_model::system::System;
@@ -173,16 +173,6 @@ impl ErrorAutomaton {
                 Node::Or(parts.iter().map(|part| self.number(part)).collect::<Result<_, _>>()?)
             }
         })
-    }
-
-    /// Whether some sum of the formula counts this state, or a structural formula names it.
-    pub(crate) fn counts(&self, component: TypeId, state: StateId) -> bool {
-        let names = |set: &Set| matches!(set, Set::States(places) if places.contains(&(component, state)));
-        self.compared
-            .iter()
-            .flat_map(|sum| &sum.weights)
-            .any(|entry| (entry.0, entry.1) == (component, state))
-            || self.structures.iter().flat_map(|formula| formula.sets()).any(names)
     }
 
     /// The different structural formulas, in the order of first mention.

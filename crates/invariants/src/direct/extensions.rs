@@ -1,12 +1,10 @@
-//! The product of the three [extensions](super::extension): exclusive views, quantified interactions and
-//! structural formulas.
+//! The product of the two [extensions](super::extension): quantified interactions and structural formulas.
 
 use paramcheck_certificate::data::Configuration;
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::rule::PredicateId;
 use paramcheck_text::limits::Stop;
 
-use super::exclusive::{Recognizer, Seen};
 use super::extension::{ErrorSoFar, Extension, Join};
 use super::grammar::{SymbolId, SymbolKind};
 use super::readiness::Readiness;
@@ -15,7 +13,6 @@ use super::summaries::{NOTHING, SummaryId};
 
 /// The extensions of one query.
 pub(crate) struct Extensions<'a> {
-    pub(crate) views: Recognizer,
     /// `None` if no quantified interaction is relevant.
     pub(crate) readiness: Option<Readiness<'a>>,
     /// `None` if the error has no structural formula.
@@ -25,7 +22,6 @@ pub(crate) struct Extensions<'a> {
 /// The note of each extension; 0 for one that is absent.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
 pub(crate) struct Notes {
-    seen: Seen,
     ready: SummaryId,
     terms: TermsId,
 }
@@ -35,7 +31,6 @@ impl Extension for Extensions<'_> {
 
     fn enter(&mut self, leaf: SymbolKind, component: TypeId, state: StateId) -> Option<Notes> {
         Some(Notes {
-            seen: self.views.enter(leaf, component, state)?,
             ready: self
                 .readiness
                 .as_mut()
@@ -50,7 +45,6 @@ impl Extension for Extensions<'_> {
     // Quantified interactions come before terms: they update the error state, which terms read.
     fn join(&mut self, join: &Join<'_>, [x, y]: [Notes; 2], error: &mut ErrorSoFar<'_>) -> Option<Notes> {
         Some(Notes {
-            seen: self.views.join(join, [x.seen, y.seen], error)?,
             ready: self
                 .readiness
                 .as_mut()
@@ -63,17 +57,12 @@ impl Extension for Extensions<'_> {
     }
 
     fn end(&self, notes: Notes, error: &mut ErrorSoFar<'_>) -> bool {
-        self.views.end(notes.seen, error)
-            && self.readiness.as_ref().is_none_or(|readiness| readiness.end(notes.ready, error))
+        self.readiness.as_ref().is_none_or(|readiness| readiness.end(notes.ready, error))
             && self.structure.as_ref().is_none_or(|structure| structure.end(notes.terms, error))
     }
 
     fn covers(&self, symbol: SymbolId, one: Notes, other: Notes) -> bool {
-        self.views.covers(symbol, one.seen, other.seen)
-            && self
-                .readiness
-                .as_ref()
-                .is_none_or(|readiness| readiness.covers(symbol, one.ready, other.ready))
+        self.readiness.as_ref().is_none_or(|readiness| readiness.covers(symbol, one.ready, other.ready))
             && self
                 .structure
                 .as_ref()
@@ -103,7 +92,6 @@ impl Extensions<'_> {
         table: &mut TermTable,
         into: &mut Configuration,
     ) {
-        into.seen = self.views.pieces(notes.seen);
         if let Some(readiness) = &self.readiness {
             [into.error.interior, into.error.pending] = readiness.summaries.write(predicate, notes.ready);
         }

@@ -3,7 +3,7 @@
 //! A *cell* of a symbol is a configuration without its Q: the places in its slots, an error state, and the
 //! note of the [`Extension`].
 //!
-//! The cells and their joins depend only on the system, the error and the [`Lemmas`]. All fixpoints of a
+//! The cells and their joins depend only on the system, the error and the dead interactions. All fixpoints of a
 //! query therefore share one [`Frame`], which grows on demand.
 
 use rustc_hash::FxHashMap;
@@ -14,11 +14,11 @@ use paramcheck_model::rule::{Combination, Parameter};
 use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 
+use super::dead::DeadInteractions;
 use super::engine::Direct;
 use super::error::{ErrorAutomaton, ErrorStateId, Group};
 use super::extension::{ErrorSoFar, Extension, Join};
 use super::grammar::{Grammar, ProductionId, SlotInteraction, SymbolId, SymbolKind};
-use super::lemmas::Lemmas;
 use super::place::{PlaceId, Places};
 use super::results::{BLOCKED, CellId, Results, UNTRIED};
 use super::unobserved::Unobserved;
@@ -96,7 +96,7 @@ pub(crate) struct Frame<'a, E: Extension> {
     system: &'a System,
     pub(crate) places: &'a Places,
     pub(crate) grammar: &'a Grammar,
-    pub(crate) known: Lemmas,
+    pub(crate) dead: DeadInteractions,
     pub(crate) suspect: Option<&'a InteractionFiring>,
     pub(crate) error: ErrorAutomaton,
     pub(crate) extension: E,
@@ -118,14 +118,14 @@ impl<'a, E: Extension> Frame<'a, E> {
     /// Creates a frame with the cells of the leaves.
     pub(crate) fn new(
         engine: &'a Direct<'a>,
-        known: Lemmas,
+        dead: DeadInteractions,
         suspect: Option<&'a InteractionFiring>,
         error: ErrorAutomaton,
         extension: E,
     ) -> Self {
         let Direct { system, places, grammar, .. } = engine;
-        let follows_enabling = error.tracks_deadlock() || suspect.is_some() || !known.dead.all().is_empty();
-        let merges = engine.scale.merges_states && !follows_enabling && known.is_empty();
+        let follows_enabling = error.tracks_deadlock() || suspect.is_some() || !dead.all().is_empty();
+        let merges = engine.scale.merges_states && !follows_enabling;
         let unobserved =
             if merges { Unobserved::new(places, grammar, error.groups()) } else { Unobserved::default() };
         let symbols = grammar.symbols.iter().map(|symbol| SymbolFrame {
@@ -143,7 +143,7 @@ impl<'a, E: Extension> Frame<'a, E> {
             system,
             places,
             grammar,
-            known,
+            dead,
             suspect,
             error,
             extension,
@@ -341,9 +341,6 @@ impl<'a, E: Extension> Frame<'a, E> {
             self.bound.extend(self.symbols[symbol].places.get(right));
         }
         let bound = &self.bound[..];
-        if self.known.forbid(id, bound) {
-            return None;
-        }
         let (mut live, mut patterns) = (false, 0u64);
         for interaction in production.interactions.iter().take_while(|_| self.follows_enabling) {
             if !interaction
@@ -354,7 +351,7 @@ impl<'a, E: Extension> Frame<'a, E> {
                 continue;
             }
             live = true;
-            if let Some(dead) = self.known.dead.of(production.rule, interaction.id)
+            if let Some(dead) = self.dead.of(production.rule, interaction.id)
                 && dead.iter().any(|combination| self.is_marked(interaction, combination, bound))
             {
                 return None;

@@ -37,7 +37,7 @@ use graph::{Edges, Graph, States};
 use query::Query;
 
 pub use super::refute::rank::{MAX_WEIGHT, ranking};
-pub use query::{Limit, LivenessOutcome};
+pub use query::{Limit, LivenessOutcome, WithLemmas};
 
 /// The maximum number of net transitions that the interactions of one rule may expand to.
 const MAX_STEPS: usize = 4_096;
@@ -50,6 +50,7 @@ impl Direct<'_> {
         live: &NamedLiveness,
         fairness: &Fairness,
         invariants: &InvariantChoice,
+        with_lemmas: WithLemmas<'_>,
         is_real: &mut dyn FnMut(&Limit) -> bool,
         budget: &Budget,
     ) -> LivenessOutcome {
@@ -69,7 +70,7 @@ impl Direct<'_> {
             let engine = &engine.with_effort(self.max_effort);
             let contexts = context::contexts(engine, &graphs, budget)?;
             Ok(strategy::run(
-                &Query { engine, live, fairness, invariants, graphs, contexts, budget },
+                &Query { engine, live, fairness, invariants, with_lemmas, graphs, contexts, budget },
                 is_real,
             ))
         });

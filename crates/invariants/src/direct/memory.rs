@@ -1,4 +1,4 @@
-//! Caches shared across properties: small instances, their invariants, and tables of exclusive views.
+//! Caches shared across properties: small instances and their invariants.
 //!
 //! The cached data depends only on the system and equals what would be recomputed. Results and certificates
 //! therefore do not depend on earlier queries. Learned states would break this, so they are not cached.
@@ -19,7 +19,6 @@ use super::dead::DeadInteractions;
 use super::refute::catalog::{Catalog, Refuting};
 use super::refute::{self, Joins};
 use crate::kind::InvariantKind;
-use crate::pairs::{self, Precision, view::View};
 
 /// The maximum number of cached instances, and of places and transitions in each.
 const MAX_INSTANCES: usize = 64;
@@ -29,14 +28,10 @@ const MAX_NET: usize = 10_000;
 /// as these searches.
 const SEARCHES_BEFORE_CATALOG: usize = 16;
 
-/// Exclusive views; `None` if the effort was not enough.
-type Table = Option<Rc<[View]>>;
-
 /// The caches for one system.
 #[derive(Default)]
 pub(super) struct Memory {
     instances: RefCell<FxHashMap<RewritingTree, Rc<Instance>>>,
-    tables: RefCell<FxHashMap<(Precision, u64), Table>>,
 }
 
 /// An instance that is searched for invariants.
@@ -68,23 +63,6 @@ impl Memory {
             instances.insert(tree.clone(), Rc::clone(&instance));
         }
         Ok(instance)
-    }
-
-    /// See [`pairs::exclusive`].
-    pub(super) fn table(
-        &self,
-        system: &System,
-        precision: Precision,
-        effort: u64,
-        budget: &Budget,
-    ) -> Result<Table, Stop> {
-        let mut tables = self.tables.borrow_mut();
-        if let Some(known) = tables.get(&(precision, effort)) {
-            return Ok(known.clone());
-        }
-        let table = pairs::exclusive(system, precision, effort, budget)?.map(Rc::from);
-        tables.insert((precision, effort), table.clone());
-        Ok(table)
     }
 }
 

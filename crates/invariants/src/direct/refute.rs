@@ -8,6 +8,7 @@
 pub(super) mod catalog;
 mod quantified_interaction;
 pub(super) mod rank;
+pub(super) mod scaled;
 mod weighted;
 
 use batsat::{Callbacks, Lit, Solver, SolverInterface, SolverOpts, lbool};

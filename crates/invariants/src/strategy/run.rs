@@ -12,7 +12,6 @@ use super::{Attempt, SHALLOW_STATES};
 use crate::firing::{InteractionFiring, suspects};
 use crate::kind::InvariantKind;
 use crate::outcome::{BoundedExplorer, Outcome, Unfinished};
-use crate::pairs::Precision;
 
 /// The markings that a query is about.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,36 +54,6 @@ pub trait Prover {
 
     /// Drops an interaction that was proved never to fire, for all later queries.
     fn drop_dead(&mut self, firing: InteractionFiring, proof: Self::Proof);
-
-    /// Like [`Prover::check_subject`] for the error, but only for markings without an exclusive view. `known` is a
-    /// potential counterexample that these kinds do not exclude. An engine that does not support pairs
-    /// returns `Exhausted`.
-    ///
-    /// # Errors
-    /// The engine cannot continue.
-    fn check_with_pairs(
-        &mut self,
-        _precision: Precision,
-        _kinds: &[InvariantKind],
-        _effort: u64,
-        _known: Option<&(RewritingTree, TreeMarking)>,
-    ) -> Result<CheckResult<Self::Proof>, Self::Failure> {
-        Ok(CheckResult::Exhausted)
-    }
-
-    /// Repeatedly drops the `suspects` that pairs and sets exclude, and checks the error in the remaining
-    /// system. Also returns `Exhausted` if nothing changes or the engine does not support pairs.
-    ///
-    /// # Errors
-    /// The engine cannot continue.
-    fn check_in_rounds(
-        &mut self,
-        _suspects: Vec<InteractionFiring>,
-        _kinds: &[InvariantKind],
-        _effort: u64,
-    ) -> Result<CheckResult<Self::Proof>, Self::Failure> {
-        Ok(CheckResult::Exhausted)
-    }
 }
 
 /// The intermediate results of the attempts.
@@ -94,8 +63,6 @@ pub struct Findings {
     potential_counterexample: Option<(RewritingTree, TreeMarking)>,
     /// The sets of kinds that left a potential counterexample. Their subsets cannot yield a proof either.
     failed: Vec<Vec<InvariantKind>>,
-    /// Whether the potential counterexample is known to contain no exclusive view.
-    exclusive: bool,
 }
 
 impl Findings {
@@ -103,9 +70,7 @@ impl Findings {
     pub fn without_proof<E>(self, dropped: Vec<InteractionFiring>) -> Outcome<E> {
         let kinds = self.tried();
         match self.potential_counterexample {
-            Some((tree, marking)) => {
-                Outcome::PotentialCounterexample { tree, marking, kinds, exclusive: self.exclusive, dropped }
-            }
+            Some((tree, marking)) => Outcome::PotentialCounterexample { tree, marking, kinds, dropped },
             // An error was found before any stage ended, or there is no stage at all.
             None => Outcome::Unsettled { dropped },
         }
@@ -117,9 +82,9 @@ impl Findings {
         Outcome::Stopped { reason, potential_counterexample: self.potential_counterexample, tried, dropped }
     }
 
-    /// Records a potential counterexample that was found without pairs.
+    /// Records a potential counterexample.
     fn note(&mut self, tree: RewritingTree, marking: TreeMarking) {
-        (self.potential_counterexample, self.exclusive) = (Some((tree, marking)), false);
+        self.potential_counterexample = Some((tree, marking));
     }
 
     fn tried(&self) -> Vec<InvariantKind> {
@@ -152,7 +117,6 @@ pub fn run<P: Prover>(
         explored: 0,
         suspects: None,
         is_exhausted: false,
-        is_beyond_sets: false,
     };
     let result = run.all(attempts);
     (result, run.findings)
@@ -172,8 +136,6 @@ struct Run<'r, P> {
     suspects: Option<Vec<InteractionFiring>>,
     /// Whether a query of the last [`Attempt::DropDead`] reached its effort limit.
     is_exhausted: bool,
-    /// Whether the last-resort kinds reached their effort limit.
-    is_beyond_sets: bool,
 }
 
 impl<P: Prover> Run<'_, P> {
@@ -198,10 +160,7 @@ impl<P: Prover> Run<'_, P> {
             }
             Attempt::Explore { states } => self.explored < *states && self.is_due(later),
             Attempt::DropDead { .. } => self.suspects.is_none() || self.is_exhausted,
-            Attempt::NoInvariant
-            | Attempt::Confirm { .. }
-            | Attempt::Pairs { .. }
-            | Attempt::Rounds { .. } => true,
+            Attempt::NoInvariant | Attempt::Confirm { .. } | Attempt::Clauses(_) => true,
         }
     }
 
@@ -227,8 +186,7 @@ impl<P: Prover> Run<'_, P> {
                 self.drop_dead(suspects, kinds, *effort)
             }
             Attempt::LastResort { kinds, effort } => self.last_resort(kinds, *effort),
-            Attempt::Pairs { precision, kinds, effort } => self.pairs(*precision, kinds, *effort),
-            Attempt::Rounds { kinds, effort } => self.rounds(kinds, *effort),
+            Attempt::Clauses(depth) => Ok(end_if(self.bounded_exploration.proves(*depth))),
         }
     }
 
@@ -293,54 +251,16 @@ impl<P: Prover> Run<'_, P> {
                 self.findings.note(tree, marking);
                 self.findings.failed.push(kinds.to_vec());
             }
-            CheckResult::Exhausted => {
-                self.is_beyond_sets = true;
-                return Ok(Continue(()));
-            }
+            CheckResult::Exhausted => return Ok(Continue(())),
         }
         match self.suspects.take() {
             Some(suspects) => self.drop_dead(suspects, kinds, effort),
             None => Ok(Continue(())),
         }
     }
-
-    fn rounds(&mut self, kinds: &[InvariantKind], effort: u64) -> Step<P> {
-        let used = if self.is_beyond_sets { &[] } else { kinds };
-        Ok(match self.prover.check_in_rounds(self.suspects.take().unwrap_or_default(), used, effort)? {
-            CheckResult::Proved(proof) => Break(Some((used.to_vec(), proof))),
-            CheckResult::PotentialCounterexample(tree, marking) if used == kinds => {
-                (self.findings.potential_counterexample, self.findings.exclusive) =
-                    (Some((tree, marking)), true);
-                Continue(())
-            }
-            CheckResult::PotentialCounterexample(..) | CheckResult::Exhausted => Continue(()),
-        })
-    }
-
-    fn pairs(&mut self, precision: Precision, kinds: &[InvariantKind], effort: u64) -> Step<P> {
-        let used = if self.is_beyond_sets { &[] } else { kinds };
-        let known =
-            self.findings.potential_counterexample.as_ref().filter(|_| self.findings.have_failed(used));
-        match self.prover.check_with_pairs(precision, used, effort, known)? {
-            CheckResult::Proved(proof) => return Ok(Break(Some((used.to_vec(), proof)))),
-            CheckResult::PotentialCounterexample(tree, marking) => {
-                let found = (tree, marking);
-                // The reported potential counterexample must satisfy the invariants of all kinds that were
-                // tried.
-                if used == kinds || known == Some(&found) {
-                    let is_reached = known != Some(&found)
-                        && self.bounded_exploration.confirms(&found.0, &found.1, SHALLOW_STATES);
-                    (self.findings.potential_counterexample, self.findings.exclusive) = (Some(found), true);
-                    return Ok(end_if(is_reached));
-                }
-            }
-            CheckResult::Exhausted => {}
-        }
-        Ok(Continue(()))
-    }
 }
 
-/// Ends the run without a proof if an instance reaches the error.
-fn end_if<T>(is_reached: bool) -> ControlFlow<Option<T>> {
-    if is_reached { Break(None) } else { Continue(()) }
+/// Ends the run without a proof if the property has been decided in another way.
+fn end_if<T>(is_decided: bool) -> ControlFlow<Option<T>> {
+    if is_decided { Break(None) } else { Continue(()) }
 }

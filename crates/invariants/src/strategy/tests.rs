@@ -24,10 +24,7 @@ fn print(table: &[Attempt]) -> String {
             format!("drop dead interactions by {}", query(kinds, *effort))
         }
         Attempt::LastResort { kinds, effort } => format!("last resort: {}", query(kinds, *effort)),
-        Attempt::Rounds { kinds, effort } => format!("rounds: {}", query(kinds, *effort)),
-        Attempt::Pairs { precision, kinds, effort } => {
-            format!("pairs, {precision:?}: {}", query(kinds, *effort))
-        }
+        Attempt::Clauses(depth) => format!("clauses, {depth:?}"),
     });
     lines.collect::<Vec<_>>().join("\n")
 }
@@ -85,11 +82,6 @@ fn the_default_table() {
     explore small instances, 100000 states
     drop dead interactions by trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2; any effort
     last resort: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, linear:4, modulo:3; 2000000 joins
-    pairs, Order: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, linear:4, modulo:3; 2000000 joins
-    pairs, Relations: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, linear:4, modulo:3; 2000000 joins
-    pairs, Bystanders: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, linear:4, modulo:3; 2000000 joins
-    pairs, Triples: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, linear:4, modulo:3; 2000000 joins
-    rounds: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, linear:4, modulo:3; 2000000 joins
     ");
 }
 
@@ -108,20 +100,14 @@ fn the_table_up_to_a_bound() {
     drop dead interactions by trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3; 100000 joins
     drop dead interactions by trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3; any effort
     last resort: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3, linear:4, modulo:3; 2000000 joins
-    pairs, Order: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3, linear:4, modulo:3; 2000000 joins
-    pairs, Relations: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3, linear:4, modulo:3; 2000000 joins
-    pairs, Bystanders: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3, linear:4, modulo:3; 2000000 joins
-    pairs, Triples: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3, linear:4, modulo:3; 2000000 joins
-    rounds: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3, linear:4, modulo:3; 2000000 joins
     ");
 }
 
 #[test]
-fn with_quantified_interactions_pairs_come_right_after_traps_and_mutexes() {
-    assert_snapshot!(print(&InvariantChoice::default().attempts(true)[11..15]), @r"
+fn with_quantified_interactions_clauses_come_right_after_traps_and_mutexes() {
+    assert_snapshot!(print(&InvariantChoice::default().attempts(true)[11..14]), @r"
     prove with trap, mutex; 100000 joins
-    pairs, Order: trap, mutex; 100000 joins
-    pairs, Relations: trap, mutex; 100000 joins
+    clauses, Quick
     try trap, mutex, siphon, at-most-one; 60000 joins
     ");
 }
@@ -136,14 +122,6 @@ fn the_table_of_chosen_kinds() {
     prove with trap, mutex; 2000000 joins
     explore small instances, 100000 states
     prove with trap, mutex; any effort
-    ");
-    let exclusive = InvariantChoice { exclusive: true, ..only };
-    assert_snapshot!(print(&exclusive.attempts(false)[5..]), @r"
-    prove with trap, mutex; any effort
-    pairs, Order: trap, mutex; any effort
-    pairs, Relations: trap, mutex; any effort
-    pairs, Bystanders: trap, mutex; any effort
-    pairs, Triples: trap, mutex; any effort
     ");
 }
 
@@ -190,28 +168,7 @@ impl Prover for Script {
         Ok((self.expected)())
     }
 
-    fn check_in_rounds(
-        &mut self,
-        _: Vec<InteractionFiring>,
-        kinds: &[InvariantKind],
-        effort: u64,
-    ) -> Result<CheckResult<()>, ()> {
-        self.log.borrow_mut().push(format!("rounds: {}", query(kinds, effort)));
-        Ok((self.expected)())
-    }
-
     fn drop_dead(&mut self, _: InteractionFiring, (): ()) {}
-
-    fn check_with_pairs(
-        &mut self,
-        precision: Precision,
-        kinds: &[InvariantKind],
-        effort: u64,
-        _: Option<&(RewritingTree, TreeMarking)>,
-    ) -> Result<CheckResult<()>, ()> {
-        self.log.borrow_mut().push(format!("pairs, {precision:?}: {}", query(kinds, effort)));
-        Ok((self.expected)())
-    }
 }
 
 impl BoundedExplorer for Listener {
@@ -261,11 +218,6 @@ fn potential_counterexamples_skip_retries_and_small_instances() {
     trap, mutex; 100000 joins
     trap, mutex, linear:4, modulo:3; 2000000 joins
     trap, mutex, linear:4, modulo:3; 2000000 joins
-    pairs, Order: trap, mutex, linear:4, modulo:3; 2000000 joins
-    pairs, Relations: trap, mutex, linear:4, modulo:3; 2000000 joins
-    pairs, Bystanders: trap, mutex, linear:4, modulo:3; 2000000 joins
-    pairs, Triples: trap, mutex, linear:4, modulo:3; 2000000 joins
-    rounds: trap, mutex, linear:4, modulo:3; 2000000 joins
     ");
 }
 
@@ -284,10 +236,5 @@ fn small_instances_are_explored_before_effort_grows() {
     trap, mutex; 100000 joins
     trap, mutex; any effort
     trap, mutex, linear:4, modulo:3; 2000000 joins
-    pairs, Order: ; 2000000 joins
-    pairs, Relations: ; 2000000 joins
-    pairs, Bystanders: ; 2000000 joins
-    pairs, Triples: ; 2000000 joins
-    rounds: ; 2000000 joins
     ");
 }

@@ -320,14 +320,11 @@ impl Advisor<'_> {
         });
         let remedy = match memorable {
             [] => "add an observer that takes part in these events and records them".to_owned(),
-            _ => format!(
-                "add several history states, for example to record whether {}",
-                types.join("; or whether ")
-            ),
+            _ => format!("add history states, for example to record whether {}", types.join("; or whether ")),
         };
         format!(
-            "no invariant of any kind excludes the potential counterexample, and no history state that was tried \
-             helps. It may be unreachable because of the order of several events: {remedy}"
+            "no trap, mutex or sum excludes the potential counterexample, so it may be unreachable because of the \
+             order of events. A brief search found no fix, but one may exist: {remedy}"
         )
     }
 
@@ -392,10 +389,10 @@ fn has_pattern(formula: &ErrorFormula) -> bool {
     }
 }
 
-/// The value of `--invariants` that selects `kinds`, dead interactions and lemmas.
+/// The value of `--invariants` that selects `kinds`, dead interactions and clauses.
 fn invariants_argument(kinds: &[InvariantKind]) -> String {
     let all = InvariantKind::all_up_to(2);
     let has_all = all.iter().all(|kind| kinds.contains(kind));
     let others = kinds.iter().filter(|kind| !(has_all && all.contains(kind))).map(InvariantKind::to_string);
-    has_all.then(|| "all".to_owned()).into_iter().chain(others).chain(["dead,pairs".to_owned()]).join(",")
+    has_all.then(|| "all".to_owned()).into_iter().chain(others).chain(["dead,clauses".to_owned()]).join(",")
 }

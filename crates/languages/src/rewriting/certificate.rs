@@ -25,7 +25,10 @@ pub(super) fn write(result: &CheckResult) -> Option<String> {
     let text = match Evidence::of(result)? {
         Evidence::Safety(verdict) => {
             let Status::Proved(proved) = &verdict.status else { return None };
-            serde_json::to_string_pretty(proved.certificate.as_ref()?)
+            match &proved.clauses {
+                Some(proof) => serde_json::to_string_pretty(&proof.certificate),
+                None => serde_json::to_string_pretty(proved.certificate.as_ref()?),
+            }
         }
         Evidence::Liveness(verdict) => {
             let Status::Proved(proved) = &verdict.status else { return None };
@@ -48,11 +51,7 @@ pub(super) fn certify(core: &Core, file: &SourceFile, budget: &Budget) -> Result
     let (name, formula, kind) = match &document {
         Document::Safety(certificate) => (&certificate.error, &certificate.formula, Kind::Error),
         Document::Liveness(certificate) => (&certificate.live, &certificate.property, Kind::Liveness),
-        Document::Clauses(_) => {
-            return Ok(Certified::Rejected(
-                "a proof by clauses applies only to a model with variables".to_owned(),
-            ));
-        }
+        Document::Clauses(certificate) => (&certificate.error, &certificate.formula, Kind::Error),
     };
     // If the property was defined on the command line, take its definition from the certificate.
     let mut core = core.clone();
@@ -66,6 +65,11 @@ pub(super) fn certify(core: &Core, file: &SourceFile, budget: &Budget) -> Result
             let scope = relevant_scope(Scope::new(Extent::AllSizes, &core.settings), property);
             let result = CheckResult::new(property.clone(), scope, proof(certificate).into());
             (check::check(system, error, certificate, budget), result)
+        }
+        (Document::Clauses(certificate), Goal::Error(error)) => {
+            let scope = relevant_scope(Scope::new(Extent::AllSizes, &core.settings), property);
+            let result = CheckResult::new(property.clone(), scope, by_clauses(certificate).into());
+            (check::clauses::check_system(system, error, certificate, budget), result)
         }
         (Document::Liveness(certificate), Goal::Liveness(live)) => {
             let granted = core.fairness();
@@ -117,11 +121,17 @@ pub(super) fn read(file: &SourceFile) -> Result<Document, Failure> {
     })
 }
 
+/// The method of a proof with a certificate by clauses.
+pub(super) fn by_clauses(certificate: &ClauseCertificate) -> Proof {
+    let invariants = safety::kind_names(&[], !certificate.clauses.is_empty());
+    let method = safety::invariants_phrase(&invariants).unwrap_or_else(|| "no invariant needed".to_owned());
+    Proof { method, invariants, checked_by: CheckedBy::Certificate }
+}
+
 pub(super) fn proof(certificate: &Certificate) -> Proof {
     let sets = certificate.proofs().flat_map(|proof| &proof.sets);
     let kinds = InvariantChoice::only(sets.filter_map(|set| set.kind.parse().ok())).kinds();
-    let has_pairs = certificate.tables().next().is_some();
-    let invariants = safety::kind_names(&kinds, has_pairs);
+    let invariants = safety::kind_names(&kinds, !certificate.lemmas.is_empty());
     let method = safety::invariants_phrase(&invariants).unwrap_or_else(|| "certificate".to_owned());
     Proof { method, invariants, checked_by: CheckedBy::Certificate }
 }

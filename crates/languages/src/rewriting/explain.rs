@@ -43,6 +43,9 @@ pub(super) fn explain(
     let explainer = Explainer { system, with_pictures, budget };
     match Evidence::of(result) {
         Some(Evidence::Safety(verdict)) => match &verdict.status {
+            Status::Proved(Proved { clauses: Some(proof), .. }) => {
+                Ok(Explanation { remarks: proof.invariant.clone(), ..Explanation::default() })
+            }
             Status::Proved(_) => explainer.safety_proof(verdict, chosen),
             Status::Unknown(unresolved) => Ok(explainer.potential_counterexample(verdict, unresolved)),
             Status::Violated(_) => Ok(Explanation::default()),
@@ -160,6 +163,9 @@ impl Explainer<'_> {
 
 /// The invariants of a safety proof. They do not depend on the instance in which they are shown.
 pub(super) fn explained(system: &System, verdict: &Verdict, budget: &Budget) -> Result<Explained, String> {
+    if let Status::Proved(Proved { clauses: Some(_), .. }) = &verdict.status {
+        return Err("the proof consists of clauses, which `--why` prints".to_owned());
+    }
     let Status::Proved(proved @ Proved { certificate: Some(certificate), .. }) = &verdict.status else {
         return Err("only `--engine direct` reports invariants".to_owned());
     };
@@ -198,7 +204,8 @@ fn difficulty(explained: &Explained) -> (usize, usize) {
         each * (1 + set.alike.len())
     };
     let sets = || reasons().flat_map(|reason| &reason.sets);
-    let others: usize = reasons().map(|reason| 2 * (reason.exclusive.len() + reason.enabled.len())).sum();
+    let others: usize = reasons().map(|reason| 2 * reason.enabled.len()).sum::<usize>()
+        + 2 * explained.explanation.lemmas.len();
     (sets().map(weight).sum::<usize>() + others, sets().map(|set| set.nodes.len() + set.terms.len()).sum())
 }
 

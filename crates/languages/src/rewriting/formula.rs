@@ -38,9 +38,9 @@ pub(super) fn emit(core: &Core, format: &str, about: &About<'_>) -> Result<Strin
     let kinds = match about.options.invariants.map(parse_invariants).transpose()? {
         // By default, use the invariants of the original paper.
         None => vec![InvariantKind::TRAP, InvariantKind::MUTEX],
-        Some(choice) if choice.dead_interactions || choice.exclusive => {
+        Some(choice) if choice.dead_interactions || choice.clauses => {
             return Err(Failure::invalid(
-                "`dead` and `pairs` have no formula",
+                "`dead` and `clauses` have no formula",
                 "remove them from --invariants",
             ));
         }

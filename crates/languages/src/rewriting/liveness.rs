@@ -106,8 +106,8 @@ pub(super) fn proof(certificate: &LivenessCertificate) -> Proof {
         .map(|set| set.kind.as_str());
     let names: BTreeSet<&str> = sets.chain(certificate.sets.iter().map(|set| set.kind.as_str())).collect();
     let kinds = InvariantChoice::only(names.iter().filter_map(|name| name.parse().ok())).kinds();
-    let has_pairs = safety().any(|certificate| certificate.tables().next().is_some());
-    let invariants = kind_names(&kinds, has_pairs);
+    let has_clauses = safety().any(|certificate| !certificate.lemmas.is_empty());
+    let invariants = kind_names(&kinds, has_clauses);
     let ranking = names.contains(RANK).then(|| "ranking".to_owned());
     let method = ranking.into_iter().chain(invariants_phrase(&invariants)).reduce(|a, b| format!("{a}, {b}"));
     let method = method.unwrap_or_else(|| "cycle analysis".to_owned());

@@ -64,30 +64,33 @@ pub(super) fn to_result(core: &Core, property: &Property, verdict: &Verdict) -> 
 
 /// A phrase such as `trap invariant` or `trap and mutex invariants`, or `None` if `invariants` is empty.
 pub(super) fn invariants_phrase(invariants: &[String]) -> Option<String> {
-    let names = invariants.iter().map(|name| if name == "pairs" { "clause" } else { name }).collect_vec();
+    let names = invariants.iter().map(|name| if name == "clauses" { "clause" } else { name }).collect_vec();
     let noun = if names.len() == 1 { "invariant" } else { "invariants" };
     (!names.is_empty()).then(|| format!("{} {noun}", words::listed(&names)))
 }
 
 /// The names of these kinds in `--invariants`.
-pub(super) fn kind_names(kinds: &[InvariantKind], has_pairs: bool) -> Vec<String> {
-    kinds.iter().map(InvariantKind::to_string).chain(has_pairs.then(|| "pairs".to_owned())).collect()
+pub(super) fn kind_names(kinds: &[InvariantKind], has_clauses: bool) -> Vec<String> {
+    kinds.iter().map(InvariantKind::to_string).chain(has_clauses.then(|| "clauses".to_owned())).collect()
 }
 
 pub(super) fn proof(proved: &Proved) -> Proof {
-    let invariants = kind_names(&proved.invariants, proved.exclusive > 0);
+    let invariants = kind_names(&proved.invariants, proved.uses_clauses());
     let method = invariants_phrase(&invariants).unwrap_or_else(|| "no invariant needed".to_owned());
-    match proved.certificate {
-        Some(_) => Proof { method, invariants, checked_by: CheckedBy::Certificate },
-        None => Proof { method: format!("{method}, by MONA"), invariants, checked_by: CheckedBy::None },
+    match proved.certificate.is_some() || proved.clauses.is_some() {
+        true => Proof { method, invariants, checked_by: CheckedBy::Certificate },
+        false => Proof { method: format!("{method}, by MONA"), invariants, checked_by: CheckedBy::None },
     }
 }
 
 pub(super) fn proof_details(proved: &Proved) -> Vec<Detail> {
     let mut details = Vec::from_iter(dropped(proved.dropped));
-    if proved.exclusive > 0 {
-        details.push(Detail::verbose("lemmas", grouped(proved.exclusive)).with_value(proved.exclusive));
-    }
+    let lemmas =
+        proved.certificate.iter().map(|own| ("lemmas", own.lemmas.len())).filter(|(_, count)| *count > 0);
+    let clauses = proved.clauses.iter().map(|own| ("clauses", own.certificate.clauses.len()));
+    details.extend(
+        lemmas.chain(clauses).map(|(key, count)| Detail::verbose(key, grouped(count)).with_value(count)),
+    );
     details.extend(proved.certificate.iter().map(|certificate| certificate_size([certificate], 0, 0)));
     details
 }
@@ -189,7 +192,7 @@ fn unknown_details(system: &System, unresolved: &Unresolved) -> Vec<Detail> {
         details
             .push(Detail { is_verbose: position > 0, ..potential_counterexample(scene, spurious, &lines) });
     }
-    let tried = kind_names(&unresolved.tried, unresolved.exclusive);
+    let tried = kind_names(&unresolved.tried, unresolved.clauses);
     if !tried.is_empty() {
         details.push(Detail::new("tried", tried.join(", ")).with_value(tried));
     }

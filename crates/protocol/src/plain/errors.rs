@@ -39,9 +39,16 @@ impl Builder<'_> {
             _ if !self.layout.is_regrouped => ExprKind::Formula(error.clone()),
             ErrorFormula::Count(count) => return self.count(count),
             ErrorFormula::Pattern(group) => {
-                let all = self.system.rules.iter().flat_map(|rule| rule.patterns.iter().map(move |own| (rule, own)));
+                let all = self
+                    .system
+                    .rules
+                    .iter()
+                    .flat_map(|rule| rule.patterns.iter().map(move |own| (rule, own)));
                 let own = all.enumerate().filter(|(_, (_, pattern))| pattern.group == *group);
-                ExprKind::Or(own.map(|(link, (rule, pattern))| self.pattern(LinkId::new(link), rule, pattern)).collect())
+                ExprKind::Or(
+                    own.map(|(link, (rule, pattern))| self.pattern(LinkId::new(link), rule, pattern))
+                        .collect(),
+                )
             }
             ErrorFormula::Deadlock | ErrorFormula::Components(_) | ErrorFormula::Structure(_) => return None,
         }))
@@ -95,8 +102,10 @@ impl Builder<'_> {
             let own = local(used.len(), home.host);
             let others = used.iter().positions(|other| other == ty).map(|other| local(other, home.host));
             let distinct = others.map(|other| compare(Comparison::NotEqual, named(&other), named(&own)));
-            let rest = self.at_least(&classes[position..], bound.saturating_sub(*weight), &[used, &[*ty]].concat());
-            let body = condition(ExprKind::And(distinct.chain([self.test(*ty, &own, states), rest]).collect()));
+            let rest =
+                self.at_least(&classes[position..], bound.saturating_sub(*weight), &[used, &[*ty]].concat());
+            let body =
+                condition(ExprKind::And(distinct.chain([self.test(*ty, &own, states), rest]).collect()));
             Some(if home.is_shared { body } else { exists(own, body) })
         });
         condition(ExprKind::Or(choices.collect()))

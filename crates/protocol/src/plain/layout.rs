@@ -62,14 +62,22 @@ fn is_single(system: &System, ty: TypeId, own: &[Occurrence<'_>]) -> bool {
     let mut ports = quantified.map(|term| Some(term.port)).unique();
     own.iter().map(|(rule, ..)| rule).eq(&system.predicates[system.root].rules)
         && own.iter().map(|(.., atom)| &atom.initial).all_equal()
-        && system.rules.iter().flat_map(|rule| rule.predicate_atoms()).all(|call| call.predicate != system.root)
+        && system
+            .rules
+            .iter()
+            .flat_map(|rule| rule.predicate_atoms())
+            .all(|call| call.predicate != system.root)
         && !ports.any(|port| system.types[ty].transitions.iter().any(|own| own.port == port))
 }
 
 impl Layout {
     fn new(system: &System, groups: Vec<Vec<TypeId>>, shared: &[TypeId], is_regrouped: bool) -> Layout {
         let members = groups.iter().enumerate().flat_map(|(host, group)| {
-            let home = move |ty| Home { host: TypeId::new(host), is_shared: shared.contains(ty), is_alone: group.len() == 1 };
+            let home = move |ty| Home {
+                host: TypeId::new(host),
+                is_shared: shared.contains(ty),
+                is_alone: group.len() == 1,
+            };
             group.iter().map(move |ty| (*ty, home(ty)))
         });
         let homes = members.sorted_by_key(|(ty, _)| *ty).map(|(_, home)| home).collect();
@@ -90,7 +98,8 @@ impl Layout {
     /// type of some variable depends on the instance.
     pub(super) fn regrouped(system: &System) -> Option<Layout> {
         let all = occurrences(system);
-        let (shared, others): (Vec<_>, Vec<_>) = system.types.indices().partition(|ty| is_single(system, *ty, &all[*ty]));
+        let (shared, others): (Vec<_>, Vec<_>) =
+            system.types.indices().partition(|ty| is_single(system, *ty, &all[*ty]));
         let rules = |ty: &TypeId| all[*ty].iter().map(|(rule, ..)| *rule).collect_vec();
         let is_leader = |ty: &TypeId| all[*ty].iter().any(|own| escapes(system, own));
         let mut groups = shared.iter().map(|ty| vec![*ty]).collect_vec();
@@ -108,7 +117,8 @@ impl Layout {
         }
         groups.sort();
         let is_typed = system.rules.iter().flat_map(|rule| &rule.variables).all(|own| own.types.len() == 1);
-        let is_useful = groups.len() < system.types.len() || system.types.iter().any(|ty| ty.states.len() > MAX_VALUES);
+        let is_useful =
+            groups.len() < system.types.len() || system.types.iter().any(|ty| ty.states.len() > MAX_VALUES);
         (is_typed && is_useful).then(|| Layout::new(system, groups, &shared, true))
     }
 

@@ -62,9 +62,14 @@ pub(super) fn leader(layout: &Layout, rule: &Rule, variable: VariableId) -> Vari
 }
 
 /// Returns the leaders of `variables` that have variables of their own, or else the first.
-pub(super) fn hosts(layout: &Layout, rule: &Rule, variables: impl Iterator<Item = VariableId>) -> Vec<VariableId> {
+pub(super) fn hosts(
+    layout: &Layout,
+    rule: &Rule,
+    variables: impl Iterator<Item = VariableId>,
+) -> Vec<VariableId> {
     let leaders = variables.map(|variable| leader(layout, rule, variable)).unique();
-    let (shared, own): (Vec<_>, Vec<_>) = leaders.partition(|own| layout.homes[type_of(rule, *own)].is_shared);
+    let (shared, own): (Vec<_>, Vec<_>) =
+        leaders.partition(|own| layout.homes[type_of(rule, *own)].is_shared);
     if own.is_empty() { shared.into_iter().take(1).collect() } else { own }
 }
 
@@ -83,7 +88,8 @@ pub(super) fn rewrite(system: &System, layout: &Layout) -> Option<Rewritten> {
     let interactions = || rules.iter().flat_map(|rule: &Rule| &rule.interactions);
     let named = interactions().flat_map(|own| &own.participants).map(|(port, _)| *port);
     let used = named.chain(interactions().flat_map(|own| &own.quantified).map(|term| term.port));
-    let mut ports = own.combined.iter().map(|((host, moves), port)| (*port, *host, moves.clone())).collect_vec();
+    let mut ports =
+        own.combined.iter().map(|((host, moves), port)| (*port, *host, moves.clone())).collect_vec();
     for port in used.sorted().dedup().filter(|port| port.index() < system.ports.len()) {
         ports.extend(own.holders(port).map(|ty| (port, layout.homes[ty].host, vec![Move { ty, port }])));
     }
@@ -119,10 +125,13 @@ impl<'a> Rewriter<'a> {
     /// Returns a type with one self-loop for each port. A group is named after a predicate that creates it.
     fn component_type(&self, host: TypeId) -> ComponentType {
         let (system, group, first) = (self.system, &self.layout.groups[host], StateId::new(0));
-        let creates = |rule: &&Rule| group.len() > 1 && rule.instance_atoms().any(|own| own.component == group[0]);
+        let creates =
+            |rule: &&Rule| group.len() > 1 && rule.instance_atoms().any(|own| own.component == group[0]);
         let creator = system.rules.iter().rfind(creates).map(|rule| &system.predicates[rule.head].name);
-        let is_free = |name: &&String| self.layout.groups.iter().filter(|other| other.len() > 1).count() == 1
-            && system.types.iter().all(|ty| ty.name != **name);
+        let is_free = |name: &&String| {
+            self.layout.groups.iter().filter(|other| other.len() > 1).count() == 1
+                && system.types.iter().all(|ty| ty.name != **name)
+        };
         let states = match self.layout.is_regrouped {
             true => [State { name: String::new(), is_final: true }].into_iter().collect(),
             false => system.types[group[0]].states.clone(),
@@ -139,7 +148,9 @@ impl<'a> Rewriter<'a> {
     fn rule(&mut self, rule: &Rule) -> Option<Rule> {
         let layout = self.layout;
         let mut interactions = match layout.is_regrouped {
-            true => rule.interactions.iter().map(|own| self.interaction(rule, own)).collect::<Option<Vec<_>>>()?,
+            true => {
+                rule.interactions.iter().map(|own| self.interaction(rule, own)).collect::<Option<Vec<_>>>()?
+            }
             false => rule.interactions.iter().cloned().collect(),
         };
         let is_leader = |variable: &VariableId| leader(layout, rule, *variable) == *variable;
@@ -159,7 +170,8 @@ impl<'a> Rewriter<'a> {
                     Region::In(atoms) => atoms.iter_mut().for_each(|atom| *atom = position(*atom)),
                     Region::Around { side: Some((_, atom)), .. } => {
                         let anchor = [leader(layout, rule, rule.atoms[*atom].variables()[0])];
-                        let creates = |own: &Atom| matches!(own, Atom::Instance(_)) && own.variables() == anchor;
+                        let creates =
+                            |own: &Atom| matches!(own, Atom::Instance(_)) && own.variables() == anchor;
                         *atom = position(rule.atoms.iter().position(creates)?);
                     }
                     Region::Around { side: None, .. } => {}
@@ -195,7 +207,10 @@ impl<'a> Rewriter<'a> {
         let special = members.filter(|own| own.initial != layout.initial[own.component]);
         let start = special.map(|own| (own.component, own.initial.clone())).collect_vec();
         let name = format!("start{MARKER}{}", self.starts.len());
-        let port = *self.starts.entry(Some(start).filter(|own| !own.is_empty())?).or_insert_with(|| self.names.push(name));
+        let port = *self
+            .starts
+            .entry(Some(start).filter(|own| !own.is_empty())?)
+            .or_insert_with(|| self.names.push(name));
         self.loops[layout.homes[atom.component].host].push(port);
         Some(Interaction { participants: vec![(port, atom.variable)], quantified: Vec::new() })
     }
@@ -226,7 +241,9 @@ impl<'a> Rewriter<'a> {
             }
             _ => true,
         };
-        if !covered.iter().map(|(ty, _)| *ty).unique().map(host).all_unique() || !covered.iter().all(is_anchored) {
+        if !covered.iter().map(|(ty, _)| *ty).unique().map(host).all_unique()
+            || !covered.iter().all(is_anchored)
+        {
             return None;
         }
         let hosts = hosts(layout, rule, participants.iter().map(|(_, variable)| *variable));
@@ -241,11 +258,15 @@ impl<'a> Rewriter<'a> {
             let own = host(type_of(rule, variable));
             let is_skipped = |ty: TypeId| host(ty) == own && moves.iter().all(|named| named.ty != ty);
             for &(ty, term) in covered.iter().filter(|(ty, _)| is_skipped(*ty)).collect_vec() {
-                let is_total = term.quantifier == Quantifier::All && term.region == Region::Around { side: None, within: None };
+                let is_total = term.quantifier == Quantifier::All
+                    && term.region == Region::Around { side: None, within: None };
                 moves.push(is_total.then_some(Move { ty, port: term.port })?);
             }
             let name = moves.iter().map(|own| &self.system.ports[own.port]).join("_");
-            participants.push((*self.combined.entry((own, moves)).or_insert_with(|| self.names.push(name)), variable));
+            participants.push((
+                *self.combined.entry((own, moves)).or_insert_with(|| self.names.push(name)),
+                variable,
+            ));
         }
         Some(Interaction { participants, quantified: quantified.clone() })
     }

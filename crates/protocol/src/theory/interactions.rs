@@ -114,7 +114,11 @@ impl Translation<'_> {
         {
             for interaction in &rule.interactions {
                 self.budget.check()?;
-                if !interaction.participants.iter().any(|(port, _)| protocol.is_marker(*port)) {
+                let is_step = |&(port, variable): &(PortId, VariableId)| {
+                    let has_port = |ty: &TypeId| protocol.transitions_on(*ty, port).next().is_some();
+                    !protocol.is_marker(port) && rule.variables[variable].types.iter().any(has_port)
+                };
+                if interaction.participants.iter().all(is_step) {
                     let (shape, variables) = shape(system, rule, interaction);
                     groups.entry(shape).or_default().push((id, variables));
                 }

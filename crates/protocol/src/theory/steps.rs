@@ -164,7 +164,8 @@ impl Translation<'_> {
                 Members::All { inside, outside } => (inside.clone(), outside.clone()),
             };
             for field in blocks.iter().flat_map(Updates::keys).copied().sorted().dedup().collect_vec() {
-                let results = blocks.iter_mut().map(|own| own.remove(&field).map_or(Update::Keep, |own| own.0));
+                let results =
+                    blocks.iter_mut().map(|own| own.remove(&field).map_or(Update::Keep, |own| own.0));
                 let (cases, never) = (safe.iter().cloned().zip(results), Formula::constant(false));
                 match members {
                     // Only an embedded system assigns a shared variable on a port. The value is a constant.

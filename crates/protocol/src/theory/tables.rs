@@ -59,10 +59,11 @@ impl Translation<'_> {
                 None => others.push(part),
             }
         }
-        let test = |(Row { rest, atom, length }, mask): (Row, Mask)| match mask.count_ones() as usize == length {
-            true => rest,
-            false => Formula::all([rest, atom.within(mask)]),
-        };
+        let test =
+            |(Row { rest, atom, length }, mask): (Row, Mask)| match mask.count_ones() as usize == length {
+                true => rest,
+                false => Formula::all([rest, atom.within(mask)]),
+            };
         Formula::any(rows.into_iter().map(test).chain(others))
     }
 
@@ -102,7 +103,8 @@ impl Translation<'_> {
 
 /// Returns formulas whose disjunction is `formula`. A conjunction is multiplied out if it has only one disjunction.
 fn distributed(formula: &Formula) -> Vec<Formula> {
-    let (choices, rest): (Vec<_>, Vec<_>) = conjuncts(formula).iter().partition(|it| matches!(it, Formula::Or(_)));
+    let (choices, rest): (Vec<_>, Vec<_>) =
+        conjuncts(formula).iter().partition(|it| matches!(it, Formula::Or(_)));
     let [choices] = choices[..] else { return vec![formula.clone()] };
     disjuncts(choices).iter().map(|own| Formula::all(rest.iter().copied().chain([own]).cloned())).collect()
 }

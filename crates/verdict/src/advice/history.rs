@@ -5,9 +5,7 @@
 //! component types, each with a small work limit. The attempts depend only on the model, never on time.
 
 use paramcheck_invariants::direct::{Direct, Outcome};
-use paramcheck_invariants::firing::Alive;
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::outcome::BoundedExplorer;
 use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::error::NamedError;
@@ -15,7 +13,7 @@ use paramcheck_model::history::{History, WithHistory, with_history};
 use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
 
-use crate::bounded_exploration::Explorer;
+use crate::bounded_exploration::SeesFirings;
 
 /// The maximum number of single histories tried.
 const MAX_HISTORIES: usize = 16;
@@ -105,7 +103,7 @@ pub(super) fn settling(
 /// Tries to prove the property of the system with these `memories`, within a small work limit.
 fn settled(memories: Vec<Memory>, found: &WithHistory, budget: &Budget) -> Option<Settling> {
     let WithHistory { system, error, .. } = found;
-    let choice = InvariantChoice { last_resort: Vec::new(), exclusive: false, ..InvariantChoice::default() };
+    let choice = InvariantChoice { last_resort: Vec::new(), clauses: false, ..InvariantChoice::default() };
     let kinds = proved(system, error, &choice, EFFORT, budget)?;
     Some(Settling { memories, kinds, system: system.clone(), error: error.clone() })
 }
@@ -119,7 +117,7 @@ pub(super) fn proved(
     budget: &Budget,
 ) -> Option<Vec<InvariantKind>> {
     let engine = Direct::within(system, budget).ok()?.with_effort(effort);
-    let mut bounded_exploration = SeesFirings(Explorer::new(system, error, 1, budget));
+    let mut bounded_exploration = SeesFirings::new(system, error, budget);
     let Outcome::Proved { invariants, .. } = engine.decide(error, choice, &mut bounded_exploration, budget)
     else {
         return None;
@@ -136,14 +134,4 @@ pub(super) fn memorable(system: &System, error: &NamedError) -> Vec<(TypeId, Vec
     };
     let all = system.types.indices().map(|component| (component, of(component)));
     all.filter(|(_, states)| !states.is_empty()).collect()
-}
-
-/// An explorer that only records which interactions fire. Small instances are already known not to reach the
-/// error.
-struct SeesFirings<'a>(Explorer<'a>);
-
-impl BoundedExplorer for SeesFirings<'_> {
-    fn alive(&mut self) -> Alive {
-        self.0.alive()
-    }
 }

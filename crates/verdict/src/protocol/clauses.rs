@@ -8,7 +8,7 @@ use paramcheck_certificate::check::FORMAT;
 use paramcheck_certificate::check::clauses::Invariant;
 use paramcheck_certificate::data::clauses::{self as data, ClauseCertificate, KIND, NOT};
 use paramcheck_certificate::data::{Certificate, VERSION};
-use paramcheck_clauses::{Outcome, Outcomes, Property, Start, TreeEngine};
+use paramcheck_clauses::{Depth, Outcome, Outcomes, Property, Start, TreeEngine};
 use paramcheck_interface::Bug;
 use paramcheck_logic::cube::{Cube, position};
 use paramcheck_logic::formula::{Atom, NONE};
@@ -21,7 +21,7 @@ use paramcheck_text::limits::{Budget, Phase, Stop};
 use rustc_hash::FxHashMap;
 
 use crate::recheck::accepted;
-use crate::{Decider, Proved, Status, Tuning};
+use crate::{Decider, InvariantChoice, Proved, Status, Tuning};
 
 /// The work limit of the tree engine for one cube, in budget checks.
 const MAX_WORK: u64 = 5_000;
@@ -41,8 +41,9 @@ impl TreeEngine for Starts<'_> {
         if self.certificates.contains_key(cube) {
             return Ok(Start::Impossible);
         }
-        let tuning =
-            Tuning { max_states: 1_000, budget: self.budget.with_work(MAX_WORK), ..Tuning::default() };
+        let (invariants, budget) =
+            (InvariantChoice { clauses: false, ..Default::default() }, self.budget.with_work(MAX_WORK));
+        let tuning = Tuning { invariants, max_states: 1_000, budget, ..Tuning::default() };
         let verdict = self.decider.decide(&self.skeleton.error(theory, cube), &tuning);
         self.budget.check()?;
         Ok(match verdict.map(|verdict| verdict.status) {
@@ -83,7 +84,12 @@ pub struct Searched {
 ///
 /// # Errors
 /// A certificate is rejected.
-pub fn search(translation: &Translation<'_>, claims: &[Claim<'_>], budget: &Budget) -> Result<Searched, Bug> {
+pub fn search(
+    translation: &Translation<'_>,
+    claims: &[Claim<'_>],
+    depth: Depth,
+    budget: &Budget,
+) -> Result<Searched, Bug> {
     let (skeleton, certificates) = (Skeleton::new(&translation.theory), FxHashMap::default());
     let mut starts = Starts {
         skeleton: &skeleton,
@@ -93,7 +99,7 @@ pub fn search(translation: &Translation<'_>, claims: &[Claim<'_>], budget: &Budg
         bug: None,
     };
     let properties = claims.iter().map(|claim| claim.property.clone()).collect_vec();
-    let outcomes = paramcheck_clauses::prove(translation, &properties, &mut starts, budget);
+    let outcomes = paramcheck_clauses::prove(translation, &properties, &mut starts, depth, budget);
     starts.bug.map_or(Ok(()), Err)?;
     let proofs = claims.iter().zip(&outcomes.outcomes).map(|(claim, outcome)| match outcome {
         Outcome::Proved(proof) if claim.property.is_wanted => Some((claim, proof)),

@@ -1,11 +1,19 @@
 use paramcheck_interface::{Reason, Unknown};
+use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::lower::load;
 
 use super::*;
 use crate::{Proved, Tuning, Unresolved, decide};
 
-fn proved(exclusive: usize) -> Status {
-    Status::Proved(Proved { invariants: Vec::new(), dropped: 0, exclusive, certificate: None, vacuous: None })
+/// A proof with this number of linear invariants, which have no formula.
+fn proved(linear: usize) -> Status {
+    Status::Proved(Proved {
+        invariants: vec![InvariantKind::LINEAR; linear],
+        dropped: 0,
+        clauses: None,
+        certificate: None,
+        vacuous: None,
+    })
 }
 
 fn violated() -> Status {

@@ -1,6 +1,6 @@
 //! Compares the condition on transitions with explicit enumeration.
 
-use super::{Excluded, Query, offers};
+use super::{Query, offers};
 use crate::check::base::{Combination, Part};
 use crate::check::formula::Formula;
 use crate::check::kind::Kind;
@@ -87,7 +87,6 @@ fn counting_transitions_agrees_with_enumeration() {
             formula,
             suspect: None,
             dropped,
-            excluded: &Excluded::default(),
             section: Section::Main,
             allows_nearer: false,
             offers: &offers,
@@ -131,7 +130,6 @@ fn a_type_without_the_port_has_no_transition() {
         formula,
         suspect: None,
         dropped: &[],
-        excluded: &Excluded::default(),
         section: Section::Main,
         allows_nearer: false,
         offers: &offers,
@@ -169,7 +167,6 @@ fn large_interactions_are_not_listed() {
         formula,
         suspect: None,
         dropped: &dropped,
-        excluded: &Excluded::default(),
         section: Section::Main,
         allows_nearer: false,
         offers: &offers,

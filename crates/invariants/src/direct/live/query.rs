@@ -13,12 +13,18 @@ use paramcheck_nets::instance::unfold::{NotUnfolded, try_unfold};
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
 
+use paramcheck_certificate::data::Certificate;
+use paramcheck_model::error::NamedError;
+
 use super::context::Contexts;
 use super::graph::{self, Graph, States};
 use crate::direct::Direct;
 use crate::firing::InteractionFiring;
 use crate::outcome::Halt;
 use crate::strategy::InvariantChoice;
+
+/// Tries to prove a safety property with lemmas, if the invariants alone have failed.
+pub type WithLemmas<'a> = &'a dyn Fn(&System, &NamedError) -> Option<Certificate>;
 
 /// The size of the largest instance that is learned from.
 pub(super) const MAX_INSTANCE: usize = 100_000;
@@ -71,6 +77,7 @@ pub(super) struct Query<'a> {
     pub(super) live: &'a NamedLiveness,
     pub(super) fairness: Fairness,
     pub(super) invariants: &'a InvariantChoice,
+    pub(super) with_lemmas: WithLemmas<'a>,
     pub(super) graphs: IndexVec<TypeId, Graph>,
     pub(super) contexts: Contexts,
     pub(super) budget: &'a Budget,

@@ -113,10 +113,17 @@ impl Query<'_> {
             formula = ErrorFormula::And(vec![formula, ErrorFormula::Pattern(waits)]);
         }
         let instrumented = with_patterns(system, &["excused", "waits"], patterns);
-        let (tree, marking) = match self.check_formula(&instrumented, "ending", formula, invariants, joins)? {
-            Safety::Proved(proof) => return Ok(Ok(*proof)),
-            Safety::PotentialCounterexample(tree, marking) => (tree, marking),
-        };
+        let error = NamedError { name: "ending".to_owned(), formula };
+        let (tree, marking) =
+            match self.check_formula(&instrumented, &error.name, error.formula.clone(), invariants, joins)? {
+                Safety::Proved(proof) => return Ok(Ok(*proof)),
+                Safety::PotentialCounterexample(tree, marking) => (tree, marking),
+            };
+        if invariants.clauses
+            && let Some(proof) = (self.with_lemmas)(&instrumented, &error)
+        {
+            return Ok(Ok(proof));
+        }
         let net = self.unfold(&instrumented, &tree)?;
         let marking = marking::from_tree(&net, &marking).ok_or(Halt::Effort)?;
         let mut waiting = net

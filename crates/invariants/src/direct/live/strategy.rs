@@ -47,15 +47,12 @@ impl Attempts<'_> {
         let chosen = self.query.invariants;
         let is_simple = |kind: &InvariantKind| kind.cost() < InvariantKind::Parity.cost();
         let simple = InvariantChoice::only(chosen.kinds().into_iter().filter(is_simple));
-        let with_pairs = InvariantChoice { exclusive: chosen.exclusive, ..simple.clone() };
         let mut proof = self.limits(MAX_FIRST)?.flatten();
-        if self.complete(&mut proof, &with_pairs)? {
+        if self.complete(&mut proof, &simple)? {
             return Ok(proof);
         }
         let all = InvariantChoice::only(chosen.kinds().into_iter().chain(chosen.last_resort.iter().copied()));
-        for (round, invariants) in
-            [simple, InvariantChoice { exclusive: chosen.exclusive, ..all }].iter().enumerate()
-        {
+        for (round, invariants) in [&simple, &all].into_iter().enumerate() {
             if self.is_violated {
                 break;
             }
@@ -67,7 +64,7 @@ impl Attempts<'_> {
                 _ => {}
             }
             let mut proof = self.refine_limits()?;
-            if self.complete(&mut proof, &with_pairs)? || self.complete(&mut proof, chosen)? {
+            if self.complete(&mut proof, &simple)? || self.complete(&mut proof, chosen)? {
                 return Ok(proof);
             }
         }

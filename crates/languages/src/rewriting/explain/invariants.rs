@@ -103,24 +103,11 @@ pub(in crate::rewriting) fn representative(
 
 /// The lemmas and dead interactions that the proof uses, its conclusion, and the limits of the explanation.
 fn argument(system: &System, explained: &Explained, families: &[&ShownSet]) -> Vec<String> {
-    let explanation::Explanation {
-        reason,
-        never_fires,
-        lemmas,
-        supporting_lemmas,
-        missing_rules,
-        instead,
-        ..
-    } = &explained.explanation;
-    let mut remarks = Vec::new();
-    if !lemmas.is_empty() {
-        let together = match supporting_lemmas.len() {
-            0 => String::new(),
-            count => format!(", together with {}", plural(count, "supporting lemma")),
-        };
-        let proof = format!("proof of the lemmas: true initially, and preserved by every step{together}");
-        remarks.extend([with_list("lemmas", lemmas), with_list(&proof, supporting_lemmas)]);
-    }
+    let explanation::Explanation { reason, never_fires, lemmas, missing_rules, instead, .. } =
+        &explained.explanation;
+    let mut remarks = Vec::from_iter(
+        (!lemmas.is_empty()).then(|| with_list("lemmas, which are proved separately", lemmas)),
+    );
     let dead = never_fires.iter().map(|never| {
         let numbers = never.reason.sets.iter().filter_map(|set| number(families, set)).join(", ");
         let by = if numbers.is_empty() { numbers } else { format!(" (by invariant {numbers})") };
@@ -150,12 +137,11 @@ fn conclusion(system: &System, Explained { explanation, tree, .. }: &Explained) 
     if explanation.is_trivial {
         return "no instance has an error state, reachable or not, so no invariant is needed".to_owned();
     }
-    let Reason { sets, exclusive, enabled, is_sufficient, open, error_count } = &explanation.reason;
+    let Reason { sets, enabled, is_sufficient, open, error_count } = &explanation.reason;
     let is_used = |set: &ShownSet| set.elsewhere.is_none() || error_count.is_none();
     let numbers = sets.iter().positions(is_used).map(|at| at + 1).join(" or ");
     let causes = [
         (!numbers.is_empty()).then(|| format!("violates invariant {numbers}")),
-        (!exclusive.is_empty()).then(|| "violates a lemma".to_owned()),
         (!enabled.is_empty()).then(|| "enables a dead step".to_owned()),
     ];
     let causes = causes.into_iter().flatten().join(", or ");
@@ -176,7 +162,8 @@ fn conclusion(system: &System, Explained { explanation, tree, .. }: &Explained) 
         (_, None, Some(false)) => format!("this argument misses some error states of {instance}"),
         (_, None, None) => format!("{instance} is too large to check this argument against its error states"),
     };
-    format!("{finding}; the certificate excludes the error for all sizes")
+    let given = if explanation.lemmas.is_empty() { "" } else { "given the lemmas, " };
+    format!("{given}{finding}; the certificate excludes the error for all sizes")
 }
 
 /// An invariant as a list of states and as a formula, in which `[c s]` is 1 if the component `c` is in the

@@ -10,7 +10,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
 
-use super::{Goal, ProtocolModel, clauses, product};
+use super::{Goal, ProtocolModel, product};
 use crate::concrete::relevant_scope;
 use crate::rewriting::certificate::{self, Document};
 
@@ -81,9 +81,10 @@ pub(super) fn certify(
             let translated = Translation::new(&model.protocol, budget)
                 .and_then(|mut it| Ok((it.goal(violation.goal())?, it.theory)));
             match translated {
-                Ok((goal, theory)) => {
-                    (check::clauses::check(&theory, &name, &goal, &own, budget), clauses::method(&own))
-                }
+                Ok((goal, theory)) => (
+                    check::clauses::check(&theory, &name, &goal, &own, budget),
+                    certificate::by_clauses(&own),
+                ),
                 Err(NoTheory::Stopped(stop)) => return Err(stop.into()),
                 Err(reason) => return Ok(Certified::Rejected(reason.to_string())),
             }

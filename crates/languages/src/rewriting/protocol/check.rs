@@ -239,8 +239,12 @@ impl<'a> Sweep<'a> {
         let is_new = |task: &Task<'_>| {
             task.result.is_none() && matches!(task.goal, Goal::Safety(_)) && !self.is_typed(task)
         };
-        if self.prover.as_ref().is_some_and(|prover| prover.is_bounded) && tasks.iter().any(is_new) {
-            clauses::prove(self, tasks, &is_new, &mut totals, budget)?;
+        for task in tasks.iter_mut().filter(|task| is_new(task) && totals.has_initial_state) {
+            self.prover.iter().try_for_each(|prover| prover.count(self, task, budget))?;
+        }
+        let is_left = |task: &Task<'_>| is_new(task) && task.attempt.is_none();
+        if self.prover.as_ref().is_some_and(|prover| prover.uses_clauses) && tasks.iter().any(is_left) {
+            clauses::prove(self, tasks, &is_left, &mut totals, budget)?;
         }
         for task in tasks.iter_mut().filter(|task| is_new(task) && totals.has_initial_state) {
             if let (Some(prover), None | Some(Attempt::Failed { .. })) = (&self.prover, &task.attempt) {

@@ -3,17 +3,12 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use paramcheck_certificate::data::clauses::ClauseCertificate;
 use paramcheck_clauses::induction::{Counterexample, Induction};
 use paramcheck_clauses::print::Printer;
-use paramcheck_clauses::{Obstacle, Outcome, Outcomes, smt};
+use paramcheck_clauses::{Depth, Obstacle, Outcome, Outcomes, smt};
 use paramcheck_driver::text::{grouped, plural};
-use paramcheck_interface::{
-    About, Bug, CheckResult, CheckedBy, Decided, Detail, Failure, Needs, Output, Proof, PropertyId,
-};
+use paramcheck_interface::{About, Bug, CheckResult, Decided, Detail, Failure, Needs, Output, PropertyId};
 use paramcheck_logic::cube::Cube;
-use paramcheck_logic::proof;
-use paramcheck_logic::theory::Meaning;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_protocol::semantics::Interpreter;
 use paramcheck_protocol::theory::{NoTheory, Translation};
@@ -30,6 +25,7 @@ use super::check::{Attempt, Sweep, Task, Totals};
 use super::semantics::Reference;
 use super::{Goal, ProtocolModel};
 use crate::concrete::relevant_scope;
+use crate::rewriting::certificate::by_clauses;
 use crate::rewriting::instance::Instance;
 use crate::rewriting::{formula, words};
 
@@ -39,14 +35,6 @@ pub(in crate::rewriting) const SMT: Output = Output {
     extensions: &["smt"],
     needs: Needs::Nothing,
 };
-
-/// Returns the method of a proof with this certificate.
-pub(super) fn method(certificate: &ClauseCertificate) -> Proof {
-    Proof::new(
-        if certificate.clauses.is_empty() { "no invariant needed" } else { "clause invariant" },
-        CheckedBy::Certificate,
-    )
-}
 
 /// Translates the safety properties that `select` does not reject. It says whether each is wanted, or only a lemma.
 /// Returns the claims, and the wanted properties that have no translation.
@@ -99,7 +87,7 @@ pub(super) fn prove(
     };
     let (claims, failures) = claims(sweep.model, &mut translation, select);
     let Searched { outcomes: Outcomes { theory, outcomes, enabled, size, samples }, certificates } =
-        search(&translation, &claims, budget)?;
+        search(&translation, &claims, Depth::Full, budget)?;
     enabled.into_iter().for_each(|action| totals.was_enabled[action] = true);
     totals.has_initial_state |= samples > 0;
     let printer = Printer { translation: &translation, theory: &theory };
@@ -118,9 +106,9 @@ pub(super) fn prove(
                     Detail::verbose("clauses", grouped(proof.clauses.len())).with_value(proof.clauses.len());
                 let evidence = Evidence {
                     certificate: Some(Certificate::Clauses(certificate.clone())),
-                    explanation: explain(printer, proof),
+                    explanation: printer.proof(proof),
                 };
-                let result = sweep.result(task, method(certificate).into());
+                let result = sweep.result(task, by_clauses(certificate).into());
                 Attempt::Proved(Box::new(CheckResult {
                     details: vec![size],
                     evidence: Some(Arc::new(evidence)),
@@ -146,32 +134,6 @@ pub(super) fn prove(
         });
     }
     Ok(())
-}
-
-/// Returns the clauses as invariants that can be pasted into the model.
-fn explain(printer: Printer<'_>, proof: &proof::Proof) -> Vec<String> {
-    fn has_variable(printer: Printer<'_>, cube: &Cube) -> bool {
-        cube.literals.iter().any(|(atom, _)| match &printer.theory.fields[atom.field].meaning {
-            Meaning::Witness(cubes) => cubes.iter().any(|cube| has_variable(printer, cube)),
-            meaning => matches!(meaning, Meaning::Variable { .. }),
-        })
-    }
-    let (clauses, shapes): (Vec<_>, Vec<_>) =
-        proof.clauses.iter().partition(|cube| has_variable(printer, cube));
-    let (expressible, others): (Vec<_>, Vec<_>) =
-        clauses.into_iter().partition(|cube| printer.is_expressible(cube));
-    let mut lines = printer
-        .invariants(expressible)
-        .into_iter()
-        .zip(1..)
-        .map(|(text, number)| format!("invariant why{number} = {text};"))
-        .collect_vec();
-    lines.extend(printer.invariants(others).into_iter().map(|text| format!("// {text}")));
-    lines.extend((!shapes.is_empty()).then(|| {
-        format!("// and {} about the topology, proved by the tree engine", plural(shapes.len(), "clause"))
-    }));
-    lines.extend(lines.is_empty().then(|| "the property holds in every state, reachable or not".to_owned()));
-    lines
 }
 
 /// Says what has stopped the search for clauses, and what lemma would help.
@@ -281,7 +243,7 @@ pub(super) fn emit(model: &ProtocolModel, about: &About<'_>, budget: &Budget) ->
     };
     let mut translation = Translation::new(&model.protocol, budget).map_err(|reason| failure(&reason))?;
     let (claims, _) = claims(model, &mut translation, |name| Some(name == property.name));
-    let Outcomes { theory, outcomes, .. } = search(&translation, &claims, budget)?.outcomes;
+    let Outcomes { theory, outcomes, .. } = search(&translation, &claims, Depth::Full, budget)?.outcomes;
     match claims.iter().zip(&outcomes).find(|(claim, _)| claim.property.is_wanted) {
         Some((claim, Outcome::Proved(proof))) => Ok(smt::obligations(&theory, &claim.property.goal, proof)),
         _ => Err(failure(&"none was found")),

@@ -2,22 +2,25 @@
 //! WSkS formulas. The states of the product appear only in certificates and exports.
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_certificate::data::Certificate;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{About, Bug, CheckResult, Detail, Failure, Options, Property, PropertyId, Reason};
+use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::component::{State, Transition};
 use paramcheck_model::rule::Atom;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
+use paramcheck_protocol::model::{Domain, Variable};
 use paramcheck_protocol::product::{NoProduct, Product, Variables};
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Phase};
 use paramcheck_verdict::protocol::Violation;
-use paramcheck_verdict::{EngineChoice, Proved, Status, Tuning, decide};
+use paramcheck_verdict::{EngineChoice, InvariantChoice, Proved, Status, Tuning, decide, proof_by_counting};
 
 use super::certificate::{self, Evidence, error_text};
 use super::check::{Attempt, SWEEP_STATES, Sweep, Task};
@@ -32,12 +35,19 @@ const MAX_WORK: u64 = 30_000;
 /// The maximum number of states that an engine visits in one instance of the product.
 const MAX_STATES: usize = 10_000;
 
+/// The numbers of values of a shared integer for which a linear invariant is tried first.
+const COUNTER: RangeInclusive<u8> = 6..=InvariantKind::MAX_BOUND;
+
+/// The maximum number of joins for that attempt.
+const MAX_COUNTING: u64 = 2_000_000;
+
 /// An engine for all sizes, with its limits.
 pub(super) struct Prover {
     tuning: Tuning,
-    /// Whether [`MAX_WORK`] applies. It does not if the user has chosen MONA or the kinds of invariants, and
-    /// clauses are then not tried.
-    pub(super) is_bounded: bool,
+    /// Whether [`MAX_WORK`] applies. It does not if the user has chosen MONA or the kinds of invariants.
+    is_bounded: bool,
+    /// Whether the clause engine may be used.
+    pub(super) uses_clauses: bool,
 }
 
 impl Prover {
@@ -45,9 +55,46 @@ impl Prover {
     pub(super) fn new(engine: &str, options: &Options<'_>) -> Result<Prover, Failure> {
         let tuning = checker::tuning(engine, options)?;
         Ok(Prover {
+            uses_clauses: tuning.engine == EngineChoice::Direct && tuning.invariants.clauses,
             is_bounded: tuning.engine == EngineChoice::Direct && options.invariants.is_none(),
-            tuning: Tuning { max_states: MAX_STATES, threads: 1, ..tuning },
+            tuning: Tuning {
+                invariants: InvariantChoice { clauses: false, ..tuning.invariants },
+                max_states: MAX_STATES,
+                threads: 1,
+                ..tuning
+            },
         })
+    }
+
+    /// Tries to prove a safety property by a sum over a counter, if the model has one that is too large for clauses.
+    pub(super) fn count(&self, sweep: &Sweep<'_>, task: &mut Task<'_>, budget: &Budget) -> Result<(), Bug> {
+        let values = |variable: &Variable| match variable.ty.domain {
+            Domain::Range { low, high } if variable.owner.is_none() => {
+                u8::try_from(high.checked_sub(low)?).ok()?.checked_add(1)
+            }
+            _ => None,
+        };
+        let bound = sweep
+            .model
+            .protocol
+            .variables
+            .iter()
+            .filter_map(values)
+            .filter(|own| COUNTER.contains(own))
+            .max();
+        let (Goal::Safety(violation), Some(bound), true) = (task.goal, bound, self.is_bounded) else {
+            return Ok(());
+        };
+        let bounded = budget.with_work(MAX_WORK);
+        let Ok(Product { system, .. }) = product_for(sweep.model, task.property, violation, &bounded) else {
+            return Ok(());
+        };
+        if let Some(proved) =
+            proof_by_counting(&system, &system.errors.as_slice()[0], bound, MAX_COUNTING, budget)?
+        {
+            task.attempt = Some(Attempt::Proved(Box::new(proof(sweep, task, &system, proved))));
+        }
+        Ok(())
     }
 
     /// Tries to decide a safety property, and records the outcome in `task`.
