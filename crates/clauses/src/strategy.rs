@@ -162,18 +162,7 @@ impl<'a> Strategy<'a> {
         if open.is_empty() {
             return Ok(obstacles);
         }
-        let before = self.search.effort.spent();
         for (position, ending) in self.search.attempt(&open, attempt.clone())? {
-            if std::env::var_os("TRACE").is_some() {
-                eprintln!(
-                    "attempt w{:?} width {} {} work {}: {position} {}",
-                    attempt.witnesses,
-                    attempt.max_width,
-                    attempt.is_bounded,
-                    self.search.effort.spent() - before,
-                    self.search.describe(&ending)
-                );
-            } // TEMP
             let Ending::Failed(obstacle) = &ending else {
                 self.endings[position] = Some(ending);
                 continue;
