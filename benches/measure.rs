@@ -110,3 +110,16 @@ pub fn cases(folder: &Path) -> Vec<Case> {
     let text = fs::read_to_string(folder.join(FILE_NAME)).expect("the folder has expectations");
     read(&SourceFile::new(FILE_NAME, text)).expect("they are valid").cases
 }
+
+/// Runs a command three times. Returns the run with the least CPU time, and its output, which goes to a file in
+/// `folder`.
+pub fn measured(folder: &std::path::Path, command: &mut Command) -> (Run, String) {
+    let output = folder.join("output");
+    let once = |_| {
+        let before = time_of_children();
+        let run = watch(command.stdout(std::fs::File::create(&output).expect("a file")), "", None);
+        Run { time: time_of_children() - before, ..run }
+    };
+    let best = (0..3).map(once).min_by_key(|run| run.time).expect("a run");
+    (best, std::fs::read_to_string(output).expect("the output is text"))
+}

@@ -10,14 +10,13 @@
 
 #![allow(clippy::expect_used, clippy::print_stdout, reason = "a benchmark is a standalone program")]
 
-use std::fs::{self, File};
+use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use paramcheck_bench::measure::{Run, program, root, time_of_children, watch};
+use paramcheck_bench::measure::{Run, measured, program, root};
 use serde_json::{Map, Value};
 
-const RUNS: usize = 3;
 const CASES: &str = "tests/cases/data";
 
 fn main() {
@@ -31,18 +30,6 @@ fn main() {
     println!("\n| model | violated properties: s | all properties: s |");
     violations(&folder);
     fs::remove_dir_all(folder).expect("the folder can be removed");
-}
-
-/// Returns the run with the least CPU time, and its output.
-fn measured(folder: &Path, command: &mut Command) -> (Run, String) {
-    let output = folder.join("output");
-    let once = |_| {
-        let before = time_of_children();
-        let run = watch(command.stdout(File::create(&output).expect("a file")), "", None);
-        Run { time: time_of_children() - before, ..run }
-    };
-    let best = (0..RUNS).map(once).min_by_key(|run| run.time).expect("a run");
-    (best, fs::read_to_string(output).expect("the output is text"))
 }
 
 /// Checks a model of [`CASES`]. Returns the best run, and the result for each property.

@@ -21,6 +21,8 @@ mod index;
 const MAX_COLUMNS: usize = 80;
 /// The maximum number of lines of an example.
 const MAX_LINES: usize = 80;
+/// The published protocols that have more.
+const LONG: [&str; 2] = ["variables/german.rws", "variables/flash.rws"];
 
 fn examples() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("examples")
@@ -157,7 +159,7 @@ fn every_example_is_short_and_narrow() {
             assert_eq!(line, line.trim_end(), "{name}:{number}: trailing whitespace");
         }
         let lines = text.lines().count();
-        assert!(lines <= MAX_LINES, "{name}: {lines} lines");
+        assert!(lines <= MAX_LINES || LONG.iter().any(|long| name.ends_with(long)), "{name}: {lines} lines");
     }
 }
 

@@ -23,6 +23,14 @@ pub struct Printer<'a> {
     pub theory: &'a Theory,
 }
 
+/// The literals of a cube that are about one subject.
+pub struct Facts {
+    /// A component with its type, `shared` or `relations`.
+    pub subject: String,
+    /// The literals.
+    pub literals: Vec<String>,
+}
+
 /// A condition, as a conjunct and as the disjunct that is its negation.
 struct Text {
     holds: String,
@@ -80,6 +88,30 @@ impl Printer<'_> {
             lines.is_empty().then(|| "the property holds in every state, reachable or not".to_owned()),
         );
         lines
+    }
+
+    /// Groups the literals of a cube: by component, then those about shared variables, then the others. `used`
+    /// components have a name.
+    pub fn facts(&self, cube: &Cube, used: usize) -> Vec<Facts> {
+        let names = self.names(cube, &[], 0);
+        let typed = |own: usize| format!("{}: {}", names[own], self.theory.sorts[cube.sorts[own]].name);
+        let subject = |atom: &Atom| match (&self.theory.fields[atom.field].meaning, atom.arguments.first()) {
+            (Meaning::Variable { .. }, Some(owner)) => typed(position(*owner)),
+            (Meaning::Variable { .. }, None) => "shared".to_owned(),
+            _ => "relations".to_owned(),
+        };
+        let texts = cube.literals.iter().filter_map(|(atom, values)| {
+            Some((subject(atom), self.literal(atom, values, &names, used)?.holds))
+        });
+        let mut groups = texts.into_group_map();
+        let components = (0..names.len()).filter(|own| self.theory.is_component(cube.sorts[*own])).map(typed);
+        let others =
+            ["shared", "relations"].into_iter().filter(|own| groups.contains_key(*own)).map(str::to_owned);
+        let subjects = components.chain(others).collect_vec();
+        subjects
+            .into_iter()
+            .map(|subject| Facts { literals: groups.remove(&subject).unwrap_or_default(), subject })
+            .collect()
     }
 
     fn has_variable(&self, cube: &Cube) -> bool {

@@ -292,6 +292,29 @@ fn a_fact_about_small_instances_is_not_taken_for_granted() {
 }
 
 #[test]
+fn a_large_counter_is_weighed_by_its_value() {
+    let text =
+        |crowd: usize| case("semaphore").replace("= 3;", "= 50;").replace(">= 4", &format!(">= {crowd}"));
+    let results = prove(&mut *load(&source(&text(51))), &Budget::unlimited());
+    assert!(results.len() == 4 && results.iter().all(|own| own.verdict() == Verdict::Proved), "{results:#?}");
+    let twice = text(51).replace("free := free - 1", "free := if free == 7 then 7 else free - 1");
+    for wrong in [text(50), twice] {
+        assert_ne!(result(&*load(&source(&wrong)), "crowd").verdict(), Verdict::Proved);
+    }
+}
+
+#[test]
+fn an_open_invariant_has_a_counterexample_to_induction() {
+    let model = load(&source(&case("quorum-vote")));
+    let results = prove(&mut *load(&source(&case("quorum-vote"))), &Budget::unlimited());
+    let is_open =
+        |result: &&CheckResult| result.details.iter().any(|own| own.key == "counterexample-to-induction");
+    let open = results.iter().find(is_open).unwrap();
+    let why = model.family().unwrap().explain(open, &Selection::Typical, true, &Budget::unlimited()).unwrap();
+    assert!(why.pictures[0].svg.as_ref().is_some_and(|svg| svg.contains("After: the property is violated")));
+}
+
+#[test]
 #[ignore = "runs Z3"]
 fn z3_confirms_the_proof_obligations() {
     for (name, property) in PROOFS {

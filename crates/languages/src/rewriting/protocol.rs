@@ -9,6 +9,7 @@ mod crosscheck;
 mod emit;
 mod explore;
 mod foreign;
+mod induction;
 mod pictures;
 mod product;
 mod programs;
@@ -20,7 +21,7 @@ use std::sync::Arc;
 use paramcheck_driver::Walk;
 use paramcheck_interface::{
     About, Bug, Certified, CheckResult, Checker, Crosscheck, Defined, Detail, Explanation, Extent, Failure,
-    Family, Grown, Growth, Inclusion, Instances, Kind, Model, Options, Property, PropertyId, Scope,
+    Family, Grown, Growth, Inclusion, Instances, Kind, Model, Options, Picture, Property, PropertyId, Scope,
     Selection, Settings, StateSpace, Summary, WithSimulator,
 };
 use paramcheck_model::live::NamedLiveness;
@@ -30,6 +31,7 @@ use paramcheck_model::syntax::ast::{self, Item};
 use paramcheck_model::syntax::parser;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::structure::Signature;
+use paramcheck_picture::TooLarge;
 use paramcheck_protocol::instance::{Instance, NotBuilt, signature};
 use paramcheck_protocol::lower::{FAULT, lower, lower_ltl, lower_safety};
 use paramcheck_protocol::model::{Expr, ExprKind, Protocol, Safety, SafetyKind};
@@ -346,12 +348,15 @@ impl Family for ProtocolModel {
         &self,
         result: &CheckResult,
         _: &Selection,
-        _: bool,
+        with_pictures: bool,
         _: &Budget,
     ) -> Result<Explanation, Failure> {
         let remarks = Evidence::of(result)
             .map_or_else(|| check::explain(result), |evidence| evidence.explanation.clone());
-        Ok(Explanation { remarks, ..Explanation::default() })
+        let drawn =
+            Evidence::of(result).and_then(|evidence| evidence.induction.clone()).filter(|_| with_pictures);
+        let pictures = drawn.map(|svg| Picture::new("induction", induction::TITLE, Ok::<_, TooLarge>(svg)));
+        Ok(Explanation { remarks, pictures: Vec::from_iter(pictures), ..Explanation::default() })
     }
 
     fn crosscheck(

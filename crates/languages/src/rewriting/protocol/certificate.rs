@@ -21,11 +21,14 @@ pub(super) enum Certificate {
     Product(data::Certificate),
 }
 
-/// The evidence of a proof.
+/// The evidence of a proof, or of its failure.
+#[derive(Default)]
 pub(super) struct Evidence {
     /// The certificate; `None` for a proof by MONA.
     pub(super) certificate: Option<Certificate>,
     pub(super) explanation: Vec<String>,
+    /// The picture of a counterexample to induction, in SVG.
+    pub(super) induction: Option<String>,
 }
 
 impl Evidence {

@@ -4,6 +4,8 @@
 //! all sizes, a short pass comes first. The clause engine gets the properties that remain open, the product those
 //! that it leaves, and a long pass those that are still not proved.
 
+use std::sync::Arc;
+
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
 use paramcheck_explore::result::Limits;
@@ -26,6 +28,7 @@ use paramcheck_verdict::Status as Found;
 use paramcheck_verdict::protocol::walk::Walk;
 use paramcheck_verdict::protocol::{Violation, search};
 
+use super::certificate::Evidence;
 use super::explore::Prepared;
 use super::product::{self, Prover};
 use super::semantics::Reference;
@@ -75,6 +78,8 @@ pub(super) struct Task<'a> {
     pub(super) limit: Option<(Unknown, usize)>,
     /// The outcome of the search for a proof, if there was one.
     pub(super) attempt: Option<Attempt>,
+    /// The picture of a counterexample to induction, in SVG.
+    pub(super) induction: Option<String>,
 }
 
 /// The outcome of a search for a proof for all sizes.
@@ -90,7 +95,7 @@ pub(super) enum Attempt {
 
 impl<'a> Task<'a> {
     pub(super) fn new(property: &'a Property, goal: &'a Goal) -> Self {
-        Task { property, goal, result: None, limit: None, attempt: None }
+        Task { property, goal, result: None, limit: None, attempt: None, induction: None }
     }
 
     /// Records a reason why no proof was found.
@@ -181,7 +186,8 @@ impl Checker for Sweep<'_> {
                             unknown.remarks.extend(remarks);
                             unknown.details.extend(details);
                         }
-                        unknown
+                        let evidence = Evidence { induction: task.induction.take(), ..Evidence::default() };
+                        CheckResult { evidence: Some(Arc::new(evidence)), ..unknown }
                     }
                 },
             };

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use paramcheck_clauses::induction::{Counterexample, Induction};
+use paramcheck_clauses::induction::Induction;
 use paramcheck_clauses::print::Printer;
 use paramcheck_clauses::{Depth, Obstacle, Outcome, Outcomes, smt};
 use paramcheck_driver::text::{grouped, plural};
@@ -23,7 +23,7 @@ use paramcheck_verdict::protocol::walk::{self, Walk};
 use super::certificate::{Certificate, Evidence, error_text};
 use super::check::{Attempt, Sweep, Task, Totals};
 use super::semantics::Reference;
-use super::{Goal, ProtocolModel};
+use super::{Goal, ProtocolModel, induction};
 use crate::concrete::relevant_scope;
 use crate::rewriting::certificate::by_clauses;
 use crate::rewriting::instance::Instance;
@@ -107,6 +107,7 @@ pub(super) fn prove(
                 let evidence = Evidence {
                     certificate: Some(Certificate::Clauses(certificate.clone())),
                     explanation: printer.proof(proof),
+                    induction: None,
                 };
                 let result = sweep.result(task, by_clauses(certificate).into());
                 Attempt::Proved(Box::new(CheckResult {
@@ -125,6 +126,9 @@ pub(super) fn prove(
             (Outcome::Unknown(obstacle, induction), _) => {
                 let sampled =
                     format!("{} with up to {}", plural(samples, "state"), plural(size, "component"));
+                if let Some(Induction::Counterexample(counterexample)) = induction {
+                    task.induction = Some(induction::picture(printer, counterexample));
+                }
                 let details = induction.iter().map(|induction| describe(printer, induction, &claims));
                 failed(
                     obstacle_text(printer, obstacle),
@@ -171,37 +175,14 @@ fn obstacle_text(printer: Printer<'_>, obstacle: &Obstacle) -> String {
 
 /// Describes why a property is not inductive.
 fn describe(printer: Printer<'_>, induction: &Induction, claims: &[Claim<'_>]) -> Detail {
-    let Counterexample { before, step, arguments, has_universals, after } = match induction {
-        Induction::Counterexample(counterexample) => counterexample,
+    match induction {
+        Induction::Counterexample(counterexample) => induction::detail(printer, counterexample),
         Induction::Relative(others) => {
             let names = others.iter().map(|position| claims[*position].name).collect_vec();
             let quoted = names.iter().map(|name| format!("`{name}`")).collect_vec();
-            return Detail::new("inductive-given", words::listed(&quoted)).with_value(names);
+            Detail::new("inductive-given", words::listed(&quoted)).with_value(names)
         }
-    };
-    let (names, used) = (printer.names(before, &[], 0), before.sorts.len());
-    let step = format!(
-        "{}({})",
-        printer.theory.steps[*step].name,
-        arguments.iter().map(|element| &names[*element]).format(", ")
-    );
-    let parts = [
-        ("components", printer.components(before)),
-        ("before", printer.literals(before, used)),
-        ("step", step),
-        ("after", printer.literals(after, used)),
-    ];
-    let mut lines =
-        vec!["this step violates the property, but its first state may be unreachable".to_owned()];
-    lines.extend(
-        parts.iter().filter(|(_, text)| !text.is_empty()).map(|(key, text)| format!("{key}: {text}")),
-    );
-    lines.extend(
-        has_universals.then(|| "the universal guard was required of these components only".to_owned()),
-    );
-    lines.push("if no run reaches `before`, say why in another invariant".to_owned());
-    Detail::new("counterexample-to-induction", lines.join("\n"))
-        .with_value(serde_json::Value::from_iter(parts))
+    }
 }
 
 /// Returns the result for a random walk that violates a property, or `None` if a limit prevents its replay.

@@ -198,8 +198,11 @@ fn proof(sweep: &Sweep<'_>, task: &Task<'_>, system: &System, proved: Proved) ->
     });
     let details = safety::proof_details(&proved).into_iter().chain([size]).collect();
     let certificate = proved.certificate.map(|own| Certificate { formula: error_text(task.property), ..own });
-    let evidence =
-        Arc::new(Evidence { certificate: certificate.map(certificate::Certificate::Product), explanation });
+    let evidence = Arc::new(Evidence {
+        certificate: certificate.map(certificate::Certificate::Product),
+        explanation,
+        induction: None,
+    });
     CheckResult { details, evidence: Some(evidence), ..sweep.result(task, proof.into()) }
 }
 

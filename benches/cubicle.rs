@@ -1,0 +1,48 @@
+//! Cubicle's examples, for all sizes: `cargo bench -p paramcheck-bench --bench cubicle`, after `cargo build --release`.
+//!
+//! Our times are the minimum CPU time of the whole process over several runs, including the check of the certificate.
+//! Cubicle's are those recorded in `tests/cases/cubicle/expected.json`, on another day: the best of the options tried.
+
+#![allow(clippy::expect_used, clippy::print_stdout, reason = "a benchmark is a standalone program")]
+
+use std::fs;
+use std::process::Command;
+
+use paramcheck_bench::measure::{measured, program, root};
+use serde_json::{Map, Value};
+
+fn main() {
+    let folder = std::env::temp_dir().join(format!("paramcheck-cubicle-{}", std::process::id()));
+    fs::create_dir_all(&folder).expect("a folder for temporary files");
+    let cases = root().join("tests/cases/cubicle");
+    let text = fs::read_to_string(cases.join("expected.json")).expect("the expected results");
+    let models: Map<String, Value> = serde_json::from_str(&text).expect("they are JSON");
+    println!("| File | Verdict | Seconds | MiB | Cubicle: seconds |\n| --- | --- | --: | --: | --: |");
+    for (file, expected) in &models {
+        let mut command = Command::new(program());
+        command.arg(cases.join(file)).args([
+            "--json",
+            "--threads",
+            "1",
+            "--time-limit",
+            "20",
+            "-p",
+            "unsafe",
+        ]);
+        let (run, output) = measured(&folder, &mut command);
+        let output: Value = serde_json::from_str(&output).expect("the output is JSON");
+        let verdict = output["results"][0]["verdict"].as_str().expect("a verdict");
+        assert!(
+            verdict == "unknown" || expected["verdict"] == verdict || expected["verdict"] == "open",
+            "{file}"
+        );
+        let recorded = expected["cubicle_seconds"].as_object().into_iter().flatten();
+        let best = recorded.filter_map(|(_, seconds)| seconds.as_f64()).min_by(f64::total_cmp);
+        let best = best
+            .filter(|_| expected["note"].is_null())
+            .map_or("no verdict".to_owned(), |seconds| format!("{seconds:.2}"));
+        let (seconds, memory) = (run.time.as_secs_f64(), run.peak_kib / 1024);
+        println!("| `{}` | {verdict} | {seconds:.2} | {memory} | {best} |", file.trim_end_matches(".cub"));
+    }
+    fs::remove_dir_all(folder).expect("the folder can be removed");
+}
