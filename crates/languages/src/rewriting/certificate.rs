@@ -68,7 +68,8 @@ pub(super) fn certify(core: &Core, file: &SourceFile, budget: &Budget) -> Result
         }
         (Document::Clauses(certificate), Goal::Error(error)) => {
             let scope = relevant_scope(Scope::new(Extent::AllSizes, &core.settings), property);
-            let result = CheckResult::new(property.clone(), scope, by_clauses(certificate).into());
+            let result =
+                CheckResult::new(property.clone(), scope, by_clauses(certificate.clauses.len()).into());
             (check::clauses::check_system(system, error, certificate, budget), result)
         }
         (Document::Liveness(certificate), Goal::Liveness(live)) => {
@@ -121,9 +122,9 @@ pub(super) fn read(file: &SourceFile) -> Result<Document, Failure> {
     })
 }
 
-/// The method of a proof with a certificate by clauses.
-pub(super) fn by_clauses(certificate: &ClauseCertificate) -> Proof {
-    let invariants = safety::kind_names(&[], !certificate.clauses.is_empty());
+/// The method of a proof by this number of clauses.
+pub(super) fn by_clauses(count: usize) -> Proof {
+    let invariants = safety::kind_names(&[], count > 0);
     let method = safety::invariants_phrase(&invariants).unwrap_or_else(|| "no invariant needed".to_owned());
     Proof { method, invariants, checked_by: CheckedBy::Certificate }
 }

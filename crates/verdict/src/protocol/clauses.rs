@@ -110,7 +110,9 @@ pub fn search(
     };
     let splits = proofs.clone().flatten().flat_map(|(_, proof)| proof.splits.clone()).collect();
     let union = Proof { clauses: all(|proof| &proof.clauses), starts: all(|proof| &proof.starts), splits };
-    let (shared, budget) = (write(&outcomes.theory, &union, &starts.certificates), budget.for_evidence());
+    let shared = write(&outcomes.theory, &union, &starts.certificates);
+    // The proofs of a search that has reached a limit still get a short time for their check.
+    let budget = if budget.check().is_ok() { budget.clone() } else { budget.for_evidence() };
     budget.progress.enter(Phase::Certifying);
     let invariant =
         proofs.clone().flatten().next().map(|_| Invariant::check(&translation.theory, &shared, &budget));

@@ -86,7 +86,7 @@ pub(super) fn certify(
             match translated {
                 Ok((goal, theory)) => (
                     check::clauses::check(&theory, &name, &goal, &own, budget),
-                    certificate::by_clauses(&own),
+                    certificate::by_clauses(own.clauses.len()),
                 ),
                 Err(NoTheory::Stopped(stop)) => return Err(stop.into()),
                 Err(reason) => return Ok(Certified::Rejected(reason.to_string())),

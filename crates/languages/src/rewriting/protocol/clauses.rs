@@ -109,7 +109,7 @@ pub(super) fn prove(
                     explanation: printer.proof(proof),
                     induction: None,
                 };
-                let result = sweep.result(task, by_clauses(certificate).into());
+                let result = sweep.result(task, by_clauses(proof.clauses.len()).into());
                 Attempt::Proved(Box::new(CheckResult {
                     details: vec![size],
                     evidence: Some(Arc::new(evidence)),
