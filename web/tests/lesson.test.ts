@@ -108,8 +108,8 @@ scenario("a lasso repeats its cycle and can be printed", async (page) => {
 });
 
 scenario("an unknown result shows its potential counterexample next to a reachable state", async (page) => {
-  await visit(page, "unknown/votes.rws");
-  await open(page, "mixed", "unknown");
+  await visit(page, "unknown/crew.rws");
+  await open(page, "late", "unknown");
   assert.equal(await count(page, ".pair .paper svg"), 2);
   await see(page, ".advice li");
   await audit(page, "unknown");

@@ -57,6 +57,10 @@ impl Matcher<'_> {
     /// Calls `each` with the open literals of every renaming that extends `map`, until it returns `true`.
     fn run(&mut self, pattern: &Pattern, each: &mut impl FnMut(&[Literal]) -> bool) -> bool {
         let (level, before) = (self.map.len(), self.open.len());
+        // There are factorially many renamings. Missing some only makes the cover fail, and the caller then stops too.
+        if level >= 3 && self.effort.spend(1).is_err() {
+            return false;
+        }
         let is_possible = pattern.level(level).iter().all(|literal| {
             self.effort.count(1);
             let literal = literal.renamed(&self.map);

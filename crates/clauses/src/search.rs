@@ -40,11 +40,12 @@ define_index! {
 }
 
 /// The parameters of one search.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Attempt {
     /// The witness variables that new clauses may use.
     pub(crate) witnesses: Vec<FieldId>,
     pub(crate) max_guesses: usize,
+    pub(crate) max_ghosts: Option<usize>,
     pub(crate) max_work: u64,
     /// The number of components above which a clause ends the attempt, or is avoided if `is_bounded`.
     pub(crate) max_width: usize,
@@ -151,6 +152,8 @@ pub(crate) struct Search<'a> {
     queue: BinaryHeap<Reverse<([usize; 3], DutyId)>>,
     attempt: Attempt,
     guesses: usize,
+    /// The step whose guard was ignored, for each ghost of the attempt.
+    pub(crate) forced: Vec<StepId>,
 }
 
 impl<'a> Search<'a> {
@@ -174,14 +177,9 @@ impl<'a> Search<'a> {
             splits: Vec::new(),
             roots: Vec::new(),
             queue: BinaryHeap::new(),
-            attempt: Attempt {
-                witnesses: Vec::new(),
-                max_guesses: 0,
-                max_work: 0,
-                max_width: 0,
-                is_bounded: false,
-            },
+            attempt: Attempt::default(),
             guesses: 0,
+            forced: Vec::new(),
         }
     }
 
@@ -277,6 +275,7 @@ impl<'a> Search<'a> {
             }
         }
         self.splits.clear();
+        self.forced.clear();
         self.effort.allow(attempt.max_work);
         (self.attempt, self.guesses) = (attempt, 0);
     }
@@ -294,6 +293,10 @@ impl<'a> Search<'a> {
                     }
                 }
                 Err(Interrupt::Refuted) => {
+                    self.trace(
+                        &format!("refuted {:?}", self.duties[id].origin),
+                        &self.clauses[self.duties[id].owner].cube,
+                    ); // TEMP
                     self.samples.explore(|steps| (steps / 50).min(MAX_EXTRA_STEPS), &self.effort)?;
                     self.purge();
                 }
@@ -463,3 +466,58 @@ impl<'a> Search<'a> {
         })
     }
 }
+// TEMP-BEGIN
+impl Search<'_> {
+    pub(crate) fn show(&self, cube: &paramcheck_logic::cube::Cube) -> String {
+        use paramcheck_logic::cube::position;
+        let t = &self.theory;
+        format!(
+            "[{}] {}",
+            cube.sorts.iter().map(|s| &t.sorts[*s].name).join(","),
+            cube.literals
+                .iter()
+                .map(|(a, v)| {
+                    let f = &t.fields[a.field];
+                    let vals = match &f.range {
+                        paramcheck_logic::theory::Range::Finite(n) => n
+                            .iter()
+                            .enumerate()
+                            .filter(|(i, _)| v.bits() >> i & 1 == 1)
+                            .map(|x| x.1.clone())
+                            .join("|"),
+                        _ => format!(
+                            "{}{}{}",
+                            if v.is_complement { "not " } else { "" },
+                            if v.mask == 1 { "none " } else { "" },
+                            v.names.iter().map(|n| format!("#{}", position(*n))).join("|")
+                        ),
+                    };
+                    format!("{}({})={vals}", f.name, a.arguments.iter().map(|n| position(*n)).join(","))
+                })
+                .join(" & ")
+        )
+    }
+    pub(crate) fn describe(&self, ending: &Ending) -> String {
+        format!(
+            "guesses {} live {} samples {} ",
+            self.guesses,
+            self.live.len(),
+            self.samples.instances.iter().map(|i| i.count()).sum::<usize>()
+        ) + &match ending {
+            Ending::Proved(p) => format!("PROVED {}", p.clauses.len()),
+            Ending::Violated(_) => "VIOLATED".to_owned(),
+            Ending::Failed(Obstacle::Width(c)) => format!("width {}", self.show(c)),
+            Ending::Failed(Obstacle::Deadlock(c)) => format!("deadlock {}", self.show(c)),
+            Ending::Failed(Obstacle::Blocked(s)) => {
+                format!("blocked {:?}", s.iter().map(|s| &self.theory.steps[*s].name).collect_vec())
+            }
+            Ending::Failed(o) => format!("{o:?}"),
+        }
+    }
+    fn trace(&self, what: &str, cube: &Cube) {
+        if std::env::var_os("TRACE").is_some_and(|v| v == "2") {
+            eprintln!("  {what} {}", self.show(&cube.export()));
+        }
+    }
+}
+// TEMP-END

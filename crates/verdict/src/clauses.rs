@@ -52,6 +52,9 @@ const MAX_ASSUMED: usize = 6;
 /// The maximum number of joins for one query of the tree engine.
 const EFFORT: u64 = 200_000;
 
+/// The work limit for a proof with lemmas, in budget checks.
+const MAX_WORK: u64 = 100_000;
+
 /// A proof by clauses alone.
 #[derive(Clone, Debug)]
 pub struct ClauseProof {
@@ -269,7 +272,7 @@ pub(crate) fn with_lemmas(
     choice: &InvariantChoice,
     budget: &Budget,
 ) -> Result<Option<Certificate>, Bug> {
-    let choice = InvariantChoice { clauses: false, ..choice.clone() };
+    let (choice, budget) = (InvariantChoice { clauses: false, ..choice.clone() }, &budget.with_work(std::env::var("LWORK").map_or(MAX_WORK, |v| v.parse().unwrap())));
     let mut own =
         Strengthened { system: system.clone(), error: error.clone(), lemmas: Vec::new(), choice, budget };
     let mut open = conjectures(system, budget);

@@ -29,6 +29,9 @@ use super::{EngineChoice, PotentialCounterexample, Proved, Reach, Status, Tuning
 #[cfg(test)]
 mod tests;
 
+/// The size of the largest potential counterexample for which the clause engine is tried.
+const MAX_CANDIDATE: usize = 12;
+
 /// Decides whether any instance of `system` reaches `error`.
 ///
 /// # Errors
@@ -121,9 +124,14 @@ impl Query<'_, '_> {
                 dropped: Vec::new(),
             },
         };
-        let is_open = matches!(outcome, Outcome::PotentialCounterexample { .. } | Outcome::Unsettled { .. });
+        let is_open = match &outcome {
+            // Clauses are about a few components, so they do not exclude a state that needs many.
+            Outcome::PotentialCounterexample { tree, .. } => tree.size() <= MAX_CANDIDATE,
+            outcome => matches!(outcome, Outcome::Unsettled { .. }),
+        };
         if is_open
             && options.invariants.clauses
+            && explorer.reached.is_none()
             && !explorer.finds(SHALLOW_STATES)
             && !explorer.proves(Depth::Quick)
         {

@@ -1,5 +1,5 @@
 // As `pipe.rs`, folded: its cells are written on the left and on the right in turn. So "left of" no longer tells which of two
-// cells is ahead, and pairs do not see the order. Cells that remember the mark do.
+// cells is ahead, so clauses need `above`. Cells that remember the mark need only traps and mutexes.
 component Prod { states on, off; init on; final off; on -put-> on; on -eof-> off; }
 component Cell { states empty, item, eof; init empty; final empty, eof; empty -putitem-> item; empty -puteof-> eof; item -getitem-> empty; eof -geteof-> empty; }
 component Cons { states want, got, done; init want; final done; want -eatitem-> got; got -> want; want -eateof-> done; }

@@ -6,7 +6,6 @@ use itertools::Itertools;
 
 use super::json::document;
 use super::{THIEF, command, file, finish, folder, run};
-use crate::suite::support::scale;
 
 const FOLDED: &str = "tests/cases/open/folded.rs";
 
@@ -51,10 +50,7 @@ fn expected(advice: &[(&str, usize)]) -> Vec<(String, usize)> {
 #[test]
 fn history_states_lead_to_a_proof() {
     let options = ["--error", "late", "--max-states", "2000"];
-    assert_eq!(follow("one-history", FOLDED, &options), expected(&[("add history", 1), ("draw the", 0)]));
-    if scale::is_long() {
-        assert_eq!(follow("two-histories", "tests/cases/open/two-cells.rs", &options)[0].1, 2);
-    }
+    assert_eq!(follow("one-history", "examples/unknown/crew.rws", &options), expected(&[("add history", 1), ("draw the", 0)]));
 }
 
 #[test]

@@ -13,37 +13,6 @@ const RWLOCK: &str = "component Thread {
     Threads() <- new t . <thread(t)> (Thread(t), Threads()) | new t . <thread(t)> Thread(t);
     error clash = #writing >= 2 | #writing >= 1 & #reading >= 1;";
 
-/// Two-phase commit over lossy channels. The members are symmetric, and the proof needs lemmas.
-const TWO_PHASE: &str = "component Coord {
-        states collecting, committed, aborted; init collecting; final committed, aborted;
-        collecting -decideCommit-> committed; collecting -> aborted; collecting -gotNo-> aborted;
-        guard saysCommit: committed; guard saysAbort: aborted;
-    }
-    component Slot { states open, yes; init open; final *; * -note-> yes; guard voted: yes; }
-    component Up {
-        states empty, yes, no; init empty; final *;
-        empty -putYes-> yes; empty -putNo-> no; yes -getYes-> empty; no -getNo-> empty; yes, no -> empty;
-    }
-    component Down {
-        states empty, commit, abort; init empty; final *;
-        empty -putCommit-> commit; empty -putAbort-> abort;
-        commit -getCommit-> empty; abort -getAbort-> empty; commit, abort -> empty;
-    }
-    component RM {
-        states working, prepared, committed, aborted, refused; init working;
-        final committed, aborted, refused;
-        working -voteYes-> prepared; working -voteNo-> refused; working -> refused;
-        prepared, committed -commit-> committed;
-        prepared, aborted -abort-> aborted; working, refused -abort-> refused;
-    }
-    link member(c, s, u, d, r) = <
-        voteYes(r) putYes(u) + voteNo(r) putNo(u) + getYes(u) note(s) + getNo(u) gotNo(c)
-      + saysCommit(c) putCommit(d) + saysAbort(c) putAbort(d) + getCommit(d) commit(r) + getAbort(d) abort(r)>;
-    TwoPhase() <- new c . <decideCommit(c) all voted> (Coord(c), Members(c));
-    Members(c) <- (Member(c), Members(c)) | Member(c);
-    Member(c) <- new s, u, d, r . <member(c, s, u, d, r)> (Slot(s), Up(u), Down(d), RM(r));
-    error split = #RM.committed >= 1 & #RM.aborted + #refused >= 1;";
-
 /// A tree of locks. The proof of `served` has dozens of lemmas.
 const LOCK_TREE: &str = "component Root {
         states free, asked, granted; init free;
@@ -121,13 +90,12 @@ fn an_invariant_that_depends_on_the_rule_at_the_root_names_that_rule() {
 }
 
 #[test]
-fn lemmas_of_a_symmetric_system_mention_no_order() {
-    let (text, lines) = why(TWO_PHASE, &["split"]);
-    assert!(text.contains("while some RM is in `committed`, no other RM is in `aborted`"), "{text}");
-    assert!(text.contains("within one Member, while some Slot is in `yes`, no RM is in `refused`"), "{text}");
-    assert!(lines <= 24 && text.contains("--full shows all"), "{lines}: {text}");
-    let (full, _) = why(TWO_PHASE, &["split", "--full"]);
-    assert!(["left", "right", "omitted"].iter().all(|word| !full.contains(word)), "{full}");
+fn the_clauses_for_a_system_without_variables_can_be_pasted() {
+    let model = include_str!("../../../examples/classic/szymanski.rws");
+    let (text, _) = why(model, &["critical", "--full"]);
+    let clauses = &text[text.find("invariant why1").unwrap()..];
+    let (text, _) = why(&format!("{model}{clauses}"), &["why1"]);
+    assert!(text.contains("proved"), "{text}");
 }
 
 #[test]

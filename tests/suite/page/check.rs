@@ -76,7 +76,7 @@ fn a_hard_property_delays_neither_the_verdict_nor_the_evidence_of_an_easy_one() 
 
 #[test]
 fn a_potential_counterexample_is_shown_with_the_nearest_reachable_state_and_advice() {
-    let model = read("tests/cases/open/folded.rs");
+    let model = read("examples/unknown/crew.rws");
     let pictures = &evidence(&model, "late")["explanation"]["pictures"];
     assert_ne!(pictures[0]["svg"].as_str().unwrap(), pictures[1]["svg"].as_str().unwrap());
     let all = events(json!({ "model": model, "properties": ["late"] }));

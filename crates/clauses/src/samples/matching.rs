@@ -163,6 +163,10 @@ impl Search<'_> {
     fn run(&mut self, rows: &[Row]) -> ControlFlow<()> {
         let Search { instance, theory, pattern, effort, .. } = *self;
         let (level, mut narrowed) = (self.image.len(), None::<Vec<Row>>);
+        // There are factorially many images. Missing some only leads to a bad guess, and the caller then stops too.
+        if level >= 3 && effort.spend(1).is_err() {
+            return ControlFlow::Continue(());
+        }
         for literal in pattern.level(level).iter().map(|literal| literal.renamed(&self.image)) {
             effort.count(2);
             match instance.relation(theory, literal) {

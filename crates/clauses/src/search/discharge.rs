@@ -272,6 +272,16 @@ impl Search<'_> {
         literal: Literal,
     ) -> Result<Option<Vec<ClauseId>>, Interrupt> {
         let mut used = Vec::new();
+        if context.may_guess {
+            self.trace(
+                &format!(
+                    "split {:?} {}",
+                    literal.place.arguments().collect_vec(),
+                    self.theory.fields[literal.place.field()].name
+                ),
+                &region.cube,
+            );
+        } // TEMP
         for case in self.cases(region, literal)? {
             let Some(own) = self.close(Context { depth: context.depth - 1, ..context }, case)? else {
                 return Ok(None);
@@ -384,6 +394,9 @@ impl Search<'_> {
         let (theory, effort, pattern) = (&self.theory, &self.effort, &self.clauses[context.owner].pattern);
         let instance = &mut self.samples.instances[hit.instance];
         let mut forced = instance.forced(hit.sample);
+        if std::env::var_os("TRACE").is_some_and(|v| v == "2") {
+            eprintln!("  ghost");
+        } // TEMP
         if let Origin::Step(step) = context.origin {
             let present = set_of(hit.image[..leaf.cube.width(theory)].iter().copied());
             let arguments = self.duties[context.duty]
@@ -397,6 +410,7 @@ impl Search<'_> {
                 instance.force(self.samples.translation, hit.sample, step, &arguments, present, &is_wanted)
             {
                 instance.retest(ghost);
+                self.forced.push(step);
                 return Interrupt::Refuted;
             }
             forced.insert(0, step);

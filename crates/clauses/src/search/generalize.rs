@@ -158,6 +158,7 @@ impl Search<'_> {
 
     /// Adds a clause that has only relations, and so is proved by `start`.
     fn add_shape(&mut self, cube: Cube, start: crate::cover::ClauseId) {
+        self.trace("shape", &cube); // TEMP
         let (owner, region) = (self.add(Role::Invariant, cube.clone()), cube.into());
         let duty = self.duties.push(super::Duty {
             owner,
@@ -171,9 +172,14 @@ impl Search<'_> {
         self.live.push(owner);
     }
 
+    /// Whether the attempt has had too many ghosts.
+    pub(crate) fn is_haunted(&self) -> bool {
+        self.attempt.max_ghosts.is_some_and(|most| self.forced.len() > most)
+    }
+
     fn count_guess(&mut self) -> Result<(), Stop> {
         self.guesses += 1;
-        if self.guesses > self.attempt.max_guesses { Err(Stop::Work) } else { Ok(()) }
+        if self.guesses > self.attempt.max_guesses || self.is_haunted() { Err(Stop::Work) } else { Ok(()) }
     }
 
     fn rank(&self, leaf: &Leaf, Literal { place, mask }: Literal) -> Rank {
@@ -239,6 +245,7 @@ impl Search<'_> {
                 self.add_shape(cube, start);
             }
         } else {
+            self.trace(&format!("guess {:?}", context.origin), &cube); // TEMP
             let id = self.add(Role::Invariant, cube);
             self.live.push(id);
         }

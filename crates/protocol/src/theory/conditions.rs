@@ -17,7 +17,7 @@ use super::{Translated, Translation, bit, component_sort, unsupported};
 use crate::model::{Expr, ExprKind, Relation};
 
 /// The greatest number that a count can be compared with.
-const MAX_COUNT: i64 = 12;
+const MAX_COUNT: i64 = 8;
 
 /// States with their weights in a count. A state may be repeated.
 pub(super) type Weights = Vec<(TypeId, StateId, u64)>;
