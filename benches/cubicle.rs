@@ -18,24 +18,18 @@ fn main() {
     let text = fs::read_to_string(cases.join("expected.json")).expect("the expected results");
     let models: Map<String, Value> = serde_json::from_str(&text).expect("they are JSON");
     println!("| File | Verdict | Seconds | MiB | Cubicle: seconds |\n| --- | --- | --: | --: | --: |");
-    for (file, expected) in &models {
+    for (file, expected) in models.iter().filter(|(_, expected)| expected["verdict"] != "open") {
         let mut command = Command::new(program());
-        command.arg(cases.join(file)).args([
-            "--json",
-            "--threads",
-            "1",
-            "--time-limit",
-            "20",
-            "-p",
-            "unsafe",
-        ]);
+        command.arg(cases.join(file)).args(["--json", "--threads", "1", "--time-limit", "60"]);
         let (run, output) = measured(&folder, &mut command);
         let output: Value = serde_json::from_str(&output).expect("the output is JSON");
-        let verdict = output["results"][0]["verdict"].as_str().expect("a verdict");
-        assert!(
-            verdict == "unknown" || expected["verdict"] == verdict || expected["verdict"] == "open",
-            "{file}"
-        );
+        let results = output["results"].as_array().expect("a list of results");
+        let is_unsafe =
+            |result: &&Value| result["property"].as_str().is_some_and(|it| it.starts_with("unsafe"));
+        let has =
+            |verdict: &&str| results.iter().filter(is_unsafe).any(|result| result["verdict"] == *verdict);
+        let verdict = ["violated", "unknown", "proved"].into_iter().find(has).expect("a verdict");
+        assert!(verdict == "unknown" || expected["verdict"] == verdict, "{file}");
         let recorded = expected["cubicle_seconds"].as_object().into_iter().flatten();
         let best = recorded.filter_map(|(_, seconds)| seconds.as_f64()).min_by(f64::total_cmp);
         let best = best

@@ -136,7 +136,8 @@ fn the_cases_of_one_error_do_not_prove_a_larger_one() {
 #[test]
 fn cases_may_need_dropped_interactions() {
     let relay = include_str!("../cases/rounds/relay.rws");
-    let (system, error) = with_error(relay, "#other >= 1 | #other + #both >= 2 | #other + #one >= 2 | #one >= 2 | #both >= 2");
+    let (system, error) =
+        with_error(relay, "#other >= 1 | #other + #both >= 2 | #other + #one >= 2 | #one >= 2 | #both >= 2");
     let honest = prove(&system, &error, u64::MAX);
     let assumed: Vec<usize> = honest.cases.iter().map(|case| case.dropped).collect();
     assert!(assumed[0] > 0 && assumed[4] == 0, "{assumed:?}");

@@ -554,7 +554,8 @@ fn the_checker_imports_nothing_of_the_engine() {
     let (_, dependencies) = manifest.split_once("[dependencies]\n").expect("dependencies");
     let (dependencies, _) = dependencies.split_once("\n[").expect("more sections");
     let ours = dependencies.lines().filter(|line| line.starts_with("paramcheck"));
-    let allowed = ["logic", "model", "protocol", "text"].map(|name| format!("paramcheck-{name}.workspace = true"));
+    let allowed =
+        ["logic", "model", "protocol", "text"].map(|name| format!("paramcheck-{name}.workspace = true"));
     assert!(ours.eq(&allowed), "{dependencies}");
     let source = folder.join("src");
     let mut files = vec![source.join("check.rs")];

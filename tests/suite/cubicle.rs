@@ -93,19 +93,14 @@ fn unsafe_examples_have_a_counterexample() {
     }
 }
 
-/// The files that the clause engine does not decide within its limits, or only slowly.
-const HARD: [&str; 3] = ["chandra_toueg", "hierarchical_snoop", "hirr_pvcoherence.cub"];
+/// The files that take seconds, which only the nightly run checks.
+const SLOW: [&str; 5] = ["chandra_toueg", "hierarchical_snoop", "hirr", "flash.cub", "flash_abstr"];
 
 #[test]
 fn the_examples_are_decided_for_all_sizes_without_options() {
-    let is_hard = |path: &str| HARD.iter().any(|name| path.contains(name));
-    let is_quick = |path: &str| {
-        scale::is_long()
-            || !path.contains("flash") && !path.contains("hirr")
-            || path.ends_with("flash_nodata.cub")
-    };
+    let is_checked = |path: &str| scale::is_long() || !SLOW.iter().any(|name| path.contains(name));
     for (path, expected) in
-        examples().into_iter().filter(|(path, verdict)| verdict != "open" && !is_hard(path) && is_quick(path))
+        examples().into_iter().filter(|(path, verdict)| verdict != "open" && is_checked(path))
     {
         let verdicts = verdicts(&[&path]);
         let is_safe = verdicts.iter().all(|verdict| verdict == "proved");

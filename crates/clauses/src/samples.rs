@@ -33,6 +33,9 @@ const MAX_TREES: usize = 16;
 /// The maximum number of instances.
 const MAX_INSTANCES: usize = 80;
 
+/// The number of rows that are searched together. Most cubes that contain a sample contain an early one.
+const CHUNK: usize = 128;
+
 /// The samples of all open instances.
 pub(crate) struct Samples<'a> {
     pub(crate) translation: &'a Translation<'a>,
@@ -138,7 +141,10 @@ impl<'a> Samples<'a> {
 
     /// Whether some sample is in `cube`, whose values must be held by references.
     pub(crate) fn intersect(&self, theory: &Theory, cube: &Cube, among: Among, effort: &Effort) -> bool {
-        !self.hits(theory, &Pattern::new(theory, cube), among, 1, effort).is_empty()
+        let pattern = Pattern::new(theory, cube);
+        self.instances
+            .iter()
+            .any(|own| own.rows(among).chunks(CHUNK).any(|rows| own.contains(theory, &pattern, rows, effort)))
     }
 
     /// Tries to add a sample in `cube`, whose components must come first: an initial state, or else a ghost that has

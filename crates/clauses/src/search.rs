@@ -152,7 +152,7 @@ pub(crate) struct Search<'a> {
     queue: BinaryHeap<Reverse<([usize; 3], DutyId)>>,
     attempt: Attempt,
     guesses: usize,
-    /// The step whose guard was ignored, for each ghost of the attempt.
+    /// The step whose guard was ignored, for each ghost of the attempt that comes from a reachable sample.
     pub(crate) forced: Vec<StepId>,
 }
 
@@ -293,10 +293,6 @@ impl<'a> Search<'a> {
                     }
                 }
                 Err(Interrupt::Refuted) => {
-                    self.trace(
-                        &format!("refuted {:?}", self.duties[id].origin),
-                        &self.clauses[self.duties[id].owner].cube,
-                    ); // TEMP
                     self.samples.explore(|steps| (steps / 50).min(MAX_EXTRA_STEPS), &self.effort)?;
                     self.purge();
                 }
@@ -466,58 +462,3 @@ impl<'a> Search<'a> {
         })
     }
 }
-// TEMP-BEGIN
-impl Search<'_> {
-    pub(crate) fn show(&self, cube: &paramcheck_logic::cube::Cube) -> String {
-        use paramcheck_logic::cube::position;
-        let t = &self.theory;
-        format!(
-            "[{}] {}",
-            cube.sorts.iter().map(|s| &t.sorts[*s].name).join(","),
-            cube.literals
-                .iter()
-                .map(|(a, v)| {
-                    let f = &t.fields[a.field];
-                    let vals = match &f.range {
-                        paramcheck_logic::theory::Range::Finite(n) => n
-                            .iter()
-                            .enumerate()
-                            .filter(|(i, _)| v.bits() >> i & 1 == 1)
-                            .map(|x| x.1.clone())
-                            .join("|"),
-                        _ => format!(
-                            "{}{}{}",
-                            if v.is_complement { "not " } else { "" },
-                            if v.mask == 1 { "none " } else { "" },
-                            v.names.iter().map(|n| format!("#{}", position(*n))).join("|")
-                        ),
-                    };
-                    format!("{}({})={vals}", f.name, a.arguments.iter().map(|n| position(*n)).join(","))
-                })
-                .join(" & ")
-        )
-    }
-    pub(crate) fn describe(&self, ending: &Ending) -> String {
-        format!(
-            "guesses {} live {} samples {} ",
-            self.guesses,
-            self.live.len(),
-            self.samples.instances.iter().map(|i| i.count()).sum::<usize>()
-        ) + &match ending {
-            Ending::Proved(p) => format!("PROVED {}", p.clauses.len()),
-            Ending::Violated(_) => "VIOLATED".to_owned(),
-            Ending::Failed(Obstacle::Width(c)) => format!("width {}", self.show(c)),
-            Ending::Failed(Obstacle::Deadlock(c)) => format!("deadlock {}", self.show(c)),
-            Ending::Failed(Obstacle::Blocked(s)) => {
-                format!("blocked {:?}", s.iter().map(|s| &self.theory.steps[*s].name).collect_vec())
-            }
-            Ending::Failed(o) => format!("{o:?}"),
-        }
-    }
-    fn trace(&self, what: &str, cube: &Cube) {
-        if std::env::var_os("TRACE").is_some_and(|v| v == "2") {
-            eprintln!("  {what} {}", self.show(&cube.export()));
-        }
-    }
-}
-// TEMP-END

@@ -22,8 +22,11 @@ const SHORT_WORK: u64 = 10_000_000;
 /// The number of steps of the long walks, in all instances together.
 const LONG_WALK: usize = 200_000;
 
-/// The number of ghosts after which an attempt ends, because it probably lacks a witness variable.
-const MAX_GHOSTS: usize = 60;
+/// The size of the largest instances that the long walks open.
+const LONG_WALK_SIZE: usize = 5;
+
+/// The number of ignored guards after which an attempt ends, because it probably lacks a witness variable.
+const MAX_GHOSTS: usize = 12;
 
 /// The width that clauses may always have.
 const WIDTH: usize = 4;
@@ -165,18 +168,7 @@ impl<'a> Strategy<'a> {
         if open.is_empty() {
             return Ok(obstacles);
         }
-        let before = self.search.effort.spent();
         for (position, ending) in self.search.attempt(&open, attempt.clone())? {
-            if std::env::var_os("TRACE").is_some() {
-                eprintln!(
-                    "attempt w{:?} width {} {} work {}: {position} {}",
-                    attempt.witnesses,
-                    attempt.max_width,
-                    attempt.is_bounded,
-                    self.search.effort.spent() - before,
-                    self.search.describe(&ending)
-                );
-            } // TEMP
             let Ending::Failed(obstacle) = &ending else {
                 self.endings[position] = Some(ending);
                 continue;
@@ -241,7 +233,7 @@ impl<'a> Strategy<'a> {
 
     /// Repeats an attempt while ghosts suggest further witness variables. Returns the last obstacles.
     fn with_blockers(&mut self, attempt: &mut Attempt) -> Result<Vec<Obstacle>, Stop> {
-        attempt.max_ghosts = Some(env("GH", MAX_GHOSTS));
+        attempt.max_ghosts = Some(MAX_GHOSTS);
         loop {
             let obstacles = self.attempt(false, attempt)?;
             if obstacles.is_empty() {
@@ -251,7 +243,8 @@ impl<'a> Strategy<'a> {
             // The last of these is the step whose guard was ignored most often.
             let counts = self.search.forced.iter().copied().sorted().dedup_with_count();
             let mut suspects = counts.filter(|_| is_haunted).sorted().map(|(_, step)| step).collect_vec();
-            let is_known = |blockers: &[FieldId]| blockers.iter().all(|witness| attempt.witnesses.contains(witness));
+            let is_known =
+                |blockers: &[FieldId]| blockers.iter().all(|witness| attempt.witnesses.contains(witness));
             let mut blockers = self.blockers(&self.blocked.clone())?;
             while let Some(step) = suspects.pop().filter(|_| is_known(&blockers)) {
                 self.blocked.push(step);
@@ -267,8 +260,8 @@ impl<'a> Strategy<'a> {
 
     fn walk(&mut self) -> Result<(), Stop> {
         let Search { samples, effort, .. } = &mut self.search;
-        while samples.size < env("SZ", 5) && samples.grow(effort)? {}
-        let steps = env("LW", LONG_WALK) / samples.instances.len();
+        while samples.size < LONG_WALK_SIZE && samples.grow(effort)? {}
+        let steps = LONG_WALK / samples.instances.len();
         effort.allow(2 * WORK);
         samples.explore(|_| steps, effort)
     }
@@ -279,13 +272,7 @@ impl<'a> Strategy<'a> {
             return Ok(());
         }
         let (witnesses, max_width) = (self.blockers(&[])?, self.max_width()?);
-        let first = Attempt {
-            witnesses,
-            max_guesses: env("G1", 700),
-            max_work: WORK,
-            max_width,
-            ..Attempt::default()
-        };
+        let first = Attempt { witnesses, max_guesses: 700, max_work: WORK, max_width, ..Attempt::default() };
         if self.depth == Depth::Quick {
             self.with_blockers(&mut Attempt { max_work: 2 * SHORT_WORK, ..first.clone() })?;
             return self
@@ -293,7 +280,8 @@ impl<'a> Strategy<'a> {
                 .map(drop);
         }
         let mut second = first.clone();
-        let is_hard = self.with_blockers(&mut second)?.iter().any(|obstacle| matches!(obstacle, Obstacle::Effort));
+        let is_hard =
+            self.with_blockers(&mut second)?.iter().any(|obstacle| matches!(obstacle, Obstacle::Effort));
         // A model with a bug is about to change, so its other properties are not worth a long search.
         if is_hard && self.endings.iter().any(|ending| matches!(ending, Some(Ending::Violated(_)))) {
             return Ok(());
@@ -379,6 +367,3 @@ impl<'a> Strategy<'a> {
         Ok(())
     }
 }
-pub(crate) fn env(k: &str, d: usize) -> usize {
-    std::env::var(k).map_or(d, |v| v.parse().unwrap())
-} // TEMP

@@ -272,7 +272,8 @@ pub(crate) fn with_lemmas(
     choice: &InvariantChoice,
     budget: &Budget,
 ) -> Result<Option<Certificate>, Bug> {
-    let (choice, budget) = (InvariantChoice { clauses: false, ..choice.clone() }, &budget.with_work(std::env::var("LWORK").map_or(MAX_WORK, |v| v.parse().unwrap())));
+    let (choice, budget) =
+        (InvariantChoice { clauses: false, ..choice.clone() }, &budget.with_work(MAX_WORK));
     let mut own =
         Strengthened { system: system.clone(), error: error.clone(), lemmas: Vec::new(), choice, budget };
     let mut open = conjectures(system, budget);

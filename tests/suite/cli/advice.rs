@@ -50,7 +50,10 @@ fn expected(advice: &[(&str, usize)]) -> Vec<(String, usize)> {
 #[test]
 fn history_states_lead_to_a_proof() {
     let options = ["--error", "late", "--max-states", "2000"];
-    assert_eq!(follow("one-history", "examples/unknown/crew.rws", &options), expected(&[("add history", 1), ("draw the", 0)]));
+    assert_eq!(
+        follow("one-history", "examples/unknown/crew.rws", &options),
+        expected(&[("add history", 1), ("draw the", 0)])
+    );
 }
 
 #[test]

@@ -525,6 +525,35 @@ impl Sampled {
         })
     }
 
+    /// Takes random steps of the present components from a ghost. No clause can exclude the results either, so they
+    /// prevent many guesses that would have to be refuted one by one.
+    pub(crate) fn walk_ghost(&mut self, start: SampleId, random: &mut Random, effort: &Effort) {
+        let Some(present) = self.sample(start).0.ghost else { return };
+        let commands = 0..self.system.commands.len() as Action;
+        let mut commands = commands.filter(|command| self.named(*command) & !present == 0).collect_vec();
+        let mut at = start;
+        for _ in 0..WALK {
+            effort.count(STEP_COST + self.slots.len() + 2 * commands.len());
+            shuffle(&mut commands, random);
+            let is_absent = |slots: &[SlotId]| slots.iter().any(|slot| self.owners[*slot] & !present != 0);
+            let mut next = None;
+            for &command in &commands {
+                self.system.force(self.state(at), command, is_absent, &mut |state| {
+                    next = Some((command, state));
+                    ControlFlow::Break(())
+                });
+                if next.is_some() {
+                    break;
+                }
+            }
+            let Some((command, state)) = next else { break };
+            at = self.add(
+                Sample { state, ghost: Some(present) },
+                Parent { from: Some((at, command)), forced: None },
+            );
+        }
+    }
+
     /// Adds a sample, and returns it if it `is_wanted`. Otherwise, a new ghost does not count.
     fn add_if(
         &mut self,

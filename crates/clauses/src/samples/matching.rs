@@ -46,10 +46,14 @@ pub(super) struct WitnessColumn {
 type Each<'a> = &'a mut dyn FnMut(&[Element], &[Row]) -> ControlFlow<()>;
 
 fn narrow(rows: &[Row], word: impl Fn(usize) -> u64) -> Vec<Row> {
-    rows.iter()
-        .map(|row| Row { bits: row.bits & word(row.word), ..*row })
-        .filter(|row| row.bits != 0)
-        .collect()
+    // This is the innermost loop of the engine, and a branch in it could not be predicted.
+    let (mut kept, mut count) = (rows.to_vec(), 0);
+    for row in rows {
+        kept[count] = Row { bits: row.bits & word(row.word), ..*row };
+        count += usize::from(kept[count].bits != 0);
+    }
+    kept.truncate(count);
+    kept
 }
 
 impl Sampled {

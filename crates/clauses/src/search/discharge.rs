@@ -26,6 +26,9 @@ const MAX_NAMED: usize = 6;
 /// The number of samples in a duty in which its step is tried.
 const MAX_HITS: usize = 12;
 
+/// The number of walks from a new ghost.
+const GHOST_WALKS: usize = 3;
+
 /// The part of a duty that is being covered.
 #[derive(Clone, Copy)]
 pub(super) struct Context {
@@ -272,16 +275,6 @@ impl Search<'_> {
         literal: Literal,
     ) -> Result<Option<Vec<ClauseId>>, Interrupt> {
         let mut used = Vec::new();
-        if context.may_guess {
-            self.trace(
-                &format!(
-                    "split {:?} {}",
-                    literal.place.arguments().collect_vec(),
-                    self.theory.fields[literal.place.field()].name
-                ),
-                &region.cube,
-            );
-        } // TEMP
         for case in self.cases(region, literal)? {
             let Some(own) = self.close(Context { depth: context.depth - 1, ..context }, case)? else {
                 return Ok(None);
@@ -394,9 +387,6 @@ impl Search<'_> {
         let (theory, effort, pattern) = (&self.theory, &self.effort, &self.clauses[context.owner].pattern);
         let instance = &mut self.samples.instances[hit.instance];
         let mut forced = instance.forced(hit.sample);
-        if std::env::var_os("TRACE").is_some_and(|v| v == "2") {
-            eprintln!("  ghost");
-        } // TEMP
         if let Origin::Step(step) = context.origin {
             let present = set_of(hit.image[..leaf.cube.width(theory)].iter().copied());
             let arguments = self.duties[context.duty]
@@ -410,7 +400,9 @@ impl Search<'_> {
                 instance.force(self.samples.translation, hit.sample, step, &arguments, present, &is_wanted)
             {
                 instance.retest(ghost);
-                self.forced.push(step);
+                (0..GHOST_WALKS).for_each(|_| instance.walk_ghost(ghost, &mut self.samples.random, effort));
+                // A step from another ghost says nothing about its own guard.
+                self.forced.extend(forced.is_empty().then_some(step));
                 return Interrupt::Refuted;
             }
             forced.insert(0, step);

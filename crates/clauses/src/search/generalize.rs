@@ -158,7 +158,6 @@ impl Search<'_> {
 
     /// Adds a clause that has only relations, and so is proved by `start`.
     fn add_shape(&mut self, cube: Cube, start: crate::cover::ClauseId) {
-        self.trace("shape", &cube); // TEMP
         let (owner, region) = (self.add(Role::Invariant, cube.clone()), cube.into());
         let duty = self.duties.push(super::Duty {
             owner,
@@ -245,7 +244,6 @@ impl Search<'_> {
                 self.add_shape(cube, start);
             }
         } else {
-            self.trace(&format!("guess {:?}", context.origin), &cube); // TEMP
             let id = self.add(Role::Invariant, cube);
             self.live.push(id);
         }
