@@ -183,6 +183,20 @@ fn prove(system: &System, error: &NamedError) -> Proved {
 }
 
 #[test]
+fn protocols_that_spell_their_variables_out_are_proved() {
+    for (name, error) in [
+        ("newcomer-3/german.rws", "incoherent"),
+        ("newcomer-3/twopc.rws", "split"),
+        ("newcomer-3/ewd840.rws", "wrong"),
+        ("found-3/outside-directory.rws", "incoherent"),
+        ("found-3/outside-probe-ring.rws", "early"),
+    ] {
+        let system = support::case(name);
+        prove(&system, &system.error_named(error).unwrap());
+    }
+}
+
+#[test]
 fn a_certificate_by_clauses_is_rejected_for_a_system_with_a_bug() {
     for (name, error, correct, wrong) in [
         ("newcomer-3/german.rws", "incoherent", " all noShr", ""),

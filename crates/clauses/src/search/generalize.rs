@@ -171,9 +171,9 @@ impl Search<'_> {
         self.live.push(owner);
     }
 
-    /// Whether the attempt has had too many ghosts.
+    /// Whether the attempt has had too many ghosts. A long search may have a few more, from its unlucky guesses.
     pub(crate) fn is_haunted(&self) -> bool {
-        self.attempt.max_ghosts.is_some_and(|most| self.forced.len() > most)
+        self.attempt.max_ghosts.is_some_and(|most| self.forced.len() > most + self.guesses / 30)
     }
 
     fn count_guess(&mut self) -> Result<(), Stop> {
