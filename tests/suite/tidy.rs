@@ -148,9 +148,9 @@ fn the_table_of_crates_is_true() {
     assert!(crates.len() > 8);
     let missing: Vec<_> = crates.difference(&above).collect();
     assert!(missing.is_empty(), "not in the table: {missing:?}");
-    // The checker shares nothing with what it checks.
+    // The checker depends on no engine, only on what defines the meaning of a model.
     let checker: Vec<String> = dependencies(&folder("certificate").join("Cargo.toml")).into_iter().collect();
-    assert_eq!(checker, ["model", "text"]);
+    assert_eq!(checker, ["logic", "model", "protocol", "text"]);
 }
 
 #[test]

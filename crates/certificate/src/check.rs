@@ -4,8 +4,8 @@
 //! It resolves the certificate against the model ([`resolve`]), and then verifies the claims in a single pass over the
 //! rules ([`closure`]). `docs/internals/certificates.md` explains why an accepted certificate is a proof.
 //!
-//! Invariant: no code is shared with the engine. The checker imports only the model, its translations, the limits and the certificate
-//! format. The table of invariant kinds, the evaluation of errors and the semantics of interactions are deliberately
+//! Invariant: no code is shared with the engine. The checker imports only the model, its translations, the limits and
+//! the certificate format. The table of invariant kinds, the evaluation of errors and the semantics of interactions are deliberately
 //! implemented a second time.
 //!
 //! # Reading order

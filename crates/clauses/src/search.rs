@@ -82,7 +82,7 @@ impl From<Obstacle> for Interrupt {
     }
 }
 
-/// What a [`Clause`] claims about its cube.
+/// The claim of a [`Clause`] about its cube.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Role {
     /// Nothing. This entry only owns the duties of the property at this position.

@@ -216,7 +216,7 @@ fn a_certificate_is_rejected_for_a_model_with_a_planted_bug() {
 fn every_part_of_a_certificate_is_needed() {
     for (name, property) in [
         ("futex", "deadlock"),
-        ("shapes-ring", "deadlock"),
+        ("ewd840", "deadlock"),
         ("szymanski-flags", "critical"),
         ("credits", "balance"),
     ] {

@@ -111,7 +111,10 @@ fn the_checker_can_be_read_in_the_order_of_its_module_doc() {
         for to in all {
             edges += 1;
             assert!(position(to) <= position(from), "{from} uses {to}");
-            assert!(to != "check" || from.starts_with("check/live"), "{from} uses check.rs");
+            // These certificates contain others.
+            let is_nesting =
+                from.starts_with("check/live") || ["check/clauses", "check/lemmas"].contains(&&from[..]);
+            assert!(to != "check" || is_nesting, "{from} uses check.rs");
         }
     }
     assert!(edges > 50, "{edges}");

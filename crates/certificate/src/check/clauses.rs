@@ -23,6 +23,7 @@ use paramcheck_protocol::product;
 use paramcheck_protocol::theory::{NoTheory, Translation};
 use paramcheck_text::limits::Budget;
 
+use self::read::reject;
 use super::{FORMAT, Rejection, compare};
 use crate::data::VERSION;
 use crate::data::clauses::{ClauseCertificate, KIND};
@@ -31,10 +32,6 @@ use tableau::{Branch, Tableau};
 
 /// The maximum number of nested splits on witness variables.
 const MAX_SPLITS: usize = 2;
-
-fn reject<T>(problem: impl Into<String>) -> Result<T, Rejection> {
-    Err(Rejection::Clauses(problem.into()))
-}
 
 /// Clauses that hold in every reachable state of every instance.
 pub struct Invariant {

@@ -7,7 +7,7 @@ use paramcheck_logic::theory::{SortId, Theory};
 use paramcheck_text::limits::Stop;
 
 use super::tableau::{Branch, Fact, Place, Tableau, pair};
-use crate::check::Rejection;
+use crate::check::rejection::Rejection;
 
 /// The maximum number of renamings of clauses that intersect one case.
 const MAX_RENAMINGS: usize = 1_000_000;

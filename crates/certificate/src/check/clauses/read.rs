@@ -7,10 +7,14 @@ use paramcheck_logic::proof::{Cases, Proof, Split};
 use paramcheck_logic::theory::{Field, FieldId, MAX_ARITY, Meaning, Range, SortId, StepId, Theory};
 use paramcheck_text::index::Idx;
 
-use super::{Rejection, reject};
+use crate::check::rejection::Rejection;
 use crate::data::clauses::{self as data, ClauseCertificate, NOT};
 
 type Read<T> = Result<T, Rejection>;
+
+pub(super) fn reject<T>(problem: impl Into<String>) -> Result<T, Rejection> {
+    Err(Rejection::Clauses(problem.into()))
+}
 
 fn find<'a>(names: impl IntoIterator<Item = &'a String>, name: &str, what: &str) -> Read<usize> {
     names

@@ -13,7 +13,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
-use crate::check::Rejection;
+use crate::check::rejection::Rejection;
 
 /// The maximum number of elements of a case. Bit `1 + i` of a mask is element `i`, and the higher bits are the others.
 const MAX_ELEMENTS: usize = 60;
