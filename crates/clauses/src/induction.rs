@@ -11,6 +11,7 @@ use paramcheck_text::limits::Stop;
 
 use crate::cover::{ClauseId, Cover};
 use crate::cube::{Cube, Pattern};
+use crate::samples::Among;
 use crate::search::Search;
 
 /// The work of one search for a counterexample.
@@ -54,6 +55,8 @@ pub(crate) fn check(search: &Search<'_>, position: usize, open: &[usize]) -> Res
         }
     }
     let patterns = assumed.iter().map(|(_, cube)| Pattern::new(theory, cube)).collect_vec();
+    let is_impossible =
+        |cube: &Cube| !search.samples.intersect(theory, &cube.shape(theory), Among::Shapes, effort);
     let (mut found, mut needed) = (Vec::new(), Vec::new());
     let errors = assumed.iter().filter(|(owner, _)| *owner == Some(position)).map(|(_, cube)| cube);
     for (error, (id, step)) in errors.cartesian_product(theory.steps.enumerate().collect_vec()) {
@@ -62,23 +65,29 @@ pub(crate) fn check(search: &Search<'_>, position: usize, open: &[usize]) -> Res
                 patterns.iter().enumerate().map(|(number, pattern)| (ClauseId::new(number), pattern));
             match Cover::new(theory, effort, &region.cube, clauses).solve(theory, effort, &region.cube)? {
                 Ok(used) => needed.extend(used.into_iter().filter_map(|clause| assumed[clause.index()].0)),
-                Err(escape) => found.push(Counterexample {
-                    // Show only the places that the step and the property read.
-                    before: escape
-                        .cube
-                        .filtered(|literal| region.cube.get(literal.place) != u64::MAX)
-                        .export(),
-                    step: id,
-                    arguments: step.parameters.iter().map(|(name, _)| scope.get(*name).into()).collect(),
-                    has_universals: !region.universals.is_empty(),
-                    after: error.export(),
-                }),
+                Err(escape) => found.push((
+                    is_impossible(&region.cube),
+                    Counterexample {
+                        // Show only the places that the step and the property read.
+                        before: escape
+                            .cube
+                            .filtered(|literal| region.cube.get(literal.place) != u64::MAX)
+                            .export(),
+                        step: id,
+                        arguments: step.parameters.iter().map(|(name, _)| scope.get(*name).into()).collect(),
+                        has_universals: !region.universals.is_empty(),
+                        after: error.export(),
+                    },
+                )),
             }
         }
     }
     let needed = needed.into_iter().filter(|own| *own != position).sorted().dedup().collect_vec();
-    let smallest = found.into_iter().min_by_key(|own| (own.before.sorts.len(), own.before.literals.len()));
-    Ok(smallest
-        .map(Induction::Counterexample)
+    // One whose topology occurs in an instance is the most instructive.
+    let best = found.into_iter().min_by_key(|(is_impossible, own)| {
+        (*is_impossible, own.before.sorts.len(), own.before.literals.len())
+    });
+    Ok(best
+        .map(|(_, own)| Induction::Counterexample(own))
         .or((!needed.is_empty()).then_some(Induction::Relative(needed))))
 }

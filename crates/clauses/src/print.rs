@@ -2,6 +2,8 @@
 //!
 //! The language has no quantifier over values, so a value is written as a variable that holds it.
 
+use std::ops::RangeFrom;
+
 use itertools::Itertools;
 use paramcheck_logic::cube::{Cube, position};
 use paramcheck_logic::formula::{Atom, FALSE, Mask, NONE, TRUE, Values};
@@ -71,12 +73,13 @@ fn membership(place: &str, names: &[String], mask: Mask, is_range: bool) -> Stri
 
 impl Printer<'_> {
     /// Returns the clauses of a proof as invariants that can be pasted into the model. Other lines are comments.
-    pub fn proof(&self, proof: &Proof) -> Vec<String> {
+    /// The invariants take their names from `numbers`, so that those of several proofs can be pasted together.
+    pub fn proof(&self, proof: &Proof, numbers: &mut RangeFrom<usize>) -> Vec<String> {
         let (clauses, shapes): (Vec<_>, Vec<_>) =
             proof.clauses.iter().partition(|cube| self.has_variable(cube));
         let (expressible, others): (Vec<_>, Vec<_>) =
             clauses.into_iter().partition(|cube| self.is_expressible(cube));
-        let numbered = self.invariants(expressible).into_iter().zip(1..);
+        let numbered = self.invariants(expressible).into_iter().zip(numbers);
         let mut lines =
             numbered.map(|(text, number)| format!("invariant why{number} = {text};")).collect_vec();
         lines.extend(self.invariants(others).into_iter().map(|text| format!("// {text}")));

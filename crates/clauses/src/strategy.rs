@@ -28,6 +28,9 @@ const LONG_WALK_SIZE: usize = 5;
 /// The number of ignored guards after which an attempt ends, because it probably lacks a witness variable.
 const MAX_GHOSTS: usize = 12;
 
+/// The number of properties that get an attempt of their own.
+const MAX_SEPARATE: usize = 20;
+
 /// The width that clauses may always have.
 const WIDTH: usize = 4;
 
@@ -164,11 +167,15 @@ impl<'a> Strategy<'a> {
 
     /// Makes one attempt for the open properties, and returns their obstacles.
     fn attempt(&mut self, is_deadlock: bool, attempt: &Attempt) -> Result<Vec<Obstacle>, Stop> {
-        let (open, mut obstacles) = (self.open(is_deadlock), Vec::new());
+        self.attempt_for(&self.open(is_deadlock), attempt)
+    }
+
+    fn attempt_for(&mut self, open: &[usize], attempt: &Attempt) -> Result<Vec<Obstacle>, Stop> {
+        let mut obstacles = Vec::new();
         if open.is_empty() {
             return Ok(obstacles);
         }
-        for (position, ending) in self.search.attempt(&open, attempt.clone())? {
+        for (position, ending) in self.search.attempt(open, attempt.clone())? {
             let Ending::Failed(obstacle) = &ending else {
                 self.endings[position] = Some(ending);
                 continue;
@@ -289,6 +296,14 @@ impl<'a> Strategy<'a> {
             self.walk()?;
             second = Attempt { max_guesses: 3_000, max_work: 4 * WORK, ..second };
             self.with_blockers(&mut second)?;
+        }
+        // A hard property must not take the effort that an easy one needs.
+        let open = self.open(false);
+        for &position in open.iter().take(MAX_SEPARATE).filter(|_| open.len() > 1) {
+            self.attempt_for(
+                &[position],
+                &Attempt { witnesses: Vec::new(), max_work: SHORT_WORK, ..first.clone() },
+            )?;
         }
         for max_width in [2, 3] {
             self.attempt(

@@ -93,8 +93,11 @@ fn prove_all(
     let printer = Printer { translation: &translation, theory: &outcomes.theory };
     for (position, outcome, certificate) in itertools::izip!(positions, &outcomes.outcomes, certificates) {
         if let (Outcome::Proved(proof), Some(Ok(certificate))) = (outcome, certificate) {
-            let invariant =
-                embedding.notes.iter().map(|note| format!("// {note}")).chain(printer.proof(proof));
+            let invariant = embedding
+                .notes
+                .iter()
+                .map(|note| format!("// {note}"))
+                .chain(printer.proof(proof, &mut (1..)));
             proofs[position] = Some(ClauseProof { certificate, invariant: invariant.collect() });
         }
     }

@@ -11,7 +11,7 @@ use paramcheck_text::index::Idx;
 use smallvec::SmallVec;
 
 use super::instance::{SampleId, Sampled};
-use crate::cube::{Cube, Element, Elements, Literal, Pattern, Place, bits};
+use crate::cube::{Cube, Element, ElementSet, Elements, Literal, Pattern, Place, bits};
 use crate::effort::Effort;
 
 /// A selection of samples.
@@ -78,7 +78,7 @@ impl Sampled {
         self.matches(theory, pattern, &[], rows, effort, &mut |_, _| ControlFlow::Break(())).is_break()
     }
 
-    /// Calls `each` for every image of the pattern's elements that begins with `prefix`.
+    /// Calls `each` for every image of the pattern's elements that begins with `prefix`, up to the order of twins.
     pub(crate) fn matches(
         &self,
         theory: &Theory,
@@ -197,6 +197,10 @@ impl Search<'_> {
         };
         let candidates = match self.prefix.get(level) {
             Some(fixed) => 1 << fixed,
+            // Of the images that differ only in the order of twins, one is enough.
+            None if level > self.prefix.len() && pattern.twins >> level & 1 == 1 => {
+                instance.members[sort] & ElementSet::MAX << self.image[level - 1]
+            }
             None => instance.members[sort],
         };
         for candidate in bits(candidates.into()) {

@@ -16,7 +16,9 @@ use super::discharge::Context;
 use super::generalize::Leaf;
 use super::{Interrupt, Role, Search};
 use crate::Obstacle;
-use crate::cube::{Cube, Element, ElementSet, Elements, Literal, OTHER, Pattern, Place, set_of, target};
+use crate::cube::{
+    Cube, Element, ElementSet, Elements, Literal, OTHER, Pattern, Place, is_static, set_of, target,
+};
 use crate::preimage::Region;
 use crate::samples::{Among, Hit};
 use crate::witnesses::blockers;
@@ -146,6 +148,11 @@ impl Search<'_> {
             (!is_shared, is_useless, found.iter().filter_map(helps).min().unwrap_or(u32::MAX))
         };
         let best = candidates.into_iter().min_by_key(cost).filter(|_| context.depth > 0 && width < MAX_WIDTH);
-        best.map(|(literal, _)| literal).ok_or_else(|| Obstacle::Deadlock(leaf.cube.export()).into())
+        // The pairs that are not related are many, and tell a reader little.
+        let is_shown = |it: &Literal| {
+            it.mask != FALSE || it.place.arguments().count() < 2 || !is_static(&self.theory, it.place.field())
+        };
+        best.map(|(literal, _)| literal)
+            .ok_or_else(|| Obstacle::Deadlock(leaf.cube.filtered(is_shown).export()).into())
     }
 }

@@ -151,7 +151,7 @@ impl Checker for Sweep<'_> {
             covered.map_or_else(|| selected.components(system), |size| sizes::up_to(system, size));
         let is_complete = covered.is_none() || tasks.iter().any(Task::is_open);
         let is_representative = is_complete || allowance.is_some() && covered >= Some(smallest);
-        if !totals.has_initial_state && totals.instances > 0 && is_representative {
+        if !totals.has_initial_state && totals.instances > 0 && is_representative && budget.check().is_ok() {
             return Err(model.no_initial_state(&components));
         }
         // A search that ends at its last counterexample may not have tried every action.

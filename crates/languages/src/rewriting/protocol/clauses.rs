@@ -90,7 +90,12 @@ pub(super) fn prove(
         search(&translation, &claims, Depth::Full, budget)?;
     enabled.into_iter().for_each(|action| totals.was_enabled[action] = true);
     totals.has_initial_state |= samples > 0;
-    let printer = Printer { translation: &translation, theory: &theory };
+    let (printer, mut numbers) = (Printer { translation: &translation, theory: &theory }, 1..);
+    let preface = sweep
+        .model
+        .dialect
+        .is_imported
+        .then_some("// in terms of the model that `paramcheck emit --as rws` writes");
     for task in tasks.iter_mut().filter(|task| is_new(task)) {
         let Some(position) = claims.iter().position(|claim| claim.name == task.property.name) else {
             task.attempt = failures
@@ -106,7 +111,11 @@ pub(super) fn prove(
                     Detail::verbose("clauses", grouped(proof.clauses.len())).with_value(proof.clauses.len());
                 let evidence = Evidence {
                     certificate: Some(Certificate::Clauses(certificate.clone())),
-                    explanation: printer.proof(proof),
+                    explanation: preface
+                        .map(str::to_owned)
+                        .into_iter()
+                        .chain(printer.proof(proof, &mut numbers))
+                        .collect(),
                     induction: None,
                 };
                 let result = sweep.result(task, by_clauses(proof.clauses.len()).into());

@@ -76,7 +76,7 @@ impl ProtocolModel {
             self.initial_span(),
             "",
         );
-        error.help("`init` only selects among the initial values; give the variables that it constrains the value `any`").into()
+        error.help("`init` only selects among the initial values; give the variables that it constrains the value `any`. If it needs more components, use --size").into()
     }
 }
 
