@@ -52,7 +52,7 @@ pub(crate) struct Pattern {
     /// The start of each level, and then the end of the last.
     starts: SmallVec<[usize; 8]>,
     /// Components that can be swapped with their predecessors. Only wide cubes about variables list them.
-    pub(crate) twins: ElementSet,
+    pub(crate) symmetric: ElementSet,
 }
 
 /// Returns the bit of an element in the mask of a reference.
@@ -354,7 +354,7 @@ impl Pattern {
         });
         let starts =
             (0..cube.sorts.len() + 2).map(|own| literals.partition_point(|it| level(it) < own)).collect();
-        let is_twin = |&own: &Element| {
+        let is_symmetric = |&own: &Element| {
             let mut swap = cube.elements().collect_vec();
             swap.swap(usize::from(own) - 1, usize::from(own));
             theory.is_component(cube.sort(own))
@@ -362,8 +362,8 @@ impl Pattern {
                 && literals.iter().all(|literal| literals.contains(&literal.renamed(&swap)))
         };
         let is_wide = cube.sorts.len() > 4 && !literals.iter().all(|it| is_static(theory, it.place.field()));
-        let twins = set_of(cube.elements().skip(1).filter(|_| is_wide).filter(is_twin));
-        Pattern { sorts: cube.sorts.clone(), literals, starts, twins }
+        let symmetric = set_of(cube.elements().skip(1).filter(|_| is_wide).filter(is_symmetric));
+        Pattern { sorts: cube.sorts.clone(), literals, starts, symmetric }
     }
 
     /// Returns the literals that can be tested as soon as `count` elements are matched.

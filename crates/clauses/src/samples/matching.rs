@@ -78,7 +78,7 @@ impl Sampled {
         self.matches(theory, pattern, &[], rows, effort, &mut |_, _| ControlFlow::Break(())).is_break()
     }
 
-    /// Calls `each` for every image of the pattern's elements that begins with `prefix`, up to the order of twins.
+    /// Calls `each` for every image of the pattern's elements that begins with `prefix`, up to symmetry.
     pub(crate) fn matches(
         &self,
         theory: &Theory,
@@ -197,8 +197,8 @@ impl Search<'_> {
         };
         let candidates = match self.prefix.get(level) {
             Some(fixed) => 1 << fixed,
-            // Of the images that differ only in the order of twins, one is enough.
-            None if level > self.prefix.len() && pattern.twins >> level & 1 == 1 => {
+            // Of the images that differ only by a symmetry of the cube, one is enough.
+            None if level > self.prefix.len() && pattern.symmetric >> level & 1 == 1 => {
                 instance.members[sort] & ElementSet::MAX << self.image[level - 1]
             }
             None => instance.members[sort],
