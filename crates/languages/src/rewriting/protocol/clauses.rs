@@ -9,6 +9,8 @@ use paramcheck_clauses::{Depth, Obstacle, Outcome, Outcomes, smt};
 use paramcheck_driver::text::{grouped, plural};
 use paramcheck_interface::{About, Bug, CheckResult, Decided, Detail, Failure, Needs, Output, PropertyId};
 use paramcheck_logic::cube::Cube;
+use paramcheck_logic::formula::Formula;
+use paramcheck_logic::theory::StepId;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_protocol::semantics::Interpreter;
 use paramcheck_protocol::theory::{NoTheory, Translation};
@@ -154,10 +156,14 @@ fn obstacle_text(printer: Printer<'_>, obstacle: &Obstacle) -> String {
     let cube = |cube: &Cube| {
         format!("`{}` for {}", printer.literals(cube, cube.sorts.len()), printer.components(cube))
     };
+    let can_be_blocked = |step: &&StepId| {
+        printer.theory.steps[**step].guard.subformulas().any(|part| matches!(part, Formula::Forall(..)))
+    };
     match obstacle {
-        Obstacle::Blocked(steps) if !steps.is_empty() => {
+        Obstacle::Blocked(steps) if steps.iter().any(|step| can_be_blocked(&step)) => {
             let names = steps
                 .iter()
+                .filter(can_be_blocked)
                 .map(|step| format!("`{}`", printer.theory.steps[*step].name))
                 .unique()
                 .collect_vec();
