@@ -402,6 +402,8 @@ impl Sampled {
                 .for_each(|column| column.push(0));
         }
         if self.valid[word] & bit == 0 {
+            // A ghost of an earlier attempt gets a new history. The old one could close a cycle.
+            self.samples[id.index()] = parent;
             self.valid[word] |= bit;
             self.tested = self.tested.min(id.index());
         }
@@ -565,8 +567,6 @@ impl Sampled {
             self.samples.get_index_of(&sample).is_some_and(|at| self.valid[at / 64] >> (at % 64) & 1 == 1);
         let id = self.add(sample, parent);
         if is_wanted(self, id) {
-            // A ghost of an earlier attempt has a new history.
-            self.samples[id.index()] = if was_valid { self.samples[id.index()] } else { parent };
             return Some(id);
         } else if self.is_ghost(id) && !was_valid {
             self.valid[id.index() / 64] &= !(1 << (id.index() % 64));
