@@ -40,9 +40,8 @@ pub(super) struct Branch {
     open: Vec<(Formula, Names)>,
     /// The universal formulas, each with the elements that it has been applied to.
     universals: Vec<(Formula, Names, u64)>,
-    /// The elements to apply them to, and the number of elements when this set was last extended.
+    /// The elements to apply them to.
     eligible: u64,
-    known: usize,
 }
 
 #[derive(Clone, Copy)]
@@ -253,10 +252,10 @@ impl Tableau<'_> {
     }
 
     /// Takes the open formulas apart, and then applies the universal formulas to the elements. Those that this adds
-    /// are left out, so that it ends.
+    /// are left out until the next call, so that it ends.
     pub(super) fn saturate(&self, branch: Branch) -> Result<Vec<Branch>, Rejection> {
         let (mut open, mut done) = (self.expand(branch)?, Vec::new());
-        open.iter_mut().for_each(|branch| branch.eligible |= (1 << branch.sorts.len()) - (1 << branch.known));
+        open.iter_mut().for_each(|branch| branch.eligible = (1 << branch.sorts.len()) - 1);
         while let Some(mut branch) = open.pop() {
             for (formula, names, applied) in branch.universals.iter_mut().rev() {
                 let Formula::Forall(name, sort, body) = formula else { unreachable!("it is universal") };
@@ -270,7 +269,7 @@ impl Tableau<'_> {
             }
             match branch.open.is_empty() {
                 true if done.len() == MAX_CASES => return Err(Rejection::Stopped(Stop::Work)),
-                true => done.push(Branch { known: branch.sorts.len(), ..branch }),
+                true => done.push(branch),
                 false => open.extend(self.expand(branch)?),
             }
         }
