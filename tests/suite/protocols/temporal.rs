@@ -3,6 +3,7 @@
 use itertools::Itertools;
 use paramcheck::{Budget, CheckResult, Options, Verdict};
 use paramcheck_driver::{Request, check_with_defaults};
+use paramcheck_model::component::ComponentType;
 use paramcheck_model::system::System;
 use pretty_assertions::assert_eq;
 
@@ -27,10 +28,13 @@ fn check(text: &str, size: usize, properties: &[String]) -> Option<Vec<CheckResu
 /// Random fairness declarations, and a property of each form.
 fn declarations(system: &System, random: &mut Random) -> (String, Vec<String>) {
     let component = random.pick(system.types.as_slice());
-    let mut text = (*random.pick(&["", "fair weak *;\n", "fair strong *;\n"])).to_owned();
+    // A system is fair to each transition, and a protocol to each interaction. They agree if ports have no choice.
+    let is_plain = |ty: &ComponentType| ty.transitions.iter().filter_map(|own| own.port).all_unique();
+    let choices = if system.types.iter().all(is_plain) { 3 } else { 1 };
+    let mut text = (*random.pick(&["", "fair weak *;\n", "fair strong *;\n"][..choices])).to_owned();
     for port in system.ports.iter() {
         if random.chance(30) {
-            text += &format!("{} {port};\n", random.pick(&["unfair", "fair weak", "fair strong"]));
+            text += &format!("{} {port};\n", random.pick(&["unfair", "fair weak", "fair strong"][..choices]));
         }
     }
     let [a, b] = ["s0", "s1"].map(|state| format!("{}.{state}", component.name));
