@@ -10,7 +10,7 @@
 //! describes the method.
 //!
 //! Each module uses only those before it: `effort`, `cube`, `preimage`, `cover`, `samples`, `witnesses`, `search`,
-//! `strategy`. [`induction`], [`print`] and [`smt`] present the results.
+//! `strategy`. [`induction`], [`print`](mod@print) and [`smt`] present the results.
 
 mod cover;
 mod cube;
