@@ -78,7 +78,7 @@ impl Sampled {
         self.matches(theory, pattern, &[], rows, effort, &mut |_, _| ControlFlow::Break(())).is_break()
     }
 
-    /// Calls `each` for every image of the pattern's elements that begins with `prefix`, up to symmetry.
+    /// Calls `each` for every assignment of the pattern's elements that extends `prefix`, up to symmetry.
     pub(crate) fn matches(
         &self,
         theory: &Theory,
