@@ -15,7 +15,6 @@
 mod cover;
 mod cube;
 mod effort;
-pub mod induction;
 mod preimage;
 pub mod print;
 mod samples;
@@ -38,6 +37,7 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use effort::Effort;
 use samples::Samples;
+pub use search::induction;
 use search::{Ending, Search};
 use strategy::Strategy;
 
@@ -79,12 +79,26 @@ pub enum Obstacle {
     Blocked(Vec<StepId>),
     /// The clauses grew, up to this cube.
     Width(Cube),
-    /// No step is known to be enabled in this cube.
-    Deadlock(Cube),
+    /// No step is known to be enabled in some states.
+    Deadlock {
+        /// These states.
+        state: Cube,
+        /// Each step, with the reason why it is disabled, unless it needs components that `state` does not name.
+        steps: Vec<(StepId, Option<Disabled>)>,
+    },
     /// A claim about the initial states or the architecture was neither proved nor refuted.
     Start,
     /// The search reached its limits on guesses and work.
     Effort,
+}
+
+/// The reason why a step is disabled in the cube of an [`Obstacle::Deadlock`].
+#[derive(Clone, Debug)]
+pub struct Disabled {
+    /// The element for each parameter that is a component.
+    pub arguments: Vec<usize>,
+    /// A conjunct of the guard that is false, as the only literal of a cube with the same elements.
+    pub conjunct: Cube,
 }
 
 /// The result for one property.
@@ -135,22 +149,22 @@ pub fn prove(
         Strategy::new(Search::new(samples, properties, tree_engine, Effort::new(budget)), depth);
     // The caller learns from the budget that it is exhausted.
     let _ = strategy.run();
-    let (open, Strategy { search, endings, .. }) = (strategy.open(false), strategy);
+    let (open, Strategy { mut search, endings, .. }) = (strategy.open(false), strategy);
+    let induction =
+        |position| open.contains(&position).then(|| search.induction(position, &open).ok()?).flatten();
+    let inductions: Vec<_> = (0..properties.len()).map(induction).collect();
     let samples = &search.samples;
-    let induction = |position| {
-        open.contains(&position).then(|| induction::check(&search, position, &open).ok()?).flatten()
-    };
-    let outcome = |(position, ending)| match ending {
+    let outcome = |(ending, induction)| match ending {
         Some(Ending::Proved(proof)) => Outcome::Proved(proof),
         Some(Ending::Violated(hit)) => {
             let instance = &samples.instances[hit.instance];
             Outcome::Violated { tree: instance.net.tree().clone(), run: instance.run(hit.sample) }
         }
-        Some(Ending::Failed(obstacle)) => Outcome::Unknown(obstacle, induction(position)),
+        Some(Ending::Failed(obstacle)) => Outcome::Unknown(obstacle, induction),
         None => Outcome::Unknown(Obstacle::Effort, None),
     };
     Outcomes {
-        outcomes: endings.into_iter().enumerate().map(outcome).collect(),
+        outcomes: endings.into_iter().zip(inductions).map(outcome).collect(),
         enabled: samples.instances.iter().flat_map(|instance| instance.enabled_actions()).collect(),
         size: samples.size,
         samples: samples.instances.iter().map(|instance| instance.count()).sum(),

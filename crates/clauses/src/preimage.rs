@@ -257,12 +257,10 @@ impl Expander<'_> {
     /// Returns a formula that holds before `step` if `formula`, which has no targets, holds after it.
     pub(crate) fn before(&self, step: &Step, formula: &Formula) -> Formula {
         formula.map_literals(&|literal| match literal {
-            Formula::Test(atom, values) if self.changes(step, atom.field) => {
-                match self.theory.definition(atom) {
-                    Some(definition) => self.before(step, &definition.negated()),
-                    None => yields(&step.updates[&atom.field], atom, values),
-                }
-            }
+            Formula::Test(atom, values) if self.changes(step, atom.field) => match self.theory.denial(atom) {
+                Some(denial) => self.before(step, &denial),
+                None => yields(&step.updates[&atom.field], atom, values),
+            },
             _ => literal.clone(),
         })
     }

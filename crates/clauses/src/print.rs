@@ -314,6 +314,12 @@ impl Printer<'_> {
         joined(conjuncts.into_iter().map(|text| text.holds), " & ", "true")
     }
 
+    /// Like [`Printer::literals`], but names the elements as `whole` does.
+    pub fn literals_in(&self, cube: &Cube, whole: &Cube) -> String {
+        let conjuncts = self.conjuncts(cube, &self.names(whole, &[], 0), cube.sorts.len(), whole.sorts.len());
+        joined(conjuncts.into_iter().map(|text| text.holds), " & ", "true")
+    }
+
     /// Writes clauses as invariants. Those with the same premises become one.
     pub fn invariants<'c>(&self, clauses: impl IntoIterator<Item = &'c Cube>) -> Vec<String> {
         let mut groups = indexmap::IndexMap::<String, Vec<String>>::new();

@@ -2,28 +2,32 @@
 //!
 //! A *duty* is a set of states that the clauses must cover: the error states of a property, the initial states in a
 //! clause's cube, or a pre-image of that cube. This file does the bookkeeping. `discharge` handles one duty,
-//! `generalize` turns an uncovered part into a clause, and `deadlock` has what only a deadlock needs.
+//! `generalize` turns an uncovered part into a clause, and `deadlock` has what only a deadlock needs. `induction`
+//! examines a property that has not been proved.
 
 mod deadlock;
 mod discharge;
 mod generalize;
+pub mod induction;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, BinaryHeap};
 
 use itertools::Itertools;
+use paramcheck_logic::formula::{FALSE, Formula, Name};
 use paramcheck_logic::proof::{Cases, Proof, Split};
-use paramcheck_logic::theory::{FieldId, StepId, Theory};
+use paramcheck_logic::theory::{FieldId, SortId, StepId, Theory};
 use paramcheck_text::define_index;
 use paramcheck_text::graph::reachable;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::Stop;
 
 use crate::cover::{ClauseId, Cover};
-use crate::cube::{Cube, Elements, Pattern};
+use crate::cube::{Cube, Elements, Literal, Pattern};
 use crate::effort::Effort;
-use crate::preimage::{Expander, Region};
+use crate::preimage::{Expander, Region, Scope};
 use crate::samples::{Among, Hit, Samples};
+use crate::witnesses::blockers;
 use crate::{Obstacle, Property, TreeEngine};
 
 /// The number of steps of all walks above which growing clauses cause no further walks.
@@ -188,7 +192,7 @@ impl<'a> Search<'a> {
     }
 
     /// Returns the cubes of the proved clauses.
-    pub(crate) fn proved(&self) -> impl Iterator<Item = &Cube> {
+    fn proved(&self) -> impl Iterator<Item = &Cube> {
         self.live
             .iter()
             .map(|id| &self.clauses[*id])
@@ -207,6 +211,33 @@ impl<'a> Search<'a> {
             is_proved: false,
             is_refuted: false,
         })
+    }
+
+    /// Returns cubes that imply `formula`, each with the elements of `parameters`. In them, a universal formula becomes
+    /// the claim that its witness variable is false. A case without such a variable is left out.
+    fn cubes_with_witnesses(
+        &mut self,
+        formula: &Formula,
+        parameters: &[(Name, SortId)],
+    ) -> Result<Vec<(Scope, Cube)>, Stop> {
+        let (blockers, mut all) =
+            (blockers(&mut self.theory, &self.effort, formula, parameters)?, Vec::new());
+        for (scope, region) in self.expander().placings(&Cube::default(), parameters)? {
+            for Region { mut cube, universals, .. } in
+                self.expander().expand(vec![region], formula, &scope)?
+            {
+                let is_expressed = universals.iter().all(|universal| {
+                    let Some(blocker) = blockers.iter().find(|own| own.formula == universal.formula) else {
+                        return false;
+                    };
+                    let anchors = blocker.anchors.iter().map(|name| universal.scope.get(*name)).collect_vec();
+                    Literal::new(&self.theory, blocker.witness, &anchors, FALSE)
+                        .is_ok_and(|it| cube.restrict(&self.theory, it))
+                });
+                all.extend(is_expressed.then(|| (scope.clone(), cube)));
+            }
+        }
+        Ok(all)
     }
 
     fn cover<'c>(&self, cube: &Cube, clauses: impl Iterator<Item = &'c ClauseId> + Clone) -> Cover {

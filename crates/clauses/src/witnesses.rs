@@ -1,4 +1,4 @@
-//! Proposes witness variables: derived Booleans that say "some component is like this", relative to up to two others,
+//! Proposes witness variables: derived Booleans that say "some component is like this", relative to a few others,
 //! its *anchors*. Any definition is sound, so these are only heuristics.
 
 use std::collections::BTreeSet;
@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use itertools::Itertools;
 use paramcheck_logic::cube::element;
 use paramcheck_logic::formula::{Atom, Formula, Mask, Name, TRUE};
-use paramcheck_logic::theory::{Field, FieldId, Meaning, Range, SortId, Theory};
+use paramcheck_logic::theory::{Field, FieldId, MAX_ARITY, Meaning, Range, SortId, Theory};
 use paramcheck_model::component::{PortId, StateId, TypeId};
 use paramcheck_protocol::model::Protocol;
 use paramcheck_protocol::theory::{Source, Translation};
@@ -15,9 +15,6 @@ use paramcheck_text::limits::Stop;
 use crate::cube::{Cube, bits};
 use crate::effort::Effort;
 use crate::preimage::{Expander, Scope};
-
-/// The maximum number of anchors.
-const MAX_ANCHORS: usize = 2;
 
 /// The maximum number of cubes in a definition.
 const MAX_CUBES: usize = 64;
@@ -93,7 +90,7 @@ pub(crate) fn blockers(
             let used = names(formula);
             let (anchors, sorts): (Vec<_>, Vec<_>) =
                 scope.iter().copied().filter(|(name, _)| used.contains(name)).unzip();
-            if anchors.len() > MAX_ANCHORS || !sorts.iter().all(|sort| theory.is_component(*sort)) {
+            if anchors.len() > MAX_ARITY || !sorts.iter().all(|sort| theory.is_component(*sort)) {
                 return Ok(Vec::new());
             }
             let violated = formula

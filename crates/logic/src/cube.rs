@@ -3,7 +3,7 @@
 use itertools::Itertools;
 use paramcheck_text::index::Idx;
 
-use crate::formula::{Atom, FALSE, Formula, Name, Values};
+use crate::formula::{Atom, FALSE, Formula, NONE, Name, Values};
 use crate::theory::{FieldId, SortId, Theory};
 
 /// The maximum number of elements of a cube.
@@ -38,16 +38,39 @@ impl Cube {
         Formula::all(self.literals.iter().map(|(atom, values)| Formula::Test(atom.clone(), values.clone())))
     }
 
-    /// Returns the formula that the state is in the cube, with `first` as its first elements. They must be distinct.
-    /// The names that it binds differ from those of any cube's elements.
-    pub fn formula(&self, first: &[Name]) -> Formula {
+    /// Returns a variable whose value must be the element at position `own`, and whose arguments come before that.
+    fn holder(&self, own: usize) -> Option<&Atom> {
+        let holds = |(atom, values): &&(Atom, Values)| {
+            !values.is_complement
+                && values.mask == 0
+                && values.names[..] == [element(own)]
+                && atom.arguments.iter().all(|name| position(*name) < own)
+        };
+        self.literals.iter().find(holds).map(|(atom, _)| atom)
+    }
+
+    /// Returns the formula that the state is in the cube or, if not `truth`, that it is not. `first` are the first
+    /// elements, which must be distinct. The names that it binds differ from those of any cube's elements.
+    fn formula(&self, theory: &Theory, first: &[Name], truth: bool) -> Formula {
         let rest = (first.len()..self.sorts.len()).map(|position| element(MAX_ELEMENTS + position));
         let names = first.iter().copied().chain(rest).collect_vec();
-        let body = self.body().renamed(&|name| names[position(name)]);
-        (first.len()..names.len()).rfold(body, |body, own| {
-            let others = (0..own).filter(|other| self.sorts[*other] == self.sorts[own]);
-            let distinct = others.map(|other| Formula::same(names[other], names[own], false));
-            Formula::exists(names[own], self.sorts[own], Formula::all(distinct.chain([body])))
+        let rename = |name| names[position(name)];
+        (first.len()..names.len()).rfold(self.body().renamed(&rename).negated_if(!truth), |body, own| {
+            let (name, sort) = (names[own], self.sorts[own]);
+            let others = (0..own).filter(|other| self.sorts[*other] == sort);
+            let body = Formula::junction(
+                truth,
+                others.map(|other| Formula::same(names[other], name, !truth)).chain([body]),
+            );
+            match self.holder(own).filter(|_| !theory.is_component(sort)).map(|atom| atom.renamed(&rename)) {
+                _ if truth => Formula::exists(name, sort, body),
+                // Only one value can be the element. A universal quantifier would apply to it only if it had a name.
+                Some(atom) => Formula::any([
+                    atom.within(NONE),
+                    Formula::exists(name, sort, Formula::all([atom.points_to(name), body])),
+                ]),
+                None => Formula::forall(name, sort, body),
+            }
         })
     }
 }
@@ -56,7 +79,13 @@ impl Theory {
     /// Returns the formula that defines a witness variable for these distinct arguments, or `None` for other fields.
     pub fn definition(&self, atom: &Atom) -> Option<Formula> {
         let cubes = self.fields[atom.field].witness()?;
-        Some(Formula::any(cubes.iter().map(|cube| cube.formula(&atom.arguments))))
+        Some(Formula::any(cubes.iter().map(|cube| cube.formula(self, &atom.arguments, true))))
+    }
+
+    /// Returns a formula without targets that is equivalent to the negation of [`Theory::definition`].
+    pub fn denial(&self, atom: &Atom) -> Option<Formula> {
+        let cubes = self.fields[atom.field].witness()?;
+        Some(Formula::all(cubes.iter().map(|cube| cube.formula(self, &atom.arguments, false))))
     }
 
     /// Returns the cubes that are empty by the definition of a witness variable: it is false, yet there is a witness.

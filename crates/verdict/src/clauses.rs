@@ -9,10 +9,11 @@ use itertools::Itertools;
 use paramcheck_certificate::data::clauses::ClauseCertificate;
 use paramcheck_certificate::data::{self, Certificate, LemmaProof};
 use paramcheck_clauses::print::Printer;
-use paramcheck_clauses::{Depth, Outcome, Property};
+use paramcheck_clauses::{Depth, Outcome, Property, smt};
 use paramcheck_interface::Bug;
 use paramcheck_invariants::direct::{self, Direct};
 use paramcheck_invariants::strategy::InvariantChoice;
+use paramcheck_logic::proof::Proof;
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::error::print::print_formula;
@@ -64,14 +65,25 @@ pub struct ClauseProof {
     pub invariant: Vec<String>,
 }
 
-/// Tries to prove each of `errors`, with `others` as further lemmas.
-fn prove_all(
+/// A proof whose certificate the checker has accepted.
+struct Accepted<'a> {
+    printer: Printer<'a>,
+    /// The names that the embedding has introduced.
+    notes: &'a [String],
+    claim: &'a Claim<'a>,
+    proof: &'a Proof,
+    certificate: ClauseCertificate,
+}
+
+/// Tries to prove each of `errors`, with `others` as further lemmas. Applies `finish` to each proof.
+fn prove_all<T: Clone>(
     system: &System,
     errors: &[NamedError],
     others: &[&NamedError],
     depth: Depth,
     budget: &Budget,
-) -> Result<Vec<Option<ClauseProof>>, Bug> {
+    finish: impl Fn(Accepted<'_>) -> T,
+) -> Result<Vec<Option<T>>, Bug> {
     let (all, mut proofs) =
         (errors.iter().chain(others.iter().copied()).collect_vec(), vec![None; errors.len()]);
     let Some(embedding) = embed(system, &all.iter().map(|error| &error.formula).collect_vec()) else {
@@ -91,17 +103,30 @@ fn prove_all(
     }
     let Searched { outcomes, certificates } = search(&translation, &claims, depth, budget)?;
     let printer = Printer { translation: &translation, theory: &outcomes.theory };
-    for (position, outcome, certificate) in itertools::izip!(positions, &outcomes.outcomes, certificates) {
+    for (position, claim, outcome, certificate) in
+        itertools::izip!(positions, &claims, &outcomes.outcomes, certificates)
+    {
         if let (Outcome::Proved(proof), Some(Ok(certificate))) = (outcome, certificate) {
-            let invariant = embedding
-                .notes
-                .iter()
-                .map(|note| format!("// {note}"))
-                .chain(printer.proof(proof, &mut (1..)));
-            proofs[position] = Some(ClauseProof { certificate, invariant: invariant.collect() });
+            proofs[position] =
+                Some(finish(Accepted { printer, notes: &embedding.notes, claim, proof, certificate }));
         }
     }
     Ok(proofs)
+}
+
+/// Like [`prove_all`] for one error. At full depth, the other errors of the system serve as lemmas.
+fn prove_one<T: Clone>(
+    system: &System,
+    error: &NamedError,
+    depth: Depth,
+    budget: &Budget,
+    finish: impl Fn(Accepted<'_>) -> T,
+) -> Result<Option<T>, Bug> {
+    let others =
+        system.errors.iter().filter(|other| *other != error && depth == Depth::Full).take(MAX_OTHERS);
+    Ok(prove_all(system, std::slice::from_ref(error), &others.collect_vec(), depth, budget, finish)?
+        .pop()
+        .flatten())
 }
 
 /// Tries to prove by clauses alone that `error` is unreachable.
@@ -111,9 +136,21 @@ pub(crate) fn prove(
     depth: Depth,
     budget: &Budget,
 ) -> Result<Option<ClauseProof>, Bug> {
-    let others =
-        system.errors.iter().filter(|other| *other != error && depth == Depth::Full).take(MAX_OTHERS);
-    Ok(prove_all(system, std::slice::from_ref(error), &others.collect_vec(), depth, budget)?.pop().flatten())
+    prove_one(system, error, depth, budget, |Accepted { printer, notes, proof, certificate, .. }| {
+        let notes = notes.iter().map(|note| format!("// {note}"));
+        ClauseProof { certificate, invariant: notes.chain(printer.proof(proof, &mut (1..))).collect() }
+    })
+}
+
+/// Returns the obligations of a proof by clauses that `error` is unreachable, in SMT-LIB, or `None` if no such proof is
+/// found.
+///
+/// # Errors
+/// The checker rejects the proof.
+pub fn obligations(system: &System, error: &NamedError, budget: &Budget) -> Result<Option<String>, Bug> {
+    prove_one(system, error, Depth::Full, budget, |Accepted { printer, claim, proof, .. }| {
+        smt::obligations(printer.theory, &claim.property.goal, proof)
+    })
 }
 
 type Place = (TypeId, StateId);
@@ -289,9 +326,9 @@ pub(crate) fn with_lemmas(
             &[],
             Depth::Quick,
             budget,
+            |accepted| accepted.certificate,
         )?;
-        let proved =
-            open.iter().cloned().zip(proofs).filter_map(|(lemma, proof)| Some((lemma, proof?.certificate)));
+        let proved = open.iter().cloned().zip(proofs).filter_map(|(lemma, proof)| Some((lemma, proof?)));
         let (states, orders): (Vec<_>, Vec<_>) =
             proved.partition(|(lemma, _)| matches!(lemma, Lemma::Unreachable(..)));
         if !orders.is_empty() || !own.lemmas.is_empty() {

@@ -56,7 +56,7 @@ mod tuning;
 mod vacuity;
 pub mod verifiers;
 
-pub use clauses::ClauseProof;
+pub use clauses::{ClauseProof, obligations};
 pub use finding::{Finding, Proof, Rechecked};
 pub use paramcheck_invariants::strategy::InvariantChoice;
 pub use paramcheck_nets::system::Reach;

@@ -95,12 +95,12 @@ fn compare_random(fragment: Fragment, seeds: impl Iterator<Item = u64>) {
 
 #[test]
 fn no_proof_in_the_finite_fragment_has_a_counterexample() {
-    compare_random(Fragment::Finite, seeds(60, 3_000));
+    compare_random(Fragment::Finite, seeds(60, 7_000));
 }
 
 #[test]
 fn no_proof_in_the_relational_fragment_has_a_counterexample() {
-    compare_random(Fragment::Relational, seeds(100, 7_000));
+    compare_random(Fragment::Relational, seeds(100, 3_000));
 }
 
 /// Returns the texts that differ from `text` in one line: it is missing, or it has one other operator or constant.
@@ -314,11 +314,59 @@ fn an_open_invariant_has_a_counterexample_to_induction() {
     assert!(why.pictures[0].svg.as_ref().is_some_and(|svg| svg.contains("After: the property is violated")));
 }
 
+fn detail(result: &CheckResult, key: &str) -> serde_json::Value {
+    let found = result.details.iter().find(|own| own.key == key);
+    found.unwrap_or_else(|| panic!("{result:#?}")).value.clone()
+}
+
+#[test]
+fn an_invariant_with_exists_has_a_counterexample_to_induction() {
+    let head = "invariant head = tail != none => exists t in Thread: t.state in {inside, detach, await, wake}
+        | t.state == spin & !t.locked;";
+    let found =
+        detail(&result(&*load(&source(&(case("mcs") + head))), "head"), "counterexample-to-induction");
+    assert_eq!(found["step"], "wake -> idle(x)");
+    assert!(found["after"].as_str().unwrap().contains("!((exists y in Thread"), "{found}");
+}
+
+#[test]
+fn an_open_deadlock_names_the_conjunct_that_fails_for_each_step() {
+    let found = detail(&result(&*load(&source(&case("tickets"))), "deadlock"), "potential-deadlock");
+    let needs =
+        found["steps"].as_array().unwrap().iter().map(|step| step["needs"].as_str().unwrap()).collect_vec();
+    assert!(
+        matches!(needs[..], ["x.state == idle", least, "x.state == inside"] if least.contains("x.ticket >"))
+    );
+}
+
+#[test]
+fn a_value_may_have_a_witness() {
+    let model = |kind: &str, value: &str| {
+        format!(
+            "type Id {kind}; component Node {{ var id, best: Id = any; }} link next(x, y); system ring many Node by next;
+            init forall x in Node: x.best == x.id; action tell(x, y: Node) when next(x, y) {{ y.best := {value}; }}
+            invariant real = forall x in Node: exists y in Node: y.id == x.best;"
+        )
+    };
+    for kind in ["", "ordered"] {
+        for (value, verdict) in
+            [("x.best", Verdict::Proved), ("x.id", Verdict::Proved), ("any", Verdict::Violated)]
+        {
+            assert_eq!(
+                result(&*load(&source(&model(kind, value))), "real").verdict(),
+                verdict,
+                "{kind} {value}"
+            );
+        }
+    }
+}
+
 #[test]
 #[ignore = "runs Z3"]
 fn z3_confirms_the_proof_obligations() {
-    for (name, property) in PROOFS {
-        let model = load(&source(&case(name)));
+    let plain = (corpus::read("tests/cases/newcomer-3/twopc.rws").text, "split");
+    for (text, property) in PROOFS.map(|(name, property)| (case(name), property)).into_iter().chain([plain]) {
+        let model = load(&source(&text));
         let properties = named(&*model, property);
         let script = model
             .emit("smt", &About { properties: &properties, ..About::default() }, &Budget::unlimited())
@@ -331,9 +379,9 @@ fn z3_confirms_the_proof_obligations() {
         assert_eq!(
             answers(&script),
             "unsat\n".repeat(script.matches("(check-sat)").count()),
-            "{name}: {property}"
+            "{property} of {text}"
         );
-        if name == "credits" {
+        if property == "balance" {
             let forged =
                 script.replacen("(define-fun invariant () Bool (and", "(define-fun invariant () Bool (or", 1);
             assert!(answers(&forged).lines().any(|answer| answer == "sat"));

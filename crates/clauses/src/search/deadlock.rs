@@ -6,22 +6,20 @@
 use std::ops::ControlFlow;
 
 use itertools::Itertools;
-use paramcheck_logic::cube::element;
+use paramcheck_logic::cube::{element, position};
 use paramcheck_logic::formula::{FALSE, TRUE};
 use paramcheck_logic::proof::Cases;
-use paramcheck_logic::theory::Meaning;
+use paramcheck_logic::theory::{Meaning, StepId};
 use paramcheck_text::limits::Stop;
 
 use super::discharge::Context;
 use super::generalize::Leaf;
 use super::{Interrupt, Role, Search};
-use crate::Obstacle;
 use crate::cube::{
     Cube, Element, ElementSet, Elements, Literal, OTHER, Pattern, Place, is_static, set_of, target,
 };
-use crate::preimage::Region;
 use crate::samples::{Among, Hit};
-use crate::witnesses::blockers;
+use crate::{Disabled, Obstacle};
 
 /// The maximum number of nested splits.
 pub(super) const MAX_SPLITS: usize = 7;
@@ -29,9 +27,11 @@ pub(super) const MAX_SPLITS: usize = 7;
 /// The maximum number of components of a cube that is split.
 const MAX_WIDTH: usize = 6;
 
+/// The number of ways to place an enabled cube that are compared to explain a failure.
+const MAX_PLACINGS: usize = 10_000;
+
 impl Search<'_> {
-    /// Adds the cubes in which a step is enabled, unless the attempt has them. In them, a universal guard becomes the
-    /// claim that its witness variable is false.
+    /// Adds the cubes in which a step is enabled, unless the attempt has them.
     pub(super) fn add_enabled_cubes(&mut self) -> Result<(), Stop> {
         for id in self.theory.steps.indices().filter(|_| self.splits.is_empty()).collect_vec() {
             let step = self.theory.steps[id].clone();
@@ -41,28 +41,10 @@ impl Search<'_> {
                 .copied()
                 .filter(|(_, sort)| self.theory.is_component(*sort))
                 .collect_vec();
-            let blockers = blockers(&mut self.theory, &self.effort, &step.enabled, &parameters)?;
-            for (scope, region) in self.expander().placings(&Cube::default(), &parameters)? {
-                for Region { mut cube, universals, .. } in
-                    self.expander().expand(vec![region], &step.enabled, &scope)?
-                {
-                    let is_expressed = universals.iter().all(|universal| {
-                        let Some(blocker) = blockers.iter().find(|own| own.formula == universal.formula)
-                        else {
-                            return false;
-                        };
-                        let anchors =
-                            blocker.anchors.iter().map(|name| universal.scope.get(*name)).collect_vec();
-                        Literal::new(&self.theory, blocker.witness, &anchors, FALSE)
-                            .is_ok_and(|it| cube.restrict(&self.theory, it))
-                    });
-                    if is_expressed {
-                        let arguments =
-                            parameters.iter().map(|(name, _)| element(scope.get(*name).into())).collect();
-                        let split = self.add(Role::Split(Cases::Disabled(id, arguments), Vec::new()), cube);
-                        self.splits.push(split);
-                    }
-                }
+            for (scope, cube) in self.cubes_with_witnesses(&step.enabled, &parameters)? {
+                let arguments = parameters.iter().map(|(name, _)| element(scope.get(*name).into())).collect();
+                let split = self.add(Role::Split(Cases::Disabled(id, arguments), Vec::new()), cube);
+                self.splits.push(split);
             }
         }
         Ok(())
@@ -81,12 +63,12 @@ impl Search<'_> {
         let (named, rows) =
             (set_of(hit.image[..width].iter().copied()), instance.rows(Among::One(hit.sample)));
         let movers = instance.movers(hit.sample, effort);
-        let position = |own: Element| leaf.elements.iter().position(|it| *it == own);
+        let in_leaf = |own: Element| leaf.elements.iter().position(|it| *it == own);
         // Each candidate has the components that it would name in the sample.
         let mut candidates: Vec<(Literal, Vec<ElementSet>)> = Vec::new();
         for &place in forced {
             let Some(anchors) =
-                place.arguments().map(|own| Some(hit.image[position(own)?])).collect::<Option<Elements>>()
+                place.arguments().map(|own| Some(hit.image[in_leaf(own)?])).collect::<Option<Elements>>()
             else {
                 continue;
             };
@@ -148,11 +130,43 @@ impl Search<'_> {
             (!is_shared, is_useless, found.iter().filter_map(helps).min().unwrap_or(u32::MAX))
         };
         let best = candidates.into_iter().min_by_key(cost).filter(|_| context.depth > 0 && width < MAX_WIDTH);
+        best.map(|(literal, _)| literal).ok_or_else(|| self.stuck(leaf).into())
+    }
+
+    /// Describes a leaf in which no step is known to be enabled.
+    fn stuck(&self, leaf: &Leaf) -> Obstacle {
         // The pairs that are not related are many, and tell a reader little.
         let is_shown = |it: &Literal| {
             it.mask != FALSE || it.place.arguments().count() < 2 || !is_static(&self.theory, it.place.field())
         };
-        best.map(|(literal, _)| literal)
-            .ok_or_else(|| Obstacle::Deadlock(leaf.cube.filtered(is_shown).export()).into())
+        let steps = self.theory.steps.indices().map(|step| (step, self.disabled(step, &leaf.cube)));
+        Obstacle::Deadlock { state: leaf.cube.filtered(is_shown).export(), steps: steps.collect() }
+    }
+
+    /// Returns the conjunct that fails for those components of `cube` that come closest to enabling `step`.
+    fn disabled(&self, step: StepId, cube: &Cube) -> Option<Disabled> {
+        let enabled =
+            self.splits.iter().map(|id| &self.clauses[*id]).filter_map(|clause| match &clause.role {
+                Role::Split(Cases::Disabled(own, arguments), _) if *own == step => {
+                    Some((&clause.cube, arguments))
+                }
+                _ => None,
+            });
+        let placed = enabled.flat_map(|(enabled, arguments)| {
+            let maps = enabled.sorts.iter().map(|sort| cube.of_sort(*sort)).multi_cartesian_product();
+            maps.take(MAX_PLACINGS).filter(|map| map.iter().all_unique()).filter_map(move |map| {
+                let literals = enabled.literals.iter().map(|literal| literal.renamed(&map));
+                // Clauses never say that a witness variable is true, so an open one counts as true.
+                let is_witness = |it: &Literal| self.theory.fields[it.place.field()].witness().is_some();
+                let failing = literals
+                    .filter(|it| cube.decides(*it).map_or(is_witness(it), |truth| !truth))
+                    .collect_vec();
+                let conjunct = Cube { sorts: cube.sorts.clone(), literals: vec![*failing.first()?] }.export();
+                let arguments = arguments.iter().map(|name| map[position(*name)].into()).collect();
+                let unrelated = failing.iter().filter(|it| is_static(&self.theory, it.place.field())).count();
+                Some(([unrelated, failing.len()], Disabled { arguments, conjunct }))
+            })
+        });
+        placed.min_by_key(|(distance, _)| *distance).map(|(_, disabled)| disabled)
     }
 }

@@ -18,7 +18,7 @@ use crate::witnesses::landmarks;
 use crate::{Obstacle, Start};
 
 /// The maximum number of nested splits on witness variables. The checker searches as deep.
-const MAX_SPLITS: usize = 2;
+pub(super) const MAX_SPLITS: usize = 2;
 
 /// The number of variables of an error state whose values a split may name.
 const MAX_NAMED: usize = 6;
@@ -159,7 +159,7 @@ impl Search<'_> {
             if context.may_guess && std::mem::take(&mut is_first) {
                 self.fire(context, &region.cube.without(&self.theory, 0))?;
             }
-            let (escape, forced) = self.without_witnesses(context, &region.cube, &cover, escape)?;
+            let (escape, forced) = self.without_witnesses(context.anchors, &region.cube, &cover, escape)?;
             // Only the last split may take a guess.
             let depth = if context.is_deadlock { context.depth.min(1) } else { context.depth };
             let mut covered = None;
@@ -211,10 +211,10 @@ impl Search<'_> {
     }
 
     /// Sets the witness variables to false, except for those that the clauses then force to be true. Returns the new
-    /// escape and those variables.
-    fn without_witnesses(
+    /// escape and those variables. Only the first `anchors` elements count as their arguments.
+    pub(super) fn without_witnesses(
         &self,
-        context: Context,
+        anchors: usize,
         cube: &Cube,
         cover: &Cover,
         mut escape: Escape,
@@ -222,7 +222,7 @@ impl Search<'_> {
         let (theory, scope) = (&self.theory, Scope::of(cube));
         let is_open = |place: &Place| {
             let has_witness = |definition| self.expander().implies(cube, &definition, &scope, true);
-            place.arguments().all(|anchor| usize::from(anchor) < context.anchors)
+            place.arguments().all(|anchor| usize::from(anchor) < anchors)
                 && cube.get(*place) == u64::MAX
                 && !theory.definition(&place.atom()).is_some_and(has_witness)
         };
@@ -248,7 +248,7 @@ impl Search<'_> {
     }
 
     /// Returns the cases of `region` in which `literal` holds, each with a name for the witness or the target.
-    fn cases(&self, region: &Region, literal: Literal) -> Result<Vec<Region>, Stop> {
+    pub(super) fn cases(&self, region: &Region, literal: Literal) -> Result<Vec<Region>, Stop> {
         let (mut region, atom, expander) = (region.clone(), literal.place.atom(), self.expander());
         if !region.cube.restrict(&self.theory, literal) {
             return Ok(Vec::new());

@@ -1,8 +1,12 @@
-//! The verification condition for all sizes, as a WSkS formula.
+//! The verification condition for all sizes, as a WSkS formula or as proof obligations.
 
-use paramcheck_interface::{About, Failure, Needs, Output};
+use std::fmt::Display;
+
+use paramcheck_interface::{About, Failure, Needs, Output, Property};
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_text::diagnostic::codes::input::NO_FORMULA;
+use paramcheck_model::error::NamedError;
+use paramcheck_text::diagnostic::codes::input::{NO_FORMULA, NOT_WRITABLE};
+use paramcheck_text::limits::Budget;
 use paramcheck_verdict::parse_invariants;
 use paramcheck_wsks::emit;
 use paramcheck_wsks::encoding::EncodeError;
@@ -25,16 +29,34 @@ pub(super) fn no_error() -> Failure {
     Failure::unsupported("a formula needs exactly one error condition", "select one with `--error`")
 }
 
-/// Prints the formula for the selected error condition, or for `deadlock` if none is selected.
-pub(super) fn emit(core: &Core, format: &str, about: &About<'_>) -> Result<String, Failure> {
+/// Returns the failure for a property that has no proof by clauses, unless `budget` is the cause.
+pub(super) fn no_clauses(property: &Property, reason: &dyn Display, budget: &Budget) -> Failure {
+    let message = format!("`{}` has no clause invariant, because {reason}", property.name);
+    budget.check().map_or_else(Failure::from, |()| {
+        Failure::input(&NOT_WRITABLE, message, "check the property to see why")
+    })
+}
+
+/// Returns the selected error condition, or `deadlock` if none is selected.
+fn selected<'a>(core: &'a Core, about: &About<'_>) -> Result<(&'a Property, &'a NamedError), Failure> {
     let selected = match about.properties {
         [] => core.properties.first().zip(core.goals.first()),
         [id] => Some(core.get(*id)?),
         _ => None,
     };
-    let Some((property, Goal::Error(error))) = selected else {
-        return Err(no_error());
-    };
+    if let Some((property, Goal::Error(error))) = selected { Ok((property, error)) } else { Err(no_error()) }
+}
+
+/// Prints the obligations of a proof by clauses for the selected error condition.
+pub(super) fn obligations(core: &Core, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+    let (property, error) = selected(core, about)?;
+    paramcheck_verdict::obligations(&core.system, error, budget)?
+        .ok_or_else(|| no_clauses(property, &"none was found", budget))
+}
+
+/// Prints the formula for the selected error condition.
+pub(super) fn emit(core: &Core, format: &str, about: &About<'_>) -> Result<String, Failure> {
+    let (property, error) = selected(core, about)?;
     let kinds = match about.options.invariants.map(parse_invariants).transpose()? {
         // By default, use the invariants of the original paper.
         None => vec![InvariantKind::TRAP, InvariantKind::MUTEX],

@@ -79,6 +79,8 @@ impl Model for AllSizes {
     fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
         if formula::FORMATS.iter().any(|output| output.name == format) {
             return formula::emit(&self.core, format, about);
+        } else if format == super::protocol::SMT.name {
+            return formula::obligations(&self.core, about, budget);
         } else if format == expanded::RWS.name {
             return expanded::emit(&self.core, budget);
         }

@@ -281,11 +281,9 @@ impl Tableau<'_> {
     pub(super) fn before(&self, step: &Step, formula: &Formula) -> Formula {
         formula.map_literals(&|literal| {
             let Formula::Test(atom, values) = literal else { return literal.clone() };
-            match (self.theory.definition(atom), step.updates.get(&atom.field)) {
-                (Some(definition), _)
-                    if definition.atoms().any(|own| step.updates.contains_key(&own.field)) =>
-                {
-                    self.before(step, &definition.negated())
+            match (self.theory.denial(atom), step.updates.get(&atom.field)) {
+                (Some(denial), _) if denial.atoms().any(|own| step.updates.contains_key(&own.field)) => {
+                    self.before(step, &denial)
                 }
                 (_, Some(update)) => {
                     // The update names the field's arguments by their positions.

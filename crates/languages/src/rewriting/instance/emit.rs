@@ -46,10 +46,7 @@ pub(in crate::rewriting) fn emit(
     about: &About<'_>,
     budget: &Budget,
 ) -> Result<String, Failure> {
-    if format == crate::rewriting::protocol::SMT.name {
-        let help = "to check a proof about this model independently, use --certificate";
-        return Err(Failure::unsupported("`--as smt` needs a model with variables".to_owned(), help));
-    } else if FORMATS.iter().all(|output| output.name != format) {
+    if FORMATS.iter().all(|output| output.name != format) {
         let message = format!("`--as {format}` does not apply to instances");
         return Err(Failure::unsupported(message, "omit --size and --tree"));
     }

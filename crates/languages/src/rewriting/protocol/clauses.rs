@@ -15,7 +15,6 @@ use paramcheck_model::tree::RewritingTree;
 use paramcheck_protocol::semantics::Interpreter;
 use paramcheck_protocol::theory::{NoTheory, Translation};
 use paramcheck_protocol_engine::system::ProtocolSystem;
-use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{self, Budget, Phase};
 use paramcheck_verdict::protocol::Violation;
@@ -142,8 +141,11 @@ pub(super) fn prove(
                 }
                 let details = induction.iter().map(|induction| describe(printer, induction, &claims));
                 failed(
-                    obstacle_text(printer, obstacle),
-                    details.chain([Detail::verbose("samples", sampled)]).collect(),
+                    obstacle_text(printer, obstacle, &claims[position].property.goal.condition),
+                    details
+                        .chain(induction::disabled_steps(printer, obstacle))
+                        .chain([Detail::verbose("samples", sampled)])
+                        .collect(),
                 )
             }
         });
@@ -152,7 +154,17 @@ pub(super) fn prove(
 }
 
 /// Says what has stopped the search for clauses, and what lemma would help.
-fn obstacle_text(printer: Printer<'_>, obstacle: &Obstacle) -> String {
+fn obstacle_text(printer: Printer<'_>, obstacle: &Obstacle, error: &Formula) -> String {
+    let is_existential =
+        |part: &Formula| matches!(part, Formula::Exists(_, sort, _) if printer.theory.is_component(*sort));
+    if error
+        .subformulas()
+        .any(|part| matches!(part, Formula::Forall(..)) && part.subformulas().any(is_existential))
+    {
+        return "clauses cannot express a `forall` inside an `exists`; keep that component in a variable, and state \
+            the invariant about the variable"
+            .to_owned();
+    }
     let cube = |cube: &Cube| {
         format!("`{}` for {}", printer.literals(cube, cube.sorts.len()), printer.components(cube))
     };
@@ -179,10 +191,10 @@ fn obstacle_text(printer: Printer<'_>, obstacle: &Obstacle) -> String {
         Obstacle::Width(widest) => {
             format!("the clauses kept growing, up to one that excludes {}", cube(widest))
         }
-        Obstacle::Deadlock(stuck) => format!(
-            "no step is known to be enabled if {}; an invariant with `exists` can name a component that can move",
-            cube(stuck)
-        ),
+        Obstacle::Deadlock { .. } => {
+            "the proof needs to know that some component can move; an invariant with `exists` can say so"
+                .to_owned()
+        }
         Obstacle::Start => "a clause could not be proved for the initial states of all instances".to_owned(),
         Obstacle::Effort => "the search for clauses reached its limit".to_owned(),
     }
@@ -229,14 +241,7 @@ pub(super) fn violated(
 pub(super) fn emit(model: &ProtocolModel, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
     let (property, goal) = model.get(about.properties.first().copied().unwrap_or(PropertyId::new(0)))?;
     let (Goal::Safety(_), 0 | 1) = (goal, about.properties.len()) else { return Err(formula::no_error()) };
-    let failure = |reason: &dyn std::fmt::Display| match budget.check() {
-        Err(stop) => stop.into(),
-        Ok(()) => Failure::input(
-            &NOT_WRITABLE,
-            format!("`{}` has no clause invariant, because {reason}", property.name),
-            "check the property to see why",
-        ),
-    };
+    let failure = |reason: &dyn std::fmt::Display| formula::no_clauses(property, reason, budget);
     let mut translation = Translation::new(&model.protocol, budget).map_err(|reason| failure(&reason))?;
     let (claims, _) = claims(model, &mut translation, |name| Some(name == property.name));
     let Outcomes { theory, outcomes, .. } = search(&translation, &claims, Depth::Full, budget)?.outcomes;

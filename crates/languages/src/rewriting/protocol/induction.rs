@@ -1,13 +1,17 @@
-//! A counterexample to induction, as text, as JSON and as a picture.
+//! A counterexample to induction, as text, as JSON and as a picture, and its counterpart for a deadlock.
 
 use itertools::Itertools;
 use paramcheck_clauses::induction::Counterexample;
 use paramcheck_clauses::print::{Facts, Printer};
+use paramcheck_clauses::{Disabled, Obstacle};
 use paramcheck_interface::Detail;
+use paramcheck_logic::cube::Cube;
+use paramcheck_logic::theory::StepId;
 use paramcheck_picture::canvas::{Anchor, Canvas};
 use paramcheck_picture::font::Font;
 use paramcheck_picture::geometry::{Area, Curve, point};
 use paramcheck_picture::palette::{CHANGED, FAINT, INK, WHITE};
+use serde_json::json;
 
 /// The title of the picture.
 pub(super) const TITLE: &str = "The counterexample to induction";
@@ -19,14 +23,46 @@ const PADDING: f64 = 12.0;
 /// The length of the arrow between the two states.
 const ARROW: f64 = 44.0;
 
-/// Returns the step with its arguments.
-fn step(printer: Printer<'_>, Counterexample { before, step, arguments, .. }: &Counterexample) -> String {
-    let names = printer.names(before, &[], 0);
-    format!(
-        "{}({})",
-        printer.theory.steps[*step].name,
-        arguments.iter().map(|element| &names[*element]).format(", ")
-    )
+/// The number of disabled steps that the text lists.
+const MAX_LISTED: usize = 12;
+
+/// Writes a step whose arguments are elements of `cube`.
+fn call(printer: Printer<'_>, cube: &Cube, step: StepId, arguments: &[usize]) -> String {
+    let names = printer.names(cube, &[], 0);
+    format!("{}({})", printer.theory.steps[step].name, arguments.iter().map(|own| &names[*own]).format(", "))
+}
+
+fn step(printer: Printer<'_>, counterexample: &Counterexample) -> String {
+    call(printer, &counterexample.before, counterexample.step, &counterexample.arguments)
+}
+
+/// Describes a potential deadlock: its state, and the conjunct that fails for each step.
+pub(super) fn disabled_steps(printer: Printer<'_>, obstacle: &Obstacle) -> Option<Detail> {
+    let Obstacle::Deadlock { state, steps } = obstacle else { return None };
+    let describe = |(step, reason): &(StepId, Option<Disabled>)| match reason {
+        Some(Disabled { arguments, conjunct }) => {
+            (call(printer, state, *step, arguments), Some(printer.literals_in(conjunct, state)))
+        }
+        None => (printer.theory.steps[*step].name.clone(), None),
+    };
+    let steps = steps.iter().map(describe).unique().collect_vec();
+    let parts =
+        [("components", printer.components(state)), ("state", printer.literals(state, state.sorts.len()))];
+    let mut lines =
+        vec!["no step is enabled for these components, but the state may be unreachable".to_owned()];
+    lines.extend(parts.iter().map(|(key, text)| format!("{key}: {text}")));
+    lines.extend(steps.iter().take(MAX_LISTED).map(|(step, conjunct)| match conjunct {
+        Some(conjunct) => format!("{step} needs {conjunct}"),
+        None => format!("{step} needs another component"),
+    }));
+    lines.extend(
+        (steps.len() > MAX_LISTED)
+            .then(|| format!("and {} more, which --json lists", steps.len() - MAX_LISTED)),
+    );
+    let mut value = serde_json::Value::from_iter(parts);
+    value["steps"] =
+        steps.iter().map(|(step, conjunct)| json!({ "step": step, "needs": conjunct })).collect();
+    Some(Detail::new("potential-deadlock", lines.join("\n")).with_value(value))
 }
 
 /// Describes the counterexample.
