@@ -11,6 +11,7 @@ mod words;
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use paramcheck_certificate::data::Certificate;
 use paramcheck_explanation::{Explained, Set, ShownSet, explain};
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::component::StateId;
@@ -24,7 +25,7 @@ use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_nets::system::search::reachable;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
+use paramcheck_verdict::{InvariantChoice, Proved, Status, Tuning, decide};
 
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
@@ -149,8 +150,13 @@ fn explained_briefly(
     let Status::Proved(proved) = support::decide_briefly(system, error, invariants, what)? else {
         return None;
     };
-    let certificate = proved.certificate.expect("the direct engine gives one");
-    Some(explain(system, error, &certificate, &Budget::unlimited()).expect(what))
+    assert!(proved.certificate.is_some() || proved.clauses.is_some(), "{what}");
+    Some(explain(system, error, &without_lemmas(proved)?, &Budget::unlimited()).expect(what))
+}
+
+/// The certificate of a proof by sets alone. The explanation of any other proof relies on its clauses.
+fn without_lemmas(proved: Proved) -> Option<Certificate> {
+    proved.certificate.filter(|certificate| certificate.lemmas.is_empty())
 }
 
 fn weight(set: &[Vec<i64>], marking: &Marking) -> i64 {
@@ -356,11 +362,11 @@ fn is_wide(system: &System) -> bool {
     system.types.iter().any(|component| component.states.len() > MAX_LOCAL_STATES)
 }
 
-/// Like [`explained`], but returns `None` if all instances are too large.
+/// Like [`explained`], but returns `None` if all instances are too large, or if the proof has clauses.
 fn explained_if_small(system: &System, error: &NamedError) -> Option<Explained> {
     let options = Tuning { max_states: 2_000, ..Tuning::default() };
     let Status::Proved(proved) = decide(system, error, &options).ok()?.status else { return None };
-    explain(system, error, &proved.certificate?, &Budget::unlimited()).ok()
+    explain(system, error, &without_lemmas(proved)?, &Budget::unlimited()).ok()
 }
 
 #[test]
