@@ -35,6 +35,7 @@ mod suite {
     mod instance;
     mod labs;
     mod last_resort;
+    mod liveness;
     mod lower;
     mod lsp;
     #[cfg(feature = "mona")]
@@ -47,7 +48,6 @@ mod suite {
     mod picture;
     mod processes;
     mod protocols;
-    mod rankings;
     mod rcheck;
     mod record;
     mod relations;

@@ -126,12 +126,13 @@ groups! {
     quantified_interactions: "tests/cases/", ["collectives"];
     structure: "tests/cases/", ["structure"];
     liveness: "tests/cases/", ["liveness"];
+    fairness: "tests/cases/", ["fairness"];
     far: "tests/cases/", ["far"];
     processes: "tests/cases/", ["emulation"];
     labs_examples: "tests/cases/labs", ["", "/examples"];
     labs_points: "tests/cases/labs/", ["points"];
     rcheck: "tests/cases/rcheck/", ["models", "upstream"];
-    bad: "tests/cases/", ["bad", "collectives/bad", "structure/bad", "liveness/bad", "emulation/bad", "labs/bad", "rcheck/bad"];
+    bad: "tests/cases/", ["bad", "collectives/bad", "structure/bad", "liveness/bad", "fairness/bad", "emulation/bad", "labs/bad", "rcheck/bad"];
 }
 
 #[test]

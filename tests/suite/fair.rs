@@ -2,7 +2,7 @@
 //! resource limits, invalid lassos, and false verdicts that `crosscheck` must detect.
 
 mod nusmv;
-mod reference;
+pub(super) mod reference;
 
 use paramcheck_explore::result::Incomplete;
 use paramcheck_model::live::{Fairness, Liveness, NamedLiveness, Strength};
@@ -60,7 +60,7 @@ impl Case {
 
     /// Runs the search, and asserts that any lasso passes the recheck.
     fn search(&self, live: &Liveness, fairness: &Fairness, max_states: usize) -> Outcome {
-        let outcome = search(&self.net, live, fairness, max_states, &Budget::unlimited());
+        let outcome = search(&self.system, &self.net, live, fairness, max_states, &Budget::unlimited());
         if let Outcome::Violated(lasso) = &outcome {
             assert_eq!(self.check(live, fairness, lasso), Ok(()), "{live:?}, {}", self.text);
         }
@@ -81,7 +81,7 @@ fn search_and_reference_agree() {
             let fairness_levels = [Strength::Progress, Strength::Weak, Strength::Strong]
                 .map(|most| case.fairness.at_most(most));
             let holding = fairness_levels.iter().filter(|fairness| {
-                let holds = reference::holds(&case.listed, form, fairness);
+                let holds = reference::Semantics::new(&case.system, &case.listed, fairness).holds(form);
                 assert_eq!(case.holds(form, fairness), holds, "{form:?} under {fairness:?}, {}", case.text);
                 let cut = case.search(form, fairness, 4);
                 assert!(
@@ -147,13 +147,13 @@ fn large_instances_are_searched_as_far_as_needed() {
     );
     let net = unfold(&system, &trees(&system, 13).next().unwrap());
     let (lit, fairness, budget) = (&system.lives[0].form, &system.fairness, Budget::unlimited());
-    let mut space = StateSpace::new(&net, 1 << 13);
+    let mut space = StateSpace::new(&system, &net, 1 << 13);
     let near = space.search(&Liveness::Terminates, fairness, &budget);
     assert!(matches!(near, Outcome::Violated(_)) && space.states() < 1 << 13);
     assert_eq!(space.search(lit, fairness, &budget.with_work(3)), Outcome::Unknown(Stop::Work.into()));
     assert_eq!((space.search(lit, fairness, &budget), space.states()), (Outcome::Holds, 1 << 13));
     assert_eq!(space.search(&Liveness::Terminates, fairness, &budget), near);
-    assert_eq!(search(&net, lit, fairness, 100, &budget), Outcome::Unknown(Incomplete::States));
+    assert_eq!(search(&system, &net, lit, fairness, 100, &budget), Outcome::Unknown(Incomplete::States));
 }
 
 #[test]

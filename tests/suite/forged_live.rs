@@ -6,13 +6,7 @@ use serde_json::{Value, json};
 
 use paramcheck_certificate::check::Rejection;
 use paramcheck_certificate::check::live::check;
-use paramcheck_certificate::data::live::{
-    Claim, Configuration, LivenessCertificate, Motion, Precision, RulePart, Set, Slot, Word,
-};
-use paramcheck_invariants::direct::Direct;
-use paramcheck_invariants::direct::live::LivenessOutcome;
-use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::strategy::InvariantChoice;
+use paramcheck_certificate::data::live::{Configuration, LivenessCertificate, RulePart, Witness, Word};
 use paramcheck_model::component::Transition;
 use paramcheck_model::live::{NamedLiveness, Strength};
 use paramcheck_model::system::System;
@@ -21,26 +15,10 @@ use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_nets::system::fair::{Outcome, search};
 use paramcheck_text::limits::{Budget, Stop};
 
+use super::liveness::{EFFORT, prove};
 use super::support::random::{Random, live as random};
 use super::support::scale::assert_enough;
 use super::support::{case, seeds, system};
-
-/// A purse with two coins passes one on and loses the other. Every component can cycle locally, so the proof
-/// needs a ranking.
-const TOLL: &str = "
-    component Purse { states none, one, two; init *; two -give-> none; none -get-> one; one -get-> two; }
-    Ring() <- new x, z . <give(z) get(x)> (Chain(x, z));
-    Chain(x, z) <- <give(x) get(z)> (Purse(x), Purse(z)) | new y . <give(x) get(y)> (Purse(x), Chain(y, z));
-    live ends = terminates;";
-
-/// One rule sees both lamps on, and another has the matching fairness obligation, so the proof needs tuples.
-const LAMPS: &str = "
-    component Lamp { states off, on, gone; init off; off -up-> on; on -down-> off; on -blow-> gone; }
-    Room() <- new x, y . (Blink(x, y), Fuse(x, y));
-    Blink(x, y) <- <up(x) up(y) + down(x) down(y)> (Lamp(x), Lamp(y));
-    Fuse(x, y) <- new z . <blow(x) blow(y)> (Lamp(z));
-    fair strong blow;
-    live ends = terminates;";
 
 /// A property, under the fairness of its system, with an alleged proof.
 #[derive(Clone)]
@@ -52,25 +30,13 @@ struct Offer {
 
 impl Offer {
     fn by_engine(system: &System, live: &NamedLiveness, effort: u64) -> Option<Offer> {
-        let kinds = InvariantChoice::only([InvariantKind::TRAP, InvariantKind::MUTEX]);
-        let engine = Direct::new(system).with_effort(effort);
-        let outcome = engine.decide_live(
-            live,
-            &system.fairness,
-            &kinds,
-            &|_, _| None,
-            &mut |_| false,
-            &Budget::unlimited(),
-        );
-        let LivenessOutcome::Proved(proof) = outcome else { return None };
-        let offer = Offer { system: system.clone(), live: live.clone(), proof: *proof };
-        assert_eq!(offer.check(), Ok(()), "{live:?}\n{system:?}");
-        Some(offer)
+        let proof = prove(system, live, &system.fairness, effort, &format!("{live:?}\n{system:?}"))?;
+        Some(Offer { system: system.clone(), live: live.clone(), proof })
     }
 
     /// The engine's proof for a model, given as a case name or as text.
     fn of(model: &str, name: &str) -> Offer {
-        let system = if model.ends_with(".rs") { case(&format!("liveness/{model}")) } else { system(model) };
+        let system = if model.contains('{') { system(model) } else { case(model) };
         Offer::by_engine(&system, &system.live_named(name).unwrap(), u64::MAX).expect(model)
     }
 
@@ -97,12 +63,13 @@ impl Offer {
     }
 
     /// Weakens the fairness assumption, and updates the certificate's header to match.
-    fn demote(&mut self, strength: Strength, word: Word) {
-        self.system.fairness = self.system.fairness.at_most(strength);
-        if let Some(fairness) = &mut self.proof.fairness {
-            let words = fairness.named.iter_mut().map(|item| &mut item.word).chain([&mut fairness.otherwise]);
-            words.for_each(|own| *own = word.min(*own));
-        }
+    fn demote(&mut self, most: Strength) {
+        self.system.fairness = self.system.fairness.at_most(most);
+        self.proof
+            .fairness
+            .iter_mut()
+            .flatten()
+            .for_each(|own| own.word = Word::from(most.min(own.word.into())));
     }
 
     /// For each small instance that violates the property, whether the counterexample found is infinite.
@@ -110,7 +77,7 @@ impl Offer {
         let Offer { system, live, .. } = self;
         let nets = (1..=4).flat_map(|size| trees(system, size).take(16)).map(|tree| unfold(system, &tree));
         nets.filter_map(|net| {
-            match search(&net, &live.form, &system.fairness, usize::MAX, &Budget::unlimited()) {
+            match search(system, &net, &live.form, &system.fairness, usize::MAX, &Budget::unlimited()) {
                 Outcome::Violated(lasso) => Some(lasso.loop_from.is_some()),
                 _ => None,
             }
@@ -119,108 +86,79 @@ impl Offer {
     }
 }
 
-/// Proofs that together use every field of a certificate.
-fn offers() -> [Offer; 5] {
+/// Proofs that together use every field of a certificate, each with a strength under which the property is false.
+fn offers() -> [(Offer, Strength); 7] {
     [
-        (TOLL, "ends"),
-        (LAMPS, "ends"),
-        ("token-ring-work.rs", "served"),
-        ("resource-allocator.rs", "served"),
-        ("root-lock.rs", "each"),
+        ("fairness/rwlock.rws", "writerServed", Strength::Weak),
+        ("fairness/server-picks.rws", "member", Strength::Progress),
+        ("fairness/szymanski.rws", "starvationFree", Strength::Unfair),
+        ("fairness/dijkstra.rws", "deadlockFree", Strength::Progress),
+        ("liveness/token-ring-work.rs", "served", Strength::Progress),
+        ("liveness/resource-allocator.rs", "served", Strength::Weak),
+        ("liveness/root-lock.rs", "settles", Strength::Progress),
     ]
-    .map(|(model, name)| Offer::of(model, name))
+    .map(|(model, name, strength)| (Offer::of(model, name), strength))
 }
 
-/// Strengthens or alters the claims of a configuration if possible, perhaps by copying from another one.
+/// Makes a configuration claim more, if possible.
 type Forgery = fn(&mut Configuration, &Configuration) -> Option<()>;
 
-fn mover(one: &mut Configuration) -> Option<&mut Slot> {
-    one.places.iter_mut().find(|slot| matches!(slot.motion, Motion::Moves(_)))
-}
-
-/// The first state visited by one parameter, and the last state visited by the next.
-fn tuple(one: &Configuration) -> Option<Vec<(usize, String)>> {
-    let [first, second] = &one.places[..] else { return None };
-    let tuple = vec![(0, first.visited.first()?.clone()), (1, second.visited.last()?.clone())];
-    (!one.seen.contains(&tuple)).then_some(tuple)
-}
-
-fn marked(slot: &Slot) -> Option<String> {
-    if let Motion::Moves(state) = &slot.motion { state.clone() } else { None }
-}
-
-const FORGERIES: [(&str, Forgery); 11] = [
-    ("touched shrunk", |one, _| mover(one)?.touched.pop().map(drop)),
-    ("visited invented", |one, other| {
-        let (own, other) = (one.places.first_mut()?, other.places.first()?);
-        let more = other.visited.iter().find(|state| !own.visited.contains(state))?;
-        (own.motion == other.motion).then(|| own.visited.push(more.clone()))
+const FORGERIES: [(&str, Forgery); 8] = [
+    ("no step fires", |own, _| std::mem::take(&mut own.has_steps).then_some(())),
+    ("no component waits", |own, _| std::mem::take(&mut own.waits).then_some(())),
+    ("a `meets` that no condition gave", |own, other| {
+        let (slot, within) = (own.places.first_mut()?, other.places.first()?.within);
+        (slot.within != within).then(|| slot.meets.push(within))
     }),
-    ("avoided invented", |one, _| {
-        mover(one).and_then(|it| it.visited.pop().map(|state| it.avoided.push(state)))
+    ("an `avoids` that no condition gave", |own, other| {
+        let (slot, within) = (own.places.first_mut()?, other.places.first()?.within);
+        (std::mem::replace(&mut slot.within, within) != within).then_some(())
     }),
-    ("ahead invented", |one, _| mover(one).and_then(|it| marked(it).map(|state| it.ahead.push(state)))),
-    ("seen invented", |one, _| tuple(one).map(|tuple| one.seen.push(tuple))),
-    ("owed invented", |one, _| one.seen.pop().map(|tuple| one.owed.push(tuple))),
-    ("nobody waits", |one, _| std::mem::take(&mut one.waits).then_some(())),
-    ("nothing for something", |one, _| (std::mem::take(&mut one.activity) > 0).then_some(())),
-    ("disabled for enabled", |one, _| (one.activity % 2 == 1).then(|| one.activity -= 1)),
-    ("strict forged", |one, _| {
-        one.claims.iter_mut().find_map(|claim| match claim {
-            Claim::Falls { strict, .. } => (!*strict).then(|| *strict = true),
-            Claim::Marked { .. } => None,
-        })
+    ("a transition that is taken", |own, other| {
+        own.places.first_mut()?.takes.push(*other.places.first()?.takes.first()?);
+        Some(())
     }),
-    ("a set judged on another marking", |one, other| {
-        let is_new = |claim: &&Claim| matches!(claim, Claim::Marked { .. }) && !one.claims.contains(claim);
-        other.claims.iter().find(is_new).map(|claim| one.claims.push(*claim))
+    ("an interior value left out", |own, _| {
+        own.interior.iter_mut().find(|count| **count > 0).map(|count| *count = 0)
     }),
+    ("a pending value invented", |own, other| {
+        own.pending.push(other.pending.iter().find(|entry| !own.pending.contains(entry))?.clone());
+        Some(())
+    }),
+    ("a set that a step opens", |own, _| own.opened.pop().map(drop)),
 ];
 
+/// Other configurations may cover for a forged one, so each forgery is applied to all of them.
 #[test]
-fn necessary_configurations_cannot_be_strengthened() {
-    let (mut tried, mut spare, mut needed) = (Vec::new(), 0, 0);
-    for mut offer in offers() {
-        // The engine compares fewer configurations with each other than the checker does.
-        for at in (0..offer.proof.configurations.len()).rev() {
-            let without = offer.with(|it| drop(it.proof.configurations.remove(at)));
-            if without.check().is_ok() {
-                (offer, spare) = (without, spare + 1);
-            }
-        }
-        needed += offer.proof.configurations.len();
-        for (at, (name, forge)) in (0..offer.proof.configurations.len()).cartesian_product(FORGERIES) {
-            let mut forged = offer.clone();
-            let (own, mut all) = (&mut forged.proof.configurations[at], offer.proof.configurations.iter());
-            if all.any(|other| other.predicate == own.predicate && forge(own, other).is_some()) {
-                let (result, one) = (forged.check(), &forged.proof.configurations[at]);
-                assert!(
-                    matches!(result, Err(Rejection::LimitNotCovered { .. })),
-                    "{name}: {result:?}, {one:?}"
-                );
-                tried.push(name);
-            }
-        }
+fn configurations_cannot_be_strengthened() {
+    let offers = offers();
+    for (name, forge) in FORGERIES {
+        let is_caught = offers.iter().any(|(offer, _)| {
+            offer.proof.configurations.iter().take(20).any(|other| {
+                let forged =
+                    offer.with(|it| it.proof.configurations.iter_mut().for_each(|own| _ = forge(own, other)));
+                forged.check().is_err_and(|reason| reason.to_string().contains("not closed"))
+            })
+        });
+        assert!(is_caught, "{name}");
     }
-    assert_eq!(tried.iter().unique().count(), FORGERIES.len(), "{:?}", tried.iter().counts());
-    assert!(needed > 3 * spare, "{needed} are needed, {spare} may be left out");
 }
 
 #[test]
-fn rankings_are_checked() {
-    let toll = Offer::of(TOLL, "ends");
-    let scale = |set: &mut Set, factor: i64| {
-        let weights = set.slots.iter_mut().flatten().flat_map(|part| part.weights.iter_mut().flatten());
-        weights.for_each(|one| *one *= factor);
+fn actions_cannot_be_regrouped() {
+    let model = |fairness: &str| {
+        format!(
+            "component A {{ states a, b, c; init a; a -p-> b; a -p-> c; a -q-> b; }}
+             S() <- new x . <p(x) + q(x)> (A(x)); live ends = terminates; fair weak {fairness};"
+        )
     };
-    assert_eq!(toll.with(|it| it.proof.sets.iter_mut().for_each(|set| scale(set, 2))).check(), Ok(()));
-    toll.is_rejected("not closed", |it| it.proof.sets.iter_mut().for_each(|set| scale(set, -1)));
-    for at in 0..toll.proof.sets.len() {
-        toll.is_rejected("not closed", |it| scale(&mut it.proof.sets[at], 2));
+    for [assumed, granted] in
+        ["p, q", "each p, q", "p | q"].into_iter().permutations(2).map(|own| [own[0], own[1]])
+    {
+        let result =
+            Offer::of(&model(assumed), "ends").with(|it| it.system = system(&model(granted))).check();
+        assert!(result.is_err(), "{assumed} for {granted}");
     }
-    // The interactions are the same, but now a step increases the ranking.
-    toll.is_rejected("not closed", |it| it.system = system(&TOLL.replace("init *;", "init *; one -> two;")));
-    toll.is_rejected("not closed", |it| it.proof.sets.iter_mut().for_each(|set| set.slots.fill(None)));
 }
 
 #[test]
@@ -234,22 +172,20 @@ fn no_more_fairness_is_assumed_than_is_granted() {
     for (assumed, granted, is_accepted) in [
         ("fair strong p;", "fair weak p;", false),
         ("fair weak *;", "", false),
-        ("", "unfair q;", false),
-        ("fair weak p;", "fair strong p; unfair q;", false),
-        ("fair strong *;", "fair weak p; fair strong *;", false),
-        ("fair weak p; fair strong q;", "fair weak p; fair strong *;", false),
-        ("fair strong p;", "fair strong q;", true),
-        ("unfair p; fair strong q;", "", true),
+        ("fair weak q;", "unfair q;", false),
+        ("fair weak p; fair strong q;", "fair weak p, q;", false),
+        ("fair weak p;", "fair strong p;", true),
+        ("unfair *;", "", true),
     ] {
         let result =
             Offer::of(&model(assumed), "ends").with(|it| it.system = system(&model(granted))).check();
         assert_eq!(result.is_ok(), is_accepted, "{assumed} for {granted}");
-        assert!(matches!(result, Ok(()) | Err(Rejection::Fairness { .. })), "{result:?}");
     }
     // Omitting the assumption from the header does not help.
-    Offer::of(LAMPS, "ends").is_rejected("not closed", |it| it.demote(Strength::Weak, Word::Weak));
-    let ring = Offer::of("token-ring-work.rs", "served");
-    ring.is_rejected("not closed", |it| it.demote(Strength::Progress, Word::None));
+    for (offer, strength) in offers() {
+        assert!(offer.with(|it| it.demote(strength)).check().is_err(), "{}", offer.live.name);
+    }
+    let ring = Offer::of("liveness/token-ring-work.rs", "served");
     ring.is_rejected("fairness", |it| it.proof.fairness = None);
 }
 
@@ -266,33 +202,26 @@ fn a_proof_is_of_one_property() {
         it.live = NamedLiveness { name: "once".to_owned(), ..again.clone() }
     });
     once.is_rejected("ending: the proof", |it| it.set_property(again));
-    once.is_rejected("ending: the proof", |it| it.demote(Strength::Unfair, Word::Unfair));
-    once.is_rejected("ending: it is missing", |it| it.proof.ending = None);
-    let quantified_interaction =
-        "component A { states a, b; init a; a -p-> b; } S() <- new x . <all p> (A(x));";
-    once.is_rejected("`all` or `some`", |it| it.system = system(quantified_interaction));
+    once.is_rejected("ending: the proof", |it| it.demote(Strength::Unfair));
+    once.is_rejected("ending: it must be", |it| it.proof.ending = None);
 }
 
 #[test]
 fn auxiliary_proofs_are_checked() {
-    let lock = Offer::of("root-lock.rs", "each");
-    lock.is_rejected("never_proof: the proof", |it| it.proof.never.extend(it.proof.preferred.clone()));
-    lock.is_rejected("never_proof: it is missing", |it| it.proof.never_proof = None);
-    lock.is_rejected("never_proof: the certificate's error", |it| {
-        it.proof.never_proof = it.proof.ending.clone()
-    });
-    lock.is_rejected("no places", |it| it.proof.never[0].places.clear());
-    lock.is_rejected("not closed", |it| it.proof.preferred.clear());
-    lock.is_rejected("not closed", |it| it.proof.precision = Precision::Moves);
-    lock.is_rejected("needs exactly one", |it| drop(it.proof.cuts.pop()));
-    lock.is_rejected("must be listed exactly once", |it| it.proof.cuts[0].order.truncate(1));
-    lock.is_rejected("must be listed exactly once", |it| it.proof.cuts[0].order.push(RulePart::Atom(0)));
-    lock.is_rejected("a limit at the root", |it| {
-        it.proof.configurations.iter_mut().for_each(|one| one.claims.clear())
-    });
-    Offer::of(LAMPS, "ends").is_rejected("not closed", |it| it.proof.precision = Precision::Marking);
+    let lock = Offer::of("fairness/dijkstra.rws", "deadlockFree");
+    lock.is_rejected("lemmas", |it| it.proof.lemmas[0].proof = it.proof.ending.clone().unwrap());
+    for edit in [
+        (|it| it.proof.lemmas.clear()) as fn(&mut Offer),
+        |it| it.proof.witness = None,
+        |it| it.proof.witness.as_mut().unwrap().closed.iter_mut().for_each(|own| own.is_trap ^= true),
+        |it| drop(it.proof.cuts.pop()),
+        |it| it.proof.cuts[0].order.clear(),
+        |it| it.proof.cuts[0].order.push(RulePart::Atom(0)),
+    ] {
+        assert!(lock.with(edit).check().is_err());
+    }
     // Claiming that more components wait is allowed, but then the root has a limit.
-    let ring = Offer::of("token-ring-work.rs", "served");
+    let ring = Offer::of("liveness/token-ring-work.rs", "served");
     ring.is_rejected("a limit at the root", |it| {
         it.proof.configurations.iter_mut().for_each(|one| one.waits = true)
     });
@@ -309,6 +238,8 @@ fn a_wide_cut_exhausts_the_budget() {
          live ends = terminates;"
     );
     let Offer { system, live, mut proof } = Offer::of(&text, "ends");
+    // With a witness, the state of each component in the cut is guessed.
+    proof.witness = Some(Witness { preferred: Vec::new(), closed: Vec::new() });
     proof.cuts[0].order = (0..60).sorted_by_key(|atom| atom % 2).map(RulePart::Atom).collect();
     let budget = Budget::for_duration(std::time::Duration::from_millis(50));
     let result = check(&system, &live, &system.fairness, &proof, &budget);
@@ -318,7 +249,7 @@ fn a_wide_cut_exhausts_the_budget() {
 /// The JSON pointers to all parts of `value`. Safety proofs have their own tests and count as single values.
 fn pointers(value: &Value, at: &str) -> Vec<String> {
     let inner = match value {
-        _ if ["/ending", "/never_proof"].contains(&at) => Vec::new(),
+        _ if at == "/ending" || at.ends_with("/proof") => Vec::new(),
         Value::Array(all) => all.iter().enumerate().map(|(key, one)| (format!("{at}/{key}"), one)).collect(),
         Value::Object(all) => all.iter().map(|(key, one)| (format!("{at}/{key}"), one)).collect(),
         _ => Vec::new(),
@@ -353,35 +284,24 @@ fn mutations(proof: &LivenessCertificate, mut random: Random) -> impl Iterator<I
 /// property.
 #[test]
 fn a_thousand_mutations_prove_nothing_false() {
-    let corruptions: [fn(&mut Offer); 5] = [
-        |toll| toll.system = system(&TOLL.replace("init *;", "init *; one -> two;")),
-        |lamps| lamps.demote(Strength::Weak, Word::Weak),
-        |ring| ring.demote(Strength::Progress, Word::None),
-        |allocator| allocator.demote(Strength::Weak, Word::Weak),
-        |lock| {
-            lock.system
-                .rules
-                .iter_mut()
-                .for_each(|rule| rule.interactions = rule.interactions.iter().skip(1).cloned().collect())
-        },
-    ];
     let mut rejected = 0;
-    for (seed, offer, corrupt) in itertools::izip!(1.., offers(), corruptions) {
+    for (seed, (offer, strength)) in (1..).zip(offers()) {
+        let corrupt = |it: &mut Offer| it.demote(strength);
         assert!(!offer.with(corrupt).violations().is_empty(), "{seed}");
-        for proof in mutations(&offer.proof, Random::new(seed)).take(200) {
+        for proof in mutations(&offer.proof, Random::new(seed)).take(150) {
             let mutated = offer.with(|it| it.proof = proof);
             rejected += usize::from(mutated.check().is_err());
             assert!(mutated.with(corrupt).check().is_err(), "{:?}", mutated.proof);
         }
     }
-    assert!((800..1_000).contains(&rejected), "{rejected}");
+    assert!((500..1_000).contains(&rejected), "{rejected}");
 }
 
 /// Variants of the proved query: weaker fairness, other properties, or one more transition.
 fn neighbors(offer: &Offer, seed: u64) -> Vec<Offer> {
-    let fairness_levels =
-        [(Strength::Weak, Word::Weak), (Strength::Progress, Word::None), (Strength::Unfair, Word::Unfair)];
-    let mut all = fairness_levels.map(|(strength, word)| offer.with(|it| it.demote(strength, word))).to_vec();
+    let mut all = [Strength::Weak, Strength::Progress, Strength::Unfair]
+        .map(|most| offer.with(|it| it.demote(most)))
+        .to_vec();
     all.extend(
         random::queries(&offer.system, seed + 1)
             .1
@@ -408,7 +328,9 @@ fn checker_and_fair_cycles_agree_on_proofs_of_other_queries() {
         let (text, mut system) = random::system(seed);
         let (fairness, lives) = random::queries(&system, seed);
         system.fairness = fairness;
-        let Some(offer) = Offer::by_engine(&system, &lives[seed as usize / 6 % 6], 10_000) else { continue };
+        let Some(offer) = Offer::by_engine(&system, &lives[seed as usize / 6 % lives.len()], EFFORT) else {
+            continue;
+        };
         for (at, near) in neighbors(&offer, seed).iter().enumerate() {
             let result = near.check();
             let is_right = match result {

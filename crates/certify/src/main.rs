@@ -25,6 +25,7 @@ use paramcheck_certificate::data::live::{Heading, LivenessCertificate};
 use paramcheck_model::error::{NamedError, print::print_formula};
 use paramcheck_model::live::{NamedLiveness, Strength};
 use paramcheck_model::lower::{self, Constants, is_protocol, lower_error, lower_live};
+use paramcheck_model::syntax::ast::Item;
 use paramcheck_model::syntax::parse;
 use paramcheck_model::syntax::parser::{parse_error_definition, parse_live_definition};
 use paramcheck_model::system::System;
@@ -220,7 +221,10 @@ fn certify_live(
 /// Parses and lowers the definition of a liveness property.
 fn define_live(system: &System, text: &str) -> Result<NamedLiveness, String> {
     let lowered = match parse_live_definition(text) {
-        (Some(definition), diagnostics) if diagnostics.is_empty() => lower_live(system, &definition),
+        (Some(Item::Liveness(definition)), diagnostics) if diagnostics.is_empty() => {
+            lower_live(system, &definition)
+        }
+        (Some(Item::Response(_)), _) => return Err("error: the sides of `~>` must be states".to_owned()),
         (_, diagnostics) => Err(diagnostics),
     };
     lowered.map(|(live, _)| live).map_err(|diagnostics| show(&SourceFile::new("ERROR", text), &diagnostics))

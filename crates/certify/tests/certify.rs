@@ -167,7 +167,7 @@ fn an_error_that_is_no_text_is_bad_input() {
 
 #[test]
 fn a_live_property_is_checked_under_the_fairness_that_is_granted() {
-    // Written by `paramcheck --fairness as-written --certificate`.
+    // Written by `paramcheck --fairness weak --certificate`.
     let certificate = include_str!("served.json");
     let call =
         Call::new(&format!("{MODEL} fair weak out; live served = Node.idle ~> Node.busy;"), certificate);
@@ -175,8 +175,8 @@ fn a_live_property_is_checked_under_the_fairness_that_is_granted() {
     assert_eq!(call.run::<&str>(&[]), (0, line.to_owned(), String::new()));
     assert_eq!(["none", "strong", "some"].map(|word| call.run(&["--fairness", word]).0), [1, 0, 2]);
 
-    let bare = Call::new(MODEL, certificate);
-    assert!(bare.run::<&str>(&[]).1.starts_with("rejected: the certificate assumes more fairness"));
+    assert!(Call::new(MODEL, certificate).run::<&str>(&[]).1.starts_with("rejected: the proof: fairness"));
+    let bare = Call::new(&format!("{MODEL} fair strong out;"), certificate);
     let (code, output, _) = bare.run(&["--fairness", "weak"]);
     assert!(code == 0 && output.contains("the certificate defines this property"), "{output}");
     assert_eq!(bare.run(&["served = terminates", "--fairness", "weak"]).0, 1);

@@ -1,17 +1,16 @@
 //! Explanations of liveness proofs, in terms of the model.
 //!
-//! The input is a system, a liveness property and its certificate. The explanation has two parts. `general`
-//! reports the certificate's claims about all sizes, by rule and variable. `argument` gives a proof by
-//! contradiction for one instance: suppose that some component waits forever; then a ranking can only
-//! decrease, so some steps stop, and so on. That argument covers only its instance. This module prints
-//! nothing.
+//! The input is a system, a liveness property and its certificate. `general` states the safety properties that the
+//! proof relies on. `argument` gives a proof by contradiction for one instance: suppose that some component waits
+//! forever; then some steps stop, and so on, until fairness is violated. That argument covers only its instance. This
+//! module prints nothing.
 
 mod argument;
 mod general;
 mod suffix;
 
 use paramcheck_certificate::data::live::LivenessCertificate;
-use paramcheck_model::live::{Fairness, Liveness, Strength};
+use paramcheck_model::live::{Fairness, Liveness};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::enumerate::{smallest_size, trees_within};
@@ -19,10 +18,13 @@ use paramcheck_nets::instance::term::print_term;
 use paramcheck_nets::instance::unfold::unfold_within;
 use paramcheck_text::limits::{Budget, Stop};
 
+pub use general::lemmas;
 use suffix::Instance;
 
 /// The maximum number of components, and of transitions, of the example instance.
 const MAX_NET: usize = 400;
+/// The maximum number of choices of its quantified interactions.
+const MAX_CHOICES: usize = 2_000;
 /// The number of sizes, and of trees per size, that are searched for an instance in which a component can
 /// wait.
 const MAX_TRIED: usize = 6;
@@ -32,12 +34,8 @@ const MAX_TRIED: usize = 6;
 pub struct LivenessExplanation {
     /// The reason why no finite run violates the property. It is absent for `terminates`.
     pub ending: Option<String>,
-    /// The lemmas: combinations of states that are unreachable, by rule and variable.
-    pub never: Vec<String>,
-    /// The weights in the rankings that span several components, by rule and variable.
-    pub rankings: Vec<String>,
-    /// For each predicate, the long-run behavior of its subtrees in a run that violates the property.
-    pub subtrees: Vec<String>,
+    /// The lemmas: combinations of states that are unreachable.
+    pub lemmas: Vec<String>,
     /// The rewriting tree of the example instance, as a term. It is absent if all instances are too large.
     pub instance: Option<String>,
     /// The argument for the example instance.
@@ -67,9 +65,15 @@ pub fn explain(
     wanted: Option<&RewritingTree>,
     budget: &Budget,
 ) -> Result<LivenessExplanation, Stop> {
-    let everything = Fairness::default().throughout(Strength::Strong);
+    let everything = Fairness::finest();
     let fairness = if form.is_possibility() { &everything } else { fairness };
-    let mut explanation = general::explanation(system, form, certificate);
+    let mut explanation = LivenessExplanation {
+        ending: general::ending(form, certificate),
+        lemmas: lemmas(certificate),
+        instance: None,
+        argument: Vec::new(),
+        is_whole: false,
+    };
     let mut trees = Vec::from_iter(wanted.cloned());
     let smallest = usize::try_from(smallest_size(system)).unwrap_or(MAX_NET);
     for size in (smallest..MAX_NET).take(if wanted.is_some() { 0 } else { MAX_TRIED }) {
@@ -77,7 +81,8 @@ pub fn explain(
     }
     for tree in &trees {
         let Some(net) = unfold_within(system, tree, MAX_NET) else { break };
-        let Some(instance) = Instance::new(system, (tree, &net), fairness, budget)? else { break };
+        let Ok(net) = net.expanded(MAX_CHOICES) else { break };
+        let Some(instance) = Instance::new(system, &net, fairness, budget)? else { break };
         let assumptions = instance.violations(form);
         if assumptions.is_empty() && explanation.instance.is_some() {
             continue;

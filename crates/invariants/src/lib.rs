@@ -5,7 +5,7 @@
 //! proof with its certificate, or a potential counterexample: a smallest error marking that no invariant excludes.
 //!
 //! - [`kind`]: the kinds of structural invariants.
-//! - [`direct`]: the engine. [`direct::live`] proves liveness properties with invariants and ranking functions.
+//! - [`direct`]: the engine. [`direct::live`] proves liveness properties.
 //! - [`mod@strategy`]: the table of attempts that every engine follows.
 //! - [`outcome`], [`record`]: the results of an engine.
 //! - [`summary`]: the contribution of a subtree to quantified interactions.

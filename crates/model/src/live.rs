@@ -1,15 +1,15 @@
 //! Resolved liveness properties and fairness assumptions.
 //!
-//! A *run* is either infinite or ends in a state where only unfair transitions, if any, are enabled. Fairness
-//! applies to each net transition, that is, to an internal transition of one component, or to an interaction
-//! of one node with one transition chosen per participant.
+//! A *run* is either infinite or ends in a state where only unfair actions, if any, are enabled. [`fairness`] defines
+//! the actions, and [`violation`] states what a proof of a property has to refute.
 
+pub mod fairness;
 pub mod print;
+pub mod violation;
 
-use std::collections::BTreeMap;
-
-use crate::component::{StateId, TransitionId, TypeId};
+use crate::component::{StateId, TypeId};
 pub use crate::syntax::ast::live::Strength;
+pub use fairness::Fairness;
 
 /// A list of states of component types, in ascending order.
 pub type Places = Vec<(TypeId, StateId)>;
@@ -38,6 +38,14 @@ pub enum Liveness {
         /// The states in which a component is served.
         to: Places,
     },
+    /// `from ~> some to`: on every fair run, if a component is in a state of `from`, then some component is in a state
+    /// of `to` then or later.
+    ResponseBySome {
+        /// The states in which a component is waiting.
+        from: Places,
+        /// The states in which any component ends the wait.
+        to: Places,
+    },
     /// `true ~> some t`: at every point of a fair run, some component is in one of these states then or
     /// later.
     Recurs(Places),
@@ -56,45 +64,5 @@ impl Liveness {
     /// Whether this is a `possible` property, to which fairness does not apply.
     pub fn is_possibility(&self) -> bool {
         matches!(self, Liveness::PossibleSome(_) | Liveness::PossibleEach(_))
-    }
-}
-
-/// The fairness assumptions, which select the runs to consider. By default, only progress is assumed.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Fairness {
-    /// The strength of each transition that a `fair` or `unfair` declaration names, by its port or as an
-    /// internal transition.
-    pub named: BTreeMap<(TypeId, TransitionId), Strength>,
-    /// The strength declared for `*`. It applies to a net transition if none of its local transitions is
-    /// named.
-    pub otherwise: Strength,
-}
-
-impl Fairness {
-    /// Returns the strength of the net transition that consists of these local transitions. It is unfair if
-    /// one of them is unfair, and otherwise has the strongest fairness declared for any of them.
-    pub fn of(&self, parts: impl IntoIterator<Item = (TypeId, TransitionId)>) -> Strength {
-        let named = parts.into_iter().filter_map(|part| self.named.get(&part).copied());
-        let both = |strength: Strength, other| {
-            if strength.min(other) == Strength::Unfair { Strength::Unfair } else { strength.max(other) }
-        };
-        named.reduce(both).unwrap_or(self.otherwise)
-    }
-
-    /// Returns these assumptions capped at the fairness level `most`.
-    #[must_use]
-    pub fn at_most(&self, most: Strength) -> Fairness {
-        self.map(|strength| strength.min(most))
-    }
-
-    /// Returns these assumptions with the strength `all` for every transition that is not unfair.
-    #[must_use]
-    pub fn throughout(&self, all: Strength) -> Fairness {
-        self.map(|strength| if strength == Strength::Unfair { strength } else { all })
-    }
-
-    fn map(&self, change: impl Fn(Strength) -> Strength) -> Fairness {
-        let named = self.named.iter().map(|(&part, &strength)| (part, change(strength)));
-        Fairness { named: named.collect(), otherwise: change(self.otherwise) }
     }
 }

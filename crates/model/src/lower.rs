@@ -36,7 +36,7 @@ mod draft;
 mod duplicate;
 mod error;
 mod exclusion;
-mod fairness;
+pub mod fairness;
 mod finish;
 mod link;
 mod live;
@@ -152,9 +152,12 @@ pub fn lower_expanded(model: &ast::Model, order: AtomOrder) -> Lowered {
     quantified_interaction::check(&draft, &mut report);
     let errors = error::lower_errors(model, &draft, &mut report);
     let lives = live::lower_lives(model, &draft, &mut report);
-    let fairness = fairness::lower_fairness(model, &draft.components, &mut report);
+    let declarations = fairness::lower_fairness(model, &draft.components, &mut report);
     let findings = finish::Findings { draft: &draft, derivable, owners, types, conditions };
-    let system = finish::finish(&findings, order, errors, lives, fairness, &mut report);
+    let system = finish::finish(&findings, order, errors, lives, declarations.fairness.clone(), &mut report);
+    let misuses = system.iter().flat_map(|system| declarations.check(system)).collect::<Vec<_>>();
+    let system = system.filter(|_| misuses.is_empty());
+    misuses.into_iter().for_each(|error| report.add(error));
     let system = system.filter(|system| root::check_smallest_size(&draft, system, &mut report));
     if let Some(system) = &system {
         structure::check(system, &mut report);
@@ -164,7 +167,7 @@ pub fn lower_expanded(model: &ast::Model, order: AtomOrder) -> Lowered {
         }
         quantified_interaction::warn(&draft, derivable, &mut report);
         live::warn(model, system, &mut report);
-        fairness::warn(model, &mut report);
+        fairness::unused(model).into_iter().for_each(|warning| report.add(warning));
         never::warn(&draft, derivable, types, &mut report);
     }
     let mut diagnostics = report.into_diagnostics();

@@ -8,6 +8,7 @@
 //! defines the relations between components that error formulas can use. Reachability is left to
 //! [`system`](crate::system).
 
+pub mod action;
 pub mod census;
 pub mod choices;
 pub mod enumerate;

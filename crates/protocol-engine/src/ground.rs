@@ -15,7 +15,9 @@ use paramcheck_emulation::expression::terms::{FALSE, TRUE, is, number, variable}
 use paramcheck_emulation::expression::{Expression, VariableId};
 use paramcheck_nets::instance::net::ComponentId;
 use paramcheck_protocol::instance::{Instance, NotBuilt, Participant, SlotId, component, reference};
-use paramcheck_protocol::model::{Action, Body, Domain, Expr, Initial, SortId, Statement, Type};
+use paramcheck_protocol::model::{
+    Action, Body, Domain, Expr, Initial, PortTransitionId, SortId, Statement, Type,
+};
 use paramcheck_protocol::semantics::Origin;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
@@ -26,6 +28,9 @@ use terms::{Grounder, Term};
 /// The maximum depth of the value of a `let`, in which earlier ones are expanded. It bounds the recursion.
 const MAX_LET_DEPTH: usize = 400;
 
+/// The maximum number of commands into which `each` divides one.
+const MAX_PARTS: usize = 1 << 12;
+
 /// A step for one choice of component parameters.
 #[derive(Clone, Debug)]
 pub struct Command {
@@ -35,6 +40,8 @@ pub struct Command {
     pub arguments: Vec<ComponentId>,
     /// The components that take a transition on a port.
     pub participants: Vec<Participant>,
+    /// The transition of each participant, if `each` divides its port.
+    pub transitions: Vec<Option<PortTransitionId>>,
     /// The values to choose, in order.
     pub choices: Vec<Choice>,
     /// The conjuncts of the condition under which the step fires or has a fault.
@@ -121,8 +128,8 @@ pub fn commands(instance: &Instance<'_>, budget: &Budget) -> Result<Vec<Command>
     for (id, interaction) in instance.interactions.enumerate() {
         grounder.start(0)?;
         let mut command = Command::new(Some(Origin::Interaction(id)), Vec::new());
-        grounder.participants(&interaction.participants, &mut command)?;
-        grounder.finish(command, &mut commands);
+        let chosen = grounder.participants(&interaction.participants, &mut command)?;
+        grounder.finish(command, &chosen, &mut commands)?;
     }
     Ok(commands)
 }
@@ -186,6 +193,7 @@ impl Command {
             origin,
             arguments,
             participants: Vec::new(),
+            transitions: Vec::new(),
             choices: Vec::new(),
             guard: Vec::new(),
             fault: FALSE,
@@ -241,23 +249,53 @@ impl Grounder<'_> {
             return Ok(());
         }
         let locals = self.locals.clone();
-        self.participants(&participants, &mut command)?;
+        let chosen = self.participants(&participants, &mut command)?;
         self.locals = locals;
         let (effects, fault) = self.block(&action.body.block, &TRUE)?;
         command.effects.extend(effects);
         command.add_fault(fault);
-        self.finish(command, commands);
+        self.finish(command, &chosen, commands)
+    }
+
+    /// Adds `command`, once for each choice of the transitions that `each` distinguishes.
+    fn finish(
+        &mut self,
+        command: Command,
+        chosen: &[Expression],
+        commands: &mut Vec<Command>,
+    ) -> Result<(), NotBuilt> {
+        let (instance, choices) = (self.instance, std::mem::take(&mut self.choices));
+        let participants = command.participants.clone();
+        let mut parts = vec![Command { choices, transitions: vec![None; participants.len()], ..command }];
+        for (at, (Participant { component, port }, chosen)) in
+            participants.into_iter().zip(chosen).enumerate()
+        {
+            let ty = instance.type_of(component);
+            if !instance.protocol.is_divided(ty, port) {
+                continue;
+            }
+            let transitions = (0..).zip(instance.protocol.transitions_on(ty, port)).collect_vec();
+            if parts.len() * transitions.len() > MAX_PARTS {
+                return Err(NotBuilt::TooLarge("actions"));
+            }
+            let divide = |(mut part, (position, (id, _))): (Command, (i64, (PortTransitionId, _)))| {
+                part.require(Expression::same(chosen.clone(), number(position)));
+                part.transitions[at] = Some(id);
+                part
+            };
+            parts = parts.into_iter().cartesian_product(transitions).map(divide).collect();
+        }
+        commands.extend(parts.into_iter().filter(|part| !part.guard.contains(&FALSE)));
         Ok(())
     }
 
-    fn finish(&mut self, command: Command, commands: &mut Vec<Command>) {
-        if !command.guard.contains(&FALSE) {
-            commands.push(Command { choices: std::mem::take(&mut self.choices), ..command });
-        }
-    }
-
-    /// Adds the transitions of the participants to `command`.
-    fn participants(&mut self, participants: &[Participant], command: &mut Command) -> Result<(), NotBuilt> {
+    /// Adds the transitions of the participants to `command`. Returns the position of the one that each takes.
+    fn participants(
+        &mut self,
+        participants: &[Participant],
+        command: &mut Command,
+    ) -> Result<Vec<Expression>, NotBuilt> {
+        let mut positions = Vec::new();
         let instance = self.instance;
         command.participants = participants.to_vec();
         for &Participant { component, port } in participants {
@@ -279,8 +317,9 @@ impl Grounder<'_> {
                 command.effects.extend(conditional(is_chosen, effects, Vec::new()));
             }
             command.require(any(ready));
+            positions.push(chosen);
         }
-        Ok(())
+        Ok(positions)
     }
 
     /// Returns the effects and the fault of a block, which is executed if `path` holds.

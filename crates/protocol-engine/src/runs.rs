@@ -76,6 +76,7 @@ impl<'a> Runs<'a> {
                 origin,
                 arguments: command.arguments.clone(),
                 participants: command.participants.clone(),
+                transitions: command.transitions.clone(),
             };
             let letter = |test: fn(AtomKind) -> bool| {
                 let mut letter = vec![0; words(atoms.len())];
@@ -196,6 +197,8 @@ impl Labeled for Runs<'_> {
         let expanded = self.system.expand(from, scratch, &mut |action, target| {
             let Annotation { step_atoms, units, is_unfair, .. } = &self.commands[action as usize];
             may_end &= is_unfair;
+            // A step with a fault cannot fire, so fairness to it would exclude every run that passes it.
+            let units = if target.is_some() { &units[..] } else { &[] };
             each(Step { action, target: target.as_ref(), atoms: step_atoms, units });
             ControlFlow::Continue(())
         });

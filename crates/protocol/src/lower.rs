@@ -28,8 +28,9 @@ use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
 use crate::model::{LinkId, Protocol, Safety, SymbolId, Type, VariableId};
+use crate::temporal::Response;
 use expression::Scope;
-pub use temporal::lower_ltl;
+pub use temporal::{lower_ltl, lower_response};
 
 /// The name of the built-in property that no step has a runtime error.
 pub const FAULT: &str = "fault";
@@ -118,6 +119,10 @@ fn passes(model: &ast::Model, constants: &Constants, report: &mut Vec<Diagnostic
     is_valid(report).then(|| steps::check_definitions(&model, &protocol, report))?;
     is_valid(report).then(|| steps::lower(&model, &mut protocol, report))?;
     protocol.fairness = is_valid(report).then(|| temporal::fairness(&model, &protocol, report))?;
+    for written in items!(model, Response) {
+        let lowered = lower_response(&protocol, written).map_err(|error| report.push(error));
+        protocol.responses.extend(lowered.map(|own| Response { span: Some(written.span), ..own }));
+    }
     is_valid(report).then(|| warnings::warn(&protocol, report))?;
     Some(protocol)
 }

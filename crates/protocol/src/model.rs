@@ -64,8 +64,9 @@ pub struct Protocol {
     pub initial: Vec<Expr>,
     /// The declared safety properties, in source order.
     pub properties: Vec<Safety>,
-    /// The fairness declarations, with the keys of [`Protocol::action_key`] and [`Protocol::port_key`]. The liveness
-    /// properties are those of the architecture.
+    /// The liveness properties whose sides are conditions. The others are those of the architecture.
+    pub responses: Vec<crate::temporal::Response>,
+    /// The fairness declarations.
     pub fairness: Fairness,
     /// The symbol tables, for properties that are defined later.
     pub(crate) names: crate::lower::Names,

@@ -124,6 +124,7 @@ impl<'a> Builder<'a> {
             initial: Vec::new(),
             properties: Vec::new(),
             fairness: Default::default(),
+            responses: Vec::new(),
             names: Default::default(),
             architecture: Arc::new(architecture),
         };

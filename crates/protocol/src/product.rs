@@ -7,6 +7,7 @@
 //!    independently. It does so by running the evaluator of `evaluate` once for each sequence of choices.
 //! 3. `rules` turns each case of a step into ports and interactions.
 //! 4. `errors` turns the cases of an error condition into counts and patterns.
+//! 5. `live` does the same for a liveness property, and carries the fairness assumptions over.
 //!
 //! `docs/internals/product.md` describes the construction and the finite fragment, for which it exists.
 
@@ -15,6 +16,7 @@ mod cone;
 mod errors;
 mod evaluate;
 mod layout;
+mod live;
 mod rules;
 
 use paramcheck_model::error::{ErrorFormula, NamedError};
@@ -26,6 +28,7 @@ use crate::model::{Expr, Protocol};
 use cases::Splitter;
 use cone::Cone;
 use layout::Layout;
+pub use live::{LiveGoal, LiveProduct};
 use rules::Builder;
 
 /// A safety property, as its error condition.

@@ -80,8 +80,9 @@ pub struct Step {
 impl Step {
     /// Returns the identity of the step.
     pub fn label(&self, instance: &Instance<'_>) -> Label {
-        let participants = self.moves.iter().map(|(participant, _)| *participant).collect();
-        Label { origin: self.origin, arguments: self.components(instance), participants }
+        let (participants, transitions) =
+            self.moves.iter().map(|&(participant, id)| (participant, Some(id))).unzip();
+        Label { origin: self.origin, arguments: self.components(instance), participants, transitions }
     }
 
     /// Returns the arguments that are components.

@@ -4,7 +4,8 @@
 //! actions, like WF and SF in TLA+, and LTL to components, as for models without variables.
 
 use itertools::Itertools;
-use paramcheck_model::component::{PortId, StateId, TransitionId, TypeId};
+use paramcheck_model::component::{PortId, StateId, TypeId};
+use paramcheck_model::live::fairness::{Grouping, Subject};
 use paramcheck_model::live::{Fairness, Liveness, Places, Strength};
 use paramcheck_model::property::{Component, Owner};
 use paramcheck_model::rule::InteractionId;
@@ -15,9 +16,28 @@ use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::Idx;
 use paramcheck_text::source::Span;
 
-use crate::instance::{Instance, Participant, reference};
-use crate::model::{ActionId, Domain, Expr, ExprKind, Place, Protocol, Type};
+use crate::instance::{Instance, Participant, component, reference};
+use crate::model::{
+    ActionId, Domain, Expr, ExprKind, Local, Place, PortTransitionId, Protocol, Quantifier, Type,
+};
 use crate::semantics::Origin;
+
+/// A liveness property `forall x in T: from ~> to`, whose sides are conditions.
+#[derive(Clone, Debug)]
+pub struct Response {
+    /// The name.
+    pub name: String,
+    /// The definition on one line.
+    pub text: String,
+    /// The quantified names, which both sides may use.
+    pub locals: Vec<Local>,
+    /// The condition with which a wait begins. A fault counts as true.
+    pub from: Expr,
+    /// The condition with which it ends. A fault counts as false.
+    pub to: Expr,
+    /// The position in the model, if it is declared there.
+    pub span: Option<Span>,
+}
 
 /// An LTL property.
 #[derive(Clone, Debug)]
@@ -71,6 +91,8 @@ pub struct Label {
     pub arguments: Vec<ComponentId>,
     /// The components that take a transition on a port.
     pub participants: Vec<Participant>,
+    /// The transition of each participant. It may be absent unless `each` [divides](Protocol::is_divided) its port.
+    pub transitions: Vec<Option<PortTransitionId>>,
 }
 
 /// A part of a temporal property, in one instance.
@@ -94,7 +116,7 @@ pub enum Demand {
 /// A fairness assumption.
 #[derive(Clone, Debug)]
 pub enum Assumption {
-    /// The fairness of each action and port, with the keys of [`Protocol::action_key`] and [`Protocol::port_key`].
+    /// The fairness of each action and port.
     PerAction(Fairness),
     /// The same fairness for each component.
     PerComponent(Strength),
@@ -103,62 +125,95 @@ pub enum Assumption {
 /// The subject of a fairness condition.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Unit {
-    /// An action with its component parameters.
-    Action(ActionId, Vec<ComponentId>),
-    /// An interaction of the rule at a node of the rewriting tree.
-    Interaction(usize, InteractionId),
+    /// An action with its component parameters, and the transitions that `each` distinguishes.
+    Action(ActionId, Vec<ComponentId>, Divided),
+    /// An interaction of the rule at a node of the rewriting tree, and the transitions that `each` distinguishes.
+    Interaction(usize, InteractionId, Divided),
+    /// The members of a union in which one component takes part, at a node or else as actions.
+    Union(usize, ComponentId, Option<usize>),
     /// A component.
     Component(ComponentId),
 }
 
+/// The participants that divide an action, each with its transition.
+pub type Divided = Vec<Option<(ComponentId, PortTransitionId)>>;
+
 impl Protocol {
-    /// Returns the key of an action in a [`Fairness`]. Actions count as the transitions of one more component type.
-    pub fn action_key(&self, action: ActionId) -> (TypeId, TransitionId) {
-        (TypeId::new(self.states.len()), TransitionId::new(action.index()))
+    /// Whether `each` may apply to a port of a type.
+    pub fn is_divided(&self, owner: TypeId, port: PortId) -> bool {
+        let declared = self.fairness.named.get(&Subject::Port(owner, port));
+        declared.unwrap_or(&self.fairness.otherwise).grouping == Grouping::Each
     }
 
-    /// Returns the key of a port in a [`Fairness`], if the type has the port.
-    pub fn port_key(&self, owner: TypeId, port: PortId) -> Option<(TypeId, TransitionId)> {
-        self.architecture.types[owner].transitions_on(port).next().map(|(transition, _)| (owner, transition))
+    /// Returns the subjects of an action: the action itself, and the ports that it uses.
+    pub fn subjects(&self, id: ActionId) -> impl Iterator<Item = Subject> {
+        let action = &self.actions[id];
+        let ports = action.ports.iter().filter_map(|(port, own)| {
+            Some(Subject::Port(action.parameters[own.index()].ty.component()?, *port))
+        });
+        ports.chain([Subject::Action(id.index())])
+    }
+}
+
+/// Returns the action of a step, with its fairness.
+fn action_of(fairness: &Fairness, instance: &Instance<'_>, label: &Label) -> (Unit, Strength) {
+    let (protocol, system) = (instance.protocol, &instance.protocol.architecture);
+    let divided = |count, divides: &dyn Fn(TypeId, PortId) -> bool| {
+        let all = label.participants.iter().zip(&label.transitions).take(count);
+        all.map(|(own, transition)| {
+            Some(own.component)
+                .zip(*transition)
+                .filter(|_| divides(instance.type_of(own.component), own.port))
+        })
+        .collect()
+    };
+    match label.origin {
+        Origin::Action(id) => {
+            let is_named = protocol.subjects(id).any(|subject| fairness.named.contains_key(&subject));
+            let divides = |ty, port| {
+                protocol.is_divided(ty, port)
+                    && (!is_named || fairness.named.contains_key(&Subject::Port(ty, port)))
+            };
+            let unit = match fairness.union_of(Subject::Action(id.index())).zip(label.arguments.first()) {
+                Some((union, first)) => Unit::Union(union, *first, None),
+                None => Unit::Action(id, label.arguments.clone(), divided(usize::MAX, &divides)),
+            };
+            (unit, fairness.of(protocol.subjects(id)))
+        }
+        Origin::Interaction(id) => {
+            let own = &instance.interactions[id];
+            let rule = instance.net.tree().nodes[own.node].rule;
+            let written = &system.rules[rule].interactions[own.written];
+            let named = |variable| {
+                own.participants[written.participants.iter().take_while(|named| named.1 != variable).count()]
+                    .component
+            };
+            let class =
+                fairness.class(system, (rule, own.written), |variable| instance.type_of(named(variable)));
+            let count = written.participants.len() + written.picked().count();
+            let unit = match class.union {
+                Some((union, variable)) => Unit::Union(union, named(variable), Some(own.node)),
+                None => Unit::Interaction(
+                    own.node,
+                    own.written,
+                    divided(count, &|ty, port| fairness.divides(class, ty, port)),
+                ),
+            };
+            (unit, class.strength)
+        }
     }
 }
 
 impl Assumption {
     /// Returns the units that take part in a step, each with its fairness.
     pub fn units(&self, instance: &Instance<'_>, label: &Label) -> Vec<(Unit, Strength)> {
-        let protocol = instance.protocol;
-        let key = |component, port| protocol.port_key(instance.type_of(component), port);
-        match (self, label.origin) {
-            (Assumption::PerComponent(strength), _) => {
+        match self {
+            Assumption::PerComponent(strength) => {
                 let components =
                     label.arguments.iter().copied().chain(label.participants.iter().map(|own| own.component));
                 components.unique().map(|component| (Unit::Component(component), *strength)).collect()
             }
-            (Assumption::PerAction(fairness), Origin::Action(id)) => {
-                let action = &protocol.actions[id];
-                let ports = action.ports.iter().filter_map(|(port, own)| {
-                    protocol.port_key(action.parameters[own.index()].ty.component()?, *port)
-                });
-                vec![(
-                    Unit::Action(id, label.arguments.clone()),
-                    fairness.of(ports.chain([protocol.action_key(id)])),
-                )]
-            }
-            (Assumption::PerAction(fairness), Origin::Interaction(id)) => {
-                let (system, interaction) = (&protocol.architecture, &instance.interactions[id]);
-                let written = &system.rules[instance.net.tree().nodes[interaction.node].rule].interactions
-                    [interaction.written];
-                let named = interaction.participants[..written.participants.len()]
-                    .iter()
-                    .filter_map(|own| key(own.component, own.port));
-                let quantified = written.quantified.iter().cartesian_product(0..system.types.len());
-                let quantified =
-                    quantified.filter_map(|(term, owner)| protocol.port_key(TypeId::new(owner), term.port));
-                vec![(
-                    Unit::Interaction(interaction.node, interaction.written),
-                    fairness.of(named.chain(quantified)),
-                )]
-            }
+            Assumption::PerAction(fairness) => vec![action_of(fairness, instance, label)],
         }
     }
 
@@ -237,15 +292,42 @@ impl Instance<'_> {
             )),
             Liveness::Eventually(goal) => whole(Demand::Formula(is_in(None, goal).finally())),
             Liveness::Recurs(goal) => whole(Demand::Formula(is_in(None, goal).finally().globally())),
-            Liveness::Response { from, to } => each(from, &|own| {
-                Demand::Formula(
-                    Formula::Implies(Box::new(is_in(own, from)), Box::new(is_in(own, to).finally()))
-                        .globally(),
-                )
-            }),
+            Liveness::Response { from, to } => each(from, &|own| leads_to(is_in(own, from), is_in(own, to))),
+            Liveness::ResponseBySome { from, to } => {
+                each(from, &|own| leads_to(is_in(own, from), is_in(None, to)))
+            }
             Liveness::PossibleSome(goal) => whole(Demand::Possible(self.is_in(None, goal))),
             Liveness::PossibleEach(goal) => each(goal, &|own| Demand::Possible(self.is_in(own, goal))),
         }
+    }
+
+    /// Returns the obligations of a response: one for each choice of values for its quantified names.
+    pub fn responses(&self, response: &Response) -> Vec<Obligation> {
+        let values = response.locals.iter().map(|local| self.values(&local.ty).collect_vec());
+        let obligation = |values: Vec<i64>| {
+            let bound = |body: Expr| {
+                let bind =
+                    |body: Expr, (local, value): (&Local, &i64)| {
+                        let span = body.span;
+                        let operands = [ExprKind::Local(local.id), ExprKind::Constant(*value)]
+                            .map(|kind| Expr { kind, ty: local.ty.clone(), span });
+                        let is_chosen =
+                            Expr::condition(ExprKind::Compare(Comparison::Equal, Box::new(operands)), span);
+                        let both = Box::new(Expr::condition(ExprKind::And(vec![is_chosen, body]), span));
+                        Expr::condition(ExprKind::Quantified(Quantifier::Exists, local.clone(), both), span)
+                    };
+                Formula::Atom(Atom::Condition(response.locals.iter().zip(&values).rev().fold(body, bind)))
+            };
+            let first = response.locals.first().filter(|local| local.ty.component().is_some());
+            Obligation {
+                component: first.and_then(|_| component(values[0])),
+                demand: leads_to(
+                    bound(response.from.clone()),
+                    bound(response.to.clone().negated()).negated(),
+                ),
+            }
+        };
+        values.multi_cartesian_product().map(obligation).collect()
     }
 
     /// Returns the obligation of an LTL property, which has no [`Atom::State`].
@@ -268,6 +350,10 @@ impl Instance<'_> {
             ltl.formula.try_map(&mut |atom| resolve(atom).map(Formula::Atom), &mut |atom| resolve(atom))?;
         Ok(Obligation { component: None, demand: Demand::Formula(formula) })
     }
+}
+
+fn leads_to(from: Formula<Atom>, to: Formula<Atom>) -> Demand {
+    Demand::Formula(Formula::Implies(Box::new(from), Box::new(to.finally())).globally())
 }
 
 /// Numbers the atoms of a formula.

@@ -151,7 +151,7 @@ pub fn compare_liveness(
     };
     let mut sweep = Sweep::new(system, Vec::new(), 1..=plan.max_size, plan.max_states);
     while let Some(ExploredInstance { tree, net, .. }) = sweep.next_within(budget) {
-        let space = &mut StateSpace::new(&net, plan.max_states);
+        let space = &mut StateSpace::new(system, &net, plan.max_states);
         let smallest = match search_instance(system, &net, space, live, fairness, budget)? {
             Outcome::Holds => continue,
             Outcome::Violated(lasso) => Some((tree.size(), lasso.trace.steps.len())),

@@ -11,11 +11,13 @@ mod search;
 
 use std::time::Instant;
 
-use paramcheck_certificate::check::{self};
+use paramcheck_certificate::check::{self, live::Claim};
+use paramcheck_certificate::data::LemmaProof;
 use paramcheck_certificate::data::live::LivenessCertificate;
+use paramcheck_clauses::Depth;
 use paramcheck_interface::{Bug, Fairness as Level, Reason, Unknown};
-use paramcheck_invariants::direct::Direct;
-use paramcheck_invariants::direct::live::{Limit, LivenessOutcome};
+use paramcheck_invariants::direct::live::{self as engine, Limit, LivenessOutcome, Problem};
+use paramcheck_model::error::NamedError;
 use paramcheck_model::live::{Fairness, Liveness, NamedLiveness, Strength};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -23,11 +25,12 @@ use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::system::fair::Lasso;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
+use super::clauses;
 use super::recheck::accepted;
-use super::rewriting::{engine_budget, not_proved, smallest, unsupported};
+use super::rewriting::{engine_budget, not_proved, smallest};
 use super::vacuity::entered;
-use super::{Explored, Status, Tuning};
-pub use fairness::{below, granted, level, strongest};
+use super::{Explored, InvariantChoice, Status, Tuning};
+pub use fairness::{MAX_EXCUSES, UNITE, below, divide, granted, level, strongest};
 pub use instance::search_instance;
 use search::Search;
 
@@ -35,7 +38,8 @@ use search::Search;
 const FIRST_STATES: usize = 300;
 /// The state limit of searches that the verdict does not depend on.
 const SIDE_STATES: usize = 3_000;
-/// The maximum number of joins per proof attempt below the last fairness level.
+/// The maximum number of joins per proof attempt, at the last fairness level and below it.
+const MAX_EFFORT: u64 = 20_000_000;
 const MAX_EFFORT_BELOW: u64 = 300_000;
 /// The work limit of the vacuity check, in budget checks.
 const MAX_VACUITY_WORK: u64 = 5_000;
@@ -80,7 +84,7 @@ pub struct LivenessViolated {
     pub more: Option<MoreFairness>,
 }
 
-/// The effect on small instances of strengthening the fairness of every transition not declared `unfair`.
+/// The effect on small instances of strengthening the fairness of every action not declared `unfair`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MoreFairness {
     /// With this strength, the instance satisfies the property, and no other counterexample was found.
@@ -121,6 +125,59 @@ pub fn decide(
         status,
         fairness_levels: query.fairness_levels,
         smallest,
+    })
+}
+
+/// Tries to prove `claim` without looking for counterexamples, with small work limits unless it `is_last`. The checker
+/// has accepted the result.
+///
+/// # Errors
+/// The certificate fails its recheck.
+pub fn prove_claim(
+    claim: &Claim<'_>,
+    is_last: bool,
+    invariants: &InvariantChoice,
+    budget: &Budget,
+) -> Result<Option<Box<LivenessCertificate>>, Bug> {
+    let LivenessOutcome::Proved(certificate) = run_engine(claim, is_last, invariants, &mut |_| false, budget)
+    else {
+        return Ok(None);
+    };
+    budget.progress.enter(Phase::Certifying);
+    Ok(accepted(claim.name, check::live::check_claim(claim, &certificate, budget))?
+        .ok()
+        .map(|()| certificate))
+}
+
+fn run_engine(
+    claim: &Claim<'_>,
+    is_last: bool,
+    invariants: &InvariantChoice,
+    is_real: &mut dyn FnMut(&Limit) -> bool,
+    budget: &Budget,
+) -> LivenessOutcome {
+    let Claim { system, name, text, violation, granted: fairness } = *claim;
+    let prover =
+        &|system: &System, error: &_| is_last.then(|| fallback(system, error, invariants, budget)).flatten();
+    let effort = if is_last { MAX_EFFORT } else { MAX_EFFORT_BELOW };
+    engine::decide(
+        &Problem { system, name, text, violation, fairness, invariants, prover, effort, budget },
+        is_real,
+    )
+}
+
+/// Tries to prove a safety property with clauses, alone or as lemmas for the direct engine. A failure of the
+/// clause engine's own check only leaves the property open.
+fn fallback(
+    system: &System,
+    error: &NamedError,
+    invariants: &InvariantChoice,
+    budget: &Budget,
+) -> Option<LemmaProof> {
+    let alone =
+        invariants.clauses.then(|| clauses::prove(system, error, Depth::Quick, budget).ok()?).flatten();
+    alone.map(|proof| LemmaProof::Clauses(proof.certificate.into())).or_else(|| {
+        Some(LemmaProof::Sets(clauses::with_lemmas(system, error, invariants, budget).ok()??.into()))
     })
 }
 
@@ -185,7 +242,6 @@ impl Query<'_> {
                 ((stop != Stop::Work).then(|| stop.into()), None)
             }
             LivenessOutcome::Open { limit, stopped } => (stopped.map(Unknown::from), limit),
-            LivenessOutcome::Unsupported(what) => (Some(unsupported(&what)), None),
         };
         options.budget.progress.enter(Phase::Exploring);
         let states = if is_last { usize::MAX } else { SIDE_STATES };
@@ -209,23 +265,21 @@ impl Query<'_> {
             return LivenessOutcome::Open { limit: None, stopped: None };
         }
         let budget = self.engine_budget(is_last);
-        let engine = match Direct::within(self.system, &budget) {
-            Ok(engine) if is_last => engine,
-            Ok(engine) => engine.with_effort(MAX_EFFORT_BELOW),
-            Err(stop) => return LivenessOutcome::Open { limit: None, stopped: Some(stop) },
-        };
         // The longer the engine takes, the further the search goes.
         let mut is_real = |limit: &Limit| {
             self.search.holds_in(&limit.tree, SIDE_STATES);
             self.search.sweep(FIRST_STATES);
             self.search.is_violated()
         };
-        // A failure of the clause engine's own check only leaves the property open.
-        let invariants = &self.options.invariants;
-        let with_lemmas = |system: &System, error: &_| {
-            is_last.then(|| crate::clauses::with_lemmas(system, error, invariants, &budget).ok()?).flatten()
+        let violation = &self.live.form.violation(self.system);
+        let claim = Claim {
+            system: self.system,
+            name: &self.live.name,
+            text: &self.live.text,
+            violation,
+            granted: fairness,
         };
-        engine.decide_live(self.live, fairness, invariants, &with_lemmas, &mut is_real, &budget)
+        run_engine(&claim, is_last, &self.options.invariants, &mut is_real, &budget)
     }
 
     /// The engine's budget, which reserves most of the time for the last fairness level.
@@ -238,7 +292,10 @@ impl Query<'_> {
     }
 
     fn is_vacuous(&self) -> Result<bool, Bug> {
-        let Liveness::Response { from, .. } = &self.live.form else { return Ok(false) };
+        let (Liveness::Response { from, .. } | Liveness::ResponseBySome { from, .. }) = &self.live.form
+        else {
+            return Ok(false);
+        };
         let error = entered(from.iter().copied());
         let budget = self.options.budget.with_work(MAX_VACUITY_WORK);
         let options = Tuning { max_states: SIDE_STATES, budget, ..Tuning::default() };

@@ -152,7 +152,7 @@ pub(super) fn of(text: &str) -> BTreeSet<&'static str> {
             Item::Variables(_) => found.note(true, "var"),
             Item::Action(_) => found.note(true, "action"),
             Item::Safety(_) => found.note(true, "property with an expression"),
-            Item::Definition(_) | Item::Initial(_) => {}
+            Item::Definition(_) | Item::Initial(_) | Item::Response(_) => {}
         }
     }
     found.note(critical >= 1, "critical");

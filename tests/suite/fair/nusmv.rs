@@ -3,16 +3,16 @@
 
 use itertools::Itertools;
 
-use paramcheck_model::live::{Fairness, Liveness, Places, Strength};
-use paramcheck_nets::instance::net::{ComponentId, Net};
-use paramcheck_nets::system::runs::strength;
+use paramcheck_model::live::{Liveness, Places, Strength};
+use paramcheck_nets::instance::net::{ComponentId, Net, NetTransitionId};
 use paramcheck_text::index::Idx;
 
 use super::Case;
+use super::reference::Semantics;
 use crate::suite::support::scale::fixed_and_fresh_seeds;
 use crate::suite::support::tools::Session;
 
-fn model(net: &Net, fairness: &Fairness) -> String {
+fn model(Semantics { net, actions }: &Semantics<'_>) -> String {
     let mut text = format!(
         "MODULE main\nVAR t : -1..{0};\nINVAR t < {0}\nTRANS t < 0 -> next(t) < 0\n",
         net.transitions().len()
@@ -28,18 +28,22 @@ fn model(net: &Net, fairness: &Fairness) -> String {
         text += &format!("VAR c{c} : 0..{};\n", component.state_count);
         text += &format!("ASSIGN init(c{c}) := {initial}; next(c{c}) := case {cases}TRUE : c{c}; esac;\n");
     }
-    for (t, transition) in net.transitions().iter().enumerate() {
-        let enabled = transition
-            .moves
-            .iter()
-            .map(|one| format!("c{} = {}", one.component.index(), one.from.index()))
-            .join(" & ");
-        text += &format!("INVAR t = {t} -> {enabled}\n");
-        text += &match strength(net, fairness, transition) {
+    for action in actions {
+        let guard = |id: &NetTransitionId| {
+            net.transitions()[*id]
+                .moves
+                .iter()
+                .map(|one| format!("c{} = {}", one.component.index(), one.from.index()))
+                .join(" & ")
+        };
+        text.extend(action.steps.iter().map(|id| format!("INVAR t = {} -> {}\n", id.index(), guard(id))));
+        let enabled = action.steps.iter().map(guard).join(" | ");
+        let fires = action.steps.iter().map(|id| format!("t = {}", id.index())).join(" | ");
+        text += &match action.strength {
             Strength::Unfair => String::new(),
             Strength::Progress => format!("INVAR {enabled} -> t >= 0\n"),
-            Strength::Weak => format!("JUSTICE {enabled} -> t = {t}\n"),
-            Strength::Strong => format!("COMPASSION ({enabled}, t = {t})\n"),
+            Strength::Weak => format!("JUSTICE {enabled} -> {fires}\n"),
+            Strength::Strong => format!("COMPASSION ({enabled}, {fires})\n"),
         };
     }
     text
@@ -59,6 +63,7 @@ fn formula(net: &Net, live: &Liveness) -> Option<String> {
         Liveness::Response { from, to } => {
             all().map(|id| format!("(G ({} -> F {}))", is_in(id, from), is_in(id, to))).join(" & ")
         }
+        Liveness::ResponseBySome { from, to } => format!("G (({}) -> F ({}))", has(from), has(to)),
         Liveness::PossibleSome(_) | Liveness::PossibleEach(_) => return None,
     })
 }
@@ -67,11 +72,12 @@ fn formula(net: &Net, live: &Liveness) -> Option<String> {
 #[ignore = "runs NuSMV"]
 fn nusmv_gives_the_same_verdicts() {
     // Check the formulas one by one, because NuSMV otherwise reorders them.
-    let checks = (0..4).map(|number| format!("check_ltlspec -n {number}\n")).join("");
+    let checks = (0..5).map(|number| format!("check_ltlspec -n {number}\n")).join("");
     let script = format!("set on_failure_script_quits\ngo\n{checks}quit\n");
     let mut by_fairness = 0;
     for case in fixed_and_fresh_seeds(40, 80).filter_map(Case::new) {
-        let (mut text, mut own) = (model(&case.listed, &case.fairness), Vec::new());
+        let (mut text, mut own) =
+            (model(&Semantics::new(&case.system, &case.listed, &case.fairness)), Vec::new());
         for live in case.lives.iter().map(|live| &live.form) {
             let Some(formula) = formula(&case.listed, live) else { continue };
             text += &format!("LTLSPEC {formula}\n");

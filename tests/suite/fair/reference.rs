@@ -2,36 +2,108 @@
 
 use std::collections::HashSet;
 
+use itertools::Itertools;
 use paramcheck_model::live::{Fairness, Liveness, Places, Strength};
+use paramcheck_model::system::System;
+use paramcheck_nets::instance::action::FairAction;
 use paramcheck_nets::instance::net::{ComponentId, Marking, Net, NetTransitionId};
-use paramcheck_nets::system::runs::strength;
 
 type Condition<'a> = &'a dyn Fn(&Marking) -> bool;
 
-/// Whether `net` satisfies `live`. The net must have no quantified interactions.
-pub(super) fn holds(net: &Net, live: &Liveness, fairness: &Fairness) -> bool {
-    let type_of = |id: ComponentId| net.components()[id].component_type;
-    let is_in = |marking: &Marking, id, places: &Places| places.contains(&(type_of(id), marking[id]));
-    let all = || net.components().indices();
-    let has = |marking: &Marking, places| all().any(|id| is_in(marking, id, places));
-    let strength = |id: NetTransitionId| strength(net, fairness, &net.transitions()[id]);
-    let reachable = closure(net, [net.initial()], &|_| true);
-    let responds = |waits: Condition<'_>, served: Condition<'_>| {
-        let waiting = closure(net, reachable.iter().filter(|at| waits(at)).cloned(), &|at| !served(at));
-        let may_end = |at: &Marking| net.enabled(at).all(|id| strength(id) == Strength::Unfair);
-        !waiting.iter().any(may_end) && !has_fair_cycle(net, waiting, &strength)
-    };
-    match live {
-        Liveness::Terminates => !has_fair_cycle(net, reachable.clone(), &strength),
-        Liveness::Eventually(goal) => responds(&|at| *at == net.initial(), &|at| has(at, goal)),
-        Liveness::Recurs(goal) => responds(&|_| true, &|at| has(at, goal)),
-        Liveness::Response { from, to } => {
-            all().all(|id| responds(&|at| is_in(at, id, from), &|at| is_in(at, id, to)))
+/// An action, as a list of transitions.
+#[derive(Clone)]
+pub(in crate::suite) struct Action {
+    pub strength: Strength,
+    pub steps: Vec<NetTransitionId>,
+}
+
+/// A net without quantified interactions, and its actions.
+pub(in crate::suite) struct Semantics<'a> {
+    pub net: &'a Net,
+    pub actions: Vec<Action>,
+}
+
+impl<'a> Semantics<'a> {
+    pub(in crate::suite) fn new(system: &System, net: &'a Net, fairness: &Fairness) -> Self {
+        let groups = net
+            .transitions()
+            .indices()
+            .into_group_map_by(|id| FairAction::of(system, net, fairness, &net.transitions()[*id]));
+        let actions = groups.into_iter().map(|(action, steps)| Action { strength: action.strength, steps });
+        Semantics { net, actions: actions.sorted_by_key(|action| action.steps[0]).collect() }
+    }
+
+    pub(super) fn holds(&self, live: &Liveness) -> bool {
+        self.holds_unless(live, &|region| self.has_fair_cycle(region.clone()))
+    }
+
+    /// Whether the net satisfies `live`, if `has_cycle` says which sets of markings contain a fair cycle.
+    pub(in crate::suite) fn holds_unless(
+        &self,
+        live: &Liveness,
+        has_cycle: &dyn Fn(&HashSet<Marking>) -> bool,
+    ) -> bool {
+        let net = self.net;
+        let type_of = |id: ComponentId| net.components()[id].component_type;
+        let is_in = |marking: &Marking, id, places: &Places| places.contains(&(type_of(id), marking[id]));
+        let all = || net.components().indices();
+        let has = |marking: &Marking, places| all().any(|id| is_in(marking, id, places));
+        let reachable = closure(net, [net.initial()], &|_| true);
+        let responds = |waits: Condition<'_>, served: Condition<'_>| {
+            let waiting = closure(net, reachable.iter().filter(|at| waits(at)).cloned(), &|at| !served(at));
+            let may_end = |at: &Marking| {
+                self.actions.iter().all(|own| own.strength == Strength::Unfair || !self.enables(at, own))
+            };
+            !waiting.iter().any(may_end) && !has_cycle(&waiting)
+        };
+        match live {
+            Liveness::Terminates => !has_cycle(&reachable),
+            Liveness::Eventually(goal) => responds(&|at| *at == net.initial(), &|at| has(at, goal)),
+            Liveness::Recurs(goal) => responds(&|_| true, &|at| has(at, goal)),
+            Liveness::Response { from, to } => {
+                all().all(|id| responds(&|at| is_in(at, id, from), &|at| is_in(at, id, to)))
+            }
+            Liveness::ResponseBySome { from, to } => responds(&|at| has(at, from), &|at| has(at, to)),
+            Liveness::PossibleSome(goal) => stays_possible(net, &|at| has(at, goal)),
+            Liveness::PossibleEach(goal) => all()
+                .filter(|&id| goal.iter().any(|place| place.0 == type_of(id)))
+                .all(|id| stays_possible(net, &|at| is_in(at, id, goal))),
         }
-        Liveness::PossibleSome(goal) => stays_possible(net, &|at| has(at, goal)),
-        Liveness::PossibleEach(goal) => all()
-            .filter(|&id| goal.iter().any(|place| place.0 == type_of(id)))
-            .all(|id| stays_possible(net, &|at| is_in(at, id, goal))),
+    }
+
+    fn enables(&self, marking: &Marking, action: &Action) -> bool {
+        action.steps.iter().any(|id| self.net.is_enabled(*id, marking))
+    }
+
+    /// Whether some subset of `region` is strongly connected, has a step, and starves no action.
+    fn has_fair_cycle(&self, mut region: HashSet<Marking>) -> bool {
+        let (net, Some(pivot)) = (self.net, region.iter().next().cloned()) else { return false };
+        let after = |id, at: &Marking| net.fire(id, at).unwrap();
+        // The pivot's strongly connected component: the markings reachable from it that lead back to it.
+        let later = closure(net, [pivot.clone()], &|at| region.contains(at));
+        let mut part = HashSet::from([pivot]);
+        while let Some(at) = later
+            .iter()
+            .find(|at| !part.contains(*at) && net.enabled(at).any(|id| part.contains(&after(id, at))))
+        {
+            part.insert(at.clone());
+        }
+        let stays = |id: &NetTransitionId| {
+            part.iter().any(|at| net.fire(*id, at).is_some_and(|next| part.contains(&next)))
+        };
+        let (taken, mut idle): (Vec<_>, Vec<_>) =
+            self.actions.iter().partition(|own| own.steps.iter().any(stays));
+        idle.retain(|own| match own.strength {
+            Strength::Strong => true,
+            Strength::Weak => part.iter().all(|at| self.enables(at, own)),
+            Strength::Progress | Strength::Unfair => false,
+        });
+        let lost = part
+            .iter()
+            .filter(|at| taken.is_empty() || idle.iter().any(|own| self.enables(at, own)))
+            .collect_vec();
+        region.retain(|at| !lost.contains(&at));
+        lost.is_empty() || self.has_fair_cycle(region)
     }
 }
 
@@ -48,38 +120,6 @@ fn closure(
         }
     }
     found
-}
-
-/// Whether some subset of `region` is strongly connected, has a step, and starves no transition.
-fn has_fair_cycle(
-    net: &Net,
-    mut region: HashSet<Marking>,
-    strength: &dyn Fn(NetTransitionId) -> Strength,
-) -> bool {
-    let Some(pivot) = region.iter().next().cloned() else { return false };
-    let after = |id, at: &Marking| net.fire(id, at).unwrap();
-    // The pivot's strongly connected component: the markings reachable from it that lead back to it.
-    let later = closure(net, [pivot.clone()], &|at| region.contains(at));
-    let mut part = HashSet::from([pivot]);
-    while let Some(at) =
-        later.iter().find(|at| !part.contains(*at) && net.enabled(at).any(|id| part.contains(&after(id, at))))
-    {
-        part.insert(at.clone());
-    }
-    let stays = |id, at: &Marking| net.fire(id, at).is_some_and(|next| part.contains(&next));
-    let taken: HashSet<_> =
-        net.transitions().indices().filter(|&id| part.iter().any(|at| stays(id, at))).collect();
-    let starves = |id| {
-        !taken.contains(&id)
-            && match strength(id) {
-                Strength::Strong => true,
-                Strength::Weak => part.iter().all(|at| net.is_enabled(id, at)),
-                Strength::Progress | Strength::Unfair => false,
-            }
-    };
-    let lost: Vec<_> = part.iter().filter(|at| taken.is_empty() || net.enabled(at).any(starves)).collect();
-    region.retain(|at| !lost.contains(&at));
-    lost.is_empty() || has_fair_cycle(net, region, strength)
 }
 
 fn stays_possible(net: &Net, goal: Condition<'_>) -> bool {

@@ -3,6 +3,7 @@
 use itertools::Itertools;
 use paramcheck_model::live::{Liveness, Places, print};
 use paramcheck_model::lower::{load, lower_live};
+use paramcheck_model::syntax::ast::Item;
 use paramcheck_model::syntax::parse_live_definition;
 
 use super::{codes_of, models};
@@ -34,6 +35,7 @@ fn every_form_has_its_meaning() {
         let found = match &live.form {
             Liveness::Terminates => "terminates".to_owned(),
             Liveness::Response { from, to } => format!("{} ~> {}", names(from), names(to)),
+            Liveness::ResponseBySome { from, to } => format!("{} ~> some {}", names(from), names(to)),
             Liveness::Recurs(to) => format!("recurs {}", names(to)),
             Liveness::Eventually(to) => format!("once {}", names(to)),
             Liveness::PossibleSome(to) => format!("somebody can {}", names(to)),
@@ -47,8 +49,8 @@ fn every_form_has_its_meaning() {
 fn fairness_names_the_transitions_that_are_meant() {
     for (written, count, printed) in [
         ("", 0, ""),
-        ("fair weak *; fair strong Door.push, Hand.push;", 3, "fair strong push; fair weak *;"),
-        ("unfair Hand.push; fair weak Door.push;", 3, "fair weak Door.push; unfair Hand.push;"),
+        ("fair weak *; fair strong Door.push, Hand.push;", 2, "fair strong push; fair weak *;"),
+        ("unfair Hand.push; fair weak Door.push;", 2, "fair weak Door.push; unfair Hand.push;"),
         ("fair weak shut -> open, sore -> idle;", 2, "fair weak Door.shut -> open, Hand ->;"),
         ("unfair Door ->, *, Door.shut -> open;", 2, "unfair Door ->, *;"),
     ] {
@@ -66,7 +68,8 @@ fn printing_preserves_properties_and_fairness() {
         for live in &first.lives {
             let (definition, diagnostics) = parse_live_definition(&format!("copy = {}", live.text));
             assert_eq!(diagnostics, []);
-            assert_eq!(lower_live(&first, &definition.unwrap()).unwrap().0.form, live.form);
+            let Some(Item::Liveness(definition)) = definition else { panic!("{}", live.text) };
+            assert_eq!(lower_live(&first, &definition).unwrap().0.form, live.form);
         }
         let rest =
             text.lines().filter(|line| !line.starts_with("fair ") && !line.starts_with("unfair ")).join("\n");
@@ -117,7 +120,10 @@ fn a_property_given_beside_a_model_needs_a_free_name() {
     for (name, is_free) in
         [("ends", false), ("stuck", false), ("deadlock", false), ("live", true), ("live b", true)]
     {
-        let definition = parse_live_definition(&format!("{name} = open ~> shut;")).0.unwrap();
+        let Some(Item::Liveness(definition)) = parse_live_definition(&format!("{name} = open ~> shut;")).0
+        else {
+            panic!("{name}")
+        };
         assert_eq!(lower_live(&system, &definition).is_ok(), is_free, "{name}");
     }
 }

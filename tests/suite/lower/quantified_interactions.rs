@@ -99,7 +99,10 @@ fn guards_and_several_sources_are_abbreviations() {
         ("guard p: *;", "a -p-> a; b -p-> b;"),
         ("a, b -p-> b; * -> a;", "a -p-> b; b -p-> b; a -> a; b -> a;"),
     ] {
-        assert_eq!(support::system(&text(short)), support::system(&text(long)));
+        // For fairness, a statement with several sources is one action.
+        let mut short = support::system(&text(short));
+        assert!(!std::mem::take(&mut short.fairness.statements).is_empty());
+        assert_eq!(short, support::system(&text(long)));
     }
     assert_eq!(codes_of(&text("guard p: *; * -p-> a;")), ["W0203"]);
 }

@@ -5,7 +5,7 @@
 use paramcheck_model::live::Strength;
 use paramcheck_model::quantified_interaction::{self, Side};
 use paramcheck_model::syntax::ast::live::{
-    FairnessDeclaration, Form, LivenessDefinition, States, Transitions,
+    FairItem, FairnessDeclaration, Form, LivenessDefinition, States, Transitions,
 };
 use paramcheck_model::syntax::ast::structure::{Arrangement, Position, Relation, StructuralAtom};
 use paramcheck_model::syntax::ast::{
@@ -278,7 +278,7 @@ fn live() -> BoxedStrategy<LivenessDefinition> {
     };
     let form = prop_oneof![
         1 => Just((Vec::new(), Form::Terminates, Vec::new())),
-        3 => (side(), Just(Form::Response), side()),
+        3 => (side(), prop::sample::select(vec![Form::Response, Form::ResponseBySome]), side()),
         4 => (Just(Vec::new()), prop::sample::select(Form::PREFIXED.to_vec()), side()),
     ];
     (name(), form)
@@ -293,6 +293,8 @@ fn fairness() -> BoxedStrategy<FairnessDeclaration> {
         name().prop_map(Transitions::AllInternal),
         (option::of(name()), name(), name()).prop_map(|(of, from, to)| Transitions::Internal(of, from, to)),
     ];
+    let item =
+        (option::of(Just(NOWHERE)), vec(item, 1..4)).prop_map(|(each, members)| FairItem { each, members });
     let strength = prop::sample::select(vec![Strength::Unfair, Strength::Weak, Strength::Strong]);
     (strength, vec(item, 1..6))
         .prop_map(|(strength, items)| FairnessDeclaration { strength, items, span: NOWHERE })

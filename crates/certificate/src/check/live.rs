@@ -1,14 +1,11 @@
-//! The checker for liveness certificates: verifies that every fair run of every instance satisfies the
-//! property.
+//! The checker for liveness certificates: verifies that every fair run of every instance satisfies the property.
 //!
-//! Finite runs are delegated to the safety checker. For infinite runs, rules are cut into *junctions* of at
-//! most two parts, and each junction is checked once. For every choice of the steps that fire infinitely
-//! often, one of three things must hold: the facts of the outline are contradictory, a ranking decreases, or
-//! a listed configuration with valid claims covers the result. `docs/internals/certificates.md` explains why
-//! this is a proof.
+//! Finite runs and lemmas are delegated to the safety checkers. For infinite runs, rules are cut into *junctions* of at
+//! most two parts, and each junction is checked once. For every choice of the steps that fire infinitely often, either
+//! some component cannot satisfy the demands on it, or a listed configuration with valid claims covers the result.
+//! `docs/internals/liveness.md` explains why this is a proof.
 //!
-//! Reading order: [`graph`], [`query`], [`outline`], [`steps`], [`cut`], [`claims`], [`read`], [`choose`],
-//! [`safety`], [`closure`].
+//! Reading order: [`query`], [`demands`], [`outline`], [`cut`], [`laws`], [`claims`], [`read`], [`choose`], [`closure`].
 //!
 //! This module shares no code with the engine and does not search for proofs.
 
@@ -16,33 +13,44 @@ mod choose;
 mod claims;
 mod closure;
 mod cut;
-mod graph;
+mod demands;
+mod laws;
 mod outline;
 mod query;
 mod read;
-mod safety;
-mod steps;
 
-use std::cell::Cell;
-
-use self::graph::Graph;
-use self::query::Query;
-use self::read::Reader;
-use super::base::Names;
-use super::rejection::{Rejection, Section};
-use super::{FORMAT, compare, premises};
-use crate::data::VERSION;
-use crate::data::live::LivenessCertificate;
+use paramcheck_model::error::NamedError;
+use paramcheck_model::live::violation::{Exclusion, Violation, excluded};
 use paramcheck_model::live::{Fairness, NamedLiveness, print};
 use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
 
+use self::query::malformed;
+use self::read::Reader;
+use super::rejection::Rejection;
+use super::{FORMAT, clauses, compare, premises};
+use crate::data::LemmaProof;
+use crate::data::live::{LivenessCertificate, VERSION};
+
+/// A liveness property of a system.
+pub struct Claim<'a> {
+    /// The system.
+    pub system: &'a System,
+    /// The name of the property.
+    pub name: &'a str,
+    /// Its definition, printed.
+    pub text: &'a str,
+    /// The runs that violate it.
+    pub violation: &'a Violation,
+    /// The fairness that the runs have. A certificate may assume less.
+    pub granted: &'a Fairness,
+}
+
 /// Checks that `certificate` proves `live` for every instance of `system`, under the fairness assumption
-/// `granted`. The certificate may assume weaker fairness. For `possible` properties, `granted` is ignored.
+/// `granted`. For `possible` properties, `granted` is ignored.
 ///
 /// # Errors
-/// A [`Rejection`] that names the first failure. [`Rejection::Stopped`] implies nothing about the
-/// certificate: the budget or the checker's own work limit is exhausted.
+/// As for [`check_claim`].
 pub fn check(
     system: &System,
     live: &NamedLiveness,
@@ -50,40 +58,73 @@ pub fn check(
     certificate: &LivenessCertificate,
     budget: &Budget,
 ) -> Result<(), Rejection> {
+    let violation = &live.form.violation(system);
+    check_claim(
+        &Claim { system, name: &live.name, text: &live.text, violation, granted },
+        certificate,
+        budget,
+    )
+}
+
+/// Checks that `certificate` proves that no fair run of any instance is a violation.
+///
+/// # Errors
+/// A [`Rejection`] that names the first failure. [`Rejection::Stopped`] implies nothing about the
+/// certificate: the budget or the checker's own work limit is exhausted.
+pub fn check_claim(
+    claim: &Claim<'_>,
+    certificate: &LivenessCertificate,
+    budget: &Budget,
+) -> Result<(), Rejection> {
+    let Claim { system, violation, .. } = *claim;
     budget.check()?;
     compare([
         ("format", certificate.format.clone(), FORMAT.to_owned()),
         ("version", certificate.version.to_string(), VERSION.to_string()),
         ("system", certificate.system.clone(), system.name().to_owned()),
-        ("liveness property", certificate.live.clone(), live.name.clone()),
-        ("definition", certificate.property.clone(), live.text.clone()),
+        ("liveness property", certificate.live.clone(), claim.name.to_owned()),
+        ("definition", certificate.property.clone(), claim.text.to_owned()),
     ])?;
-    if system.has_quantified_interactions() {
-        return Err(Rejection::Unsupported { what: "liveness properties of systems with `all` or `some`" });
-    }
     premises::check(system)?;
-    let graphs = system.types.iter().map(Graph::of).collect::<Result<_, _>>()?;
-    let reader = Reader { system, names: Names::of(system), graphs: &graphs };
-    let query = Query {
-        system,
-        form: &live.form,
-        rules: premises::occurring_rules(system),
-        graphs: &graphs,
-        fairness: reader.fairness(&live.form, certificate.fairness.as_ref())?,
-        precision: certificate.precision,
-        never: Section::Main.read_each("never", &certificate.never, |entry| reader.together(entry))?,
-        preferred: Section::Main
-            .read_each("preferred", &certificate.preferred, |entry| reader.together(entry))?,
-        budget,
-        work: Cell::new(0),
-    };
-    if !live.form.is_possibility() {
-        steps::check_fairness(&query, granted)?;
-    }
+    let reader = Reader::new(system, certificate)?;
+    let query = reader.query(claim, budget)?;
     let grammar = cut::Grammar::of(&query, &reader.names, &certificate.cuts)?;
-    closure::check(&query, &grammar, &reader.listed(&grammar, certificate)?)?;
-    safety::check_never(&query, certificate.never_proof.as_ref())?;
-    safety::check_ending(&query, certificate.ending.as_ref())
+    closure::check(&query, &grammar, reader.listed(&query, &grammar)?)?;
+    for (exclusion, lemma) in query.lemmas.iter().zip(&certificate.lemmas) {
+        check_safety("lemmas", &excluded(system, std::slice::from_ref(exclusion)), &lemma.proof, budget)?;
+    }
+    // An accepted certificate contains no unchecked proof.
+    match (&certificate.ending, violation.is_infinite) {
+        (None, true) => Ok(()),
+        (Some(proof), false) => {
+            check_safety("ending", &violation.ending(system, &query.fairness, &query.lemmas), proof, budget)
+        }
+        _ => Err(malformed("ending", "it must be absent for `terminates` and present otherwise")),
+    }
+}
+
+fn check_safety(
+    field: &'static str,
+    (system, error): &(System, NamedError),
+    proof: &LemmaProof,
+    budget: &Budget,
+) -> Result<(), Rejection> {
+    let checked = match proof {
+        LemmaProof::Sets(own) => super::check(system, error, own, budget),
+        LemmaProof::Clauses(own) => clauses::check_system(system, error, own, budget),
+    };
+    checked.map_err(|reason| match reason {
+        Rejection::Stopped(_) => reason,
+        _ => Rejection::Safety { field, reason: Box::new(reason) },
+    })
+}
+
+/// Returns the states that the lemmas of a certificate exclude.
+///
+/// # Errors
+/// The certificate names something that the system does not have.
+pub fn lemmas(system: &System, certificate: &LivenessCertificate) -> Result<Vec<Exclusion>, Rejection> {
+    Reader::new(system, certificate)?.lemmas()
 }
 
 /// Describes the claim that an accepted certificate proves, in the model's own terms.

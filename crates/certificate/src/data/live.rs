@@ -1,16 +1,23 @@
 //! The certificate format for liveness properties.
 //!
-//! A fair run that violates the property is either finite or has a *limit*. A limit records the components
-//! that stay in one state forever, the transitions that fire infinitely often, and a recurring marking. A
-//! safety certificate excludes the finite runs. Limits are described bottom-up, and none remains at the root.
-//! `docs/internals/certificates.md` lists the checked conditions.
+//! A fair run that violates the property is either finite or has a *limit*: the steps that fire infinitely often, the
+//! states that each component visits infinitely often, and a recurring marking, the *witness*. A safety certificate
+//! excludes the finite runs. Limits are described bottom-up, and none remains at the root.
+//! `docs/internals/liveness.md` lists the checked conditions.
 
+use paramcheck_model::live::Strength;
 use serde::{Deserialize, Serialize};
 
-use super::{Certificate, Move, ParameterSet};
+use super::{LemmaProof, ParameterSet};
 
-/// The `kind` of a ranking.
-pub const RANK: &str = "rank";
+/// The version of this format.
+pub const VERSION: u32 = 3;
+
+/// A position in [`LivenessCertificate::places`].
+pub type PlacesId = usize;
+
+/// A position in [`LivenessCertificate::moves`].
+pub type MovesId = usize;
 
 /// A certificate: every instance has the property under this fairness.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -18,7 +25,7 @@ pub const RANK: &str = "rank";
 pub struct LivenessCertificate {
     /// Always `paramcheck-certificate`.
     pub format: String,
-    /// [`VERSION`](super::VERSION).
+    /// [`VERSION`].
     pub version: u32,
     /// The system's name.
     pub system: String,
@@ -26,22 +33,25 @@ pub struct LivenessCertificate {
     pub live: String,
     /// Its definition, printed.
     pub property: String,
-    /// The fairness that the proof assumes; `None` for `possible`.
-    pub fairness: Option<Fairness>,
-    /// Places that are never marked together.
-    pub never: Vec<Together>,
-    /// The proof of `never`, unless that list is empty.
-    pub never_proof: Option<Certificate>,
+    /// The strength that the proof assumes for each subject of the model's declarations; `None` for `possible`.
+    pub fairness: Option<Vec<FairItem>>,
+    /// The safety properties that the proof relies on.
+    pub lemmas: Vec<Lemma>,
     /// The proof that no run ends in violation; none for `terminates`.
-    pub ending: Option<Certificate>,
-    /// The level of detail of limits.
-    pub precision: Precision,
-    /// Pre-places of transitions. The marking of a limit enables the last of these transitions that fires
-    /// infinitely often.
-    pub preferred: Vec<Together>,
+    pub ending: Option<LemmaProof>,
+    /// The transitions of a named participant that one step comprises.
+    pub labels: Labels,
+    /// The choice of the witness, if limits have one.
+    pub witness: Option<Witness>,
+    /// Sets of states, each written as `Type.state`.
+    pub places: Vec<Vec<String>>,
+    /// Sets of transitions, each written as `Type.from -port-> to`.
+    pub moves: Vec<Vec<String>>,
+    /// The facts by which components are counted.
+    pub features: Vec<Feature>,
     /// The order in which the parts of each rule are joined.
     pub cuts: Vec<Cut>,
-    /// The projections of invariants and rankings.
+    /// The projections of invariants.
     pub sets: Vec<Set>,
     /// The summaries of the limits of subtrees.
     pub configurations: Vec<Configuration>,
@@ -57,30 +67,18 @@ pub struct Heading {
     pub clauses: Option<serde::de::IgnoredAny>,
 }
 
-/// A fairness assumption.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Fairness {
-    /// Transitions of component types that have an explicit fairness level.
-    pub named: Vec<FairItem>,
-    /// The level of a net transition that involves none of the `named` transitions.
-    pub otherwise: Word,
-}
-
-/// A transition of a component type, with its fairness level.
+/// An item of a fairness declaration, with its strength.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FairItem {
-    /// The transition.
-    pub transition: Move,
-    /// Its port; none if it is internal.
-    pub port: Option<String>,
-    /// Its fairness level.
+    /// The item, such as `each toss` or `*`.
+    pub item: String,
+    /// Its strength.
     pub word: Word,
 }
 
-/// The fairness level of a transition, from weakest to strongest.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+/// The fairness level of an action, from weakest to strongest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Word {
     /// No fairness, and not even progress.
@@ -93,38 +91,149 @@ pub enum Word {
     Strong,
 }
 
-/// The level of detail of a limit. Each level includes the previous ones.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+/// Each strength with its word.
+const WORDS: [(Strength, Word); 4] = [
+    (Strength::Unfair, Word::Unfair),
+    (Strength::Progress, Word::None),
+    (Strength::Weak, Word::Weak),
+    (Strength::Strong, Word::Strong),
+];
+
+impl From<Strength> for Word {
+    fn from(strength: Strength) -> Word {
+        WORDS[strength as usize].1
+    }
+}
+
+impl From<Word> for Strength {
+    fn from(word: Word) -> Strength {
+        WORDS[word as usize].0
+    }
+}
+
+/// The granularity of steps.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Precision {
-    /// The states of the components that stay, and the edges of those that move.
-    Moves,
-    /// A marking that recurs, which invariants can refute.
-    Marking,
-    /// The states of several components that recur together.
-    Tuples,
+pub enum Labels {
+    /// All transitions that the action allows.
+    Ports,
+    /// One transition.
+    Transitions,
 }
 
-/// Places of the components that some variables of one node are bound to.
+/// A set of unreachable states, with its proof.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Together {
-    /// The rule's label.
-    pub rule: String,
-    /// The places, in the order of the rule's variables. Each variable occurs at most once.
-    pub places: Vec<BoundPlace>,
+pub struct Lemma {
+    /// The states.
+    pub never: Exclusion,
+    /// The proof.
+    pub proof: LemmaProof,
 }
 
-/// A variable of a rule, the type of its component, and a state.
+/// A set of global states. Each list has states in the form `Type.state`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase", deny_unknown_fields)]
+pub enum Exclusion {
+    /// At some node of a rule, the component of each variable is in one of its states.
+    Local {
+        /// The rule's label.
+        rule: String,
+        /// The variables, in the rule's order.
+        conditions: Vec<(String, Vec<String>)>,
+    },
+    /// Some component is in `first`, and another one is in `second`.
+    Pair {
+        /// The states of one component.
+        first: Vec<String>,
+        /// The states of the other.
+        second: Vec<String>,
+        /// Whether the first is left of the second.
+        is_ordered: bool,
+    },
+    /// Some component is in `own`, and all others are in `others`.
+    Alone {
+        /// The states of the one component; `None` if there need be none.
+        own: Option<Vec<String>>,
+        /// The states of the others.
+        others: Vec<String>,
+    },
+}
+
+/// The choice of the witness, and the sets that it must mark.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct BoundPlace {
-    /// The variable.
-    pub variable: String,
-    /// The component type.
-    pub component: String,
-    /// The state.
-    pub state: String,
+pub struct Witness {
+    /// The witness is of the last of these kinds that the limit has. If it has none, it precedes any of its steps.
+    pub preferred: Vec<Kind>,
+    /// Sets that the witness marks if the limit visits them and its steps preserve them.
+    pub closed: Vec<Closed>,
+}
+
+/// A kind of witness.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Kind {
+    /// Its relation to a step or an action.
+    pub moment: Moment,
+    /// The transitions of each participant of the step, or of the action's first member.
+    pub labels: Vec<MovesId>,
+}
+
+/// The relation of a witness to a step or an action.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Moment {
+    /// The step fires infinitely often from it.
+    Before,
+    /// The step leads to it infinitely often.
+    After,
+    /// It disables the action, which is weakly fair and idle.
+    Disabled,
+}
+
+/// The places of all components that are in some states.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Closed {
+    /// Whether they are meant as a trap. Otherwise they are meant as a siphon.
+    pub is_trap: bool,
+    /// The states.
+    pub places: PlacesId,
+}
+
+/// A condition on the states of one component.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase", deny_unknown_fields)]
+pub enum Test {
+    /// It visits one of these states infinitely often.
+    Meets(PlacesId),
+    /// It eventually stays within these states.
+    Within(PlacesId),
+    /// It is in one of these states in the witness.
+    Witness(PlacesId),
+}
+
+/// A fact by which components are counted.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase", deny_unknown_fields)]
+pub enum Feature {
+    /// The component takes one of some transitions infinitely often, or passes a test.
+    Passes {
+        /// The transitions.
+        takes: MovesId,
+        /// The test.
+        test: Test,
+    },
+    /// It does neither.
+    Fails {
+        /// The transitions.
+        takes: MovesId,
+        /// The test.
+        test: Test,
+    },
+    /// It takes one of these transitions through a quantifier of a step outside the subtree.
+    Need(MovesId),
 }
 
 /// The order in which the parts of a rule are joined, one after the other. Any order is sound.
@@ -162,7 +271,7 @@ pub enum Symbol {
         variable: String,
     },
     /// The first parts of a cut. The slots are the variables of these parts that are parameters, occur in a
-    /// later part, or occur in an interaction with a variable outside these parts. They are in the rule's
+    /// later part, or occur in an action or an exclusion with a variable outside these parts. They are in the rule's
     /// order.
     Prefix {
         /// The rule's label.
@@ -172,17 +281,17 @@ pub enum Symbol {
     },
 }
 
-/// The projection of an invariant or a ranking to a symbol.
+/// The projection of an invariant to a symbol.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Set {
     /// The symbol.
     pub at: Symbol,
-    /// A kind of invariant, or [`RANK`].
+    /// The kind of invariant.
     pub kind: String,
-    /// Its part at each slot. A ranking has no part where the context cannot change the weight.
-    pub slots: Vec<Option<ParameterSet>>,
-    /// As [`PredicateSet::initial`](super::PredicateSet::initial); 0 for a ranking.
+    /// Its part at each slot.
+    pub slots: Vec<ParameterSet>,
+    /// As [`PredicateSet::initial`](super::PredicateSet::initial).
     pub initial: u64,
 }
 
@@ -196,72 +305,69 @@ pub struct Configuration {
     pub places: Vec<Slot>,
     /// Whether the starving component may be created in the subtree.
     pub waits: bool,
-    /// 0 if no transition of the subtree fires infinitely often. Otherwise, the maximum of 2p + e over those
-    /// that do: p is 2 plus the position in `preferred`, or 1 if the transition is not listed; e is 1 if the
-    /// marking enables the transition or no marking is tracked.
-    pub activity: u32,
-    /// States of two or more moving parameters (by position) that are marked together infinitely often.
+    /// Whether a step of the subtree may fire infinitely often.
+    pub has_steps: bool,
+    /// The maximum of 2p + e over the subtree's kinds of witness, or 0. Here p is 2 plus the position in `preferred`, or
+    /// 1 for a step of no such kind; e is 1 if the witness is the one that belongs to that step or action.
+    pub rank: u32,
+    /// The positions of the `closed` sets that a step of the subtree may fail to preserve.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub seen: Vec<Vec<(usize, String)>>,
-    /// Tuples of states that, from some point on, are never marked together.
+    pub opened: Vec<usize>,
+    /// For each feature, the number of components that have it and are bound to no parameter, capped at 2.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub owed: Vec<Vec<(usize, String)>>,
-    /// The sets and rankings that may still refute it.
+    pub interior: Vec<u8>,
+    /// The requirements on the components outside the subtree.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub pending: Vec<Pending>,
+    /// The invariants that may still refute the witness.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub claims: Vec<Claim>,
 }
 
-/// The behavior of one component in a limit.
+/// The demands on one component.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Slot {
     /// The component type.
     pub component: String,
-    /// Whether it moves.
-    pub motion: Motion,
-    /// A subset of the states that it visits infinitely often. Empty unless it moves.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub visited: Vec<String>,
-    /// A subset of the states that it visits only finitely often. Empty unless it moves.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub avoided: Vec<String>,
-    /// A superset of the edges (source, target) that the subtree makes it take infinitely often.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub touched: Vec<(String, String)>,
-    /// For `possible`: a subset of the other states that steps of the subtree can take it to from the
-    /// marking, while the other non-closed parameters end in their original states.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub ahead: Vec<String>,
+    /// It eventually stays within these states.
+    pub within: PlacesId,
+    /// It is in one of these in the witness.
+    pub witness: PlacesId,
+    /// It visits each of these sets infinitely often.
+    pub meets: Vec<PlacesId>,
+    /// The transitions that steps of the subtree may make it take infinitely often.
+    pub allowed: MovesId,
+    /// It takes a transition of each of these sets infinitely often.
+    pub takes: Vec<MovesId>,
+    /// For `possible`: states that steps of the subtree can take it to from the witness, while the other parameters end
+    /// in their original states.
+    pub ahead: PlacesId,
 }
 
-/// Whether a component moves in a limit.
+/// The part of a requirement that concerns the components outside a subtree.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Motion {
-    /// It stays in this state forever.
-    Stays(String),
-    /// It moves forever. The payload is its state in the marking, if the marking is tracked.
-    Moves(Option<String>),
-    /// No context can affect it.
-    Closed,
+#[serde(deny_unknown_fields)]
+pub struct Pending {
+    /// The position of the feature. For a need, this entry is no requirement: it lets the components take the
+    /// transitions.
+    pub feature: usize,
+    /// The least number of components that pass, or the greatest number that fail.
+    pub count: u8,
+    /// Whether the region is on the left of the subtree, or on its right; `None` for both sides.
+    pub is_left: Option<bool>,
+    /// The predicate whose nearest enclosing node bounds the region.
+    pub within: Option<String>,
+    /// The positions of the borrowed parameters that are not in the region.
+    pub named: Vec<usize>,
 }
 
-/// A configuration's claim about a set of its predicate. `set` is a position in
-/// [`LivenessCertificate::sets`].
+/// A configuration's claim about a set of its predicate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(untagged, deny_unknown_fields)]
-pub enum Claim {
-    /// A claim about an invariant.
-    Marked {
-        /// The set.
-        set: usize,
-        /// As [`Refuting::marked`](super::Refuting::marked).
-        marked: i64,
-    },
-    /// A claim about a ranking: no transition that fires infinitely often in the subtree increases it.
-    Falls {
-        /// The ranking.
-        set: usize,
-        /// Whether some such transition decreases it.
-        strict: bool,
-    },
+#[serde(deny_unknown_fields)]
+pub struct Claim {
+    /// A position in [`LivenessCertificate::sets`].
+    pub set: usize,
+    /// As [`Refuting::marked`](super::Refuting::marked).
+    pub marked: i64,
 }

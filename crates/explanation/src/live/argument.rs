@@ -3,12 +3,12 @@
 //! Each sentence shows that some steps eventually stop firing. The simplest reasons are tried first. If none
 //! applies, the argument splits into cases.
 
+use std::collections::HashSet;
+
 use itertools::Itertools;
 
-use paramcheck_invariants::direct::live::ranking;
 use paramcheck_model::live::Strength;
 use paramcheck_nets::instance::net::{Marking, Move, NetTransitionId};
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::Sentence;
@@ -17,7 +17,7 @@ use super::suffix::{Instance, Suffix};
 /// The maximum number of sentences, after which no further case is started.
 const MAX_SENTENCES: usize = 300;
 /// The maximum number of steps that one sentence names.
-const MAX_NAMED: usize = 3;
+const MAX_NAMED: usize = 2;
 
 /// Returns sentences that refute the assumptions, and whether the refutation is complete.
 pub(super) fn refute(
@@ -49,7 +49,7 @@ pub(super) fn refute(
                 sentences.push(Sentence { depth, text });
                 break;
             }
-            let Some(text) = case.progress(budget)? else {
+            let Some(text) = case.progress() else {
                 let cases = case.cases();
                 is_whole &= !cases.is_empty();
                 open.extend(
@@ -73,11 +73,13 @@ impl<'a> Case<'a> {
         &self.instance.net.transitions()[id].moves
     }
 
-    /// The stopped transitions whose fairness is at least `least`.
+    /// The transitions of the stopped actions whose fairness is at least `least`.
     fn stopped(&self, least: Strength) -> Vec<NetTransitionId> {
-        let all = self.instance.strengths.enumerate();
-        all.filter(|(id, strength)| **strength >= least && self.suffix.left.binary_search(id).is_err())
-            .map(|component| component.0)
+        let actions = &self.instance.actions;
+        let firing: HashSet<_> = self.suffix.left.iter().map(|id| &actions[*id]).collect();
+        actions
+            .indices()
+            .filter(|id| actions[*id].strength >= least && !firing.contains(&actions[*id]))
             .collect()
     }
 
@@ -100,12 +102,13 @@ impl<'a> Case<'a> {
         if markings.is_empty() {
             return Some("but no reachable state satisfies these conditions".to_owned());
         }
-        let mut fair = self.stopped(Strength::Weak).into_iter();
-        let id = fair.find(|&id| markings.iter().all(|marking| instance.net.is_enabled(id, marking)))?;
-        Some(format!(
-            "but then {} is always enabled and never fires, which violates fairness",
-            instance.step(id)
-        ))
+        let actions = self.stopped(Strength::Weak).into_iter().into_group_map_by(|id| &instance.actions[*id]);
+        let id = actions.into_values().sorted().find_map(|steps| {
+            let enabled =
+                |marking: &&Marking| steps.iter().copied().find(|id| instance.net.is_enabled(*id, marking));
+            markings.iter().map(enabled).min()?
+        })?;
+        Some(format!("but then the action of {} is always enabled and never fires", instance.step(id)))
     }
 
     /// Stops the transitions that satisfy `has_stopped`, and returns a phrase that names them, if there are
@@ -123,18 +126,23 @@ impl<'a> Case<'a> {
     }
 
     /// Draws one more conclusion.
-    fn progress(&mut self, budget: &Budget) -> Result<Option<String>, Stop> {
+    fn progress(&mut self) -> Option<String> {
         let is_outside = |case: &Self, id| {
             case.moves(id).iter().any(|step| {
                 [step.from, step.to].iter().any(|state| !case.suffix.states[step.component].contains(state))
             })
         };
-        if let Some(text) =
-            self.stop(is_outside).map(|stops| format!("then {stops}")).or_else(|| self.by_strong_fairness())
-        {
-            return Ok(Some(text));
-        }
-        Ok(self.by_ranking(budget)?.or_else(|| self.by_markings()))
+        let is_final = |case: &Self, id| {
+            let returns = |step: &Move| {
+                case.suffix.reach(case.instance.net, step.component, [step.to]).contains(&step.from)
+            };
+            !case.moves(id).iter().all(returns)
+        };
+        self.stop(is_outside)
+            .map(|stops| format!("then {stops}"))
+            .or_else(|| self.by_strong_fairness())
+            .or_else(|| self.stop(is_final).map(|stops| format!("a participant cannot return, so {stops}")))
+            .or_else(|| self.by_markings())
     }
 
     /// Applies strong fairness to a stopped step. If all its participants but one are ready forever, the last
@@ -159,40 +167,19 @@ impl<'a> Case<'a> {
         ))
     }
 
-    fn by_ranking(&mut self, budget: &Budget) -> Result<Option<String>, Stop> {
-        let (instance, net) = (self.instance, self.instance.net);
-        let Some(weights) = ranking(net, &self.suffix.left, budget)? else { return Ok(None) };
-        let weight = |id, state| i64::from(weights[net.place(id, state).index()]);
-        let terms = self.suffix.states.enumerate().flat_map(|(id, states)| {
-            let by_weight = states.iter().into_group_map_by(|&&state| weight(id, state)).into_iter().sorted();
-            by_weight.filter(|entry| entry.0 > 0).map(move |(weight, states)| {
-                format!(
-                    "{weight} for {} ({}) in {}",
-                    instance.name(id),
-                    instance.origin(id),
-                    instance.either(id, states)
-                )
-            })
-        });
-        let terms = terms.format(", plus ").to_string();
-        let change = |step: &Move| weight(step.component, step.to) - weight(step.component, step.from);
-        let stops = self.stop(|case, id| case.moves(id).iter().map(change).sum::<i64>() < 0);
-        Ok(stops.map(|stops| format!("this ranking never increases: {terms}. So {stops}")))
-    }
-
     /// Reasons about the reachable markings. The proof for all sizes uses invariants instead.
     fn by_markings(&mut self) -> Option<String> {
         let (net, markings) = (self.instance.net, self.markings());
         let enabling = |id| markings.iter().filter(move |marking| net.is_enabled(id, marking));
         if let Some(stops) = self.stop(|_, id| enabling(id).next().is_none()) {
-            return Some(format!("some steps are disabled in all remaining reachable states. So {stops}"));
+            return Some(format!("no remaining reachable state enables them, so {stops}"));
         }
         let strong = self.stopped(Strength::Strong);
         let is_unfair = |marking: &Marking| strong.iter().any(|&id| net.is_enabled(id, marking));
         let stops = self.stop(|_, id| {
             enabling(id).all(|action| is_unfair(action) || is_unfair(&net.transitions()[id].after(action)))
         })?;
-        Some(format!("strong fairness rules out the states that enable a stopped step. So {stops}"))
+        Some(format!("they would enable an idle, strongly fair action, so {stops}"))
     }
 
     /// Splits by the strongly connected states in which a component ends up, or else by whether a step keeps

@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use itertools::Itertools;
 
 use paramcheck_model::component::StateId;
-use paramcheck_model::live::{Fairness, Liveness, Places, Strength};
+use paramcheck_model::live::{Fairness, Liveness, Places};
 use paramcheck_model::system::System;
-use paramcheck_model::tree::RewritingTree;
+use paramcheck_nets::instance::action::FairAction;
 use paramcheck_nets::instance::net::{ComponentId, Marking, Net, NetTransitionId};
-use paramcheck_nets::system::{runs::strength, search};
+use paramcheck_nets::system::search;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -23,9 +23,8 @@ pub(super) type States = BTreeSet<StateId>;
 
 pub(super) struct Instance<'a> {
     pub(super) system: &'a System,
-    pub(super) tree: &'a RewritingTree,
     pub(super) net: &'a Net,
-    pub(super) strengths: IndexVec<NetTransitionId, Strength>,
+    pub(super) actions: IndexVec<NetTransitionId, FairAction>,
     pub(super) reachable: Vec<Marking>,
 }
 
@@ -68,15 +67,16 @@ impl<'a> Instance<'a> {
     /// Explores the instance. Returns `None` if it has too many reachable markings.
     pub(super) fn new(
         system: &'a System,
-        (tree, net): (&'a RewritingTree, &'a Net),
+        net: &'a Net,
         fairness: &Fairness,
         budget: &Budget,
     ) -> Result<Option<Self>, Stop> {
         let mut reachable = Vec::new();
         let has_all = search::reachable(net, MAX_MARKINGS, budget, |marking| reachable.push(marking.clone()));
         budget.check()?;
-        let strengths = net.transitions().iter().map(|transition| strength(net, fairness, transition));
-        Ok(has_all.then(|| Instance { system, tree, net, strengths: strengths.collect(), reachable }))
+        let actions =
+            net.transitions().iter().map(|transition| FairAction::of(system, net, fairness, transition));
+        Ok(has_all.then(|| Instance { system, net, actions: actions.collect(), reachable }))
     }
 
     /// The cases in which an infinite run could violate the property, each with a description.
@@ -92,6 +92,9 @@ impl<'a> Instance<'a> {
                 .map(|place| place.1)
                 .collect()
         };
+        if let Liveness::ResponseBySome { to, .. } = form {
+            ids().for_each(|id| suffix.states[id] = &suffix.states[id] - &own(id, to));
+        }
         let each = |from: Option<&Places>, to: &Places| {
             let waiting = ids().filter(|&id| !own(id, from.unwrap_or(to)).is_empty()).filter_map(|id| {
                 let unserved = suffix.keeping(id, &suffix.states[id] - &own(id, to));
@@ -104,7 +107,9 @@ impl<'a> Instance<'a> {
         };
         let goal = match form {
             Liveness::Terminates => return vec![("a run is infinite".to_owned(), suffix)],
-            Liveness::Response { from, to } => return each(Some(from), to),
+            Liveness::Response { from, to } | Liveness::ResponseBySome { from, to } => {
+                return each(Some(from), to);
+            }
             Liveness::PossibleEach(to) => return each(None, to),
             Liveness::Recurs(goal) | Liveness::Eventually(goal) | Liveness::PossibleSome(goal) => goal,
         };
@@ -142,14 +147,6 @@ impl<'a> Instance<'a> {
     ) -> String {
         let all = &self.system.types[self.net.components()[id].component_type].states;
         sentence::either(states.into_iter().map(|&state| &all[state].name))
-    }
-
-    /// The variable and rule that create a component, as in `x of Chain.2`.
-    pub(super) fn origin(&self, id: ComponentId) -> String {
-        let component = &self.net.components()[id];
-        let rule = &self.system.rules[self.tree.nodes[component.node].rule];
-        let variable = rule.instance_atoms().nth(component.atom).map(|atom| &rule.variables[atom.variable]);
-        format!("{} of {}", variable.map_or("", |variable| &variable.name), rule.label)
     }
 
     /// The name of a transition, followed by its moves if the name alone is ambiguous.

@@ -33,6 +33,8 @@ struct Step {
     symbol: SymbolId,
     configuration: u32,
     production: Option<ProductionId>,
+    /// The node of the tree that it belongs to.
+    node: usize,
     children: Vec<usize>,
     /// The component in each slot. A borrowed component is known once its owner is.
     slots: Vec<Option<Owner>>,
@@ -86,8 +88,15 @@ impl Derivation {
             }
             let Pending { symbol, configuration, .. } = pending;
             let slots = vec![None; grammar.symbols[pending.symbol].slots];
-            let mut step =
-                Step { symbol, configuration, production: None, children: vec![], slots, creates: None };
+            let mut step = Step {
+                symbol,
+                configuration,
+                production: None,
+                node: pending.node.unwrap_or(0),
+                children: vec![],
+                slots,
+                creates: None,
+            };
             match origin(symbol, configuration) {
                 Origin::Borrowed => {}
                 Origin::Instance { initial, place } => {
@@ -110,6 +119,7 @@ impl Derivation {
                         Some(node) if !is_predicate => node,
                         parent => derivation.add_node(system, production.rule, parent, pending.child),
                     };
+                    step.node = node;
                     let mut push = |symbol, configuration, child| {
                         stack.push(Pending {
                             symbol,
@@ -234,21 +244,16 @@ impl Derivation {
             .collect()
     }
 
-    /// Returns the symbol of each step and the components in its slots.
-    pub(crate) fn slots(&self) -> impl Iterator<Item = (SymbolId, &[Option<Owner>])> {
-        self.steps.iter().map(|step| (step.symbol, step.slots.as_slice()))
-    }
-
-    /// Returns the symbol and configuration of each step, and the components in the slots of its parts (for a
+    /// Returns the configuration and the node of each step, and the components in the slots of its parts (for a
     /// leaf, in its own slot).
-    pub(crate) fn bindings(&self) -> impl Iterator<Item = (SymbolId, u32, Vec<Option<Owner>>)> {
+    pub(crate) fn bindings(&self) -> impl Iterator<Item = (u32, usize, Vec<Option<Owner>>)> {
         self.steps.iter().map(|step| {
             let parts = step
                 .children
                 .iter()
                 .map(|&child| &self.steps[child])
                 .chain(step.children.is_empty().then_some(step));
-            (step.symbol, step.configuration, parts.flat_map(|part| part.slots.iter().copied()).collect())
+            (step.configuration, step.node, parts.flat_map(|part| part.slots.iter().copied()).collect())
         })
     }
 

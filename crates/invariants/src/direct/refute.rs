@@ -7,7 +7,6 @@
 
 pub(super) mod catalog;
 mod quantified_interaction;
-pub(super) mod rank;
 pub(super) mod scaled;
 mod weighted;
 

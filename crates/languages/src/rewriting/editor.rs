@@ -294,7 +294,17 @@ impl<'a> Indexer<'a> {
                     }
                 }
             }
-            Item::Fairness(fairness) => fairness.items.iter().for_each(|item| self.transitions(item)),
+            Item::Response(response) => {
+                self.builder.declare(LIVENESS, "", &response.name, response.span);
+                response
+                    .binder
+                    .iter()
+                    .for_each(|binder| self.bind_typed(LOCAL, &binder.names, &binder.domain));
+                self.values([&response.from, &response.to]);
+            }
+            Item::Fairness(fairness) => {
+                fairness.items.iter().flat_map(|item| &item.members).for_each(|item| self.transitions(item))
+            }
         }
         self.builder.leave(scope);
     }

@@ -3,6 +3,7 @@
 mod invariants;
 
 use itertools::Itertools;
+use paramcheck_driver::text::plural;
 use paramcheck_explanation::live::{self, LivenessExplanation};
 use paramcheck_explanation::{self as explanation, Explained, ShownSet};
 use paramcheck_interface::{CheckResult, Explanation, Failure, Picture, Selection};
@@ -29,6 +30,10 @@ const CLEAR: [&[InvariantKind]; 3] =
 
 /// The maximum number of join operations for each of these proofs.
 const MAX_EFFORT: u64 = 100_000;
+
+/// The maximum number of lines in the explanation of a liveness proof, and of the lemmas among them.
+const MAX_LINES: usize = 13;
+const MAX_LEMMAS: usize = 2;
 
 /// Implements [`paramcheck_interface::Family::explain`]. A counterexample needs no explanation.
 pub(super) fn explain(
@@ -134,15 +139,19 @@ impl Explainer<'_> {
         let proved = match &verdict.status {
             Status::Proved(proved) => proved,
             Status::Unknown(LivenessUnknown { limit: Some(limit), .. }) => {
-                let remark = "no invariant or ranking found excludes the potential counterexample";
+                let remark = "no invariant found excludes the potential counterexample";
                 let draw = || pictures::limit(system, &verdict.live, limit, false);
                 let pictures = Vec::from_iter(self.picture("limit", "The potential counterexample", draw));
                 return Ok(Explanation { pictures, ..self.within(&limit.tree, vec![remark.to_owned()]) });
             }
             _ => return Ok(Explanation::default()),
         };
-        let (claim, tree) =
-            ((&verdict.live.form, &proved.fairness), chosen.as_ref().map(|instance| &instance.tree));
+        // An instance that violates the property under less fairness shows why fairness is needed.
+        let telling = verdict.fairness_levels.iter().rev().find_map(|(_, tree)| tree.as_ref());
+        let (claim, tree) = (
+            (&verdict.live.form, &proved.fairness),
+            chosen.as_ref().map(|instance| &instance.tree).or(telling),
+        );
         let explained = live::explain(system, claim, &proved.certificate, tree, budget)?;
         let instance = match (chosen, &explained.instance) {
             (Some(instance), _) => instance,
@@ -216,28 +225,41 @@ fn with_list(head: &str, items: impl IntoIterator<Item = impl AsRef<str>>) -> St
     if list.is_empty() { head.to_owned() } else { format!("{}:{list}", head.trim_end_matches(':')) }
 }
 
+/// The number of lines that a sentence takes in a report of the default width.
+fn height(sentence: &str) -> usize {
+    sentence.chars().count().div_ceil(96)
+}
+
 /// The paragraphs of a liveness proof. `size` is the size of the example instance, unless it was too large to
 /// examine.
 fn liveness_argument(explained: &LivenessExplanation, size: Option<String>) -> Vec<String> {
-    let LivenessExplanation { ending, never, rankings, subtrees, argument, is_whole, .. } = explained;
-    let list = |head: &str, items: &[String]| (!items.is_empty()).then(|| with_list(head, items));
-    let paragraphs = [
-        list("lemmas", never),
-        list("rankings that are sums over several components", rankings),
-        ending.as_ref().map(|ending| format!("finite runs: {ending}")),
-        list("infinite runs: no fair run violates the property, because in such a run", subtrees),
-    ];
-    let mut remarks = paragraphs.into_iter().flatten().collect_vec();
+    let LivenessExplanation { ending, lemmas, argument, is_whole, .. } = explained;
+    let mut remarks = Vec::from_iter(ending.as_ref().map(|ending| format!("finite runs: {ending}")));
+    let short = lemmas.iter().filter(|lemma| height(lemma) == 1).take(MAX_LEMMAS).cloned().collect_vec();
+    let more =
+        (short.len() < lemmas.len()).then(|| format!("{} in the certificate", plural(lemmas.len(), "lemma")));
+    remarks.extend((!lemmas.is_empty()).then(|| with_list("lemmas", short.iter().chain(&more))));
     let Some(size) = size else {
         remarks.push("note: the instance is too large to show the argument; select a smaller one".to_owned());
         return remarks;
     };
-    let sentences = argument
-        .iter()
-        .map(|sentence| "- ".repeat(sentence.depth.saturating_sub(1)) + &sentence.text)
-        .collect_vec();
-    remarks.extend(list(&format!("for example, in an instance with {size}"), &sentences));
-    if !is_whole {
+    let room = MAX_LINES - remarks.iter().flat_map(|remark| remark.lines()).map(height).sum::<usize>() - 2;
+    // The first assumption is typical of the others.
+    let first = 1 + argument.iter().skip(1).take_while(|sentence| sentence.depth > 0).count();
+    let line = |sentence: &live::Sentence| "- ".repeat(sentence.depth.saturating_sub(1)) + &sentence.text;
+    let mut sentences = argument.iter().take(first).map(line).collect_vec();
+    let is_long = |sentences: &[String], room| {
+        sentences.len() > 2 && sentences.iter().map(|own| height(own)).sum::<usize>() > room
+    };
+    let is_cut = is_long(&sentences, room);
+    while is_cut && is_long(&sentences, room - 1) {
+        sentences.remove(sentences.len() - 2);
+    }
+    if is_cut {
+        sentences.insert(sentences.len() - 1, "…".to_owned());
+    }
+    remarks.push(with_list(&format!("infinite runs, for example with {size}"), &sentences));
+    if !is_whole || first < argument.len() || is_cut {
         remarks.push("note: some cases are omitted here; the certificate covers them".to_owned());
     }
     remarks

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use itertools::Itertools;
-use paramcheck_certificate::data::live::{LivenessCertificate, RANK};
+use paramcheck_certificate::data::live::LivenessCertificate;
+use paramcheck_certificate::data::{Certificate, LemmaProof};
 use paramcheck_interface::{
     Bug, CheckResult, CheckedBy, Detail, Extent, Fairness as Level, Proof, Property, Reason, Scope, Settings,
 };
@@ -53,12 +53,7 @@ pub(super) fn to_result(
                     "the property may also hold {under}; a brief proof attempt was inconclusive"
                 ));
             }
-            let LivenessCertificate { never_proof, ending, sets, configurations, .. } = &*proved.certificate;
-            result.details.push(certificate_size(
-                never_proof.iter().chain(ending),
-                configurations.len(),
-                sets.len(),
-            ));
+            result.details.push(size(&proved.certificate));
             result
         }
         Status::Violated(violated) => {
@@ -68,10 +63,12 @@ pub(super) fn to_result(
             let mut result = new(instance::extent(system, tree), &granted, trace.into());
             result.remarks.push(instance::starvation(live, net, &violated.lasso));
             let cause = recorder.unfair_cause(live, &violated.lasso);
-            // `--fairness` does not affect `unfair` steps, so "fairness does not help" would mislead.
+            let excuses = recorder.excuses(live, &violated.lasso);
+            // `--fairness` affects neither `unfair` steps nor `each`, so "fairness does not help" would mislead.
+            let is_complete = cause.is_none() && !excuses.iter().any(|excuse| excuse.ends_with("`each`"));
             let more = violated.more.as_ref();
-            let more = more.filter(|more| cause.is_none() || !matches!(more, MoreFairness::DoesNotHelp(_)));
-            result.remarks.extend(cause);
+            let more = more.filter(|more| is_complete || !matches!(more, MoreFairness::DoesNotHelp(_)));
+            result.remarks.extend(cause.into_iter().chain(excuses));
             result.remarks.extend(more.map(|more| more_fairness(system, more)));
             result
         }
@@ -86,7 +83,7 @@ pub(super) fn to_result(
     };
     let is_verbose = matches!(verdict.status, Status::Violated(_));
     result.details.extend(weaker_levels(system, verdict).map(|detail| Detail { is_verbose, ..detail }));
-    // The scope states only the strongest fairness, which the model may assume for just some transitions.
+    // The scope states only the strongest fairness, which the model may assume for just some actions.
     if !live.form.is_possibility() && granted != granted.throughout(strongest(&granted)) {
         let is_verbose = matches!(verdict.status, Status::Proved(_));
         result
@@ -97,20 +94,37 @@ pub(super) fn to_result(
     Ok(result)
 }
 
+/// Returns the proofs of the safety properties that a certificate relies on.
+fn safety_proofs(certificate: &LivenessCertificate) -> impl Iterator<Item = &LemmaProof> {
+    certificate.lemmas.iter().map(|lemma| &lemma.proof).chain(&certificate.ending)
+}
+
+fn by_sets(proof: &LemmaProof) -> Option<&Certificate> {
+    if let LemmaProof::Sets(own) = proof { Some(own) } else { None }
+}
+
+/// Describes the size of a certificate.
+pub(super) fn size(certificate: &LivenessCertificate) -> Detail {
+    certificate_size(
+        safety_proofs(certificate).filter_map(by_sets),
+        certificate.configurations.len(),
+        certificate.sets.len(),
+    )
+}
+
 /// Describes the method of a proof, omitting the reasoning that all liveness proofs share.
 pub(super) fn proof(certificate: &LivenessCertificate) -> Proof {
-    let safety = || certificate.never_proof.iter().chain(&certificate.ending);
-    let sets = safety()
+    let sets = safety_proofs(certificate)
+        .filter_map(by_sets)
         .flat_map(|certificate| certificate.proofs())
         .flat_map(|proof| &proof.sets)
         .map(|set| set.kind.as_str());
     let names: BTreeSet<&str> = sets.chain(certificate.sets.iter().map(|set| set.kind.as_str())).collect();
     let kinds = InvariantChoice::only(names.iter().filter_map(|name| name.parse().ok())).kinds();
-    let has_clauses = safety().any(|certificate| !certificate.lemmas.is_empty());
+    let has_clauses =
+        safety_proofs(certificate).any(|proof| by_sets(proof).is_none_or(|own| !own.lemmas.is_empty()));
     let invariants = kind_names(&kinds, has_clauses);
-    let ranking = names.contains(RANK).then(|| "ranking".to_owned());
-    let method = ranking.into_iter().chain(invariants_phrase(&invariants)).reduce(|a, b| format!("{a}, {b}"));
-    let method = method.unwrap_or_else(|| "cycle analysis".to_owned());
+    let method = invariants_phrase(&invariants).unwrap_or_else(|| "cycle analysis".to_owned());
     Proof { method, invariants, checked_by: CheckedBy::Certificate }
 }
 
@@ -150,7 +164,7 @@ fn more_fairness(system: &System, more: &MoreFairness) -> String {
     }
 }
 
-/// Describes a potential counterexample: long-run behavior that no invariant or ranking excludes.
+/// Describes a potential counterexample: long-run behavior that no invariant excludes.
 fn limit(system: &System, limit: &Limit, is_spurious: bool) -> Detail {
     let net = unfold(system, &limit.tree);
     let starving = limit.waiting.map(|id| &net.components()[id].name);
@@ -160,8 +174,7 @@ fn limit(system: &System, limit: &Limit, is_spurious: bool) -> Detail {
         0 => format!("the run ends in {state}"),
         _ => format!("from {state}, these steps repeat forever, in some order:"),
     });
-    let steps =
-        limit.recurring.iter().map(|&id| words::moves(system, &net, &net.transitions()[id])).collect_vec();
+    let steps = &limit.recurring;
     lines.extend(steps.iter().take(MAX_RECURRING).map(|step| format!("  {step}")));
     if steps.len() > MAX_RECURRING {
         lines.push(format!("  and {} more", steps.len() - MAX_RECURRING));

@@ -170,8 +170,16 @@ impl Core {
         Ok(match kind {
             Kind::Error | Kind::Invariant => lower::lower_error(system, &self.parse_error(text, kind)?)
                 .map(|(error, warnings)| (Goal::Error(error), warnings)),
-            Kind::Liveness => lower::lower_live(system, &well_formed(parser::parse_live_definition(text))?)
-                .map(|(live, warnings)| (Goal::Liveness(live), warnings)),
+            Kind::Liveness => match well_formed(parser::parse_live_definition(text))? {
+                Item::Liveness(live) => {
+                    lower::lower_live(system, &live).map(|(live, warnings)| (Goal::Liveness(live), warnings))
+                }
+                other => {
+                    let message = "in a model without variables, a property with conditions must be declared in the file";
+                    let error = Diagnostic::new(&UNSUPPORTED, message, other.span(), "");
+                    Err(vec![error.help("add it to the model, or use states, as in `waits ~> holds`")])
+                }
+            },
             Kind::Ltl => lower::lower_property(system, &well_formed(parser::parse_property(text))?)
                 .map(|(ltl, warnings)| (Goal::Ltl(ltl), warnings)),
         })

@@ -10,6 +10,7 @@ mod emit;
 mod explore;
 mod foreign;
 mod induction;
+mod liveness;
 mod pictures;
 mod product;
 mod programs;
@@ -33,10 +34,10 @@ use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::structure::Signature;
 use paramcheck_picture::TooLarge;
 use paramcheck_protocol::instance::{Instance, NotBuilt, signature};
-use paramcheck_protocol::lower::{FAULT, lower, lower_ltl, lower_safety};
+use paramcheck_protocol::lower::{FAULT, lower, lower_ltl, lower_response, lower_safety};
 use paramcheck_protocol::model::{Expr, ExprKind, Protocol, Safety, SafetyKind};
 use paramcheck_protocol::semantics::Interpreter;
-use paramcheck_protocol::temporal::Ltl;
+use paramcheck_protocol::temporal::{Ltl, Response};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::NO_INSTANCE;
 use paramcheck_text::index::Idx;
@@ -118,6 +119,10 @@ impl ProtocolModel {
             let (property, goal) = liveness_property(live.clone());
             model.add(Property { span: Some(span), ..property }, goal);
         }
+        for response in &protocol.responses {
+            let (property, goal) = response_property(response.clone());
+            model.add(property, goal);
+        }
         (Some(model), lowered.diagnostics)
     }
 
@@ -144,11 +149,14 @@ impl ProtocolModel {
         match kind {
             Kind::Error => safety(SafetyKind::Error),
             Kind::Invariant => safety(SafetyKind::Invariant),
-            Kind::Liveness => {
-                let lowered =
-                    lower_live(&self.core.system, &well_formed(parser::parse_live_definition(text))?);
-                Ok(lowered.map(|(live, warnings)| (liveness_property(live), warnings)))
-            }
+            Kind::Liveness => Ok(match well_formed(parser::parse_live_definition(text))? {
+                Item::Liveness(live) => lower_live(&self.core.system, &live)
+                    .map(|(live, warnings)| (liveness_property(live), warnings)),
+                Item::Response(own) => lower_response(&self.protocol, &own)
+                    .map(|own| (response_property(own), Vec::new()))
+                    .map_err(|error| vec![error]),
+                _ => unreachable!("the item is a liveness property"),
+            }),
             Kind::Ltl => {
                 let lowered = lower_ltl(&self.protocol, &well_formed(parser::parse_property(text))?);
                 Ok(lowered.map(|ltl| (ltl_property(ltl), Vec::new())).map_err(|error| vec![error]))
@@ -161,6 +169,7 @@ impl ProtocolModel {
         let conditions = self.goals.iter().flat_map(|goal| match goal {
             Goal::Safety(Violation::Condition(error)) => vec![error],
             Goal::Temporal(Temporal::Ltl(ltl)) => ltl.conditions(),
+            Goal::Temporal(Temporal::Response(own)) => vec![&own.from, &own.to],
             Goal::Safety(Violation::Fault) | Goal::Temporal(Temporal::Liveness(_)) => Vec::new(),
         });
         signature(&self.protocol, conditions)
@@ -209,6 +218,11 @@ fn liveness_property(live: NamedLiveness) -> (Property, Goal) {
         Property::new(&live.name, Kind::Liveness, &live.text, Inclusion::Default),
         Goal::Temporal(Temporal::Liveness(live)),
     )
+}
+
+fn response_property(response: Response) -> (Property, Goal) {
+    let property = Property::new(&response.name, Kind::Liveness, &response.text, Inclusion::Default);
+    (Property { span: response.span, ..property }, Goal::Temporal(Temporal::Response(Box::new(response))))
 }
 
 fn ltl_property(ltl: Ltl) -> (Property, Goal) {

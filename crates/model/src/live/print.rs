@@ -2,6 +2,7 @@
 
 use itertools::Itertools;
 
+use super::fairness::{Declared, Grouping, Subject};
 use super::{Fairness, Strength};
 use crate::component::{TransitionId, TypeId};
 pub use crate::syntax::ast::live::declaration;
@@ -11,14 +12,12 @@ use crate::system::System;
 /// is empty if only progress is assumed. For assumptions that came from a source text, parsing the result
 /// gives the same assumptions.
 pub fn fairness(system: &System, fairness: &Fairness) -> String {
+    let all = items(system, fairness);
     let line = |strength: Strength| {
-        let parts = fairness.named.iter().filter(|(_, other)| **other == strength);
-        let mut items = parts.map(|(&part, _)| item(system, fairness, part)).unique().collect_vec();
-        if fairness.otherwise == strength {
-            items.push("*".to_owned());
-        }
-        let is_default = strength == Strength::Progress && fairness.otherwise == strength;
-        (!items.is_empty() && !is_default).then(|| format!("{} {};", declaration(strength), items.join(", ")))
+        let own = all.iter().zip(fairness.strengths()).filter(|(_, other)| *other == strength);
+        let text = own.map(|(item, _)| item).unique().join(", ");
+        let is_default = strength == Strength::Progress && fairness.otherwise.strength == strength;
+        (!text.is_empty() && !is_default).then(|| format!("{} {text};", declaration(strength)))
     };
     [Strength::Strong, Strength::Weak, Strength::Progress, Strength::Unfair]
         .into_iter()
@@ -26,26 +25,58 @@ pub fn fairness(system: &System, fairness: &Fairness) -> String {
         .join(" ")
 }
 
-/// Returns the most general item that covers this transition and covers only transitions of the same
-/// strength.
-fn item(system: &System, fairness: &Fairness, (component, id): (TypeId, TransitionId)) -> String {
-    let own = &system.types[component];
-    let transition = &own.transitions[id];
-    let is_alike_in = |other: TypeId| {
-        let mut same = system.types[other]
-            .transitions
-            .enumerate()
-            .filter(|(_, candidate)| candidate.port == transition.port);
-        same.all(|(candidate, _)| {
-            fairness.named.get(&(other, candidate)) == fairness.named.get(&(component, id))
-        })
-    };
-    match transition.port {
-        Some(port) if system.types.indices().all(is_alike_in) => system.ports[port].clone(),
-        Some(port) => format!("{}.{}", own.name, system.ports[port]),
-        None if is_alike_in(component) => format!("{} ->", own.name),
-        None => {
-            format!("{} -> {}", system.state_name(component, transition.from), own.states[transition.to].name)
+/// Returns a name for a transition that no other one has, such as `Node.idle -take-> busy`.
+pub fn transition(system: &System, (component, id): (TypeId, TransitionId)) -> String {
+    let (own, transition) = (&system.types[component], &system.types[component].transitions[id]);
+    let port = transition.port.map(|port| format!("-{}", system.ports[port])).unwrap_or_default();
+    format!("{} {port}-> {}", system.state_name(component, transition.from), own.states[transition.to].name)
+}
+
+/// Returns an item of a declaration for each of the [strengths](Fairness::strengths).
+pub fn items(system: &System, fairness: &Fairness) -> Vec<String> {
+    let groupings = fairness.named.values().map(|declared| declared.grouping).collect_vec();
+    let names = fairness
+        .named
+        .iter()
+        .map(|(subject, declared)| name(system, fairness, *subject, *declared))
+        .collect_vec();
+    let item = |(name, grouping): (&str, Grouping)| match grouping {
+        Grouping::Unchanged => name.to_owned(),
+        Grouping::Each => format!("each {name}"),
+        Grouping::Union(_) => {
+            groupings.iter().positions(|own| *own == grouping).map(|at| &names[at]).unique().join(" | ")
         }
+    };
+    let named = names.iter().map(String::as_str).zip(groupings.iter().copied());
+    named.chain([("*", fairness.otherwise.grouping)]).map(item).collect()
+}
+
+/// Returns the most general name that covers `subject`, and only subjects with the same declaration.
+fn name(system: &System, fairness: &Fairness, subject: Subject, declared: Declared) -> String {
+    let is_alike = |other| fairness.named.get(&other) == Some(&declared);
+    match subject {
+        Subject::Port(component, port) => {
+            let mut owners =
+                system.types.enumerate().filter(|(_, own)| own.transitions_on(port).next().is_some());
+            match owners.all(|(other, _)| is_alike(Subject::Port(other, port))) {
+                true => system.ports[port].clone(),
+                false => format!("{}.{}", system.types[component].name, system.ports[port]),
+            }
+        }
+        Subject::Internal(component, id) => {
+            let own = &system.types[component];
+            let mut all = own.internal_transitions().map(|(other, _)| fairness.written(component, other));
+            if !matches!(declared.grouping, Grouping::Union(_))
+                && all.all(|other| is_alike(Subject::Internal(component, other)))
+            {
+                return format!("{} ->", own.name);
+            }
+            format!(
+                "{} -> {}",
+                system.state_name(component, own.transitions[id].from),
+                own.states[own.transitions[id].to].name
+            )
+        }
+        Subject::Action(position) => format!("action {}", position + 1),
     }
 }

@@ -1,12 +1,15 @@
 //! Lowers component types: their states, initial and final states, transitions and ports.
 
+use std::collections::BTreeMap;
 use std::collections::hash_map::Entry;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::draft::predicates_by_name;
 use super::names::{Report, defined_twice, with_help};
-use crate::component::{ComponentType, PortId, State, StateId, Transition, Transitions, TypeId};
+use crate::component::{
+    ComponentType, PortId, State, StateId, Transition, TransitionId, Transitions, TypeId,
+};
 use crate::rule::PredicateId;
 use crate::syntax::ast::{self, ComponentItem, StateSet};
 use crate::system::System;
@@ -42,6 +45,8 @@ pub(super) struct Components<'a> {
     pub(crate) created: FxHashSet<TypeId>,
     /// The predicates by name. Error conditions use predicates as sets of components.
     pub(crate) predicate_named: FxHashMap<&'a str, PredicateId>,
+    /// For each transition of a statement with several sources, the first one of that statement.
+    pub(crate) statements: BTreeMap<(TypeId, TransitionId), TransitionId>,
     /// The number of transitions added so far beyond one per statement.
     abbreviated: usize,
 }
@@ -218,13 +223,14 @@ impl<'a> Components<'a> {
             }
             return;
         }
-        let mut repeated = None;
+        let (mut repeated, mut first) = (None, None);
         for transition in transitions {
             match spans.entry((transition.from, transition.port, transition.to)) {
-                Entry::Occupied(first) => repeated = repeated.or(Some((transition.from, *first.get()))),
+                Entry::Occupied(known) => repeated = repeated.or(Some((transition.from, *known.get()))),
                 Entry::Vacant(place) => {
                     place.insert(span);
-                    self.types[id].transitions.push(transition);
+                    let own = self.types[id].transitions.push(transition);
+                    self.statements.extend((!is_single).then(|| ((id, own), *first.get_or_insert(own))));
                 }
             }
         }

@@ -89,13 +89,16 @@ fn named(
     let [from, to] = [&definition.from, &definition.to].map(|side| places(components, side, report));
     let (from, to) = (from?, to?);
     let types: BTreeSet<TypeId> = to.iter().map(|&(component, _)| component).collect();
-    if let Some(&(unserved, _)) = from.iter().find(|(component, _)| !types.contains(component)) {
+    if let Some(&(unserved, _)) = from.iter().find(|(component, _)| !types.contains(component))
+        && definition.form == Form::Response
+    {
         report.add(never_served(&components.types[unserved].name, definition));
         return None;
     }
     let form = match definition.form {
         Form::Terminates => Liveness::Terminates,
         Form::Response => Liveness::Response { from, to },
+        Form::ResponseBySome => Liveness::ResponseBySome { from, to },
         Form::AlwaysEach => {
             Liveness::Response { from: types.into_iter().flat_map(|id| all_of(components, id)).collect(), to }
         }
@@ -157,7 +160,7 @@ fn warn_of(
     entered: &FxHashSet<(TypeId, StateId)>,
     report: &mut Report,
 ) {
-    let Liveness::Response { from, to } = live else { return };
+    let (Liveness::Response { from, to } | Liveness::ResponseBySome { from, to }) = live else { return };
     let name = &definition.name.text;
     let help = "the property holds regardless of how the system behaves";
     if from.iter().all(|place| to.binary_search(place).is_ok()) {

@@ -44,6 +44,7 @@ pub fn is_protocol(model: &Model, constants: &Constants) -> bool {
             as_error(item, constants).is_none_or(|error| has_closure(&error.body))
         }
         Item::Error(error) => has_closure(&error.body),
+        Item::Response(_) => true,
         _ => false,
     })
 }

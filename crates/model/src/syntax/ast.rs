@@ -38,6 +38,8 @@ pub enum Item {
     Critical(Critical),
     /// `live NAME = …;`
     Liveness(live::LivenessDefinition),
+    /// `live NAME = CONDITION ~> CONDITION;`
+    Response(live::ResponseDefinition),
     /// `fair weak p;`, `fair strong p;`, `unfair p;`
     Fairness(live::FairnessDeclaration),
     /// `system P;`
@@ -70,6 +72,7 @@ impl Item {
             | Item::Error(ErrorDefinition { span, .. })
             | Item::Critical(Critical { span, .. })
             | Item::Liveness(live::LivenessDefinition { span, .. })
+            | Item::Response(live::ResponseDefinition { span, .. })
             | Item::Fairness(live::FairnessDeclaration { span, .. })
             | Item::System(SystemDeclaration { span, .. })
             | Item::Shape(data::Shape { span, .. })

@@ -18,7 +18,6 @@
 use nom::Parser;
 
 use crate::syntax::ast::data::{Safety, SafetyKind};
-use crate::syntax::ast::live::LivenessDefinition;
 use crate::syntax::ast::property::PropertyDefinition;
 use crate::syntax::ast::{ErrorDefinition, Model};
 use crate::syntax::foreign;
@@ -101,7 +100,7 @@ pub fn exceeds_counts(text: &str) -> bool {
 /// Parses a liveness property that is given separately from a model, such as `NAME = waits ~> holds`. The
 /// leading `live` and the trailing `;` are optional. The property is returned whenever it could be parsed,
 /// even if there are diagnostics.
-pub fn parse_live_definition(text: &str) -> (Option<LivenessDefinition>, Vec<Diagnostic>) {
+pub fn parse_live_definition(text: &str) -> (Option<crate::syntax::ast::Item>, Vec<Diagnostic>) {
     reading::single(Rewriting, text, live::single_definition)
 }
 

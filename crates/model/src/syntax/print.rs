@@ -14,7 +14,7 @@
 use itertools::Itertools;
 
 use crate::syntax::ast::data::{Expression, Variables};
-use crate::syntax::ast::live::LivenessDefinition;
+use crate::syntax::ast::live::{LivenessDefinition, ResponseDefinition};
 use crate::syntax::ast::{Component, ComponentItem, ErrorExpression, Guard, Item, Model, Transition};
 use crate::syntax::parser::parse;
 use paramcheck_text::diagnostic::Diagnostic;
@@ -58,6 +58,11 @@ pub fn expression(expression: &ErrorExpression) -> String {
 /// Prints the part of a liveness property after the `=`, on one line.
 pub(crate) fn live(definition: &LivenessDefinition) -> String {
     itertools::join(pieces::live(definition).pieces().map(|piece| &piece.text), " ")
+}
+
+/// Prints the part of a property with conditions after the `=`, on one line.
+pub fn response(definition: &ResponseDefinition) -> String {
+    flattened(&Printer::new(Source::default(), 0).leads_to(definition))
 }
 
 /// Formats a model canonically. Every comment is kept exactly once and in order, and the style of line
@@ -104,7 +109,7 @@ fn section(item: &Item) -> u8 {
         Item::Rule(_) => 2,
         Item::Error(_) | Item::Critical(_) | Item::Safety(_) => 3,
         Item::System(_) => 4,
-        Item::Liveness(_) | Item::Fairness(_) => 5,
+        Item::Liveness(_) | Item::Response(_) | Item::Fairness(_) => 5,
         Item::Constant(_) | Item::Type(_) => 6,
         Item::Variables(_) | Item::Initial(_) => 7,
         Item::Definition(_) => 8,
@@ -123,6 +128,7 @@ fn item(item: &Item, source: Source<'_>) -> Doc {
         Item::Error(error) => arranged(pieces::error(error)),
         Item::Critical(critical) => arranged(pieces::critical(critical)),
         Item::Liveness(live) => arranged(pieces::live(live)),
+        Item::Response(response) => printer.response(response),
         Item::Fairness(fairness) => arranged(pieces::fairness(fairness)),
         Item::System(system) => arranged(pieces::system(system)),
         Item::Shape(shape) => arranged(pieces::shape(shape)),

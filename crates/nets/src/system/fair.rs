@@ -6,11 +6,12 @@
 //! [`check()`] replays a lasso by the reference semantics, and shares nothing with the search.
 
 mod check;
+mod excuse;
 
 use crate::instance::net::{ComponentId, Net};
 use crate::system::petri::{MarkingLayout, NetSystem};
 use crate::system::runs::{
-    FIRES, Labels, MAX_OBLIGATIONS, MAX_STEPS, Obligation, ObligationAtoms, Runs, Strengths, trace_of,
+    Actions, FIRES, Labels, MAX_OBLIGATIONS, MAX_STEPS, Obligation, ObligationAtoms, Runs, trace_of,
 };
 use crate::system::trace::Trace;
 use paramcheck_explore::breadth_first::{Reached, breadth_first};
@@ -24,11 +25,13 @@ use paramcheck_explore::result::{CheckResult, Incomplete, Limits, Order, Run};
 use paramcheck_explore::stored::Stored;
 use paramcheck_explore::system::Packed;
 use paramcheck_model::live::{Fairness, Liveness, Places};
+use paramcheck_model::system::System;
 use paramcheck_temporal::letter::holds;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 pub use self::check::{Rejection, check};
+pub use self::excuse::{Excuses, Idle, excuses};
 
 /// A run that violates a liveness property.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -64,26 +67,28 @@ const STORED_BYTES: usize = 16 << 20;
 /// Decides `live` on the runs of `net` that `fairness` allows, among about `max_states` markings at most. For
 /// several properties of one net, keep a [`StateSpace`].
 pub fn search(
+    system: &System,
     net: &Net,
     live: &Liveness,
     fairness: &Fairness,
     max_states: usize,
     budget: &Budget,
 ) -> Outcome {
-    StateSpace::new(net, max_states).search(live, fairness, budget)
+    StateSpace::new(system, net, max_states).search(live, fairness, budget)
 }
 
 /// The reachable markings of a net, as far as properties have needed them.
 pub struct StateSpace<'a> {
+    model: &'a System,
     net: &'a Net,
     max_states: usize,
     reached: Option<Reached>,
 }
 
 impl<'a> StateSpace<'a> {
-    /// The state space of `net`, of which at most `max_states` markings will be found.
-    pub fn new(net: &'a Net, max_states: usize) -> Self {
-        StateSpace { net, max_states, reached: None }
+    /// The state space of `net`, an instance of `model`, of which at most `max_states` markings will be found.
+    pub fn new(model: &'a System, net: &'a Net, max_states: usize) -> Self {
+        StateSpace { model, net, max_states, reached: None }
     }
 
     /// The number of markings found so far.
@@ -104,7 +109,7 @@ impl<'a> StateSpace<'a> {
     fn deepen(&mut self, live: &Liveness, fairness: &Fairness, budget: &Budget) -> Result<Outcome, Stop> {
         let (net, max_states, layout) = (self.net, self.max_states, Layout::of_net(self.net));
         let system = &NetSystem::new(net, &layout, budget)?.within(MAX_STEPS);
-        let search = Search { system, live, strengths: &Strengths::new(net, fairness), budget };
+        let search = Search { system, live, actions: &Actions::new(self.model, net, fairness), budget };
         let obligations = obligations(net, &layout, live, budget)?;
         let mut horizon = FIRST_HORIZON.min(max_states);
         loop {
@@ -154,15 +159,18 @@ fn obligations(
         states.map(|place| vec![(id.into(), Value::new(place.1.index()))]).collect()
     };
     let cubes = |conditions: Vec<_>| Cubes::of_values(layout, &conditions, budget);
-    let whole = |request, goal: &Places| {
-        let goal = cubes(net.components().indices().flat_map(|id| own(id, goal)).collect())?;
-        Ok(vec![Obligation { component: None, request, goal }])
-    };
+    let some = |goal: &Places| cubes(net.components().indices().flat_map(|id| own(id, goal)).collect());
+    let whole = |request, goal: &Places| Ok(vec![Obligation { component: None, request, goal: some(goal)? }]);
     let each = |request: Option<&Places>, goal: &Places| {
         let concerned = net.components().indices().filter(|&id| !own(id, request.unwrap_or(goal)).is_empty());
         let obligations = concerned.map(|id| {
             let request = request.map(|places| cubes(own(id, places))).transpose()?;
-            Ok(Obligation { component: Some(id), request, goal: cubes(own(id, goal))? })
+            let goal = if matches!(live, Liveness::ResponseBySome { .. }) {
+                some(goal)
+            } else {
+                cubes(own(id, goal))
+            }?;
+            Ok(Obligation { component: Some(id), request, goal })
         });
         obligations.collect()
     };
@@ -171,7 +179,7 @@ fn obligations(
         Liveness::Eventually(goal) | Liveness::PossibleSome(goal) => whole(None, goal),
         // The empty condition holds in every marking.
         Liveness::Recurs(goal) => whole(Some(cubes(vec![Vec::new()])?), goal),
-        Liveness::Response { from, to } => each(Some(from), to),
+        Liveness::Response { from, to } | Liveness::ResponseBySome { from, to } => each(Some(from), to),
         Liveness::PossibleEach(goal) => each(None, goal),
     }
 }
@@ -180,7 +188,7 @@ fn obligations(
 struct Search<'a> {
     system: &'a NetSystem<'a, Packed>,
     live: &'a Liveness,
-    strengths: &'a Strengths<'a>,
+    actions: &'a Actions<'a>,
     budget: &'a Budget,
 }
 
@@ -234,7 +242,7 @@ impl Search<'_> {
         let labels = if self.live.is_possibility() {
             Labels::Possibility(obligations)
         } else {
-            Labels::Response(obligations, self.strengths)
+            Labels::Response(obligations, self.actions)
         };
         Runs { system: self.system, labels, starts: None }
     }

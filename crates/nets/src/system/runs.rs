@@ -1,10 +1,11 @@
 //! The runs of an instance: its net with atoms and units of fairness, for LTL and liveness properties.
 //!
-//! LTL properties are fair to components. Liveness properties are fair to net transitions, and to each choice
-//! of a quantified interaction. No reduction is used, because none of ours preserves fair cycles.
+//! LTL properties are fair to components. Liveness properties are fair to actions. No reduction is used, because
+//! none of ours preserves fair cycles.
 
 use std::ops::ControlFlow;
 
+use crate::instance::action::FairAction;
 use crate::instance::choices::Choices;
 use crate::instance::net::{ComponentId, Net, NetTransition, NetTransitionId};
 use crate::system::atoms::Atoms;
@@ -18,11 +19,13 @@ use paramcheck_explore::pack::{Cubes, Layout};
 use paramcheck_explore::result::{Limits, Report, Run};
 use paramcheck_explore::system::{Action, Expanded, FaultId, Halt, Hints, Packed, State, TransitionSystem};
 use paramcheck_model::live::{self, Fairness};
+use paramcheck_model::system::System;
 use paramcheck_temporal::formula::Atom;
 use paramcheck_temporal::letter::{Letter, set, words};
 use paramcheck_temporal::system::End;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Stop;
+use rustc_hash::FxHashMap;
 
 /// The maximum number of choices of quantified interactions that one marking may enable. All steps of a
 /// marking are stored at once.
@@ -72,25 +75,32 @@ impl Obligation {
     }
 }
 
-/// A fairness, with the strengths of the listed transitions looked up in advance.
-pub(super) struct Strengths<'a> {
+/// The actions of an instance under a fairness assumption. Those of the listed transitions are numbered in advance.
+pub(super) struct Actions<'a> {
+    system: &'a System,
     fairness: &'a Fairness,
-    listed: IndexVec<NetTransitionId, live::Strength>,
+    numbers: FxHashMap<FairAction, usize>,
+    listed: IndexVec<NetTransitionId, Unit>,
 }
 
-impl<'a> Strengths<'a> {
-    pub(super) fn new(net: &Net, fairness: &'a Fairness) -> Self {
-        let listed = net.transitions().iter().map(|step| strength(net, fairness, step)).collect();
-        Strengths { fairness, listed }
+impl<'a> Actions<'a> {
+    pub(super) fn new(system: &'a System, net: &Net, fairness: &'a Fairness) -> Self {
+        let mut numbers = FxHashMap::default();
+        let listed = net.transitions().iter().map(|step| {
+            let (action, next) = (FairAction::of(system, net, fairness, step), numbers.len());
+            Unit::Listed { strength: action.strength, number: *numbers.entry(action).or_insert(next) }
+        });
+        Actions { system, fairness, listed: listed.collect(), numbers }
     }
-}
 
-/// The strength that `fairness` gives to `step`, a transition of `net`.
-pub fn strength(net: &Net, fairness: &Fairness, step: &NetTransition) -> live::Strength {
-    fairness.of(step
-        .moves
-        .iter()
-        .map(|local_move| (net.components()[local_move.component].component_type, local_move.transition)))
+    /// Returns the unit of a choice of a quantified interaction, which a union may share with a listed transition.
+    fn of_choice(&self, net: &Net, step: &NetTransition) -> Unit {
+        let action = FairAction::of(self.system, net, self.fairness, step);
+        match self.numbers.get(&action) {
+            Some(&number) => Unit::Listed { number, strength: action.strength },
+            None => Unit::Quantified(Box::new(action)),
+        }
+    }
 }
 
 /// The atoms and units of a property.
@@ -99,7 +109,7 @@ pub(super) enum Labels<'a> {
     /// An LTL property, and the strength of every component.
     Ltl(&'a Atoms<'a>, Strength),
     /// A liveness property about fair runs.
-    Response(&'a [Obligation], &'a Strengths<'a>),
+    Response(&'a [Obligation], &'a Actions<'a>),
     /// A liveness property of the form `possible`.
     Possibility(&'a [Obligation]),
 }
@@ -118,10 +128,26 @@ pub struct Runs<'a> {
 pub enum Unit {
     /// A component.
     Component(ComponentId),
-    /// A listed transition.
-    Listed(NetTransitionId),
-    /// A choice of a quantified interaction.
-    Choice(Box<NetTransition>),
+    /// An action that includes a listed transition.
+    Listed {
+        /// Its number in the instance.
+        number: usize,
+        /// Its fairness.
+        strength: live::Strength,
+    },
+    /// Any other action.
+    Quantified(Box<FairAction>),
+}
+
+impl Unit {
+    /// The declared fairness of an action.
+    fn declared(&self) -> live::Strength {
+        match self {
+            Unit::Listed { strength, .. } => *strength,
+            Unit::Quantified(action) => action.strength,
+            Unit::Component(_) => unreachable!("only LTL properties are fair to components"),
+        }
+    }
 }
 
 /// Buffers that are reused from one marking to the next.
@@ -172,7 +198,7 @@ impl Labeled for Runs<'_> {
     fn strength(&self, unit: &Unit) -> Strength {
         match self.labels {
             Labels::Ltl(_, strength) => strength,
-            _ => match self.declared_strength(unit) {
+            _ => match unit.declared() {
                 live::Strength::Unfair | live::Strength::Progress => Strength::Unfair,
                 live::Strength::Weak => Strength::Weak,
                 live::Strength::Strong => Strength::Strong,
@@ -213,9 +239,8 @@ impl Labeled for Runs<'_> {
         }
         letter.resize(words(self.atoms().len()), 0);
         let (mut enabled, mut may_end) = (0, matches!(self.labels, Labels::Response(..)));
-        let mut give = |action: usize, step: &NetTransition, unit: Unit, target: Packed| {
+        let mut give = |action: usize, step: &NetTransition, target: Packed| {
             enabled += 1;
-            may_end = may_end && self.declared_strength(&unit) == live::Strength::Unfair;
             letter.fill(0);
             units.clear();
             match self.labels {
@@ -223,7 +248,10 @@ impl Labeled for Runs<'_> {
                     atoms.of_step(step, letter);
                     units.extend(step.moves.iter().map(|local_move| Unit::Component(local_move.component)));
                 }
-                Labels::Response(obligations, _) => {
+                Labels::Response(obligations, actions) => {
+                    let listed = actions.listed.get(NetTransitionId::new(action));
+                    let unit = listed.cloned().unwrap_or_else(|| actions.of_choice(net, step));
+                    may_end &= unit.declared() == live::Strength::Unfair;
                     set(letter, FIRES);
                     for (position, Obligation { goal, request, .. }) in obligations.iter().enumerate() {
                         if goal.any_holds(&target) {
@@ -240,7 +268,7 @@ impl Labeled for Runs<'_> {
         };
         let _ = self.system.listed(from, None, &mut |action, target| {
             let id = NetTransitionId::new(action as usize);
-            give(id.index(), &net.transitions()[id], Unit::Listed(id), target);
+            give(id.index(), &net.transitions()[id], target);
             ControlFlow::Continue(())
         });
         let enabled_choices = net.roles().iter().zip(&*choices).flat_map(|(roles, choices)| {
@@ -251,7 +279,7 @@ impl Labeled for Runs<'_> {
             for local_move in &step.moves {
                 layout.set(&mut target, local_move.component, local_move.to);
             }
-            give(action, &step, Unit::Choice(Box::new(step.clone())), target);
+            give(action, &step, target);
         }
         if may_end && enabled > 0 {
             each(Step { action: IDLE, target: Some(from), atoms: &[], units: &[] });
@@ -268,17 +296,6 @@ impl<'a> Runs<'a> {
     /// The runs of `system` with the `atoms` of an LTL property of its net. Each component has this `strength`.
     pub fn new(system: &'a NetSystem<'a, Packed>, atoms: &'a Atoms<'a>, strength: Strength) -> Self {
         Runs { system, labels: Labels::Ltl(atoms, strength), starts: None }
-    }
-
-    /// The strength of a transition, as a liveness property's fairness declares it.
-    fn declared_strength(&self, unit: &Unit) -> live::Strength {
-        match (self.labels, unit) {
-            (Labels::Response(_, strengths), Unit::Listed(id)) => strengths.listed[*id],
-            (Labels::Response(_, strengths), Unit::Choice(step)) => {
-                strength(self.system.net(), strengths.fairness, step)
-            }
-            _ => unreachable!("only responses are fair to transitions"),
-        }
     }
 }
 

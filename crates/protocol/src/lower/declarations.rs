@@ -46,6 +46,7 @@ pub(super) fn declare(
         initial: Vec::new(),
         properties: Vec::new(),
         fairness: Default::default(),
+        responses: Vec::new(),
         names: Names { constants: constants.clone(), ..Names::default() },
     };
     let mut declarer = Declarer { protocol: &mut protocol, report };
@@ -255,6 +256,11 @@ impl Declarer<'_> {
         }
         let mut spans: FxHashMap<&str, Span> =
             items!(model, Liveness).map(|live| (&*live.name.text, live.name.span)).collect();
+        for response in items!(model, Response) {
+            if let Some(first) = spans.insert(&response.name.text, response.name.span) {
+                self.report.push(defined_twice("property", &response.name, first));
+            }
+        }
         for item in &model.items {
             let (name, condition) = match item {
                 Item::Safety(safety) => (&safety.name, NamedCondition::Expression(safety.clone())),

@@ -1,76 +1,53 @@
-//! Lowers fairness declarations and LTL properties. Both can name an action wherever they can name a port.
-
-use std::collections::BTreeMap;
+//! Lowers fairness declarations and temporal properties. They can name an action wherever they can name a port.
 
 use itertools::Itertools;
-use paramcheck_model::component::{TransitionId, TypeId};
+use paramcheck_model::component::TypeId;
 use paramcheck_model::live::Fairness;
-use paramcheck_model::live::print::declaration;
+use paramcheck_model::live::fairness::Subject;
+use paramcheck_model::lower::fairness::{Declarations, Resolved, unused};
 use paramcheck_model::property::{Component, Owner};
 use paramcheck_model::syntax::ast::Model;
-use paramcheck_model::syntax::ast::live::Transitions;
+use paramcheck_model::syntax::ast::live::{ResponseDefinition, Transitions};
 use paramcheck_model::syntax::ast::property::{self as written, PropertyAtom, PropertyDefinition};
+use paramcheck_model::syntax::print;
 use paramcheck_temporal::formula::Formula;
 use paramcheck_temporal::system::Kind;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::diagnostic::codes::model::{errors, warnings};
+use paramcheck_text::diagnostic::codes::model::errors;
+use paramcheck_text::index::Idx;
 use paramcheck_text::reading::Ident;
 
+use super::did_you_mean;
 use super::expression::{Context, Lowering, Scope};
-use super::{did_you_mean, items};
-use crate::model::{ActionId, Arrow, Protocol, Type};
-use crate::temporal::{Atom, Ltl, Selector};
+use crate::model::{ActionId, Arrow, Expr, ExprKind, Protocol, Type};
+use crate::temporal::{Atom, Ltl, Response, Selector};
 
 /// Combines the fairness declarations of a model whose actions have been lowered.
 pub(super) fn fairness(model: &Model, protocol: &Protocol, report: &mut Vec<Diagnostic>) -> Fairness {
-    // The key `None` represents `*`.
-    let mut declared = BTreeMap::new();
-    for (strength, item) in
-        items!(model, Fairness).flat_map(|own| own.items.iter().map(|item| (own.strength, item)))
-    {
-        let keys = match keys(protocol, item) {
-            Ok(keys) if keys.is_empty() => vec![None],
-            Ok(keys) => keys.into_iter().map(Some).collect(),
-            Err(error) => {
-                report.push(error);
-                continue;
-            }
-        };
-        if let Some(other) = keys
-            .into_iter()
-            .map(|key| *declared.entry(key).or_insert(strength))
-            .find(|other| *other != strength)
-        {
-            let message =
-                format!("`{item}` is declared both `{}` and `{}`", declaration(other), declaration(strength));
-            let error = Diagnostic::new(&errors::FAIRNESS_TWICE, message, item.span(), "");
-            report.push(error.help("an action has only one kind of fairness; only `*` can be overridden"));
-        }
-    }
-    if let (Some(first), []) = (items!(model, Fairness).next(), &protocol.architecture.lives[..]) {
-        let warning = Diagnostic::new(
-            &warnings::FAIRNESS_UNUSED,
-            "fairness is declared, but the model has no liveness property",
-            first.span,
-            "",
-        );
-        report.push(warning.help("add a liveness property, such as `live served = waits ~> holds;`"));
-    }
-    let otherwise = declared.remove(&None).unwrap_or_default();
-    Fairness {
-        named: declared.into_iter().filter_map(|(key, strength)| Some((key?, strength))).collect(),
-        otherwise,
-    }
+    let mut unresolved = Vec::new();
+    let resolve = |item: &Transitions| subjects(protocol, item).map_err(|error| unresolved.push(error)).ok();
+    let declarations = Declarations::new(model, resolve, report);
+    report.extend(
+        unresolved.into_iter().chain(declarations.check(&protocol.architecture)).chain(unused(model)),
+    );
+    declarations.fairness
 }
 
-/// Returns the keys that an item denotes. There are none only for `*`.
-fn keys(protocol: &Protocol, item: &Transitions) -> Lowering<Vec<(TypeId, TransitionId)>> {
+/// Returns the subjects of an item other than `*`.
+fn subjects(protocol: &Protocol, item: &Transitions) -> Lowering<Resolved> {
+    let action = |id: ActionId| {
+        let first = protocol.actions[id].parameters.iter().find_map(|own| own.ty.component());
+        (Subject::Action(id.index()), first)
+    };
+    let port_of = |owner: TypeId, port| {
+        protocol.transitions_on(owner, port).next().map(|_| (Subject::Port(owner, port), Some(owner)))
+    };
     let system = &protocol.architecture;
     let arrows = |owner: Option<TypeId>, test: &dyn Fn(&Arrow) -> bool| {
         let is_named = |arrow: &Arrow| owner.is_none_or(|owner| owner == arrow.owner) && test(arrow);
         let actions =
             protocol.actions.enumerate().filter(|(_, action)| action.arrow.as_ref().is_some_and(is_named));
-        actions.map(|(id, _)| protocol.action_key(id)).collect_vec()
+        actions.map(|(id, _)| action(id)).collect_vec()
     };
     let owner = |name: &Option<Ident>| name.as_ref().map(|name| component_type(protocol, name)).transpose();
     let keys = match item {
@@ -82,15 +59,13 @@ fn keys(protocol: &Protocol, item: &Transitions) -> Lowering<Vec<(TypeId, Transi
         }),
         Transitions::Port(name, port) => {
             match selector(protocol, owner(name)?.map_or(Owner::Any, Owner::Type), port)? {
-                Selector::Port(Owner::Type(owner), port) => Vec::from_iter(protocol.port_key(owner, port)),
+                Selector::Port(Owner::Type(owner), port) => Vec::from_iter(port_of(owner, port)),
                 Selector::Port(_, port) => {
                     // An action may have the name of a port.
-                    let ports = system.types.indices().filter_map(|owner| protocol.port_key(owner, port));
-                    ports
-                        .chain(action_named(protocol, &system.ports[port]).map(|id| protocol.action_key(id)))
-                        .collect()
+                    let ports = system.types.indices().filter_map(|owner| port_of(owner, port));
+                    ports.chain(action_named(protocol, &system.ports[port]).map(action)).collect()
                 }
-                Selector::Action(_, action) => vec![protocol.action_key(action)],
+                Selector::Action(_, id) => vec![action(id)],
                 Selector::Any => unreachable!("a name selects a port or an action"),
             }
         }
@@ -140,6 +115,28 @@ fn selector(protocol: &Protocol, owner: Owner, name: &Ident) -> Lowering<Selecto
         )
         .help(help.unwrap_or_else(|| "use the name of an `action` or of a port".to_owned()))
     })
+}
+
+/// Lowers a liveness property whose sides are conditions.
+///
+/// # Errors
+/// The property is invalid.
+pub fn lower_response(protocol: &Protocol, definition: &ResponseDefinition) -> Result<Response, Diagnostic> {
+    let mut scope = Scope::new(protocol);
+    scope.enter(Context::Property);
+    let bound = definition
+        .binder
+        .iter()
+        .map(|binder| scope.binder(binder, "a quantifier"))
+        .collect::<Lowering<Vec<_>>>()?;
+    let (locals, guards): (Vec<_>, Vec<_>) = bound.into_iter().flatten().unzip();
+    let from = scope.condition(&definition.from)?;
+    let from = guards
+        .into_iter()
+        .flatten()
+        .fold(from, |from, guard| Expr::condition(ExprKind::And(vec![guard, from]), definition.span));
+    let (name, text) = (definition.name.text.clone(), print::response(definition));
+    Ok(Response { name, text, locals, from, to: scope.condition(&definition.to)?, span: None })
 }
 
 /// Lowers an LTL property. Its atoms can be the names of definitions, Boolean variables and properties.

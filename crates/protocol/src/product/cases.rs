@@ -49,6 +49,8 @@ pub(super) struct Anchor {
 /// The requirements of a case other than local states.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Premises {
+    /// The participant of each component parameter, if the splitter keeps them.
+    pub(super) arguments: Vec<usize>,
     /// A link that holds for these participants.
     pub(super) link: Option<(LinkId, Vec<usize>)>,
     pub(super) anchor: Option<Anchor>,
@@ -101,6 +103,8 @@ pub(super) struct Behavior {
 /// The local states that have been found, and the work that has been done.
 pub(super) struct Splitter<'a> {
     pub(super) layout: &'a Layout<'a>,
+    /// Whether cases record their arguments, on which fairness depends.
+    pub(super) keeps_arguments: bool,
     states: IndexVec<TypeId, IndexSet<Valuation, FxBuildHasher>>,
     budget: &'a Budget,
     work: usize,
@@ -110,7 +114,7 @@ impl<'a> Splitter<'a> {
     /// Creates a splitter that knows the initial states.
     pub(super) fn new(layout: &'a Layout<'a>, budget: &'a Budget) -> Result<Self, NoProduct> {
         let states = layout.cells.iter().map(|_| IndexSet::default()).collect();
-        let mut splitter = Splitter { layout, states, budget, work: 0 };
+        let mut splitter = Splitter { layout, keeps_arguments: false, states, budget, work: 0 };
         for rule in layout.protocol.architecture.rules.iter() {
             for atom in rule.instance_atoms() {
                 splitter.intern(atom.component, layout.initial_of(rule, atom)?)?;

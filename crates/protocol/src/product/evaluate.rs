@@ -557,12 +557,23 @@ impl<'r, 'a> Run<'r, 'a> {
         self.take_ports(&[(port, who)])
     }
 
-    /// Takes a step of `action`.
-    pub(super) fn action(&mut self, action: &Action) -> Running<()> {
-        for parameter in &action.parameters {
+    /// Chooses a value for each parameter.
+    pub(super) fn choose_arguments(&mut self, parameters: &[Local]) -> Running<()> {
+        for parameter in parameters {
             let value = self.choose_value(&parameter.ty)?;
             self.locals.insert(parameter.id, value);
+            if self.splitter.keeps_arguments && parameter.ty.component().is_some() {
+                self.premises.arguments.push(
+                    usize::try_from(value).map_err(|_| Exit::Unsupported("has an optional parameter"))?,
+                );
+            }
         }
+        Ok(())
+    }
+
+    /// Takes a step of `action`.
+    pub(super) fn action(&mut self, action: &Action) -> Running<()> {
+        self.choose_arguments(&action.parameters)?;
         let arguments = self.locals.clone();
         let ports =
             action.ports.iter().map(|(port, parameter)| (*port, arguments[parameter] as usize)).collect_vec();

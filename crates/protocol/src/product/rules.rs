@@ -8,6 +8,7 @@ use indexmap::IndexMap;
 use itertools::Itertools;
 use paramcheck_model::component::{ComponentType, PortId, State, StateId, Transition, Transitions, TypeId};
 use paramcheck_model::error::structure::Relation as TreeRelation;
+use paramcheck_model::live::fairness::{self, Subject};
 use paramcheck_model::live::{Fairness, Places};
 use paramcheck_model::quantified_interaction::{MAX_QUANTIFIED, Quantified, Quantifier, Region, Side};
 use paramcheck_model::rule::{
@@ -23,6 +24,7 @@ use super::NoProduct;
 use super::cases::{Behavior, Case, Moves, Party, Splitter};
 use super::evaluate::SHARED;
 use super::layout::STARTED;
+use crate::model::ActionId;
 
 /// The maximum number of combinations of transitions in all interactions together.
 const MAX_COMBINATIONS: usize = 200_000;
@@ -34,19 +36,33 @@ pub(super) struct Site {
     pub(super) variables: Vec<(usize, VariableId)>,
 }
 
+/// The cases that make up some actions in the sense of fairness: those of a union, or those of one `action` in which
+/// the same parameters are equal.
+#[derive(Clone, Debug)]
+pub(super) struct Origin {
+    /// The declarations that the cases come from; none for the start step.
+    pub(super) actions: Vec<ActionId>,
+    /// Whether all cases for one choice of the parameters lie at the same node.
+    pub(super) is_whole: bool,
+    /// The number of parameters that distinguish the actions. They are the first participants.
+    parameters: usize,
+}
+
 /// A product under construction.
 pub(super) struct Builder<'a> {
     pub(super) splitter: Splitter<'a>,
     pub(super) system: System,
     /// Whether no error condition has been over-approximated.
     pub(super) is_exact: bool,
+    /// The origins of the cases, if the splitter keeps their arguments.
+    pub(super) origins: Vec<Origin>,
     /// The ports that have been added, by their type and moves.
     ports: IndexMap<(TypeId, Moves), PortId, FxBuildHasher>,
     combinations: usize,
 }
 
 /// Returns the variable of the hidden component, which is the same in every rule.
-fn hidden() -> VariableId {
+pub(super) fn hidden() -> VariableId {
     VariableId::new(0)
 }
 
@@ -88,18 +104,74 @@ impl<'a> Builder<'a> {
             types: layout.cells.indices().map(|ty| component_type(&splitter, ty)).collect(),
             ..System::clone(&protocol.architecture)
         };
-        let mut builder =
-            Builder { splitter, system, is_exact: true, ports: IndexMap::default(), combinations: 0 };
+        let mut builder = Builder {
+            splitter,
+            system,
+            is_exact: true,
+            origins: Vec::new(),
+            ports: IndexMap::default(),
+            combinations: 0,
+        };
         behavior.ports.iter().for_each(|own| builder.add_moves(own.ty, own.port, &own.moves));
         protocol.architecture.rules.indices().try_for_each(|rule| builder.adapt_rule(rule, behavior))?;
         builder.add_root(behavior);
-        behavior.start.iter().flatten().try_for_each(|case| builder.add_case("init", case))?;
-        for (action, cases) in protocol.actions.iter().zip(&behavior.actions) {
-            cases.regular.iter().try_for_each(|case| builder.add_case(&action.name, case))?;
+        if builder.splitter.keeps_arguments {
+            builder.add_actions(behavior)?;
+        } else {
+            behavior.start.iter().flatten().try_for_each(|case| builder.add_case("init", case, None))?;
+            for (action, cases) in protocol.actions.iter().zip(&behavior.actions) {
+                cases.regular.iter().try_for_each(|case| builder.add_case(&action.name, case, None))?;
+            }
         }
         let unused = builder.system.types.indices().filter(|ty| builder.system.types[*ty].states.is_empty());
         unused.collect_vec().into_iter().for_each(|ty| _ = builder.unreachable_state(ty));
         Ok(builder)
+    }
+
+    /// Adds all cases, each with its [`Origin`].
+    fn add_actions(&mut self, behavior: &Behavior) -> Result<(), NoProduct> {
+        let protocol = self.splitter.layout.protocol;
+        self.origins.push(Origin { actions: Vec::new(), is_whole: false, parameters: 0 });
+        behavior.start.iter().flatten().try_for_each(|case| self.add_case("init", case, Some(0)))?;
+        let mut groups: IndexMap<_, Vec<_>, FxBuildHasher> = IndexMap::default();
+        for (id, cases) in protocol.actions.indices().zip(&behavior.actions) {
+            let union = protocol.fairness.union_of(Subject::Action(id.index()));
+            for case in &cases.regular {
+                groups.entry(union.ok_or((id, &case.premises.arguments))).or_default().push((id, case));
+            }
+        }
+        for (key, cases) in groups {
+            let parameters = key.map_or_else(|(_, arguments)| arguments.iter().unique().count(), |_| 1);
+            let placed = cases
+                .iter()
+                .map(|(_, case)| (&case.premises.link, self.named_by_rule(case)))
+                .all_equal_value();
+            let is_whole = placed.is_ok_and(|(_, named)| named.iter().all(|who| *who <= parameters));
+            self.origins.push(Origin {
+                actions: cases.iter().map(|(id, _)| *id).dedup().collect(),
+                is_whole,
+                parameters,
+            });
+            for (id, case) in cases {
+                self.add_case(&protocol.actions[id].name, case, Some(self.origins.len() - 1))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the participants, other than the hidden one, that the rules name in the interactions for `case`.
+    fn named_by_rule(&self, case: &Case) -> Vec<usize> {
+        match (&case.premises.link, case.premises.anchor) {
+            (Some((_, arguments)), _) => arguments.clone(),
+            (None, Some(anchor)) => vec![anchor.participant],
+            // An action without parameters stays in one piece.
+            _ if case.named.len() == 1
+                || (self.splitter.keeps_arguments && case.premises.arguments.is_empty()) =>
+            {
+                Vec::new()
+            }
+            _ => vec![1],
+        }
     }
 
     /// Returns a state of `ty` that no component ever has.
@@ -233,14 +305,13 @@ impl<'a> Builder<'a> {
             rule,
             variables: [vec![(SHARED, hidden())], variables].concat(),
         };
-        if case.named.len() == 1 {
+        let Some(&first) = self.named_by_rule(case).first() else {
             return Ok(vec![site(self.system.predicates[self.system.root].rules[0], Vec::new())]);
-        }
+        };
         let mut sites = Vec::new();
         for (id, rule) in protocol.architecture.rules.enumerate() {
             self.splitter.spend(rule.atoms.len() + rule.interactions.len())?;
             let Some((link, arguments)) = &case.premises.link else {
-                let first = case.premises.anchor.map_or(1, |anchor| anchor.participant);
                 let atoms = rule.instance_atoms().filter(|atom| atom.component == case.named[first].ty);
                 sites.extend(atoms.map(|atom| site(id, vec![(first, shifted(atom.variable))])));
                 continue;
@@ -260,8 +331,8 @@ impl<'a> Builder<'a> {
         Ok(sites)
     }
 
-    /// Adds the interactions for a case of the step `name`.
-    fn add_case(&mut self, name: &str, case: &Case) -> Result<(), NoProduct> {
+    /// Adds the interactions for a case of the step `name`, and records their `origin`.
+    fn add_case(&mut self, name: &str, case: &Case, origin: Option<usize>) -> Result<(), NoProduct> {
         let misplaced =
             || NoProduct::Unsupported(format!("the step `{name}` tests a position that is not a region"));
         let shared = &case.named[SHARED];
@@ -280,6 +351,11 @@ impl<'a> Builder<'a> {
                 .iter()
                 .enumerate()
                 .filter(|(who, _)| site.variables.iter().all(|(own, _)| own != who));
+            let record = origin.map(|action| {
+                let parameter = |(who, _)| Some(who).filter(|who| *who <= self.origins[action].parameters);
+                let variables = site.variables.iter().map(|(_, variable)| *variable).collect();
+                fairness::Case { action, variables, parameters: picked.clone().map(parameter).collect() }
+            });
             let picked = picked.map(|(_, party)| (Quantifier::Some, party));
             for (quantifier, party) in picked.chain(case.rest.iter().map(|party| (Quantifier::All, party))) {
                 let region = self.region(case, &site, party).ok_or_else(misplaced)?;
@@ -290,9 +366,15 @@ impl<'a> Builder<'a> {
                 });
             }
             self.splitter.spend(self.system.rules[site.rule].interactions.len())?;
-            if !self.system.rules[site.rule].interactions.iter().contains(&interaction) {
+            let (rule, cases) = (&self.system.rules[site.rule], &self.system.fairness.cases);
+            if !rule
+                .interactions
+                .enumerate()
+                .any(|(id, own)| *own == interaction && cases.get(&(site.rule, id)) == record.as_ref())
+            {
                 self.count_combinations(&interaction)?;
-                self.system.rules[site.rule].interactions.push(interaction);
+                let id = self.system.rules[site.rule].interactions.push(interaction);
+                self.system.fairness.cases.extend(record.map(|record| ((site.rule, id), record)));
             }
         }
         Ok(())

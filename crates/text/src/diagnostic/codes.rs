@@ -142,6 +142,7 @@ pub mod model {
             NEVER_SERVED = Error "E0242" "component type appears only on the left of `~>`";
             BAD_SHAPE = Error "E0243" "invalid shape";
             NOT_CONSTANT = Error "E0244" "value is not a constant";
+            BAD_ACTION = Error "E0245" "`each` or `|` does not apply";
         }
     }
 

@@ -3,7 +3,20 @@
 use paramcheck_interface::Fairness as Level;
 use paramcheck_model::live::{Fairness, Strength};
 
-/// The fairness of each transition, if the model declares `written` and the user asks for `choice`. Transitions that
+/// The maximum number of idle actions that the remarks on a cycle name.
+pub const MAX_EXCUSES: usize = 3;
+
+/// The advice for a cycle that a union of actions would exclude.
+pub const UNITE: &str = "one of these actions is enabled in every state of the cycle; to be fair to them together, join them with `|`";
+
+/// Returns the advice for a cycle that fires the action of `step`, but only with other choices.
+pub fn divide(step: &str) -> String {
+    format!(
+        "the cycle is fair to `{step}` but omits one of its choices; to be fair to each, declare its port with `each`"
+    )
+}
+
+/// The fairness of each action, if the model declares `written` and the user asks for `choice`. Actions that
 /// are declared `unfair` stay so.
 pub fn granted(choice: Option<Level>, written: &Fairness) -> Fairness {
     match choice {
@@ -20,9 +33,9 @@ pub fn below(choice: Option<Level>, written: &Fairness) -> Vec<Fairness> {
     weaker.into_iter().filter(|level| choice.is_none() && level != written).collect()
 }
 
-/// The greatest strength of any transition, and at least progress.
+/// The greatest strength of any action, and at least progress.
 pub fn strongest(fairness: &Fairness) -> Strength {
-    fairness.named.values().chain([&fairness.otherwise]).copied().fold(Strength::Progress, Strength::max)
+    fairness.strengths().fold(Strength::Progress, Strength::max)
 }
 
 /// The fairness level that corresponds to a strength.

@@ -130,7 +130,7 @@ impl<'a> Search<'a> {
             return None;
         }
         let net = try_unfold(self.system, tree, MAX_TRANSITIONS, &self.options.budget).ok()?;
-        let mut space = StateSpace::new(&net, max_states);
+        let mut space = StateSpace::new(self.system, &net, max_states);
         match space.search(&self.live.form, &self.fairness, &self.options.budget) {
             Outcome::Holds => {
                 // Each component may need a separate search.

@@ -10,6 +10,7 @@ use paramcheck_explore::product::Product;
 use paramcheck_explore::result::{CheckResult, Limits, Order};
 use paramcheck_interface::{Bug, Reason, Truth, Unknown};
 use paramcheck_model::live::Strength;
+use paramcheck_nets::instance::net::ComponentId;
 use paramcheck_protocol::instance::{Instance, State};
 use paramcheck_protocol::model::Expr;
 use paramcheck_protocol::semantics::{Interpreter, Step};
@@ -24,6 +25,7 @@ use rustc_hash::FxHashSet;
 
 use super::{Counterexample, incomplete, lift, not_built};
 use crate::Status;
+use crate::live::{MAX_EXCUSES, UNITE, divide};
 
 /// A run that violates a temporal property.
 #[derive(Clone, Debug)]
@@ -173,7 +175,10 @@ fn unfair_cycle(
     enabled: &[Vec<Step>],
     taken: &[Step],
 ) -> Option<String> {
-    let units = |step: &Step| assumption.units(instance, &step.label(instance));
+    // No fairness is owed to a step with a fault.
+    let units = |step: &Step| {
+        step.target.iter().flat_map(|_| assumption.units(instance, &step.label(instance))).collect_vec()
+    };
     let units_of = |step| units(step).into_iter().map(|(unit, _)| unit);
     let by_state: Vec<FxHashSet<_>> =
         enabled.iter().map(|steps| steps.iter().flat_map(units_of).collect()).collect();
@@ -194,6 +199,73 @@ fn unfair_cycle(
     steps
         .find(|(_, step)| units(step).into_iter().any(is_starved))
         .map(|(state, step)| instance.step_name(state, step))
+}
+
+/// Returns sentences that say why the cycle of a counterexample is fair to the actions of the `waiting` component, or
+/// else to all actions, and which finer or coarser actions would exclude it.
+///
+/// # Errors
+/// The interpreter's budget is exhausted.
+pub fn excuses(
+    interpreter: &Interpreter<'_>,
+    lasso: &Lasso,
+    waiting: Option<ComponentId>,
+    assumption: &Assumption,
+) -> Result<Vec<String>, Stop> {
+    let (instance, Lasso { run, loop_from: Some(from) }) = (interpreter.instance, lasso) else {
+        return Ok(Vec::new());
+    };
+    let (states, taken) = (run.states().take(run.steps.len()).skip(*from).collect_vec(), &run.steps[*from..]);
+    let action = |step: &Step| assumption.units(instance, &step.label(instance)).remove(0);
+    let involves = |step: &Step, own| {
+        step.components(instance).contains(&own) || step.moves.iter().any(|(it, _)| it.component == own)
+    };
+    let mut enabled = Vec::new();
+    for state in &states {
+        let steps = interpreter
+            .steps(state, &interpreter.known(state))?
+            .into_iter()
+            .filter(|step| step.target.is_ok());
+        enabled.push(
+            steps
+                .map(|step| (action(&step), step))
+                .filter(|((_, strength), _)| *strength >= Strength::Weak)
+                .collect_vec(),
+        );
+    }
+    let fired: FxHashSet<_> = taken.iter().map(action).collect();
+    let own = || {
+        let all = states
+            .iter()
+            .zip(&enabled)
+            .flat_map(|(state, steps)| steps.iter().map(move |(action, step)| (*state, action, step)));
+        all.filter(|(_, _, step)| waiting.is_none_or(|own| involves(step, own)))
+    };
+    let idle = own()
+        .filter(|(_, action, _)| !fired.contains(action))
+        .unique_by(|(_, action, _)| *action)
+        .collect_vec();
+    let is_enabled = |at: usize, action| enabled[at % states.len()].iter().any(|(own, _)| own == action);
+    let sentences = idle.iter().filter_map(|&(state, action, step)| {
+        let at = (0..states.len()).find(|at| is_enabled(*at, action) && !is_enabled(at + 1, action))?;
+        let [name, blocker] = [instance.step_name(state, step), instance.step_name(states[at], &taken[at])];
+        Some(format!("the cycle is fair: `{name}` is disabled by step {}, `{blocker}`", from + at + 1))
+    });
+    let mut sentences = sentences.take(MAX_EXCUSES).collect_vec();
+    if waiting.is_some()
+        && (0..states.len()).all(|at| idle.iter().any(|(_, action, _)| is_enabled(at, action)))
+    {
+        sentences.push(UNITE.to_owned());
+    }
+    let is_omitted = |(_, action, step): &(_, &_, &Step)| {
+        let is_new = |step: &Step| step.target.as_ref().is_ok_and(|target| !states.contains(&target));
+        fired.contains(action)
+            && !step.moves.is_empty()
+            && taken.iter().all(|own| own.moves != step.moves)
+            && is_new(step)
+    };
+    sentences.extend(own().find(is_omitted).map(|(state, _, step)| divide(&instance.step_name(state, step))));
+    Ok(sentences)
 }
 
 /// Checks that no state in `goal` is reachable from `last`.

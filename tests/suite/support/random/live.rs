@@ -2,6 +2,8 @@
 
 use itertools::Itertools;
 
+use paramcheck_model::component::Transition;
+use paramcheck_model::live::fairness::{Declared, Grouping, Subject};
 use paramcheck_model::live::{Fairness, Liveness, NamedLiveness, Places, Strength};
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
@@ -106,18 +108,67 @@ pub(crate) fn net(seed: u64) -> (String, System) {
     (text, system)
 }
 
-/// A random fairness assumption, and a property of each form.
-pub(crate) fn queries(system: &System, seed: u64) -> (Fairness, Vec<NamedLiveness>) {
+/// A random fairness assumption, which may have `each` and a union.
+fn fairness(system: &System, random: &mut Random) -> Fairness {
     use Strength::{Progress, Strong, Unfair, Weak};
-    let mut random = Random::new(!seed);
-    let mut fairness = Fairness { otherwise: *random.pick(&[Progress, Weak, Strong]), ..Fairness::default() };
+    let mut declared = |strengths: &[Strength], can_divide: bool| {
+        let strength = *random.pick(strengths);
+        let is_divided = can_divide && strength >= Weak && random.chance(25);
+        (
+            Declared { strength, grouping: if is_divided { Grouping::Each } else { Grouping::Unchanged } },
+            random.below(100),
+        )
+    };
+    let (statements, mut united) = (system.fairness.statements.clone(), Vec::new());
+    let mut fairness = Fairness {
+        otherwise: declared(&[Progress, Weak, Strong], true).0,
+        statements,
+        ..Fairness::default()
+    };
     for (id, component) in system.types.enumerate() {
-        for transition in component.transitions.indices() {
-            if random.chance(25) {
-                fairness.named.insert((id, transition), *random.pick(&[Unfair, Weak, Weak, Strong, Strong]));
+        let subject = |(own, transition): (_, &Transition)| {
+            transition.port.map_or_else(
+                || Subject::Internal(id, fairness.written(id, own)),
+                |port| Subject::Port(id, port),
+            )
+        };
+        for subject in component.transitions.enumerate().map(subject).unique().collect_vec() {
+            match declared(&[Unfair, Weak, Weak, Strong, Strong], matches!(subject, Subject::Port(..))) {
+                (own, 0..25) => _ = fairness.named.insert(subject, own),
+                (_, 25..60) => united.push(subject),
+                _ => {}
             }
         }
     }
+    // A member of the union must not share an interaction with another declared port.
+    let is_port = declared(&[Weak], false).1 < 70;
+    united.retain(|subject| matches!(subject, Subject::Port(..)) == is_port);
+    let union = Declared { grouping: Grouping::Union(0), ..declared(&[Weak, Strong], false).0 };
+    for subject in united {
+        let mut extended = fairness.clone();
+        extended.named.insert(subject, union);
+        let is_valid = system.rules.iter().flat_map(|rule| &rule.interactions).all(|interaction| {
+            let ports = interaction
+                .participants
+                .iter()
+                .map(|own| own.0)
+                .chain(interaction.quantified.iter().map(|own| own.port));
+            let declared =
+                ports.flat_map(|port| system.types.indices().map(move |ty| Subject::Port(ty, port)));
+            let declared = declared.filter_map(|subject| extended.named.get(&subject)).collect_vec();
+            declared.len() < 2 || !declared.contains(&&union)
+        });
+        if is_valid {
+            fairness = extended;
+        }
+    }
+    fairness
+}
+
+/// A random fairness assumption, and a property of each form.
+pub(crate) fn queries(system: &System, seed: u64) -> (Fairness, Vec<NamedLiveness>) {
+    let mut random = Random::new(!seed);
+    let fairness = fairness(system, &mut random);
     let all: Places = system
         .types
         .enumerate()
@@ -125,7 +176,7 @@ pub(crate) fn queries(system: &System, seed: u64) -> (Fairness, Vec<NamedLivenes
         .collect();
     let mut place = || vec![*random.pick(&all)];
     let to = place();
-    let from = all
+    let from: Places = all
         .iter()
         .copied()
         .filter(|it| it.0 == to[0].0 && *it != to[0])
@@ -133,11 +184,12 @@ pub(crate) fn queries(system: &System, seed: u64) -> (Fairness, Vec<NamedLivenes
         .collect();
     let forms = [
         Liveness::Terminates,
-        Liveness::Response { from, to },
+        Liveness::Response { from: from.clone(), to },
         Liveness::Recurs(place()),
         Liveness::Eventually(place()),
         Liveness::PossibleSome(place()),
         Liveness::PossibleEach(place()),
+        Liveness::ResponseBySome { from, to: place() },
     ];
     (
         fairness,

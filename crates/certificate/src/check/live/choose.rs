@@ -1,334 +1,346 @@
 //! Enumerates the choices of which steps of a junction fire infinitely often.
 //!
-//! The input is the combined facts of the parts. Each step in turn either fires or does not, which adds
-//! facts. A choice is discarded as soon as its facts are contradictory. The output is the remaining choices,
-//! projected to the junction's result.
+//! The input is the demands on the junction's slots. Each step in turn either fires or does not, which adds facts. A
+//! choice is discarded as soon as some component cannot satisfy its demands, or if it implies another one. The output
+//! is the remaining choices, projected to the junction's result.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::claims::Unions;
-use super::cut::{Context, Junction};
-use super::graph::{Edges, only, states_in};
-use super::outline::{Motion, Outline, Slot, Tuple};
-use super::query::{Bound, Query, hold};
-use super::steps::{self, Step};
-use crate::check::rejection::Rejection;
-use crate::data::live::Precision;
-use paramcheck_model::component::{StateId, TypeId};
-use paramcheck_model::live::Strength;
+use itertools::Itertools;
+use paramcheck_model::component::TypeId;
+use paramcheck_model::live::fairness::Action;
+use paramcheck_model::live::{Fairness, print};
+use paramcheck_text::limits::Stop;
 
-/// The lookahead for `possible` properties: the number of consecutive steps taken from the marking of a
-/// limit.
+use super::cut::{Adds, Context, Junction, Unit};
+use super::demands::Slot;
+use super::laws::{Deriver, Law, Laws, Who};
+use super::outline::{Outline, Store, creator};
+use super::query::{Feature, Query, Set, hold, malformed};
+use crate::check::rejection::Rejection;
+
+/// The lookahead for `possible` properties: the number of consecutive steps taken from the witness.
 const MAX_AHEAD: usize = 3;
 
-/// The fixed cost of a choice, in comparisons. Its size is charged in addition.
+/// The maximum number of actions of one group of interactions.
+const MAX_ACTIONS: usize = 100_000;
+
+/// The fixed cost of a choice, in comparisons.
 const WORK_PER_CHOICE: usize = 32;
 
-/// Places by slots; ascending.
-type Places = Vec<(usize, TypeId, StateId)>;
+/// An outline, and whether a step of the current action fires.
+type Choice = (Outline, bool);
 
-/// An outline, and one representative of each effect on rankings among the steps that fire.
-pub(super) type Choice = (Outline, BTreeSet<usize>);
-
-/// A step, over the slots of the junction.
-struct Placed {
-    before: Places,
-    after: Places,
-    /// The slots that change state, each with its edge.
-    edges: Vec<(usize, Edges)>,
-    strength: Strength,
-    priority: usize,
-    /// Whether the step consumes or produces places that are never marked together.
-    is_dead: bool,
-    /// The first step with the same effect on all rankings, or `None` if this step changes no ranking.
-    effect: Option<usize>,
+/// The laws of a junction for one assignment of types to its slots.
+pub(super) struct Chooser {
+    laws: Vec<Laws>,
+    /// Before each step, and at the end: for each slot, the transitions that later steps or a context may allow.
+    to_come: Vec<Vec<u32>>,
+    /// For each slot, the atom that creates its component.
+    pub(super) creators: Vec<Option<usize>>,
 }
 
-impl Placed {
-    /// The places of moving components that the step consumes and produces, or `None` if it cannot fire in
-    /// the limit.
-    fn firing(&self, outline: &Outline) -> Option<[Tuple; 2]> {
-        if self.is_dead {
-            None
-        } else {
-            Some([moving(outline, &self.before)?, moving(outline, &self.after)?])
+/// Returns the actions of a junction, after checking that none is assumed to be fairer than it is.
+fn actions(query: &Query<'_>, junction: &Junction<'_>, types: &[TypeId]) -> Result<Vec<Action>, Rejection> {
+    let under = |fairness: &Fairness| match junction.adds {
+        Adds::Leaf(atom) => Some(atom.map_or_else(Vec::new, |own| {
+            fairness.internal_actions(query.system, own.variable, own.component)
+        })),
+        Adds::Units(ref units) => {
+            let groups = units
+                .iter()
+                .filter_map(|unit| if let Unit::Interactions(group) = unit { Some(group) } else { None });
+            let each = groups.map(|group| {
+                fairness.actions(
+                    query.system,
+                    (junction.rule, group),
+                    &|own| types[junction.slot(own)],
+                    MAX_ACTIONS,
+                )
+            });
+            each.collect::<Option<Vec<_>>>().map(|all| all.concat())
+        }
+    };
+    let (assumed, granted) = under(&query.fairness).zip(under(&query.granted)).ok_or(Stop::Work)?;
+    match assumed.iter().zip(granted).find(|(own, other)| own.strength > other.strength) {
+        None => Ok(assumed),
+        Some((own, _)) => {
+            let (word, rule) = (print::declaration(own.strength), &query.system.rules[junction.rule].label);
+            Err(malformed(
+                "fairness",
+                format!("it assumes `{word}` for an action of rule {rule}, which is more than is granted"),
+            ))
         }
     }
 }
 
-/// Restricts `places` to the moving components. Returns `None` unless all types match and the other
-/// components stay in the given places. In the limit, the tuple is marked exactly when all of `places` are.
-fn moving(outline: &Outline, places: &Places) -> Option<Tuple> {
-    let fits = |&(at, component, state): &(usize, TypeId, StateId)| {
-        let slot = &outline.slots[at];
-        slot.component == component && (slot.is_moving() || slot.motion == Motion::Stays(state))
-    };
-    let tuple =
-        places.iter().filter(|place| outline.slots[place.0].is_moving()).map(|place| (place.0, place.2));
-    places.iter().all(fits).then(|| tuple.collect())
-}
-
-/// The data shared by all choices at one junction.
-pub(super) struct Chooser<'a> {
-    query: &'a Query<'a>,
-    steps: Vec<Placed>,
-    /// The internal transitions of the participants, to look ahead.
-    internal: Vec<Placed>,
-    never: Vec<Places>,
-    /// For each slot and possible type, the edges along which a context of the result may move the component.
-    outside: Vec<BTreeMap<TypeId, Edges>>,
-    /// The slots of the result, and whether each is closed.
-    kept: Vec<(usize, bool)>,
-    keeps_tuples: bool,
-}
-
-impl<'a> Chooser<'a> {
-    /// `contexts` are those of the result.
+impl Chooser {
+    /// `contexts` are those of the junction's result.
     pub(super) fn new(
-        query: &'a Query<'a>,
+        query: &Query<'_>,
+        store: &mut Store,
         junction: &Junction<'_>,
-        steps: &[Step],
-        unions: &Unions<'_>,
+        types: &[TypeId],
         contexts: &[Context],
     ) -> Result<Self, Rejection> {
-        let (system, rule) = (query.system, &query.system.rules[junction.rule]);
-        query.spend(query.never.len())?;
-        let never = query.never.iter().filter(|excluded| {
-            excluded.rule == junction.rule
-                && excluded.places.iter().all(|place| junction.variables.contains(&place.0))
-        });
-        let types = junction.variables.iter().map(|variable| &rule.variables[*variable].types);
-        let mut chooser = Chooser {
-            query,
-            steps: Vec::new(),
-            internal: Vec::new(),
-            never: never.map(|excluded| by_slots(junction, &excluded.places)).collect(),
-            outside: types.map(|types| types.iter().map(|component| (*component, 0)).collect()).collect(),
-            kept: junction
-                .slots(&junction.result)
-                .into_iter()
-                .zip(contexts.iter().map(Context::is_closed))
-                .collect(),
-            keeps_tuples: query.precision == Precision::Tuples,
-        };
-        for ((slot, _), context) in chooser.kept.iter().zip(contexts) {
-            for (component, edges) in &mut chooser.outside[*slot] {
-                let open = system.types[*component]
-                    .transitions
-                    .iter()
-                    .filter(|transition| context.may_fire(transition));
-                *edges |= open.fold(0, |all, one| all | query.graphs[*component].edge(one.from, one.to));
+        let slots = junction.variables.iter().copied().zip(types.iter().copied()).collect_vec();
+        let mut deriver = Deriver { query, store, rule: junction.rule, slots: &slots };
+        let mut laws: Vec<Laws> =
+            actions(query, junction, types)?.iter().map(|action| deriver.action(action)).try_collect()?;
+        for unit in junction.units() {
+            if let Unit::Exclusion(exclusion, first) = unit {
+                laws.push(Laws {
+                    steps: Vec::new(),
+                    cases: [deriver.exclusion(exclusion, *first), Law::And(Vec::new())],
+                });
             }
         }
-        let mut first = BTreeMap::new();
-        for (at, step) in steps.iter().enumerate() {
-            let signs = unions.signs(at);
-            let effect = signs.iter().any(|sign| *sign != 0).then(|| *first.entry(signs).or_insert(at));
-            chooser.steps.push(Placed { effect, ..chooser.place(junction, step)? });
-        }
-        let named = junction
-            .interactions()
+        let offered = query
+            .features
             .iter()
-            .flat_map(|interaction| &interaction.participants)
-            .map(|participant| participant.1);
-        for variable in named.collect::<BTreeSet<_>>() {
-            for step in rule.variables[variable]
-                .types
+            .filter_map(|own| if let Feature::Need(moves) = own { Some(moves.ones()) } else { None });
+        let mut allowed = vec![query.moves(offered.flatten()); types.len()];
+        for (slot, context) in junction.slots(&junction.result).into_iter().zip(contexts) {
+            let open = query.system.types[types[slot]]
+                .transitions
+                .enumerate()
+                .filter(|(_, own)| context.may_fire(own));
+            allowed[slot].extend(open.map(|(id, _)| query.number((types[slot], id))));
+        }
+        let mut intern = |allowed: &[Set]| {
+            let slots = allowed
                 .iter()
-                .flat_map(|component_type| steps::internal(system, variable, *component_type))
-            {
-                chooser.internal.push(chooser.place(junction, &step)?);
-            }
-        }
-        Ok(chooser)
-    }
-
-    fn place(&self, junction: &Junction<'_>, step: &Step) -> Result<Placed, Rejection> {
-        let Query { graphs, fairness, preferred, .. } = self.query;
-        self.query.spend(self.never.len() + preferred.len())?;
-        let taken = step.before();
-        let (before, after) = (by_slots(junction, &taken), by_slots(junction, &step.after()));
-        let is_never = |places: &Places| {
-            self.never.iter().any(|excluded| excluded.iter().all(|place| places.contains(place)))
+                .zip(types)
+                .map(|(own, ty)| Slot { allowed: own.clone(), ..Slot::free(query, *ty) });
+            slots.map(|slot| store.slots.intern(query, slot)).collect_vec()
         };
-        let changes = step.0.iter().filter(|local_move| local_move.from != local_move.to);
-        let position = preferred
+        let mut to_come = vec![intern(&allowed)];
+        for (parties, _) in laws.iter().flat_map(|own| &own.steps).rev() {
+            for party in parties {
+                if let Who::Named(slot) = party.who {
+                    allowed[slot].union_with(&party.moves);
+                }
+            }
+            to_come.push(intern(&allowed));
+            hold(to_come.len(), types.len())?;
+        }
+        to_come.reverse();
+        let creators = junction
+            .variables
             .iter()
-            .position(|preference| preference.rule == junction.rule && preference.places == taken);
-        Ok(Placed {
-            edges: changes
-                .map(|local_move| {
-                    (
-                        junction.slot(local_move.variable),
-                        graphs[local_move.component].edge(local_move.from, local_move.to),
-                    )
-                })
-                .collect(),
-            strength: step.strength(fairness),
-            priority: position.map_or(1, |position| position + 2),
-            is_dead: is_never(&before) || is_never(&after),
-            effect: None,
-            before,
-            after,
-        })
+            .map(|own| creator(query, &query.system.rules[junction.rule], *own))
+            .collect();
+        Ok(Chooser { laws, to_come, creators })
     }
 
-    /// Returns all choices, given the combined facts of the parts.
-    pub(super) fn choices(&self, mut outline: Outline) -> Result<BTreeSet<Choice>, Rejection> {
-        self.query.spend(WORK_PER_CHOICE + outline.size() + self.steps.len() + self.never.len())?;
-        let outside = outline
+    /// Whether the components of the slots `kept` can satisfy their demands in some context.
+    pub(super) fn is_feasible(
+        &self,
+        query: &Query<'_>,
+        store: &mut Store,
+        kept: &[usize],
+        outline: &Outline,
+    ) -> Result<bool, Rejection> {
+        let outside = &self.to_come[self.to_come.len() - 1];
+        let each = outline
             .slots
             .iter()
-            .zip(&self.outside)
-            .map(|(slot, by_type)| by_type.get(&slot.component).copied());
-        // A borrowing predicate may have assumed a type that this rule never passes.
-        let Some(mut edges) = outside.collect::<Option<Vec<Edges>>>() else { return Ok(BTreeSet::new()) };
-        let Some(open) = self.open_steps(&mut outline) else { return Ok(BTreeSet::new()) };
-        let Some(forced) = self.look_ahead(&mut outline)? else { return Ok(BTreeSet::new()) };
-        // Per open step, last first: the edges that later steps or the context may still add.
-        let mut to_come = Vec::new();
-        for (at, _) in open.iter().rev() {
-            to_come.push(edges.clone());
-            for (slot, edge) in &self.steps[*at].edges {
-                edges[*slot] |= edge;
-            }
-        }
-        if !self.is_possible(&outline, 0..edges.len(), &edges) {
-            return Ok(BTreeSet::new());
-        }
-        let mut choices = BTreeSet::from([(outline, BTreeSet::new())]);
-        for ((at, firing), edges) in open.iter().zip(to_come.iter().rev()) {
-            let step = &self.steps[*at];
-            let is_possible =
-                |outline: &Outline| self.is_possible(outline, firing[0].iter().map(|place| place.0), edges);
-            for (mut outline, fired) in std::mem::take(&mut choices) {
-                self.query.spend(WORK_PER_CHOICE + outline.size())?;
-                hold(choices.len(), outline.size())?;
-                let with = self.fire(outline.clone(), step, firing);
-                if is_possible(&with) {
-                    choices.insert((with, fired.iter().copied().chain(step.effect).collect()));
-                }
-                if !forced.contains(at) && self.omit(&mut outline, step, &firing[0]) && is_possible(&outline)
-                {
-                    choices.insert((outline, fired));
-                }
-            }
-        }
-        Ok(choices.into_iter().map(|(outline, fired)| (outline.restricted(&self.kept), fired)).collect())
+            .zip(kept)
+            .map(|(own, slot)| store.slots.is_feasible(query, *own, outside[*slot]));
+        each.process_results(|mut all| all.all(|is_feasible| is_feasible))
     }
 
-    /// Returns the steps that may fire, and adds the facts that hold for every choice. Returns `None` on a
-    /// contradiction.
-    fn open_steps(&self, outline: &mut Outline) -> Option<Vec<(usize, [Tuple; 2])>> {
-        let mut open = Vec::new();
-        for places in &self.never {
-            if moving(outline, places).is_some_and(|tuple| !outline.owe(&tuple, self.keeps_tuples)) {
-                return None;
-            }
-        }
-        for (at, step) in self.steps.iter().enumerate() {
-            let Some(before) = moving(outline, &step.before) else { continue };
-            if let Some(firing) = step.firing(outline) {
-                open.push((at, firing));
-            } else if !self.omit(outline, step, &before) {
-                return None;
-            }
-        }
-        Some(open)
-    }
-
-    /// Records that the step fires infinitely often.
-    fn fire(&self, mut outline: Outline, step: &Placed, [before, after]: &[Tuple; 2]) -> Outline {
-        outline.see(before, self.keeps_tuples);
-        outline.see(after, self.keeps_tuples);
-        for (slot, edge) in &step.edges {
-            outline.slots[*slot].touched |= edge;
-        }
-        let is_disabled = before
-            .iter()
-            .any(|(slot, state)| outline.slots[*slot].marked().is_some_and(|marked| marked != *state));
-        outline.activity = outline.activity.max(2 * step.priority + usize::from(!is_disabled));
-        outline
-    }
-
-    /// Records that the step, which is enabled whenever `before` is marked, fires only finitely often.
-    /// Returns `false` if that violates fairness.
-    fn omit(&self, outline: &mut Outline, step: &Placed, before: &Tuple) -> bool {
-        match step.strength {
-            Strength::Strong => outline.owe(before, self.keeps_tuples),
-            Strength::Weak => !before.is_empty(),
-            Strength::Progress | Strength::Unfair => true,
-        }
-    }
-
-    /// Whether no owed tuple is seen, and each moving component in `slots` can complete a cycle given the
-    /// edges `to_come`.
-    fn is_possible(
+    /// Returns all choices for an outline that has only slots.
+    pub(super) fn choices(
         &self,
-        outline: &Outline,
-        mut slots: impl Iterator<Item = usize>,
-        to_come: &[Edges],
-    ) -> bool {
-        let can_go_round = |at: usize| {
-            let Slot { component, visited, avoided, touched, .. } = outline.slots[at];
-            self.query.graphs[component].has_tour(touched | to_come[at], visited, avoided)
+        query: &Query<'_>,
+        store: &mut Store,
+        junction: &Junction<'_>,
+        mut outline: Outline,
+    ) -> Result<Vec<Outline>, Rejection> {
+        let kept = junction.slots(&junction.result);
+        let forced = if query.looks_ahead() {
+            self.look_ahead(query, store, &kept, &mut outline)?
+        } else {
+            BTreeSet::new()
         };
-        slots.all(|at| !outline.slots[at].is_moving() || can_go_round(at)) && !outline.has_clash()
+        let mut position = 0;
+        let mut choices = weakest(query, store, vec![(outline, false)], &self.to_come[0])?;
+        for Laws { steps, cases } in &self.laws {
+            for (_, law) in steps {
+                let mut next = if forced.contains(&position) { Vec::new() } else { choices.clone() };
+                next.extend(
+                    satisfying(query, store, law, choices.into_iter().map(|own| own.0).collect())?
+                        .into_iter()
+                        .map(|own| (own, true)),
+                );
+                position += 1;
+                choices = weakest(query, store, next, &self.to_come[position])?;
+            }
+            let mut next = Vec::new();
+            for (outline, is_busy) in choices {
+                next.extend(
+                    satisfying(query, store, &cases[usize::from(is_busy)], vec![outline])?
+                        .into_iter()
+                        .map(|own| (own, false)),
+                );
+            }
+            choices = weakest(query, store, next, &self.to_come[position])?;
+        }
+        let mut projected = Vec::new();
+        for (outline, _) in choices {
+            let forgotten = (0..outline.slots.len()).filter(|slot| !kept.contains(slot)).collect_vec();
+            let profiles: Vec<_> = forgotten
+                .iter()
+                .map(|slot| store.slots.profiles(query, outline.slots[*slot]))
+                .try_collect()?;
+            for chosen in profiles.iter().map(|own| own.iter()).multi_cartesian_product() {
+                let group = |(slot, bits): (&usize, &u128)| {
+                    Some((self.creators[*slot]?, Some(junction.variables[*slot]), [*bits, 0]))
+                };
+                let groups = forgotten
+                    .iter()
+                    .zip(chosen)
+                    .filter_map(group)
+                    .filter(|_| !query.features.is_empty())
+                    .collect();
+                projected.push((
+                    Outline {
+                        slots: kept.iter().map(|slot| outline.slots[*slot]).collect(),
+                        groups,
+                        ..outline.clone()
+                    },
+                    false,
+                ));
+                hold(projected.len(), forgotten.len())?;
+            }
+        }
+        Ok(weakest(query, store, projected, &[])?.into_iter().map(|own| own.0).collect())
     }
 
-    /// For `possible` properties, every step that can fire after the marking fires infinitely often. Returns
-    /// the steps found by lookahead, or `None` if one of them cannot fire in the limit.
-    fn look_ahead(&self, outline: &mut Outline) -> Result<Option<BTreeSet<usize>>, Rejection> {
-        let mut forced = BTreeSet::new();
-        if !self.query.form.is_possibility() {
-            return Ok(Some(forced));
+    /// For `possible` properties, every marking that is reachable from the witness recurs, and every step that it
+    /// enables fires infinitely often. Returns the positions of such steps, and demands the states that they lead to.
+    fn look_ahead(
+        &self,
+        query: &Query<'_>,
+        store: &mut Store,
+        kept: &[usize],
+        outline: &mut Outline,
+    ) -> Result<BTreeSet<usize>, Rejection> {
+        let slots = outline.slots.iter().map(|own| store.slots.get(*own).clone()).collect_vec();
+        let Some(start) =
+            slots.iter().map(|own| own.witness.ones().exactly_one().ok()).collect::<Option<Vec<_>>>()
+        else {
+            return Ok(BTreeSet::new());
+        };
+        let steps =
+            self.laws.iter().flat_map(|own| &own.steps).enumerate().filter_map(|(position, (parties, _))| {
+                let each = parties.iter().map(|own| {
+                    if let Who::Named(slot) = own.who {
+                        Some((slot, query.ends[own.moves.minimum()?]))
+                    } else {
+                        None
+                    }
+                });
+                Some((Some(position), each.collect::<Option<Vec<_>>>()?))
+            });
+        let mut steps = steps.collect_vec();
+        for slot in steps.iter().flat_map(|(_, moves)| moves).map(|own| own.0).collect::<BTreeSet<_>>() {
+            let internal = query.system.types[slots[slot].component].internal_transitions();
+            steps.extend(
+                internal.map(|(id, _)| {
+                    (None, vec![(slot, query.ends[query.number((slots[slot].component, id))])])
+                }),
+            );
         }
-        let start: Vec<_> = outline.slots.iter().map(Slot::marked).collect();
-        let mut newest = vec![start.clone()];
-        for (at, slot) in outline.slots.iter().enumerate() {
-            newest.extend(states_in(slot.ahead).map(|state| changed(&start, &[(at, slot.component, state)])));
-        }
-        let mut reached: BTreeSet<_> = newest.iter().cloned().collect();
+        let changed = |marking: &[usize], moves: &[(usize, [usize; 2])]| {
+            (0..marking.len())
+                .map(|slot| moves.iter().find(|own| own.0 == slot).map_or(marking[slot], |own| own.1[1]))
+                .collect_vec()
+        };
+        let ahead = slots
+            .iter()
+            .enumerate()
+            .flat_map(|(slot, own)| own.ahead.ones().map(move |place| (slot, [place; 2])));
+        let mut newest = ahead.map(|own| changed(&start, &[own])).chain([start.clone()]).collect_vec();
+        let (mut reached, mut forced) = (BTreeSet::from_iter(newest.clone()), BTreeSet::new());
         for _ in 0..MAX_AHEAD {
             for marking in std::mem::take(&mut newest) {
-                self.query.spend(self.steps.len() + self.internal.len())?;
-                hold(reached.len(), start.len())?;
-                for (at, step) in self.steps.iter().chain(&self.internal).enumerate() {
-                    if step.before.iter().any(|place| {
-                        (outline.slots[place.0].component, marking[place.0]) != (place.1, Some(place.2))
-                    }) {
-                        continue;
-                    }
-                    if forced.insert(at) {
-                        let Some([_, after]) = step.firing(outline) else { return Ok(None) };
-                        outline.see(&after, self.keeps_tuples);
-                    }
-                    newest.extend(
-                        Some(changed(&marking, &step.after))
-                            .filter(|successor| reached.insert(successor.clone())),
-                    );
+                query.spend(steps.len()).and(hold(reached.len(), start.len()))?;
+                for (position, moves) in steps
+                    .iter()
+                    .filter(|(_, moves)| moves.iter().all(|(slot, ends)| marking[*slot] == ends[0]))
+                {
+                    forced.extend(position);
+                    newest.extend(Some(changed(&marking, moves)).filter(|next| reached.insert(next.clone())));
                 }
             }
         }
         for marking in reached {
-            let mut differing =
-                self.kept.iter().filter(|(at, is_closed)| !is_closed && marking[*at] != start[*at]);
-            if let (Some(&(at, _)), None) = (differing.next(), differing.next()) {
-                outline.slots[at].ahead |= marking[at].map_or(0, only);
+            let is_moved = |slot: &usize| marking[*slot] != start[*slot];
+            for slot in (0..start.len()).filter(is_moved) {
+                let is_alone = kept.iter().copied().filter(is_moved).eq([slot]);
+                let (meets, ahead) =
+                    ([query.places([marking[slot]])].into(), query.places(is_alone.then_some(marking[slot])));
+                let demands = store
+                    .slots
+                    .intern(query, Slot { meets, ahead, ..Slot::free(query, slots[slot].component) });
+                outline.slots[slot] = store.slots.and(query, outline.slots[slot], demands);
             }
         }
-        Ok(Some(forced))
+        Ok(forced)
     }
 }
 
-fn by_slots(junction: &Junction<'_>, places: &[Bound]) -> Places {
-    places.iter().map(|&(variable, component, state)| (junction.slot(variable), component, state)).collect()
+/// Returns the outlines that result from `outlines` by the ways in which `law` can hold.
+fn satisfying(
+    query: &Query<'_>,
+    store: &mut Store,
+    law: &Law,
+    mut outlines: Vec<Outline>,
+) -> Result<Vec<Outline>, Rejection> {
+    query.spend(outlines.len()).and(hold(outlines.len(), 8))?;
+    match law {
+        Law::And(parts) => {
+            return parts
+                .iter()
+                .try_fold(outlines, |outlines, part| satisfying(query, store, part, outlines));
+        }
+        Law::Or(parts) => {
+            return parts
+                .iter()
+                .map(|part| satisfying(query, store, part, outlines.clone()))
+                .flatten_ok()
+                .collect();
+        }
+        Law::Demands(slot, demands) => outlines
+            .iter_mut()
+            .for_each(|own| own.slots[*slot] = store.slots.and(query, own.slots[*slot], *demands)),
+        Law::Facts(facts) => outlines.iter_mut().for_each(|own| own.add(facts)),
+    }
+    Ok(outlines)
 }
 
-fn changed(marking: &[Option<StateId>], places: &[(usize, TypeId, StateId)]) -> Vec<Option<StateId>> {
-    let mut marking = marking.to_vec();
-    for &(slot, _, state) in places {
-        marking[slot] = Some(state);
+/// Keeps the choices that imply no other one, and whose slots are feasible with the transitions `to_come`.
+fn weakest(
+    query: &Query<'_>,
+    store: &mut Store,
+    choices: Vec<Choice>,
+    to_come: &[u32],
+) -> Result<Vec<Choice>, Rejection> {
+    let mut kept: BTreeMap<_, Vec<Choice>> = BTreeMap::new();
+    for choice in choices {
+        let mut each =
+            choice.0.slots.iter().zip(to_come).map(|(own, more)| store.slots.is_feasible(query, *own, *more));
+        if each.find(|is_feasible| *is_feasible != Ok(true)).transpose()?.is_some() {
+            continue;
+        }
+        let alike = kept.entry((choice.1, store.slots.kin(&choice.0.slots))).or_default();
+        query.spend(WORK_PER_CHOICE + alike.len())?;
+        if !alike.iter().any(|known| store.implies(query, &choice.0, &known.0)) {
+            alike.retain(|known| !store.implies(query, &known.0, &choice.0));
+            alike.push(choice);
+        }
     }
-    marking
+    Ok(kept.into_values().flatten().collect())
 }

@@ -1,88 +1,63 @@
-//! Invariants and rankings, both called *sets*. Computes which sets of a junction's parts combine into a
-//! listed set of its result, and which claims follow.
-//!
-//! Every step must preserve an invariant. No step that fires infinitely often may increase a ranking.
+//! The invariants that judge the witness, called *sets*. Computes which sets of a junction's parts combine into a listed
+//! set of its result, and which claims follow. Every transition must preserve a set.
 
 use std::collections::BTreeSet;
 
-use super::cut::{Context, Junction};
-use super::outline::Slot;
+use itertools::Itertools;
+use paramcheck_model::component::{PortId, StateId, TypeId};
+use paramcheck_model::rule::VariableId;
+
+use super::cut::{Adds, Junction, Unit};
 use super::query::{Query, hold};
-use super::steps::Step;
 use crate::check::base::{Interner, Part};
 use crate::check::kind::Kind;
 use crate::check::rejection::Rejection;
-use paramcheck_model::component::StateId;
-use paramcheck_model::system::System;
 
-/// The projection of an invariant or a ranking to a symbol.
+/// The projection of an invariant to a symbol.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(super) struct Set {
-    /// None for a ranking.
-    pub(super) kind: Option<Kind>,
-    /// The part at each slot. For an invariant, none is missing.
-    pub(super) slots: Vec<Option<Part>>,
+    pub(super) kind: Kind,
+    /// The part at each slot.
+    pub(super) slots: Vec<Part>,
     pub(super) initial: i64,
 }
 
 /// The sets of one symbol.
 pub(super) type Sets = Interner<Set>;
 
-/// At each symbol, the number of the ranking that shows no weights.
-pub(super) const BLANK: u32 = 0;
-
-impl Set {
-    /// Removes from a ranking the weights that no port of these contexts changes. Leaves an invariant
-    /// unchanged.
-    pub(super) fn shown(mut self, system: &System, contexts: &[Context]) -> Set {
-        for (slot, context) in self.slots.iter_mut().zip(contexts).filter(|_| self.kind.is_none()) {
-            slot.take_if(|part| {
-                let transitions = system.types[part.component].transitions.iter();
-                let mut open = transitions
-                    .filter(|transition| transition.port.is_some() && context.may_fire(transition));
-                open.all(|transition| part.weight(transition.from) == part.weight(transition.to))
-            });
-        }
-        self
-    }
-
-    /// Whether a claim about it implies those with smaller values.
-    fn is_lower_bound(&self) -> bool {
-        self.kind.is_none_or(Kind::is_lower_bound)
-    }
-}
-
-/// Sets of one symbol, ascending, with values: the marked count of an invariant; for a ranking, 1 if it
-/// decreases and 0 otherwise.
+/// Sets of one symbol, ascending, each with its marked count.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(super) struct Claims(Vec<(u32, i64)>);
 
 impl Claims {
-    /// Keeps the useful claims, and only the best of each lower bound. Adds the trivial claim that the blank
-    /// ranking does not increase.
+    /// Keeps the useful claims, and only the best of each lower bound.
     pub(super) fn new(sets: &Sets, mut all: Vec<(u32, i64)>) -> Claims {
-        all.push((BLANK, 0));
         all.retain_mut(|(set, value)| {
             let Set { kind, initial, .. } = sets.get(*set);
-            if let Some(Kind::Linear(bound)) = kind {
+            if let Kind::Linear(bound) = kind {
                 *value = (*value).min(*bound);
             }
-            kind.is_none_or(|kind| kind.is_marked(*value) && kind.is_useful(*initial, *value))
+            kind.is_marked(*value) && kind.is_useful(*initial, *value)
         });
         all.sort_unstable_by_key(|&(set, value)| (set, -value));
-        all.dedup_by(|next, kept| next == kept || (next.0 == kept.0 && sets.get(kept.0).is_lower_bound()));
+        all.dedup_by(|next, kept| {
+            next == kept || (next.0 == kept.0 && sets.get(kept.0).kind.is_lower_bound())
+        });
         Claims(all)
     }
 
-    /// The claims of a bare component with the initial state `start`. A borrowed component has no `start`,
-    /// because it is counted where it is created.
-    pub(super) fn of_component(sets: &Sets, slot: &Slot, start: Option<StateId>) -> Claims {
-        let value = |set: &Set| {
-            let Some(kind) = set.kind else { return Some(0) };
-            let part = set.slots[0].as_ref().filter(|part| part.component == slot.component)?;
-            let state = slot.marked()?;
-            let (initial, now) = start.map_or((0, 0), |start| (part.weight(start), part.weight(state)));
-            (kind.initial_of(initial) == set.initial).then(|| kind.marked_of(initial, now))
+    /// The claims of a bare component, given its initial state and, if that is known, its state in the witness. A
+    /// borrowed component has no `states`, because it is counted where it is created.
+    pub(super) fn of_component(
+        sets: &Sets,
+        component: TypeId,
+        states: Option<(StateId, Option<StateId>)>,
+    ) -> Claims {
+        let value = |Set { kind, slots, initial }: &Set| {
+            let part = slots.first().filter(|part| part.component == component)?;
+            let (first, now) = states
+                .map_or(Some((0, 0)), |(start, state)| Some((part.weight(start), part.weight(state?))))?;
+            (kind.initial_of(first) == *initial).then(|| kind.marked_of(first, now))
         };
         Claims::new(sets, (0..).zip(sets.iter()).filter_map(|(id, set)| Some((id, value(set)?))).collect())
     }
@@ -98,46 +73,23 @@ impl Claims {
 
     pub(super) fn implies(&self, weaker: &Claims, sets: &Sets) -> bool {
         weaker.0.iter().all(|&(set, value)| {
-            self.values(set).any(|own| own == value || (own > value && sets.get(set).is_lower_bound()))
+            self.values(set).any(|own| own == value || (own > value && sets.get(set).kind.is_lower_bound()))
         })
     }
 
-    /// Whether a ranking decreases that no context can increase.
-    pub(super) fn falls_forever(&self) -> bool {
-        self.values(BLANK).any(|value| value == 1)
-    }
-
-    /// At the root: whether an invariant excludes the marking.
+    /// At the root: whether an invariant excludes the witness.
     pub(super) fn refutes(&self, sets: &Sets) -> bool {
-        let mut all = self.0.iter().map(|&(set, value)| (sets.get(set), value));
-        all.any(|(set, value)| set.kind.is_some_and(|kind| kind.refutes(set.initial, value)))
+        self.0.iter().any(|&(set, value)| sets.get(set).kind.refutes(sets.get(set).initial, value))
     }
 }
 
-/// Sets of the parts that combine into a listed set.
-struct Union {
-    /// The set of the second part, if there is one.
-    right: u32,
-    result: u32,
-    /// For a ranking, the sign of each step's change.
-    signs: Vec<i8>,
-}
+/// For each set of the first part of a junction: the sets of the second part, if there is one, that combine with it into
+/// a listed set, each with that set.
+pub(super) struct Unions(Vec<Vec<(u32, u32)>>);
 
-/// The unions of one junction, by the set of the first part.
-pub(super) struct Unions<'a> {
-    by_left: Vec<Vec<Union>>,
-    results: &'a Sets,
-}
-
-impl<'a> Unions<'a> {
-    /// `sets` are those of all symbols, `contexts` those of the result.
-    pub(super) fn of(
-        query: &Query<'_>,
-        junction: &Junction<'_>,
-        steps: &[Step],
-        sets: &'a [Sets],
-        contexts: &[Context],
-    ) -> Result<Self, Rejection> {
+impl Unions {
+    /// `sets` are those of all symbols.
+    pub(super) fn of(query: &Query<'_>, junction: &Junction<'_>, sets: &[Sets]) -> Result<Self, Rejection> {
         let (results, shared) = (&sets[junction.result.symbol], junction.shared());
         let rights: Vec<_> =
             junction.parts.get(1).map_or(vec![None], |part| sets[part.symbol].iter().map(Some).collect());
@@ -150,87 +102,85 @@ impl<'a> Unions<'a> {
             };
             let mut unions = Vec::new();
             for (right, other) in (0..).zip(&rights).filter(|(_, other)| other.is_none_or(agrees)) {
-                query.spend(steps.len() + junction.variables.len())?;
-                if let Some((set, signs)) = unite(junction, steps, left, *other)
-                    && let Some(result) = results.find(&set.shown(query.system, contexts))
-                {
-                    count += 1 + signs.len() / size_of::<Union>();
-                    hold(count, 0)?;
-                    unions.push(Union { right, result, signs });
-                }
+                query.spend(query.ends.len() * (1 + junction.units().len()))?;
+                unions.extend(
+                    unite(query, junction, left, *other).and_then(|set| Some((right, results.find(&set)?))),
+                );
             }
+            count += unions.len();
+            hold(count, 0)?;
             by_left.push(unions);
         }
-        Ok(Unions { by_left, results })
+        Ok(Unions(by_left))
     }
 
-    /// The sign of a step's effect on each ranking.
-    pub(super) fn signs(&self, step: usize) -> Vec<i8> {
-        self.by_left.iter().flatten().filter_map(|union| union.signs.get(step).copied()).collect()
-    }
-
-    /// The claims that follow from the claims of the parts, if the steps that fire infinitely often affect
-    /// rankings as the steps in `fired` do.
+    /// The claims about `results` that follow from the claims of the parts.
     pub(super) fn follow(
         &self,
         query: &Query<'_>,
         left: &Claims,
         right: Option<&Claims>,
-        fired: &BTreeSet<usize>,
+        results: &Sets,
     ) -> Result<Claims, Rejection> {
         let mut all = Vec::new();
         for &(set, value) in &left.0 {
-            for union in &self.by_left[set as usize] {
-                let has = |sign| fired.iter().any(|step| union.signs[*step] == sign);
-                let sum = |more: i64| match self.results.get(union.result).kind {
-                    Some(kind) => Some((union.result, kind.add_marked(value, more))),
-                    None => (!has(1)).then(|| (union.result, value.max(more).max(has(-1).into()))),
-                };
+            for &(other, result) in &self.0[set as usize] {
+                let sum = |more: i64| (result, results.get(result).kind.add_marked(value, more));
                 match right {
-                    Some(right) => all.extend(right.values(union.right).filter_map(sum)),
-                    None => all.extend(sum(0)),
+                    Some(right) => all.extend(right.values(other).map(sum)),
+                    None => all.push(sum(0)),
                 }
             }
-            query.spend(self.by_left[set as usize].len())?;
-            hold(all.len(), 0)?;
+            query.spend(self.0[set as usize].len()).and(hold(all.len(), 0))?;
         }
-        query.spend(all.len())?;
-        Ok(Claims::new(self.results, all))
+        Ok(Claims::new(results, all))
     }
 }
 
-/// Merges compatible sets into one set over the slots of the result, with the signs of a ranking. Returns
-/// `None` if a step violates the invariant.
-fn unite(junction: &Junction<'_>, steps: &[Step], left: &Set, right: Option<&Set>) -> Option<(Set, Vec<i8>)> {
-    let mut parts = vec![None; junction.variables.len()];
-    for (piece, set) in junction.parts.iter().zip([left].into_iter().chain(right)) {
-        for (variable, part) in piece.variables.iter().zip(&set.slots) {
-            parts[junction.slot(*variable)] = part.as_ref();
-        }
-    }
-    let mut signs = Vec::new();
-    for step in steps {
-        let (mut taken, mut given, mut has_its_types) = (0, 0, true);
-        for local_move in &step.0 {
-            match parts[junction.slot(local_move.variable)]
-                .filter(|part| part.component == local_move.component)
-            {
-                Some(part) => {
-                    (taken, given) =
-                        (taken + part.weight(local_move.from), given + part.weight(local_move.to))
-                }
-                None => has_its_types = false,
-            }
-        }
-        match left.kind {
-            Some(kind) if has_its_types && !kind.admits(taken, given) => return None,
-            Some(_) => {}
-            None => signs.push(given.cmp(&taken) as i8),
-        }
-    }
+/// Merges compatible sets into one set over the slots of the result. Returns `None` if a transition violates it.
+fn unite(query: &Query<'_>, junction: &Junction<'_>, left: &Set, right: Option<&Set>) -> Option<Set> {
+    let sides = junction.parts.iter().zip([left].into_iter().chain(right));
+    let parts = sides.flat_map(|(piece, set)| piece.variables.iter().zip(&set.slots)).collect_vec();
+    let part = |variable: VariableId| parts.iter().find(|own| *own.0 == variable).map(|own| own.1);
+    // Only the weights that a transition takes and gives matter.
+    let preserves = |participants: &[(Option<PortId>, VariableId)]| {
+        let sums = participants.iter().try_fold(BTreeSet::from([(0, 0)]), |sums, &(port, variable)| {
+            let part = part(variable)?;
+            let moves = query.system.types[part.component].transitions.iter().filter(|own| own.port == port);
+            Some(
+                moves
+                    .cartesian_product(&sums)
+                    .map(|(own, (pre, post))| (pre + part.weight(own.from), post + part.weight(own.to)))
+                    .collect(),
+            )
+        });
+        sums.is_some_and(|sums| sums.iter().all(|&(pre, post)| left.kind.admits(pre, post)))
+    };
+    let groups = junction
+        .units()
+        .iter()
+        .filter_map(|unit| if let Unit::Interactions(group) = unit { Some(group) } else { None });
+    let named = |id| {
+        query.system.rules[junction.rule].interactions[id]
+            .participants
+            .iter()
+            .map(|&(port, own)| (Some(port), own))
+            .collect_vec()
+    };
+    let internal =
+        if let Adds::Leaf(Some(atom)) = junction.adds { Some(vec![(None, atom.variable)]) } else { None };
+    groups
+        .flatten()
+        .copied()
+        .map(named)
+        .chain(internal)
+        .all(|participants| preserves(&participants))
+        .then_some(())?;
     let slots =
-        junction.result.variables.iter().map(|variable| parts[junction.slot(*variable)].cloned()).collect();
-    let initial =
-        left.kind.map_or(0, |kind| kind.add_initial(left.initial, right.map_or(0, |right| right.initial)));
-    Some((Set { kind: left.kind, slots, initial }, signs))
+        junction.result.variables.iter().map(|variable| part(*variable).cloned()).collect::<Option<_>>()?;
+    Some(Set {
+        kind: left.kind,
+        slots,
+        initial: left.kind.add_initial(left.initial, right.map_or(0, |right| right.initial)),
+    })
 }

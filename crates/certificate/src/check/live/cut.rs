@@ -1,7 +1,7 @@
 //! Cuts rules into junctions of one or two parts, and computes the possible effects of any context on the
 //! slots of a symbol.
 //!
-//! Only the order of the parts comes from the certificate. In any order, each interaction belongs to exactly
+//! Only the order of the parts comes from the certificate. In any order, each action belongs to exactly
 //! one junction, and a variable is kept as long as it is needed.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,7 +11,8 @@ use crate::check::base::{Names, unpassed_parameters};
 use crate::check::rejection::{Rejection, Section};
 use crate::data::live::{Cut, RulePart, Symbol};
 use paramcheck_model::component::{PortId, Transition};
-use paramcheck_model::rule::{Atom, InstanceAtom, Interaction, Ownership, RuleId, VariableId};
+use paramcheck_model::live::violation::Exclusion;
+use paramcheck_model::rule::{Atom, InstanceAtom, InteractionId, Ownership, RuleId, VariableId};
 use paramcheck_text::index::Idx;
 
 /// A position in [`Grammar::contexts`]. Predicates come first, in their order.
@@ -20,7 +21,7 @@ pub(super) type SymbolId = usize;
 /// The possible effects of contexts on the component in a slot.
 #[derive(Clone, Default, PartialEq)]
 pub(super) struct Context {
-    /// The context creates the component, and so contains its internal transitions.
+    /// The context may create the component, and so contains its internal transitions.
     is_owner: bool,
     /// The context has the component in another part, which may use any port.
     is_sharing: bool,
@@ -33,12 +34,7 @@ impl Context {
         Context { is_owner, is_sharing: is_owner, ports: BTreeSet::new() }
     }
 
-    /// Whether no context can affect the component.
-    pub(super) fn is_closed(&self) -> bool {
-        *self == Context::default()
-    }
-
-    /// Whether a net transition of some context may have this transition of the component.
+    /// Whether a step of some context may name the component for this transition.
     pub(super) fn may_fire(&self, transition: &Transition) -> bool {
         transition.port.map_or(self.is_owner, |port| self.is_sharing || self.ports.contains(&port))
     }
@@ -49,14 +45,53 @@ impl Context {
 pub(super) struct Piece {
     pub(super) symbol: SymbolId,
     pub(super) variables: Vec<VariableId>,
+    /// Its position in the rule, if it is a predicate atom.
+    pub(super) atom: Option<usize>,
 }
 
-/// The net transitions that a junction adds to its parts.
+/// Actions or an exclusion, which one junction decides.
+pub(super) enum Unit<'a> {
+    Interactions(Vec<InteractionId>),
+    /// An exclusion, with the position and the variable of the atom that creates its first component unless it is local.
+    Exclusion(&'a Exclusion, Option<(usize, VariableId)>),
+}
+
+/// Returns the units of a rule, each with its variables.
+fn units<'a>(query: &'a Query<'a>, id: RuleId) -> Vec<(Unit<'a>, Vec<VariableId>)> {
+    let (rule, mut all) = (&query.system.rules[id], Vec::new());
+    for group in query.fairness.groups(query.system, id) {
+        let variables =
+            group.iter().flat_map(|own| rule.interactions[*own].participants.iter().map(|it| it.1)).collect();
+        all.push((Unit::Interactions(group), variables));
+    }
+    for exclusion in query.exclusions() {
+        let first = match exclusion {
+            Exclusion::Local { rule, conditions } => {
+                all.extend((*rule == id).then(|| {
+                    (Unit::Exclusion(exclusion, None), conditions.iter().map(|own| own.0).collect())
+                }));
+                continue;
+            }
+            Exclusion::Pair { first, .. } => Some(first),
+            Exclusion::Alone { own, .. } => own.as_ref(),
+        };
+        all.extend(rule.atoms.iter().enumerate().filter_map(|(position, atom)| {
+            let Atom::Instance(InstanceAtom { component, variable, .. }) = *atom else { return None };
+            first?
+                .iter()
+                .any(|own| own.0 == component)
+                .then(|| (Unit::Exclusion(exclusion, Some((position, variable))), vec![variable]))
+        }));
+    }
+    all
+}
+
+/// The steps that a junction adds to its parts.
 pub(super) enum Adds<'a> {
     /// For a bare component: its internal transitions if the rule creates it, and none if it is borrowed.
     Leaf(Option<&'a InstanceAtom>),
-    /// The transitions of the interactions whose participants are first all present at this junction.
-    Interactions(Vec<&'a Interaction>),
+    /// The units whose variables are first all present at this junction.
+    Units(Vec<Unit<'a>>),
 }
 
 /// A step that combines one or two pieces into one.
@@ -88,8 +123,8 @@ impl Junction<'_> {
         right.variables.iter().enumerate().filter_map(both).collect()
     }
 
-    pub(super) fn interactions(&self) -> &[&Interaction] {
-        if let Adds::Interactions(all) = &self.adds { all } else { &[] }
+    pub(super) fn units(&self) -> &[Unit<'_>] {
+        if let Adds::Units(all) = &self.adds { all } else { &[] }
     }
 }
 
@@ -105,7 +140,7 @@ pub(super) struct Grammar<'a> {
 }
 
 impl<'a> Grammar<'a> {
-    pub(super) fn of(query: &Query<'a>, names: &Names<'_>, cuts: &[Cut]) -> Result<Self, Rejection> {
+    pub(super) fn of(query: &'a Query<'a>, names: &Names<'_>, cuts: &[Cut]) -> Result<Self, Rejection> {
         let mut grammar = Grammar::default();
         for predicate in query.system.predicates.iter() {
             let slots =
@@ -135,7 +170,12 @@ impl<'a> Grammar<'a> {
     }
 
     /// The parts of a rule in this order, with a junction for each leaf.
-    fn parts(&mut self, query: &Query<'a>, id: RuleId, order: &[RulePart]) -> Result<Vec<Piece>, Rejection> {
+    fn parts(
+        &mut self,
+        query: &'a Query<'a>,
+        id: RuleId,
+        order: &[RulePart],
+    ) -> Result<Vec<Piece>, Rejection> {
         let rule = &query.system.rules[id];
         let unpassed =
             unpassed_parameters(query.system, rule).map(|parameter| RulePart::Parameter(parameter.index()));
@@ -154,6 +194,7 @@ impl<'a> Grammar<'a> {
             let [bare, result] = [Some(name), None].map(|name| Piece {
                 symbol: self.symbol(name, [atom.is_none()]),
                 variables: variables.clone(),
+                atom: None,
             });
             let (parts, adds) = (vec![bare], Adds::Leaf(atom));
             self.junctions.push(Junction { rule: id, parts, variables, adds, result: result.clone() });
@@ -163,18 +204,20 @@ impl<'a> Grammar<'a> {
             RulePart::Parameter(position) => leaf(VariableId::new(position), None),
             RulePart::Atom(position) => match &rule.atoms[position] {
                 Atom::Instance(atom) => leaf(atom.variable, Some(atom)),
-                Atom::Predicate(call) => {
-                    Piece { symbol: call.predicate.index(), variables: call.arguments.clone() }
-                }
+                Atom::Predicate(call) => Piece {
+                    symbol: call.predicate.index(),
+                    variables: call.arguments.clone(),
+                    atom: Some(position),
+                },
             },
         });
         Ok(parts.collect())
     }
 
     /// Adds the junctions that build a rule's head from its parts.
-    fn join(&mut self, query: &Query<'a>, id: RuleId, all: &[Piece]) -> Result<(), Rejection> {
+    fn join(&mut self, query: &'a Query<'a>, id: RuleId, all: &[Piece]) -> Result<(), Rejection> {
         let rule = &query.system.rules[id];
-        let mut waiting: Vec<&Interaction> = rule.interactions.iter().collect();
+        let mut waiting = units(query, id);
         let mut result = all[0].clone();
         for count in 2..=all.len().max(2) {
             let parts: Vec<Piece> = [result].into_iter().chain(all.get(count - 1).cloned()).collect();
@@ -186,19 +229,15 @@ impl<'a> Grammar<'a> {
             }
             query.spend(all.len() + waiting.len())?;
             hold(count, is_borrowed.len())?;
-            let is_here = |interaction: &mut &Interaction| {
-                interaction.participants.iter().all(|participant| is_borrowed.contains_key(&participant.1))
-            };
-            let adds = Adds::Interactions(waiting.extract_if(.., is_here).collect());
+            let here = waiting
+                .extract_if(.., |(_, variables)| variables.iter().all(|own| is_borrowed.contains_key(own)));
+            let adds = Adds::Units(here.map(|(unit, _)| unit).collect());
             let parameters = (0..rule.parameter_count).map(VariableId::new);
             result = if count >= all.len() {
-                Piece { symbol: rule.head.index(), variables: parameters.collect() }
+                Piece { symbol: rule.head.index(), variables: parameters.collect(), atom: None }
             } else {
                 let later = all[count..].iter().flat_map(|part| part.variables.iter().copied());
-                let named = waiting
-                    .iter()
-                    .flat_map(|interaction| &interaction.participants)
-                    .map(|variable| variable.1);
+                let named = waiting.iter().flat_map(|(_, variables)| variables).copied();
                 let needed = parameters.chain(later).chain(named);
                 let kept: BTreeMap<_, _> =
                     needed.filter_map(|variable| Some((variable, *is_borrowed.get(&variable)?))).collect();
@@ -206,6 +245,7 @@ impl<'a> Grammar<'a> {
                 Piece {
                     symbol: self.symbol(Some(name), kept.values().copied()),
                     variables: kept.into_keys().collect(),
+                    atom: None,
                 }
             };
             let variables = is_borrowed.into_keys().collect();
@@ -226,8 +266,13 @@ impl<'a> Grammar<'a> {
             {
                 around[slot] = above.clone();
             }
-            for (port, variable) in
-                junction.interactions().iter().flat_map(|interaction| &interaction.participants)
+            let groups = junction
+                .units()
+                .iter()
+                .filter_map(|unit| if let Unit::Interactions(group) = unit { Some(group) } else { None });
+            for (port, variable) in groups
+                .flatten()
+                .flat_map(|own| &query.system.rules[junction.rule].interactions[*own].participants)
             {
                 around[junction.slot(*variable)].ports.insert(*port);
             }

@@ -2,28 +2,35 @@
 //!
 //! This module rejects malformed input, but does not check the claims.
 
-use super::claims::{Claims, Set, Sets};
-use super::cut::{Adds, Context, Grammar, SymbolId};
-use super::graph::{Graph, States, only};
-use super::outline::{Motion, Outline, Slot, Tuple};
-use super::query::{Together, malformed};
+use std::cell::Cell;
+
+use itertools::Itertools;
+use paramcheck_model::live::violation::Exclusion;
+use paramcheck_model::live::{Fairness, Places, print};
+use paramcheck_model::quantified_interaction::{Beyond, Side};
+use paramcheck_model::rule::{Ownership, PredicateId, VariableId};
+use paramcheck_model::system::System;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+use rustc_hash::FxHashMap;
+
+use super::Claim;
+use super::claims::{Claims, Set as Invariant, Sets};
+use super::cut::{Adds, Grammar, SymbolId};
+use super::demands::Slot;
+use super::outline::{Outline, Requirement, Store};
+use super::query::{Feature, Numbers, Query, Set, Test, malformed};
 use crate::check::base::{self, Names, Part};
 use crate::check::kind::Kind;
 use crate::check::rejection::{Rejection, Section};
-use crate::check::resolve;
+use crate::check::{premises, resolve};
 use crate::data::ParameterSet;
-use crate::data::live::{self as data, Claim, LivenessCertificate, RANK, Word};
-use paramcheck_model::component::{StateId, TypeId};
-use paramcheck_model::live::{Fairness, Liveness, Strength};
-use paramcheck_model::system::System;
-use paramcheck_text::index::{Idx, IndexVec};
-
-/// The maximum absolute weight in a ranking. It ensures that no sum overflows.
-const MAX_WEIGHT: u64 = 1 << 20;
+use crate::data::live::{self as data, LivenessCertificate};
 
 /// Sets and configurations.
 pub(super) struct Listed {
-    /// The sets of each symbol. The [blank](super::claims::BLANK) ranking comes first.
+    pub(super) store: Store,
+    /// The sets of each symbol.
     pub(super) sets: Vec<Sets>,
     /// The configurations, in document order.
     pub(super) configurations: Vec<(SymbolId, Outline, Claims)>,
@@ -33,88 +40,176 @@ fn require(condition: bool, problem: &str) -> Result<(), String> {
     if condition { Ok(()) } else { Err(problem.to_owned()) }
 }
 
-fn strength(word: Word) -> Strength {
-    match word {
-        Word::Strong => Strength::Strong,
-        Word::Weak => Strength::Weak,
-        Word::None => Strength::Progress,
-        Word::Unfair => Strength::Unfair,
-    }
+fn lookup(table: &FxHashMap<String, usize>, names: &[String]) -> Result<Vec<usize>, String> {
+    names
+        .iter()
+        .map(|name| table.get(name).copied().ok_or_else(|| format!("the model has no `{name}`")))
+        .collect()
 }
 
-/// A reader of certificates for one model.
+fn entry(table: &[Set], position: usize) -> Result<Set, String> {
+    table.get(position).cloned().ok_or_else(|| format!("there is no set {position} of states or transitions"))
+}
+
+/// A reader of one certificate.
 pub(super) struct Reader<'a> {
-    pub(super) system: &'a System,
+    system: &'a System,
+    certificate: &'a LivenessCertificate,
     pub(super) names: Names<'a>,
-    pub(super) graphs: &'a IndexVec<TypeId, Graph>,
+    numbers: Numbers,
+    place_named: FxHashMap<String, usize>,
+    places: Vec<Set>,
+    moves: Vec<Set>,
 }
 
-impl Reader<'_> {
-    fn state(&self, component: TypeId, name: &str) -> Result<StateId, String> {
-        base::state(self.system, component, name)
+impl<'a> Reader<'a> {
+    pub(super) fn new(system: &'a System, certificate: &'a LivenessCertificate) -> Result<Self, Rejection> {
+        let numbers = Numbers::of(system);
+        let place_named =
+            numbers.states.iter().map(|&(own, state)| system.state_name(own, state)).zip(0..).collect();
+        let moves = system.types.enumerate().flat_map(|(id, own)| {
+            own.transitions.indices().map(move |it| print::transition(system, (id, it)))
+        });
+        let move_named = moves.zip(0..).collect();
+        let places = Section::Main.read_each("places", &certificate.places, |names| {
+            Ok(numbers.places(lookup(&place_named, names)?))
+        })?;
+        let moves = Section::Main
+            .read_each("moves", &certificate.moves, |names| Ok(numbers.moves(lookup(&move_named, names)?)))?;
+        Ok(Reader { system, certificate, names: Names::of(system), numbers, place_named, places, moves })
     }
 
-    /// The fairness that the proof assumes. For `possible` properties this is strong fairness: once the goal
-    /// is unreachable, a run that is fair to every transition never reaches it.
-    pub(super) fn fairness(
-        &self,
-        form: &Liveness,
-        given: Option<&data::Fairness>,
-    ) -> Result<Fairness, Rejection> {
-        let given = match (given, form.is_possibility()) {
-            (None, true) => return Ok(Fairness { otherwise: Strength::Strong, ..Fairness::default() }),
-            (Some(given), false) => given,
+    /// Returns the fairness that the proof assumes. The model determines the actions, and the certificate only their
+    /// strengths.
+    fn fairness(&self, granted: &Fairness) -> Result<Fairness, Rejection> {
+        let (items, given) = (print::items(self.system, granted), self.certificate.fairness.iter().flatten());
+        if let Some(pair) = items
+            .iter()
+            .zip_longest(given.clone())
+            .find(|pair| pair.as_ref().both().is_none_or(|(own, other)| **own != other.item))
+        {
+            let item = pair.map_any(String::as_str, |own| own.item.as_str()).reduce(|_, own| own);
+            return Err(malformed("fairness", format!("its items differ from the model's at `{item}`")));
+        }
+        let mut words = given.map(|own| own.word.into());
+        Ok(granted.map(|own| words.next().unwrap_or(own)))
+    }
+
+    pub(super) fn lemmas(&self) -> Result<Vec<Exclusion>, Rejection> {
+        let places = |names: &Vec<String>| -> Result<Places, String> {
+            Ok(lookup(&self.place_named, names)?
+                .into_iter()
+                .sorted()
+                .dedup()
+                .map(|own| self.numbers.states[own])
+                .collect())
+        };
+        let some = |names| {
+            places(names).and_then(|own| require(!own.is_empty(), "a set of states is empty").map(|()| own))
+        };
+        Section::Main.read_each("lemmas", &self.certificate.lemmas, |lemma| {
+            Ok(match &lemma.never {
+                data::Exclusion::Local { rule: label, conditions } => {
+                    let rule = self.names.rule(label)?;
+                    let condition = |(name, states): &(String, Vec<String>)| {
+                        let found =
+                            self.system.rules[rule].variables.enumerate().find(|(_, own)| own.name == *name);
+                        let (id, variable) =
+                            found.ok_or_else(|| format!("rule {label} has no variable `{name}`"))?;
+                        let states = places(states)?;
+                        require(
+                            !states.is_empty() && states.iter().all(|own| variable.types.contains(&own.0)),
+                            "a variable cannot have these states",
+                        )?;
+                        Ok::<_, String>((id, states))
+                    };
+                    let conditions: Vec<_> = conditions.iter().map(condition).try_collect()?;
+                    require(
+                        !conditions.is_empty() && conditions.is_sorted_by(|a, b| a.0 < b.0),
+                        "the variables are not in the order of the rule",
+                    )?;
+                    Exclusion::Local { rule, conditions }
+                }
+                data::Exclusion::Pair { first, second, is_ordered } => {
+                    Exclusion::Pair { first: some(first)?, second: some(second)?, is_ordered: *is_ordered }
+                }
+                data::Exclusion::Alone { own, others } => {
+                    Exclusion::Alone { own: own.as_ref().map(some).transpose()?, others: places(others)? }
+                }
+            })
+        })
+    }
+
+    fn feature(&self, given: &data::Feature) -> Result<Feature, String> {
+        let (takes, test) = match given {
+            data::Feature::Need(moves) => return Ok(Feature::Need(entry(&self.moves, *moves)?)),
+            data::Feature::Passes { takes, test } | data::Feature::Fails { takes, test } => {
+                (entry(&self.moves, *takes)?, test)
+            }
+        };
+        let test = match *test {
+            data::Test::Meets(places) => Test::Meets(entry(&self.places, places)?),
+            data::Test::Within(places) => Test::Within(entry(&self.places, places)?),
+            data::Test::Witness(places) => require(self.certificate.witness.is_some(), "there is no witness")
+                .and(entry(&self.places, places).map(Test::Witness))?,
+        };
+        Ok(Feature::Atom { counts_failures: matches!(given, data::Feature::Fails { .. }), takes, test })
+    }
+
+    pub(super) fn query<'q>(&'q self, claim: &Claim<'q>, budget: &'q Budget) -> Result<Query<'q>, Rejection> {
+        let LivenessCertificate { witness, features, labels, .. } = self.certificate;
+        // Once the goal of `possible` is unreachable, a run that is fair to every transition never reaches it.
+        let (fairness, granted) = match (&self.certificate.fairness, claim.violation.is_exhaustive) {
+            (None, true) => (Fairness::finest(), Fairness::finest()),
+            (Some(_), false) => (self.fairness(claim.granted)?, claim.granted.clone()),
             _ => return Err(malformed("fairness", "it must be absent for `possible` and present otherwise")),
         };
-        let mut fairness = Fairness { otherwise: strength(given.otherwise), ..Fairness::default() };
-        Section::Main.read_each(
-            "fairness.named",
-            &given.named,
-            |data::FairItem { transition, port, word }| {
-                let component = self.names.component(&transition.component)?;
-                let wanted = (
-                    self.state(component, &transition.from)?,
-                    port.as_ref(),
-                    self.state(component, &transition.to)?,
-                );
-                let mut all = self.system.types[component].transitions.enumerate();
-                let found = all
-                    .find(|(_, it)| (it.from, it.port.map(|port| &self.system.ports[port]), it.to) == wanted);
-                let (id, _) = found.ok_or("there is no such transition")?;
-                require(
-                    fairness.named.insert((component, id), strength(*word)).is_none(),
-                    "it is given twice",
-                )
-            },
-        )?;
-        Ok(fairness)
+        let (preferred, closed) =
+            witness.as_ref().map_or((&[][..], &[][..]), |own| (&own.preferred, &own.closed));
+        let features = Section::Main.read_each("features", features, |own| self.feature(own))?;
+        if features.len() > u128::BITS as usize
+            || closed.len() > u32::BITS as usize
+            || features.iter().array_combinations().any(|[a, b]| a == b)
+        {
+            return Err(malformed(
+                "features",
+                "there are too many features or closed sets, or a feature is repeated",
+            ));
+        }
+        let labels_of = |kind: &data::Kind| {
+            Ok((kind.moment, kind.labels.iter().map(|own| entry(&self.moves, *own)).try_collect()?))
+        };
+        Ok(Query {
+            system: claim.system,
+            violation: claim.violation,
+            rules: premises::occurring_rules(claim.system),
+            fairness,
+            granted,
+            lemmas: self.lemmas()?,
+            labels: *labels,
+            has_witness: witness.is_some(),
+            preferred: Section::Main.read_each("witness.preferred", preferred, labels_of)?,
+            closed: Section::Main.read_each("witness.closed", closed, |own| {
+                Ok((own.is_trap, entry(&self.places, own.places)?))
+            })?,
+            assets: features.iter().rfold(0, |bits, own| {
+                bits << 1 | u128::from(matches!(own, Feature::Atom { counts_failures: false, .. }))
+            }),
+            features,
+            numbers: &self.numbers,
+            budget,
+            work: Cell::new(0),
+        })
     }
 
-    pub(super) fn together(&self, given: &data::Together) -> Result<Together, String> {
-        let (rule, mut places) = (self.names.rule(&given.rule)?, Vec::new());
-        for data::BoundPlace { variable: name, component, state } in &given.places {
-            let found = self.system.rules[rule].variables.enumerate().find(|(_, it)| it.name == *name);
-            let (id, variable) =
-                found.ok_or_else(|| format!("rule {} has no variable `{name}`", given.rule))?;
-            let component = self.names.component(component)?;
-            require(variable.types.contains(&component), "a variable cannot have that type")?;
-            places.push((id, component, self.state(component, state)?));
-        }
-        require(!places.is_empty(), "it has no places")?;
-        require(places.is_sorted_by(|a, b| a.0 < b.0), "the variables are not in the order of the rule")?;
-        Ok(Together { rule, places })
-    }
-
-    pub(super) fn listed(
-        &self,
-        grammar: &Grammar<'_>,
-        certificate: &LivenessCertificate,
-    ) -> Result<Listed, Rejection> {
-        let mut sets: Vec<Sets> = grammar.contexts.iter().map(|_| Sets::default()).collect();
-        for (sets, slots) in sets.iter_mut().zip(&grammar.contexts) {
-            sets.intern(Set { kind: None, slots: vec![None; slots.len()], initial: 0 });
-        }
-        let numbers = Section::Main.read_each("sets", &certificate.sets, |set| {
+    pub(super) fn listed(&self, query: &Query<'_>, grammar: &Grammar<'_>) -> Result<Listed, Rejection> {
+        let (mut sets, mut store) =
+            (grammar.contexts.iter().map(|_| Sets::default()).collect_vec(), Store::default());
+        let numbers = Section::Main.read_each("sets", &self.certificate.sets, |set| {
+            require(
+                !self.system.has_quantified_interactions(),
+                "with `all` or `some`, invariants must be lemmas",
+            )?;
             let symbol = *grammar.named.get(&set.at).ok_or("the cuts have no such symbol")?;
             require(
                 set.slots.len() == grammar.contexts[symbol].len(),
@@ -122,116 +217,114 @@ impl Reader<'_> {
             )?;
             Ok((symbol, sets[symbol].intern(self.set(set)?)))
         })?;
-        // A leaf has the visible projections of its bare component's sets.
+        // A leaf has the sets of its bare component.
         for leaf in grammar.junctions.iter().filter(|junction| matches!(junction.adds, Adds::Leaf(_))) {
-            let result = leaf.result.symbol;
-            for set in sets[leaf.parts[0].symbol].iter().cloned().collect::<Vec<_>>() {
-                sets[result].intern(set.shown(self.system, &grammar.contexts[result]));
+            for set in sets[leaf.parts[0].symbol].iter().cloned().collect_vec() {
+                sets[leaf.result.symbol].intern(set);
             }
         }
         let configurations =
-            Section::Main.read_each("configurations", &certificate.configurations, |given| {
-                let symbol = self.names.predicate(&given.predicate)?.index();
-                let own =
-                    |set: usize| numbers.get(set).filter(|entry| entry.0 == symbol).map(|entry| entry.1);
-                let claims = given.claims.iter().map(|stated| claim(*stated, &sets[symbol], own));
-                let claims = Claims::new(&sets[symbol], claims.collect::<Result<_, _>>()?);
-                Ok((symbol, self.outline(given, &grammar.contexts[symbol])?, claims))
+            Section::Main.read_each("configurations", &self.certificate.configurations, |given| {
+                let predicate = self.names.predicate(&given.predicate)?;
+                let (symbol, own) = (predicate.index(), &sets[predicate.index()]);
+                let claim = |&data::Claim { set, marked }| match numbers.get(set) {
+                    Some(&(at, number)) if at == symbol && own.get(number).kind.is_marked(marked) => {
+                        Ok((number, marked))
+                    }
+                    _ => Err(format!("the claim is not valid for set {set}")),
+                };
+                let claims = Claims::new(own, given.claims.iter().map(claim).try_collect()?);
+                Ok((symbol, self.outline(query, &mut store, predicate, given)?, claims))
             })?;
-        Ok(Listed { sets, configurations })
+        Ok(Listed { store, sets, configurations })
     }
 
-    fn set(&self, given: &data::Set) -> Result<Set, String> {
-        let kind = Kind::parse(&given.kind);
-        if kind.is_none() && given.kind != RANK {
-            return Err(format!("no kind of invariant is called `{}`", given.kind));
-        }
-        require(kind.is_none() || !given.slots.contains(&None), "an invariant needs a part at each slot")?;
+    fn set(&self, given: &data::Set) -> Result<Invariant, String> {
+        let kind = Kind::parse(&given.kind)
+            .ok_or_else(|| format!("no kind of invariant is called `{}`", given.kind))?;
         let initial = i64::try_from(given.initial).unwrap_or(i64::MAX);
-        require(
-            kind.map_or(initial == 0, |kind| kind.is_initial(initial)),
-            "its kind has no such initial count",
-        )?;
-        let slots =
-            given.slots.iter().map(|slot| slot.as_ref().map(|part| self.part(kind, part)).transpose());
-        Ok(Set { kind, slots: slots.collect::<Result<_, _>>()?, initial })
+        require(kind.is_initial(initial), "its kind has no such initial count")?;
+        Ok(Invariant {
+            kind,
+            slots: given.slots.iter().map(|part| self.part(kind, part)).try_collect()?,
+            initial,
+        })
     }
 
-    fn part(&self, kind: Option<Kind>, given: &ParameterSet) -> Result<Part, String> {
+    fn part(&self, kind: Kind, given: &ParameterSet) -> Result<Part, String> {
         let component = self.names.component(&given.component)?;
         let states: Vec<_> =
-            given.states.iter().map(|name| self.state(component, name)).collect::<Result<_, _>>()?;
+            given.states.iter().map(|name| base::state(self.system, component, name)).try_collect()?;
         require(states.is_sorted_by(|a, b| a < b), "the states are not in the order of the component type")?;
-        let weights = given.weights.as_deref();
-        if let Some(kind) = kind {
-            return Ok(Part { component, weights: resolve::weights(kind, states, weights)? });
-        }
-        let weights = weights.filter(|all| all.len() == states.len()).ok_or("each state needs a weight")?;
-        let is_weight = |weight: &i64| (1..=MAX_WEIGHT).contains(&weight.unsigned_abs());
-        require(weights.iter().all(is_weight), "a weight is 0 or too large")?;
-        Ok(Part { component, weights: states.into_iter().zip(weights.iter().copied()).collect() })
+        Ok(Part { component, weights: resolve::weights(kind, states, given.weights.as_deref())? })
     }
 
-    fn outline(&self, given: &data::Configuration, contexts: &[Context]) -> Result<Outline, String> {
-        require(given.places.len() == contexts.len(), "the number of places does not match its predicate")?;
-        let slots = given.places.iter().zip(contexts).map(|(slot, context)| self.slot(slot, context));
-        let slots: Vec<Slot> = slots.collect::<Result<_, _>>()?;
-        let tuple = |given: &Vec<(usize, String)>| -> Result<Tuple, String> {
-            let is_tuple = given.len() >= 2 && given.is_sorted_by(|a, b| a.0 < b.0);
-            require(is_tuple, "a tuple needs two or more parameters, in ascending order")?;
-            let place = |(at, name): &(usize, String)| {
-                let slot = slots
-                    .get(*at)
-                    .filter(|slot| slot.is_moving())
-                    .ok_or("every component in a tuple must move")?;
-                Ok((*at, self.state(slot.component, name)?))
-            };
-            given.iter().map(place).collect()
-        };
-        let seen = given.seen.iter().map(tuple).collect::<Result<_, _>>()?;
-        let owed = given.owed.iter().map(tuple).collect::<Result<_, _>>()?;
-        Ok(Outline { slots, waits: given.waits, activity: given.activity as usize, seen, owed })
+    fn outline(
+        &self,
+        query: &Query<'_>,
+        store: &mut Store,
+        predicate: PredicateId,
+        given: &data::Configuration,
+    ) -> Result<Outline, String> {
+        let parameters = &self.system.predicates[predicate].parameters;
+        require(given.places.len() == parameters.len(), "the number of places does not match its predicate")?;
+        require(given.interior.len() == query.features.len(), "`interior` needs one count for each feature")?;
+        require(
+            given.opened.iter().all(|own| *own < query.closed.len()),
+            "`opened` names a set that is not listed",
+        )?;
+        let is_borrowed =
+            |at: &usize| parameters.get(*at).is_some_and(|own| own.ownership == Ownership::Borrowed);
+        let pending = given.pending.iter().map(|own| {
+            require(
+                own.feature < query.features.len() && own.count <= 2 && own.named.iter().all(is_borrowed),
+                "an entry of `pending` is malformed",
+            )?;
+            store.doubles |=
+                u128::from(u128::from(own.count) > query.assets >> own.feature & 1) << own.feature;
+            let side = own.is_left.map(|is_left| if is_left { Side::Left } else { Side::Right });
+            let beyond = Some(Beyond {
+                side,
+                within: own.within.as_ref().map(|name| self.names.predicate(name)).transpose()?,
+            });
+            let named = own.named.iter().copied().map(VariableId::new).collect();
+            Ok::<_, String>(store.requirements.intern(Requirement {
+                feature: own.feature,
+                count: own.count,
+                atoms: Vec::new(),
+                named,
+                beyond,
+            }))
+        });
+        let requirements = pending.try_collect()?;
+        let counts = [1, 2].map(|least| {
+            given.interior.iter().rfold(0, |bits, count| bits << 1 | u128::from(*count >= least))
+        });
+        Ok(Outline {
+            slots: given
+                .places
+                .iter()
+                .map(|slot| Ok::<_, String>(store.slots.intern(query, self.slot(query, slot)?)))
+                .try_collect()?,
+            waits: given.waits,
+            has_steps: given.has_steps,
+            rank: given.rank,
+            opened: given.opened.iter().fold(0, |bits, own| bits | 1 << own),
+            groups: (!query.features.is_empty()).then_some((0, None, counts)).into_iter().collect(),
+            requirements,
+        })
     }
 
-    fn slot(&self, given: &data::Slot, context: &Context) -> Result<Slot, String> {
+    fn slot(&self, query: &Query<'_>, given: &data::Slot) -> Result<Slot, String> {
         let component = self.names.component(&given.component)?;
-        let state = |name: &String| self.state(component, name);
-        let states = |names: &[String]| -> Result<States, String> {
-            names.iter().try_fold(0, |all, name| Ok(all | only(state(name)?)))
-        };
-        let motion = match &given.motion {
-            data::Motion::Stays(name) => Motion::Stays(state(name)?),
-            data::Motion::Moves(name) => Motion::Moves(name.as_ref().map(state).transpose()?),
-            data::Motion::Closed => Motion::Closed,
-        };
-        require(
-            (motion == Motion::Closed) == context.is_closed(),
-            "a slot must be closed exactly if no context uses it",
-        )?;
-        let mut touched = 0;
-        for (from, to) in &given.touched {
-            let edge = self.graphs[component].edge(state(from)?, state(to)?);
-            require(edge != 0, "`touched` lists an edge that the component type lacks")?;
-            touched |= edge;
-        }
-        let (visited, avoided, ahead) =
-            (states(&given.visited)?, states(&given.avoided)?, states(&given.ahead)?);
-        let slot = Slot { component, motion, visited, avoided, touched, ahead };
-        require(
-            slot.is_moving() || slot == Slot::bare(component, motion),
-            "only a moving component can have states and edges",
-        )?;
-        Ok(slot)
-    }
-}
-
-/// `own` gives the number among `sets` for a position in the document.
-fn claim(given: Claim, sets: &Sets, own: impl Fn(usize) -> Option<u32>) -> Result<(u32, i64), String> {
-    let (Claim::Marked { set, .. } | Claim::Falls { set, .. }) = given;
-    let number = own(set).ok_or_else(|| format!("its predicate has no set {set}"))?;
-    match (given, sets.get(number).kind) {
-        (Claim::Marked { marked, .. }, Some(kind)) if kind.is_marked(marked) => Ok((number, marked)),
-        (Claim::Falls { strict, .. }, None) => Ok((number, strict.into())),
-        _ => Err(format!("the claim is not valid for set {set}")),
+        Ok(Slot {
+            component,
+            within: entry(&self.places, given.within)?,
+            witness: entry(&self.places, given.witness)?,
+            meets: given.meets.iter().map(|own| entry(&self.places, *own)).try_collect()?,
+            allowed: entry(&self.moves, given.allowed)?,
+            takes: given.takes.iter().map(|own| entry(&self.moves, *own)).try_collect()?,
+            ahead: &entry(&self.places, given.ahead)? & &query.places_of(component),
+        })
     }
 }

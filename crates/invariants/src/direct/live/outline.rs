@@ -1,263 +1,341 @@
-//! Outlines: the interface of a partial limit, independent of the learned sets, and its updates when a
-//! transition does or does not fire infinitely often.
+//! Outlines: the interface of a partial limit, independent of the learned sets.
 //!
-//! The engine guesses only whether a component stays or moves. The states that it visits follow from the
-//! transitions that fire. Fairness and mutually exclusive places impose the same kind of constraint: from
-//! some point on, certain states are never marked at once. Such tuples are *owed*, and must not be *seen*.
+//! An outline has the demands on its slots. For quantified interactions, it also counts the other components by their
+//! [features](Feature), and lists its *requirements* on the components of regions. At the head of a rule, each
+//! requirement is applied to the rule's atoms, and what remains of it is passed on to the context.
 
-use smallvec::SmallVec;
+use itertools::Itertools;
+use paramcheck_model::quantified_interaction::Beyond;
+use paramcheck_model::rule::{Atom, Ownership, Rule, RuleId, VariableId};
+use paramcheck_model::system::System;
+use paramcheck_text::define_index;
+use paramcheck_text::index::Idx;
+use rustc_hash::FxHashMap;
+use smallvec::{SmallVec, smallvec};
 
-use paramcheck_model::component::{StateId, TypeId};
-use paramcheck_model::live::Strength;
+use super::local::{Bits, Demand, Feature, SlotId, Slots};
+use crate::intern::Numbered;
 
-use super::graph::{Edges, States, bit};
-use super::junction::Step;
-use crate::direct::grammar::SharedSlot;
-
-/// The guessed behavior of a component.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Motion {
-    /// The component stays in this state forever.
-    Stays(StateId),
-    /// The component moves forever. The value is its state in the recurring marking, if that is tracked.
-    Moves(Option<StateId>),
-    /// No context interacts with the component.
-    Closed,
+define_index! {
+    /// An interned [`Requirement`].
+    pub(super) struct RequirementId;
 }
 
-impl Motion {
-    /// The state in the marking that recurs, if it is known.
-    pub(super) fn state(self) -> Option<StateId> {
-        match self {
-            Motion::Stays(state) => Some(state),
-            Motion::Moves(state) => state,
-            Motion::Closed => None,
+/// The number of components with each feature, capped at 2.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Counts {
+    pub(super) once: Bits,
+    pub(super) twice: Bits,
+}
+
+impl Counts {
+    pub(super) fn get(self, feature: usize) -> u8 {
+        (self.once >> feature & 1) as u8 + (self.twice >> feature & 1) as u8
+    }
+
+    fn sum(self, other: Counts) -> Counts {
+        Counts { once: self.once | other.once, twice: self.twice | other.twice | self.once & other.once }
+    }
+}
+
+/// The counted components of one atom of a rule: that of a variable, or else the others.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Group {
+    pub(super) atom: usize,
+    pub(super) variable: Option<VariableId>,
+    pub(super) counts: Counts,
+}
+
+/// The effect of a requirement on the components of its region.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) enum Bound {
+    /// At most this many count for the feature.
+    AtMost(u8),
+    /// At least this many do.
+    AtLeast(u8),
+    /// They may take the transitions of the feature, which is a need.
+    Offer,
+}
+
+/// A requirement of a node on the components of a region.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Requirement {
+    pub(super) feature: usize,
+    pub(super) bound: Bound,
+    /// The atoms of the current rule that remain to be counted.
+    pub(super) atoms: Vec<usize>,
+    /// The variables whose components are not in the region.
+    pub(super) named: Vec<VariableId>,
+    pub(super) beyond: Option<Beyond>,
+}
+
+/// The facts about a partial limit that concern no single component.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub(super) struct Flags {
+    pub(super) waits: bool,
+    pub(super) has_steps: bool,
+    /// Twice the highest priority of a kind of witness that the limit has, plus 1 if the witness is of that kind.
+    pub(super) rank: u32,
+    /// The traps and siphons that some step of the limit does not preserve.
+    pub(super) opened: u32,
+}
+
+impl Flags {
+    pub(super) fn sum(self, other: Flags) -> Flags {
+        Flags {
+            waits: self.waits || other.waits,
+            has_steps: self.has_steps || other.has_steps,
+            rank: self.rank.max(other.rank),
+            opened: self.opened | other.opened,
         }
     }
-}
 
-/// A component in the interface. The sets are empty unless it moves.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Slot {
-    pub(super) component: TypeId,
-    pub(super) motion: Motion,
-    /// The states that it visits infinitely often.
-    pub(super) visited: States,
-    /// The states that it eventually avoids.
-    pub(super) avoided: States,
-    /// The edges that the component takes infinitely often.
-    pub(super) touched: Edges,
-    /// For possibility properties: the states that it can reach from the marking while the other components
-    /// in the interface keep their states.
-    pub(super) ahead: States,
-}
-
-impl Slot {
-    pub(super) fn new(component: TypeId, motion: Motion) -> Self {
-        let visited = if let Motion::Moves(Some(state)) = motion { bit(state) } else { 0 };
-        Slot { component, motion, visited, avoided: 0, touched: 0, ahead: 0 }
-    }
-
-    pub(super) fn moves(&self) -> bool {
-        matches!(self.motion, Motion::Moves(_))
-    }
-
-    /// Whether the component may be in this place arbitrarily late in the run.
-    pub(super) fn may_be(&self, component: TypeId, state: StateId) -> bool {
-        self.component == component && (self.moves() || self.motion == Motion::Stays(state))
+    fn covers(self, other: Flags) -> bool {
+        // The maximum of all ranks must be odd, so a high odd rank is best, and a high even one is worst.
+        let reward = |rank: u32| if rank % 2 == 1 { i64::from(rank) } else { -i64::from(rank) };
+        self.waits >= other.waits
+            && self.has_steps >= other.has_steps
+            && reward(self.rank) >= reward(other.rank)
+            && other.opened & !self.opened == 0
     }
 }
 
-/// Slots that move, ascending, each with a state.
-pub(super) type Tuple = SmallVec<[(usize, StateId); 3]>;
-
-/// Whether an outline stores an owed tuple of several moving components.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Tuples {
-    Keep,
-    Forget,
-}
-
-/// The fields are those of a [configuration](paramcheck_certificate::data::live::Configuration).
+/// The interface of a partial limit. At a predicate, it has one group if there are features.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Outline {
-    pub(super) slots: Vec<Slot>,
-    pub(super) waits: bool,
-    pub(super) activity: u32,
+    pub(super) slots: SmallVec<[SlotId; 4]>,
+    pub(super) flags: Flags,
+    pub(super) groups: SmallVec<[Group; 1]>,
     /// Ascending.
-    pub(super) seen: Vec<Tuple>,
-    /// Ascending.
-    pub(super) owed: Vec<Tuple>,
-    /// Whether `seen` and `owed` are kept.
-    pub(super) has_tuples: bool,
+    pub(super) requirements: SmallVec<[RequirementId; 12]>,
 }
 
-fn is_within<T: PartialEq>(part: &[T], whole: &[T]) -> bool {
-    part.iter().all(|element| whole.contains(element))
-}
-
-fn insert(all: &mut Vec<Tuple>, tuple: Tuple) {
-    if let Err(position) = all.binary_search(&tuple) {
-        all.insert(position, tuple);
-    }
-}
-
-/// A method returns `None` if no run has such a limit.
 impl Outline {
-    fn moving(&self, places: impl Iterator<Item = (usize, StateId)>) -> Tuple {
-        let mut tuple: Tuple = places.filter(|&(slot, _)| self.slots[slot].moves()).collect();
-        tuple.sort_unstable();
-        tuple
+    pub(super) fn require(&mut self, requirement: RequirementId) {
+        if let Err(position) = self.requirements.binary_search(&requirement) {
+            self.requirements.insert(position, requirement);
+        }
+    }
+}
+
+/// Returns the atom of a rule that creates the component of a variable, unless it is borrowed.
+pub(super) fn owner(system: &System, rule: &Rule, variable: VariableId) -> Option<usize> {
+    rule.atoms.iter().position(|atom| match atom {
+        Atom::Instance(own) => own.variable == variable,
+        Atom::Predicate(call) => (call.arguments.iter().zip(&system.predicates[call.predicate].parameters))
+            .any(|(own, parameter)| *own == variable && parameter.ownership == Ownership::Owned),
+    })
+}
+
+/// The interned parts of the outlines of one attempt.
+pub(super) struct Outlines<'a> {
+    system: &'a System,
+    pub(super) slots: Slots<'a>,
+    requirements: Numbered<Requirement>,
+    /// For each requirement, whether it is an offer.
+    offers: Vec<bool>,
+    /// The features that are counted up to 2.
+    pub(super) doubles: Bits,
+    /// The result of [`Slots::burdens`], once all features are known.
+    pub(super) burdens: Bits,
+    lifted: FxHashMap<(RuleId, usize, RequirementId), RequirementId>,
+    passed: FxHashMap<(RuleId, RequirementId, Bound), RequirementId>,
+}
+
+impl<'a> Outlines<'a> {
+    pub(super) fn new(system: &'a System, slots: Slots<'a>) -> Self {
+        let (requirements, lifted, passed) = Default::default();
+        Outlines { system, slots, requirements, offers: Vec::new(), doubles: 0, burdens: 0, lifted, passed }
     }
 
-    /// Records that these places are marked together infinitely often. Stationary components must be in the
-    /// given states.
-    pub(super) fn see(&mut self, places: impl Iterator<Item = (usize, StateId)>) -> Option<()> {
-        let tuple = self.moving(places);
-        for &(slot, state) in &tuple {
-            let slot = &mut self.slots[slot];
-            (slot.avoided & bit(state) == 0).then(|| slot.visited |= bit(state))?;
-        }
-        if self.has_tuples && tuple.len() > 1 {
-            (!self.owed.iter().any(|owed| is_within(owed, &tuple))).then(|| insert(&mut self.seen, tuple))?;
-        }
-        Some(())
+    pub(super) fn requirement(&self, id: RequirementId) -> &Requirement {
+        self.requirements.get(id.index() as u32)
     }
 
-    /// Records that these places are eventually never marked together. Stationary components must be in the
-    /// given states.
-    pub(super) fn owe(
-        &mut self,
-        places: impl Iterator<Item = (usize, StateId)>,
-        tuples: Tuples,
-    ) -> Option<()> {
-        let tuple = self.moving(places);
-        if tuple.iter().all(|&(slot, state)| self.slots[slot].motion.state() == Some(state)) {
-            return None;
-        }
-        if let [(slot, state)] = *tuple {
-            let slot = &mut self.slots[slot];
-            return (slot.visited & bit(state) == 0).then(|| slot.avoided |= bit(state));
-        }
-        if self.seen.iter().any(|seen| is_within(&tuple, seen)) {
-            return None;
-        }
-        if self.has_tuples && tuples == Tuples::Keep {
-            insert(&mut self.owed, tuple);
-        }
-        Some(())
+    pub(super) fn intern(&mut self, requirement: Requirement) -> RequirementId {
+        let is_offer = requirement.bound == Bound::Offer;
+        let id = self.requirements.number(requirement) as usize;
+        self.offers.extend((id == self.offers.len()).then_some(is_offer));
+        RequirementId::new(id)
     }
 
-    /// Whether `step` can fire infinitely often, given that its participants may be in its source states.
-    pub(super) fn allows(&self, step: &Step) -> bool {
-        !step.is_excluded
-            && step
-                .moves
+    /// Returns the part on which two outlines must agree to be compared.
+    pub(super) fn kin(&self, outline: &Outline) -> SmallVec<[u32; 4]> {
+        outline.slots.iter().map(|slot| self.slots.kin(*slot)).collect()
+    }
+
+    /// For two outlines of the same kin, whether every context that completes `other` to a limit also completes `one`.
+    pub(super) fn covers(&mut self, one: &Outline, other: &Outline) -> bool {
+        let is_better = |own: Bits, its: Bits| (its ^ self.burdens) & !(own ^ self.burdens) == 0;
+        let counts = |(own, its): (&Group, &Group)| {
+            is_better(own.counts.once, its.counts.once) && is_better(own.counts.twice, its.counts.twice)
+        };
+        let includes = |part: &Outline, whole: &Outline, are_offers: bool| {
+            part.requirements
                 .iter()
-                .all(|local_move| local_move.from == local_move.to || self.slots[local_move.slot].moves())
+                .all(|own| self.offers[own.index()] != are_offers || whole.requirements.contains(own))
+        };
+        one.groups.iter().zip(&other.groups).all(counts)
+            && one.flags.covers(other.flags)
+            && includes(one, other, false)
+            && includes(other, one, true)
+            && one.slots.iter().zip(&other.slots).all(|(own, its)| self.slots.covers(*own, *its))
     }
 
-    /// Records that an allowed step fires infinitely often.
-    pub(super) fn fire(&mut self, step: &Step) -> Option<()> {
-        self.see(step.before())?;
-        self.see(step.after())?;
-        for local_move in &step.moves {
-            self.slots[local_move.slot].touched |= local_move.edge;
+    /// Adds everything but the slots of `part` to `whole`, which belongs to a rule. If `part` is the outline of a
+    /// predicate, `atom` is the position of that.
+    pub(super) fn absorb(&mut self, whole: &mut Outline, part: &Outline, rule: RuleId, atom: Option<usize>) {
+        whole.flags = whole.flags.sum(part.flags);
+        whole
+            .groups
+            .extend(part.groups.iter().map(|group| Group { atom: atom.unwrap_or(group.atom), ..*group }));
+        for &own in &part.requirements {
+            whole.require(atom.map_or(own, |atom| self.lift(rule, atom, own)));
         }
-        let is_enabled = step
-            .before()
-            .all(|(slot, from)| self.slots[slot].motion.state().is_none_or(|state| state == from));
-        self.activity = self.activity.max(2 * step.priority + u32::from(is_enabled));
-        Some(())
     }
 
-    /// Records that a step fires only finitely often, although its participants may be in its source states.
-    pub(super) fn neglect(&mut self, step: &Step) -> Option<()> {
-        match step.strength {
-            Strength::Unfair | Strength::Progress => Some(()),
-            Strength::Weak => {
-                step.moves.iter().any(|local_move| self.slots[local_move.slot].moves()).then_some(())
+    /// Restates a requirement that a predicate passes on, in terms of a rule that has the predicate as an atom.
+    fn lift(&mut self, id: RuleId, from: usize, requirement: RequirementId) -> RequirementId {
+        if let Some(&known) = self.lifted.get(&(id, from, requirement)) {
+            return known;
+        }
+        let (rule, own) = (&self.system.rules[id], self.requirement(requirement));
+        let lifted = self.intern(Requirement {
+            atoms: (0..rule.atoms.len())
+                .filter(|atom| own.beyond.is_some_and(|it| it.covers(*atom, from)))
+                .collect(),
+            named: own
+                .named
+                .iter()
+                .map(|parameter| rule.atoms[from].variables()[parameter.index()])
+                .sorted()
+                .collect(),
+            beyond: own.beyond.and_then(|beyond| beyond.above(rule.head)),
+            ..*own
+        });
+        self.lifted.insert((id, from, requirement), lifted);
+        lifted
+    }
+
+    /// Adds what remains of a requirement to the outline of a rule's head. Returns `None` if nothing can satisfy it.
+    fn pass_on(
+        &mut self,
+        rule: RuleId,
+        id: RequirementId,
+        bound: Bound,
+        mut outline: Outline,
+    ) -> Option<Outline> {
+        match (bound, self.requirement(id).beyond) {
+            (Bound::AtLeast(0), _) | (Bound::AtMost(_) | Bound::Offer, None) => return Some(outline),
+            (Bound::AtLeast(_), None) => return None,
+            _ => {}
+        }
+        let passed = self.passed.get(&(rule, id, bound)).copied().unwrap_or_else(|| {
+            let (own, definition) = (self.requirement(id), &self.system.rules[rule]);
+            let named = own
+                .named
+                .iter()
+                .copied()
+                .filter(|it| owner(self.system, definition, *it).is_none())
+                .collect();
+            let passed = self.intern(Requirement { bound, atoms: Vec::new(), named, ..*own });
+            self.passed.insert((rule, id, bound), passed);
+            passed
+        });
+        outline.require(passed);
+        Some(outline)
+    }
+
+    /// Applies all requirements of a rule to its atoms. The slots of `outline` are the rule's parameters, and `owners`
+    /// has the atom that creates each. Returns the possible outlines of the head.
+    pub(super) fn close(
+        &mut self,
+        rule: RuleId,
+        owners: &[Option<usize>],
+        mut outline: Outline,
+    ) -> SmallVec<[Outline; 1]> {
+        let (mut groups, mut open) = (std::mem::take(&mut outline.groups), SmallVec::<[_; 16]>::new());
+        for id in std::mem::take(&mut outline.requirements) {
+            let Requirement { feature, bound, atoms, named, .. } = self.requirement(id);
+            let covered = groups.iter_mut().filter(|own| {
+                atoms.contains(&own.atom) && own.variable.is_none_or(|it| !named.contains(&it))
+            });
+            open.push((
+                id,
+                match *bound {
+                    Bound::AtLeast(count) => Bound::AtLeast(
+                        count.saturating_sub(covered.map(|own| own.counts.get(*feature)).sum()),
+                    ),
+                    Bound::AtMost(count) => {
+                        match count.checked_sub(covered.map(|own| own.counts.get(*feature)).sum()) {
+                            Some(left) => Bound::AtMost(left),
+                            None => return SmallVec::new(),
+                        }
+                    }
+                    Bound::Offer => {
+                        covered.for_each(|own| own.counts.once &= !(1 << feature));
+                        Bound::Offer
+                    }
+                },
+            ));
+        }
+        let counts = groups.iter().map(|own| own.counts).fold(Counts::default(), Counts::sum);
+        let counts = Counts { twice: counts.twice & self.doubles, ..counts };
+        outline.groups.extend((!self.slots.features.values().is_empty()).then_some(Group {
+            atom: 0,
+            variable: None,
+            counts,
+        }));
+        let mut all: SmallVec<[Outline; 1]> = smallvec![outline];
+        for (id, bound) in open {
+            let mut cases: SmallVec<[_; 1]> = all.into_iter().map(|outline| (outline, bound)).collect();
+            for (slot, atom) in owners.iter().enumerate() {
+                let Requirement { feature, atoms, named, .. } = self.requirement(id);
+                if atom.is_some_and(|atom| atoms.contains(&atom)) && !named.contains(&VariableId::new(slot)) {
+                    let feature = *feature;
+                    cases = cases
+                        .into_iter()
+                        .flat_map(|(outline, bound)| self.apply(feature, bound, slot, outline))
+                        .collect();
+                }
             }
-            Strength::Strong => self.owe(step.before(), Tuples::Keep),
+            all = cases
+                .into_iter()
+                .filter_map(|(outline, bound)| self.pass_on(rule, id, bound, outline))
+                .collect();
         }
+        all
     }
 
-    /// Appends the slots of `other`. Each pair of `shared` slots is merged into the slot of `self`.
-    pub(super) fn beside(&self, other: &Outline, shared: &[SharedSlot]) -> Option<Outline> {
-        let mut both = Outline {
-            slots: [&self.slots[..], &other.slots].concat(),
-            waits: self.waits || other.waits,
-            activity: self.activity.max(other.activity),
-            seen: self.seen.clone(),
-            owed: self.owed.clone(),
-            has_tuples: self.has_tuples,
+    /// Returns the ways in which the component of a slot can contribute to a requirement, each with what remains.
+    fn apply(
+        &mut self,
+        feature: usize,
+        bound: Bound,
+        slot: usize,
+        outline: Outline,
+    ) -> Vec<(Outline, Bound)> {
+        let own = self.slots.universe.moves_of(self.slots.get(outline.slots[slot]).component);
+        let demands = match self.slots.features.get(feature as u32).clone() {
+            Feature::Need(moves) => vec![Demand::Allows(moves)],
+            Feature::Atom { takes, test, .. } if takes.is_disjoint(&own) => vec![Demand::Test(test)],
+            Feature::Atom { takes, test, .. } => vec![Demand::Test(test), Demand::Takes(takes)],
         };
-        for &SharedSlot { left, right } in shared {
-            let (own, more) = (&mut both.slots[left], other.slots[right]);
-            own.visited |= more.visited;
-            own.avoided |= more.avoided;
-            own.touched |= more.touched;
-            own.ahead |= more.ahead;
-            both.slots[self.slots.len() + right] = Slot::new(more.component, Motion::Closed);
-        }
-        let here = |&(slot, state): &(usize, StateId)| {
-            (
-                shared
-                    .iter()
-                    .find(|pair| pair.right == slot)
-                    .map_or(self.slots.len() + slot, |pair| pair.left),
-                state,
-            )
+        let (passing, failing) = match bound {
+            Bound::AtLeast(0) => return vec![(outline, bound)],
+            Bound::AtLeast(count) => (Bound::AtLeast(count - 1), Some(bound)),
+            Bound::AtMost(count) => (bound, count.checked_sub(1).map(Bound::AtMost)),
+            Bound::Offer => (bound, None),
         };
-        other.seen.iter().try_for_each(|tuple| both.see(tuple.iter().map(here)))?;
-        other.owed.iter().try_for_each(|tuple| both.owe(tuple.iter().map(here), Tuples::Keep))?;
-        Some(both)
-    }
-
-    /// Projects the outline onto the slots in `output`, and closes those for which `is_closed` holds.
-    pub(super) fn keeping(&self, output: &[usize], is_closed: impl Fn(usize) -> bool) -> Outline {
-        let slot = |(at, &from): (usize, &usize)| match is_closed(at) {
-            true => Slot::new(self.slots[from].component, Motion::Closed),
-            false => self.slots[from],
-        };
-        let Outline { waits, activity, has_tuples, .. } = *self;
-        let slots = output.iter().enumerate().map(slot).collect();
-        let mut kept = Outline { slots, waits, activity, has_tuples, ..Outline::default() };
-        let there = |&(slot, state): &(usize, StateId)| {
-            Some((output.iter().position(|&candidate| candidate == slot)?, state))
-        };
-        for tuple in &self.seen {
-            let left = kept.moving(tuple.iter().filter_map(there));
-            if left.len() > 1 {
-                insert(&mut kept.seen, left);
+        let mut cases = Vec::from_iter(failing.map(|bound| (outline.clone(), bound)));
+        for demand in demands {
+            let (demand, mut next) = (self.slots.demand(demand), outline.clone());
+            next.slots[slot] = self.slots.add(next.slots[slot], demand);
+            if next == outline {
+                return vec![(next, passing)];
             }
+            cases.push((next, passing));
         }
-        for tuple in &self.owed {
-            let left = kept.moving(tuple.iter().filter_map(there));
-            if left.len() == tuple.len() {
-                insert(&mut kept.owed, left);
-            }
-        }
-        kept
-    }
-
-    /// Returns the part on which two outlines must agree to be comparable.
-    pub(super) fn kin(&self) -> Outline {
-        let slots = self.slots.iter().map(|&slot| Slot { avoided: 0, touched: 0, ahead: 0, ..slot });
-        Outline { slots: slots.collect(), activity: self.activity, ..Outline::default() }
-    }
-
-    /// For two outlines of the same kin, whether every context that completes `other` to a limit also
-    /// completes this one.
-    pub(super) fn covers(&self, other: &Outline) -> bool {
-        let mut slots = self.slots.iter().zip(&other.slots);
-        (self.waits || !other.waits)
-            && slots.all(|(own, other)| {
-                own.avoided & !other.avoided == 0
-                    && own.ahead & !other.ahead == 0
-                    && other.touched & !own.touched == 0
-            })
-            && is_within(&self.seen, &other.seen)
-            && is_within(&self.owed, &other.owed)
+        cases
     }
 }

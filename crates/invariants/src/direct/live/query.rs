@@ -1,137 +1,128 @@
-//! The input and output of a liveness proof, and the setting of one attempt.
+//! The input of a liveness proof, and the setting of one attempt.
 
-use itertools::Itertools;
-
-use paramcheck_certificate::data::live::{LivenessCertificate, Precision};
-use paramcheck_model::component::{StateId, TypeId};
-use paramcheck_model::live::{Fairness, Liveness, NamedLiveness};
-use paramcheck_model::rule::{Pattern, PatternGroupId, Rule, RuleId, VariableId};
-use paramcheck_model::system::System;
-use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::instance::net::{ComponentId, Marking, Net, NetTransitionId};
-use paramcheck_nets::instance::unfold::{NotUnfolded, try_unfold};
-use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::{Budget, Stop};
-
-use paramcheck_certificate::data::Certificate;
+use paramcheck_certificate::data::LemmaProof;
+use paramcheck_certificate::data::live::{Labels, Moment};
 use paramcheck_model::error::NamedError;
+use paramcheck_model::live::Fairness;
+use paramcheck_model::live::violation::{Exclusion, Violation};
+use paramcheck_model::rule::{Rule, RuleId};
+use paramcheck_model::system::System;
+use paramcheck_model::tree::{RewritingTree, TreeMarking};
+use paramcheck_nets::instance::net::Net;
+use paramcheck_nets::instance::unfold::{NotUnfolded, try_unfold};
+use paramcheck_text::limits::Budget;
 
-use super::context::Contexts;
-use super::graph::{self, Graph, States};
-use crate::direct::Direct;
-use crate::firing::InteractionFiring;
-use crate::outcome::Halt;
+use super::local::{Set, Universe};
+use crate::direct::{Direct, Outcome};
+use crate::outcome::{Halt, NoExplorer, Unfinished};
 use crate::strategy::InvariantChoice;
 
-/// Tries to prove a safety property with lemmas, if the invariants alone have failed.
-pub type WithLemmas<'a> = &'a dyn Fn(&System, &NamedError) -> Option<Certificate>;
+/// Tries to prove a safety property for which the invariants of the direct engine are too weak.
+pub type Prover<'a> = &'a dyn Fn(&System, &NamedError) -> Option<LemmaProof>;
 
 /// The size of the largest instance that is learned from.
 pub(super) const MAX_INSTANCE: usize = 100_000;
 
-/// The engine's result for a liveness property.
-#[derive(Clone, Debug)]
-pub enum LivenessOutcome {
-    /// Every instance satisfies the property.
-    Proved(Box<LivenessCertificate>),
-    /// There is no proof.
-    Open {
-        /// The last unrefuted limit; `None` if there were too many configurations to find one.
-        limit: Option<Limit>,
-        /// The reason why the attempt was stopped, if it was.
-        stopped: Option<Stop>,
-    },
-    /// The engine does not support this system, for the given reason.
-    Unsupported(String),
-}
-
-/// The eventual behavior of a potential counterexample. Indices refer to the net of `tree`.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Limit {
-    /// The instance.
-    pub tree: RewritingTree,
-    /// A recurring marking, or the last marking of a finite run.
-    pub marking: Marking,
-    /// The transitions that fire infinitely often, in ascending order; empty if the run is finite.
-    pub recurring: Vec<NetTransitionId>,
-    /// The starving component, if the property is about individual components.
-    pub waiting: Option<ComponentId>,
-}
-
-impl Limit {
-    /// Returns, for each component, the nonempty ascending list of states that it visits infinitely often.
-    pub fn visited(&self, net: &Net) -> IndexVec<ComponentId, Vec<StateId>> {
-        let mut visited: IndexVec<_, States> = self.marking.iter().map(|_| 0).collect();
-        for local_move in self.recurring.iter().flat_map(|&id| &net.transitions()[id].moves) {
-            visited[local_move.component] |= graph::bit(local_move.from);
-        }
-        let states =
-            |(id, &all)| if all == 0 { vec![self.marking[id]] } else { graph::members(all).collect() };
-        visited.enumerate().map(states).collect()
-    }
+/// A liveness property to prove, with the means and the limits.
+pub struct Problem<'a> {
+    /// The system.
+    pub system: &'a System,
+    /// The name of the property.
+    pub name: &'a str,
+    /// Its definition, printed.
+    pub text: &'a str,
+    /// The runs that violate it.
+    pub violation: &'a Violation,
+    /// The fairness to assume.
+    pub fairness: &'a Fairness,
+    /// The invariants that may be used.
+    pub invariants: &'a InvariantChoice,
+    /// The fallback for safety properties.
+    pub prover: Prover<'a>,
+    /// The maximum number of joins of all fixpoints together, and of each safety proof.
+    pub effort: u64,
+    /// The limits on time and memory.
+    pub budget: &'a Budget,
 }
 
 /// The data shared by all attempts to prove one property.
 pub(super) struct Query<'a> {
-    pub(super) engine: &'a Direct<'a>,
-    pub(super) live: &'a NamedLiveness,
+    pub(super) problem: &'a Problem<'a>,
+    pub(super) system: &'a System,
+    /// The fairness of the violating runs.
     pub(super) fairness: Fairness,
-    pub(super) invariants: &'a InvariantChoice,
-    pub(super) with_lemmas: WithLemmas<'a>,
-    pub(super) graphs: IndexVec<TypeId, Graph>,
-    pub(super) contexts: Contexts,
-    pub(super) budget: &'a Budget,
+    pub(super) universe: Universe,
 }
 
-impl Query<'_> {
-    /// Whether a violation involves a starving component.
-    pub(super) fn is_about_each(&self) -> bool {
-        matches!(self.live.form, Liveness::Response { .. } | Liveness::PossibleEach(_))
+/// The result of a safety query.
+pub(super) enum Safety {
+    Proved(LemmaProof),
+    PotentialCounterexample(RewritingTree, TreeMarking),
+}
+
+/// A kind of witness: a moment, and the transitions of each participant of the step or action that it refers to.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Kind {
+    pub(super) moment: Moment,
+    pub(super) labels: Vec<Set>,
+}
+
+/// States of component types that may be a trap, or a siphon, of the steps of a limit.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Closed {
+    pub(super) is_trap: bool,
+    pub(super) places: Set,
+}
+
+/// The precision and lemmas of one attempt.
+#[derive(Clone)]
+pub(super) struct Setting {
+    pub(super) labels: Labels,
+    pub(super) exclusions: Vec<Exclusion>,
+    pub(super) has_witness: bool,
+    /// The most preferred kind is the last.
+    pub(super) preferred: Vec<Kind>,
+    pub(super) closed: Vec<Closed>,
+}
+
+impl<'a> Query<'a> {
+    pub(super) fn new(problem: &'a Problem<'a>) -> Self {
+        let fairness =
+            if problem.violation.is_exhaustive { Fairness::finest() } else { problem.fairness.clone() };
+        Query { problem, system: problem.system, fairness, universe: Universe::new(problem.system) }
     }
 
     /// The rules that occur in some tree.
-    pub(super) fn rules(&self) -> impl Iterator<Item = (RuleId, &Rule)> {
-        let system = self.engine.system;
+    pub(super) fn rules(&self) -> impl Iterator<Item = (RuleId, &'a Rule)> + use<'a> {
+        let system = self.system;
         system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable)
     }
 
     pub(super) fn unfold(&self, system: &System, tree: &RewritingTree) -> Result<Net, Halt> {
-        try_unfold(system, tree, MAX_INSTANCE, self.budget).map_err(|why| match why {
+        try_unfold(system, tree, MAX_INSTANCE, self.problem.budget).map_err(|why| match why {
             NotUnfolded::Stopped(stop) => Halt::Stopped(stop),
             NotUnfolded::TooLarge => Halt::Effort,
         })
     }
-}
 
-/// The precision and lemmas of one attempt; see [`LivenessCertificate`].
-pub(super) struct Setting {
-    pub(super) precision: Precision,
-    pub(super) never: Vec<Together>,
-    pub(super) preferred: Vec<Together>,
-}
-
-/// Places of the components that variables of one node are bound to.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(super) struct Together {
-    pub(super) rule: RuleId,
-    /// Ascending.
-    pub(super) places: Vec<(VariableId, TypeId, StateId)>,
-}
-
-impl Together {
-    /// Returns the preset of a firing.
-    pub(super) fn before(system: &System, firing: &InteractionFiring) -> Self {
-        let participants = &system.rules[firing.rule].interactions[firing.interaction].participants;
-        let places =
-            participants.iter().zip(&firing.combination).map(|(&(_, variable), &(component, id))| {
-                (variable, component, system.types[component].transitions[id].from)
-            });
-        Together { rule: firing.rule, places: places.sorted().collect() }
-    }
-
-    pub(super) fn pattern(&self, group: PatternGroupId) -> (RuleId, Pattern) {
-        let conditions =
-            self.places.iter().map(|&(variable, component, state)| (variable, vec![(component, state)]));
-        (self.rule, Pattern { group, conditions: conditions.collect() })
+    /// Runs the direct engine on a safety problem, with at most `joins` joins.
+    pub(super) fn check(
+        &self,
+        (system, error): &(System, NamedError),
+        invariants: &InvariantChoice,
+        joins: u64,
+    ) -> Result<Safety, Halt> {
+        let Problem { budget, effort, .. } = *self.problem;
+        let engine = Direct::within(system, budget)?.with_effort(joins.min(effort));
+        match engine.decide(error, invariants, &mut NoExplorer, budget) {
+            Outcome::Proved { evidence, .. } => Ok(Safety::Proved(LemmaProof::Sets(evidence))),
+            Outcome::PotentialCounterexample { tree, marking, .. } => {
+                Ok(Safety::PotentialCounterexample(tree, marking))
+            }
+            Outcome::Stopped { reason: Unfinished::Stopped(stop), .. } => Err(stop.into()),
+            Outcome::Stopped { .. } | Outcome::Unsettled { .. } | Outcome::Unsupported(_) => {
+                Err(Halt::Effort)
+            }
+        }
     }
 }

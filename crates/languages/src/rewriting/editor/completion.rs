@@ -223,7 +223,7 @@ fn liveness(cursor: &mut Cursor<'_>, formula: &[&str]) {
 fn fairness(cursor: &mut Cursor<'_>, item: &[&str]) {
     match item {
         ["fair"] => cursor.keywords(&["weak", "strong"]),
-        ["fair", _] | ["unfair"] | [.., ","] => cursor.symbols(&[PORT, ACTION, TYPE]),
+        ["fair", _] | ["unfair"] | [.., "," | "|" | "each"] => cursor.symbols(&[PORT, ACTION, TYPE]),
         [.., component, "."] => {
             cursor.symbols(&[PORT]);
             cursor.members(STATE, component);

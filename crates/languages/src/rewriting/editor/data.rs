@@ -98,7 +98,7 @@ impl<'a> Indexer<'a> {
         None
     }
 
-    fn bind_typed(&mut self, kind: SymbolKind, names: &'a [Ident], domain: &'a Type) {
+    pub(super) fn bind_typed(&mut self, kind: SymbolKind, names: &'a [Ident], domain: &'a Type) {
         let mut span = Span::covering(names.iter().map(|name| name.span)).to(domain.span());
         let rest = self.text.get(span.end..).unwrap_or_default();
         if let (Type::Enumeration(_), Some(after)) = (domain, rest.trim_start().strip_prefix('}')) {

@@ -131,8 +131,9 @@ impl<'a> Engine<'a, InstanceModel> {
             let finding = match task.goal {
                 Goal::Error(_) | Goal::Marking(_) => continue,
                 Goal::Liveness(live) => {
-                    let space =
-                        space.get_or_insert_with(|| StateSpace::new(&instance.net, self.graph_limit()));
+                    let space = space.get_or_insert_with(|| {
+                        StateSpace::new(&self.model.core.system, &instance.net, self.graph_limit())
+                    });
                     self.check_liveness(task, live, instance, space, budget)
                 }
                 Goal::Ltl(ltl) => match missing_component(system, &instance.net, ltl) {
@@ -225,6 +226,7 @@ impl<'a> Engine<'a, InstanceModel> {
                 Outcome::Violated(lasso) if task.weaker.is_empty() => {
                     task.remarks.push(starvation(live, &instance.net, &lasso));
                     task.remarks.extend(instance.recorder(core).unfair_cause(live, &lasso));
+                    task.remarks.extend(instance.recorder(core).excuses(live, &lasso));
                     return instance.recorder(core).lasso(task.property, &lasso).map(violated);
                 }
                 Outcome::Violated(_) => drop(task.weaker.remove(0)),

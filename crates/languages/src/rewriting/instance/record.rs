@@ -8,10 +8,10 @@ use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::{ComponentId, Net};
 use paramcheck_nets::instance::term::print_term;
-use paramcheck_nets::system::fair::{self, Lasso, Rejection};
+use paramcheck_nets::system::fair::{self, Excuses, Idle, Lasso, Rejection};
 use paramcheck_nets::system::trace::Trace as FiringSequence;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::live::granted;
+use paramcheck_verdict::live::{MAX_EXCUSES, UNITE, divide, granted, strongest};
 
 use super::semantics::Reference;
 use crate::rewriting::pictures::witnesses;
@@ -76,8 +76,8 @@ impl Recorder<'_> {
     /// declarations, the run could not end where it does, or its cycle would not be fair.
     pub(in crate::rewriting) fn unfair_cause(self, live: &NamedLiveness, lasso: &Lasso) -> Option<String> {
         let mut declared = self.system.fairness.clone();
-        declared.named.retain(|_, strength| *strength != Strength::Unfair);
-        declared.otherwise = declared.otherwise.max(Strength::Progress);
+        declared.named.retain(|_, own| own.strength != Strength::Unfair);
+        declared.otherwise.strength = declared.otherwise.strength.max(Strength::Progress);
         if live.form.is_possibility() || declared == self.system.fairness {
             return None;
         }
@@ -92,6 +92,40 @@ impl Recorder<'_> {
             )),
             _ => None,
         }
+    }
+
+    /// The remarks that say why the cycle of `lasso` is fair, and which finer or coarser actions would exclude it.
+    pub(in crate::rewriting) fn excuses(self, live: &NamedLiveness, lasso: &Lasso) -> Vec<String> {
+        let Recorder { system, net, settings, .. } = self;
+        let fairness = granted(settings.fairness, &system.fairness);
+        if live.form.is_possibility() || strongest(&fairness) < Strength::Weak {
+            return Vec::new();
+        }
+        let Excuses { idle, would_unite, omitted } = fair::excuses(system, net, &fairness, lasso);
+        let sentence = |action: &Idle| {
+            let name = net.step_name(system, &action.step);
+            let Some((at, blocker)) = action.blocked.filter(|_| action.strength >= Strength::Weak) else {
+                return format!(
+                    "the cycle is fair although `{name}` never fires: no fairness is assumed for it"
+                );
+            };
+            let component = &net.components()[blocker];
+            let state =
+                &system.types[component.component_type].states[lasso.trace.markings[at][blocker]].name;
+            let when = if action.is_ever_enabled { "disabled" } else { "never enabled, for example" };
+            format!(
+                "the cycle is fair: `{name}` is {when} before step {}, where {} is in `{state}`",
+                at + 1,
+                component.name
+            )
+        };
+        // Without a waiting component, any action could be the one that matters.
+        let shown = idle.iter().filter(|action| lasso.component.is_some() || action.is_ever_enabled);
+        let shown = shown.filter(|action| action.is_ever_enabled || action.strength >= Strength::Weak);
+        let mut remarks: Vec<_> = shown.take(MAX_EXCUSES).map(sentence).collect();
+        remarks.extend(would_unite.then(|| UNITE.to_owned()));
+        remarks.extend(omitted.map(|step| divide(&net.step_name(system, &step))));
+        remarks
     }
 
     /// Whether every component is in a final state.

@@ -168,7 +168,7 @@ impl<'a> Reference<'a> {
         let Recorder { system, net, settings, .. } = self.instance;
         let fairness = granted(settings.fairness, &system.fairness);
         let components = match live {
-            Liveness::Response { .. } | Liveness::PossibleEach(_) => {
+            Liveness::Response { .. } | Liveness::ResponseBySome { .. } | Liveness::PossibleEach(_) => {
                 net.components().indices().map(Some).collect()
             }
             _ => vec![None],
@@ -195,18 +195,21 @@ impl<'a> Reference<'a> {
     /// component, the goal applies to the whole instance.
     fn waits_from(&self, live: &Liveness, lasso: &Lasso, component: Option<ComponentId>) -> Option<usize> {
         let (components, states) = (self.instance.net.components(), &lasso.trace.markings);
-        let is_in = |state: &Marking, places: &Places| {
+        let is_in = |component: Option<ComponentId>, state: &Marking, places: &Places| {
             let is_there = |id: ComponentId| places.contains(&(components[id].component_type, state[id]));
             component.map_or_else(|| components.indices().any(is_there), is_there)
         };
         let after_last =
-            |goal| states.iter().rposition(|state| is_in(state, goal)).map_or(0, |last| last + 1);
+            |who, goal| states.iter().rposition(|state| is_in(who, state, goal)).map_or(0, |last| last + 1);
         match live {
             Liveness::Terminates | Liveness::Eventually(_) => Some(0),
             Liveness::PossibleSome(_) | Liveness::PossibleEach(_) => Some(lasso.trace.steps.len()),
-            Liveness::Recurs(goal) => (after_last(goal)..states.len()).next(),
+            Liveness::Recurs(goal) => (after_last(None, goal)..states.len()).next(),
             Liveness::Response { from, to } => {
-                (after_last(to)..states.len()).find(|&at| is_in(&states[at], from))
+                (after_last(component, to)..states.len()).find(|&at| is_in(component, &states[at], from))
+            }
+            Liveness::ResponseBySome { from, to } => {
+                (after_last(None, to)..states.len()).find(|&at| is_in(component, &states[at], from))
             }
         }
     }

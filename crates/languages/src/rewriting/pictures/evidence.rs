@@ -130,7 +130,7 @@ pub(in crate::rewriting) fn limit(
     const MAX_NAMED_STEPS: usize = 12;
     let net = unfold(system, &limit.tree);
     let mut view = View { marked: limit.waiting.into_iter().collect(), is_full, ..View::default() };
-    for (component, states) in limit.visited(&net).enumerate().filter(|(_, states)| states.len() > 1) {
+    for (component, states) in limit.visited.enumerate().filter(|(_, states)| states.len() > 1) {
         view.chips.extend(states.iter().map(|&state| Chip { component, state, color: 0 }));
     }
     if !view.chips.is_empty() {
@@ -139,7 +139,7 @@ pub(in crate::rewriting) fn limit(
     }
     view.caption.extend(limit.waiting.map(|id| format!("{} starves", net.components()[id].name)));
     view.caption.push(format!("potential counterexample to {} ({})", live.name, live.text));
-    let mut steps = limit.recurring.iter().map(|&id| net.transition_name(system, id)).unique().collect_vec();
+    let mut steps = limit.recurring.iter().cloned().unique().collect_vec();
     if !is_full && steps.len() > MAX_NAMED_STEPS {
         let omitted = steps.split_off(MAX_NAMED_STEPS).len();
         steps.push(format!("and {omitted} more"));

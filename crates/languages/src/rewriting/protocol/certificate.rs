@@ -13,12 +13,15 @@ use paramcheck_text::source::SourceFile;
 use super::{Goal, ProtocolModel, product};
 use crate::concrete::relevant_scope;
 use crate::rewriting::certificate::{self, Document};
+use crate::rewriting::liveness;
 
 /// A certificate for a protocol.
 pub(super) enum Certificate {
     Clauses(ClauseCertificate),
     /// A certificate for the product.
     Product(data::Certificate),
+    /// A certificate for the product for a liveness property.
+    Liveness(Box<data::live::LivenessCertificate>),
 }
 
 /// The evidence of a proof, or of its failure.
@@ -40,6 +43,7 @@ impl Evidence {
     pub(super) fn write(&self) -> Option<String> {
         let text = match self.certificate.as_ref()? {
             Certificate::Clauses(certificate) => serde_json::to_string_pretty(certificate),
+            Certificate::Liveness(certificate) => serde_json::to_string_pretty(certificate),
             Certificate::Product(certificate) => serde_json::to_string_pretty(certificate),
         };
         Some(text.ok()? + "\n")
@@ -64,23 +68,30 @@ pub(super) fn certify(
     let (name, formula, certificate) = match certificate::read(file)? {
         Document::Safety(own) => (own.error.clone(), own.formula.clone(), Certificate::Product(*own)),
         Document::Clauses(own) => (own.error.clone(), own.formula.clone(), Certificate::Clauses(*own)),
-        Document::Liveness(_) => {
-            return Ok(Certified::Rejected(
-                "liveness certificates do not apply to models with variables".to_owned(),
-            ));
-        }
+        Document::Liveness(own) => (own.live.clone(), own.property.clone(), Certificate::Liveness(own)),
     };
     // If the property was defined on the command line, take its definition from the certificate.
     let mut model = model.clone();
     let declared = model.properties.iter().position(|property| property.name == name).map(PropertyId::new);
     let definition = SourceFile::new(&file.name, format!("{name} = {formula}"));
-    let id = declared.or_else(|| model.define(&definition, Some(Kind::Error)).property);
-    let (property, Goal::Safety(violation)) = model.get(id.ok_or_else(|| certificate::undefined(&name))?)?
-    else {
-        return Ok(Certified::Rejected(format!("the model's `{name}` is a different kind of property")));
-    };
-    let (checked, proof) = match certificate {
-        Certificate::Clauses(own) => {
+    let kind = if matches!(certificate, Certificate::Liveness(_)) { Kind::Liveness } else { Kind::Error };
+    let id = declared.or_else(|| model.define(&definition, Some(kind)).property);
+    let (property, goal) = model.get(id.ok_or_else(|| certificate::undefined(&name))?)?;
+    let (mut scope, mismatch) = (
+        relevant_scope(model.scope(), property),
+        format!("the model's `{name}` is a different kind of property"),
+    );
+    let (checked, proof) = match (certificate, goal) {
+        (Certificate::Liveness(own), Goal::Temporal(temporal)) => {
+            let Some(goal) = temporal.goal() else { return Ok(Certified::Rejected(mismatch)) };
+            scope.settings.fairness = model.stated_fairness(temporal);
+            match super::liveness::certify(&model, (property, goal), &own, budget) {
+                Ok(checked) => (checked, liveness::proof(&own)),
+                Err(NoProduct::Stopped(stop)) => return Err(stop.into()),
+                Err(reason) => return Ok(Certified::Rejected(reason.to_string())),
+            }
+        }
+        (Certificate::Clauses(own), Goal::Safety(violation)) => {
             let translated = Translation::new(&model.protocol, budget)
                 .and_then(|mut it| Ok((it.goal(violation.goal())?, it.theory)));
             match translated {
@@ -92,21 +103,23 @@ pub(super) fn certify(
                 Err(reason) => return Ok(Certified::Rejected(reason.to_string())),
             }
         }
-        Certificate::Product(mut own) => match product::product_for(&model, property, violation, budget) {
-            Ok(product) => {
-                // The certificate states the condition in terms of the model. The reported claim never depends on that.
-                let error = &product.system.errors.as_slice()[0];
-                own.formula = print_formula(&product.system, &error.formula);
-                (check::check(&product.system, error, &own, budget), certificate::proof(&own))
+        (Certificate::Product(mut own), Goal::Safety(violation)) => {
+            match product::product_for(&model, property, violation, budget) {
+                Ok(product) => {
+                    // The certificate states the condition in terms of the model. The reported claim never depends on that.
+                    let error = &product.system.errors.as_slice()[0];
+                    own.formula = print_formula(&product.system, &error.formula);
+                    (check::check(&product.system, error, &own, budget), certificate::proof(&own))
+                }
+                Err(NoProduct::Stopped(stop)) => return Err(stop.into()),
+                Err(reason) => return Ok(Certified::Rejected(reason.to_string())),
             }
-            Err(NoProduct::Stopped(stop)) => return Err(stop.into()),
-            Err(reason) => return Ok(Certified::Rejected(reason.to_string())),
-        },
+        }
+        _ => return Ok(Certified::Rejected(mismatch)),
     };
     match checked {
         Ok(()) => {
-            let mut result =
-                CheckResult::new(property.clone(), relevant_scope(model.scope(), property), proof.into());
+            let mut result = CheckResult::new(property.clone(), scope, proof.into());
             result.remarks.extend(declared.is_none().then(|| certificate::self_defined(property)));
             Ok(Certified::Accepted(Box::new(result)))
         }

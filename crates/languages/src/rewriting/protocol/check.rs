@@ -252,7 +252,10 @@ impl<'a> Sweep<'a> {
         if self.prover.as_ref().is_some_and(|prover| prover.uses_clauses) && tasks.iter().any(is_left) {
             clauses::prove(self, tasks, &is_left, &mut totals, budget)?;
         }
-        for task in tasks.iter_mut().filter(|task| is_new(task) && totals.has_initial_state) {
+        for task in tasks
+            .iter_mut()
+            .filter(|task| task.result.is_none() && !self.is_typed(task) && totals.has_initial_state)
+        {
             if let (Some(prover), None | Some(Attempt::Failed { .. })) = (&self.prover, &task.attempt) {
                 prover.prove(self, task, budget)?;
             }

@@ -97,10 +97,19 @@ impl Prover {
         Ok(())
     }
 
-    /// Tries to decide a safety property, and records the outcome in `task`.
+    /// Tries to decide a property, and records the outcome in `task`.
     pub(super) fn prove(&self, sweep: &Sweep<'_>, task: &mut Task<'_>, budget: &Budget) -> Result<(), Bug> {
-        let Goal::Safety(violation) = task.goal else { return Ok(()) };
         budget.progress.enter(Phase::Proving);
+        let violation = match task.goal {
+            Goal::Safety(violation) => violation,
+            Goal::Temporal(temporal) => {
+                let invariants =
+                    InvariantChoice { clauses: self.uses_clauses, ..self.tuning.invariants.clone() };
+                return temporal
+                    .goal()
+                    .map_or(Ok(()), |goal| super::liveness::prove(sweep, task, goal, &invariants, budget));
+            }
+        };
         // After the clause engine, its reason is the one that helps.
         let detail: fn(_, String) -> _ = if self.is_bounded { Detail::verbose } else { Detail::new };
         let product = match product_for(sweep.model, task.property, violation, budget) {
@@ -178,7 +187,7 @@ pub(super) fn search<'a>(
 }
 
 /// Returns the numbers of local states of a product.
-fn size(system: &System) -> Detail {
+pub(super) fn size(system: &System) -> Detail {
     let sizes = system.types.iter().map(|ty| format!("{} of {}", plural(ty.states.len(), "state"), ty.name));
     Detail::verbose("product-size", words::listed(&sizes.collect_vec()))
 }

@@ -5,11 +5,11 @@ use paramcheck_interface::{CheckResult, Decided, End, Failure, Fairness, Kind, S
 use paramcheck_model::live::{NamedLiveness, Strength};
 use paramcheck_protocol::instance::Instance;
 use paramcheck_protocol::semantics::Interpreter;
-use paramcheck_protocol::temporal::{Assumption, Demand, Ltl, Obligation};
+use paramcheck_protocol::temporal::{Assumption, Demand, Ltl, Obligation, Response};
 use paramcheck_text::diagnostic::codes::input::NO_COMPONENT;
 use paramcheck_verdict::Status;
 use paramcheck_verdict::live::{granted, level, strongest};
-use paramcheck_verdict::protocol::temporal::{Lasso, check};
+use paramcheck_verdict::protocol::temporal::{Lasso, check, excuses};
 
 use super::ProtocolModel;
 use super::check::{Task, Totals};
@@ -24,6 +24,7 @@ const MAX_STATES: usize = 5_000_000;
 #[derive(Clone, Debug)]
 pub(super) enum Temporal {
     Liveness(NamedLiveness),
+    Response(Box<Response>),
     Ltl(Ltl),
 }
 
@@ -31,7 +32,7 @@ impl ProtocolModel {
     /// The fairness assumption of a property, from the declarations and the settings.
     pub(super) fn assumption(&self, temporal: &Temporal) -> Assumption {
         match (temporal, self.core.settings.fairness) {
-            (Temporal::Liveness(_), choice) => {
+            (Temporal::Liveness(_) | Temporal::Response(_), choice) => {
                 Assumption::PerAction(granted(choice, &self.protocol.fairness))
             }
             (Temporal::Ltl(_), None | Some(Fairness::None)) => Assumption::PerComponent(Strength::Progress),
@@ -46,6 +47,7 @@ impl ProtocolModel {
             (Temporal::Liveness(live), Assumption::PerAction(own)) => {
                 (!live.form.is_possibility()).then(|| level(strongest(&own)))
             }
+            (_, Assumption::PerAction(own)) => Some(level(strongest(&own))),
             _ => self.core.settings.fairness,
         }
     }
@@ -58,6 +60,7 @@ impl ProtocolModel {
     ) -> Result<Vec<Obligation>, Failure> {
         match temporal {
             Temporal::Liveness(live) => Ok(instance.obligations(&live.form)),
+            Temporal::Response(response) => Ok(instance.responses(response)),
             Temporal::Ltl(ltl) => instance.obligation(ltl).map(|own| vec![own]).map_err(|missing| {
                 let (system, components) =
                     (&self.core.system, sizes::of_net(&self.core.system, instance.net));
@@ -95,9 +98,18 @@ impl ProtocolModel {
                 Ok(Status::Violated(lasso)) => {
                     let mut scope = scope.clone();
                     scope.settings.fairness = self.stated_fairness(temporal);
-                    let mut reference =
-                        Reference::new(self, Interpreter::new(instance, &limits.budget.for_evidence()));
-                    task.result = Some(violated(&mut reference, task, &obligation, lasso, scope));
+                    let interpreter = Interpreter::new(instance, &limits.budget.for_evidence());
+                    // If time is up, only the remarks are lost.
+                    let is_per_action = matches!(assumption, Assumption::PerAction(_));
+                    let remarks = is_per_action
+                        .then(|| excuses(&interpreter, &lasso, obligation.component, &assumption).ok())
+                        .flatten();
+                    let result =
+                        violated(&mut Reference::new(self, interpreter), task, &obligation, lasso, scope);
+                    task.result = Some(result.map(|mut result| {
+                        result.remarks.extend(remarks.into_iter().flatten());
+                        result
+                    }));
                 }
                 Err(bug) => task.result = Some(Err(bug)),
             }

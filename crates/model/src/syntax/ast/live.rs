@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use super::data::{Binder, Expression};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
@@ -12,10 +13,25 @@ pub struct LivenessDefinition {
     pub name: Ident,
     /// The syntactic form of the property.
     pub form: Form,
-    /// The states on the left of `~>`. The list is empty unless the form is [`Form::Response`].
+    /// The states on the left of `~>`. The list is empty unless the form has a left side.
     pub from: Vec<States>,
     /// The target states. The list is empty if and only if the form is [`Form::Terminates`].
     pub to: Vec<States>,
+    /// The span of the item, excluding the `;`.
+    pub span: Span,
+}
+
+/// `live NAME = forall c in T: A ~> B;`, in which the quantifier is optional and the sides are conditions.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ResponseDefinition {
+    /// The name of the property.
+    pub name: Ident,
+    /// The components that the property is about, each by itself.
+    pub binder: Option<Binder>,
+    /// The condition with which a wait begins.
+    pub from: Expression,
+    /// The condition with which it ends.
+    pub to: Expression,
     /// The span of the item, excluding the `;`.
     pub span: Span,
 }
@@ -27,6 +43,8 @@ pub enum Form {
     Terminates,
     /// `s ~> t`
     Response,
+    /// `s ~> some t`
+    ResponseBySome,
     /// `always eventually t`
     AlwaysEach,
     /// `always eventually some t`
@@ -58,6 +76,7 @@ impl Form {
         match self {
             Form::Terminates => "terminates",
             Form::Response => "~>",
+            Form::ResponseBySome => "~> some",
             Form::AlwaysEach => "always eventually",
             Form::AlwaysSome => "always eventually some",
             Form::LeadsToSome => "true ~> some",
@@ -87,17 +106,17 @@ impl States {
     }
 }
 
-/// The fairness assumed for a transition, from weakest to strongest.
+/// The fairness assumed for an action, from weakest to strongest.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Strength {
-    /// No assumption: a run may end while the transition is enabled.
+    /// No assumption: a run may end while the action is enabled.
     Unfair,
-    /// A run does not end while the transition is enabled.
+    /// A run does not end while the action is enabled.
     #[default]
     Progress,
-    /// If the transition is continuously enabled from some point on, it eventually fires.
+    /// If the action is continuously enabled from some point on, it eventually fires.
     Weak,
-    /// If the transition is enabled infinitely often, it fires infinitely often.
+    /// If the action is enabled infinitely often, it fires infinitely often.
     Strong,
 }
 
@@ -117,13 +136,40 @@ pub fn declaration(strength: Strength) -> &'static str {
 pub struct FairnessDeclaration {
     /// The declared strength. It is never [`Strength::Progress`], which needs no declaration.
     pub strength: Strength,
-    /// The transitions that the declaration applies to. There is at least one entry.
-    pub items: Vec<Transitions>,
+    /// The entries. There is at least one.
+    pub items: Vec<FairItem>,
     /// The span of the item, excluding the `;`.
     pub span: Span,
 }
 
-/// An entry in a fairness declaration. An unqualified entry applies to every type.
+/// An entry in a fairness declaration: `p`, `each p` or `p | q`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FairItem {
+    /// The position of `each`, if it precedes the names.
+    pub each: Option<Span>,
+    /// The names that `|` joins. There is at least one.
+    pub members: Vec<Transitions>,
+}
+
+impl FairItem {
+    /// Returns the span of the entry.
+    pub fn span(&self) -> Span {
+        Span::covering(self.each.into_iter().chain(self.members.iter().map(Transitions::span)))
+    }
+}
+
+impl fmt::Display for FairItem {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "{}{}",
+            if self.each.is_some() { "each " } else { "" },
+            itertools::join(&self.members, " | ")
+        )
+    }
+}
+
+/// A name in a fairness declaration. An unqualified one applies to every type.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Transitions {
     /// `*`: all transitions that no other entry covers.

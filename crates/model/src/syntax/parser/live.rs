@@ -6,19 +6,21 @@
 use nom::Parser;
 use nom::combinator::cut;
 
-use super::input::{Input, ParseResult, list, name, semicolon};
+use super::expression::{begins_quantifier, binder, expression};
+use super::input::{Input, ParseResult, list, name, semicolon, symbol};
 use super::item::{equals, qualified};
 use crate::syntax::ast::Item;
 use crate::syntax::ast::live::{
-    FairnessDeclaration, Form, LivenessDefinition, States, Strength, Transitions,
+    FairItem, FairnessDeclaration, Form, LivenessDefinition, ResponseDefinition, States, Strength,
+    Transitions,
 };
 use crate::syntax::vocabulary::{Symbol, TokenKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::syntax as codes;
-use paramcheck_text::reading::shortened;
+use paramcheck_text::reading::{Ident, shortened};
 use paramcheck_text::source::Span;
 
-const FORMS: &str = "the supported forms are `s ~> t`, `always eventually [some] t`, \
+const FORMS: &str = "the supported forms are `s ~> [some] t`, `CONDITION ~> CONDITION`, `always eventually [some] t`, \
     `eventually some t`, `possible [some] t` and `terminates`";
 
 /// Whether the item that starts here is a liveness property or a fairness declaration, rather than a rule.
@@ -43,7 +45,7 @@ pub(super) fn begins_item(input: Input<'_>) -> bool {
 /// Parses `live …;`, `fair …;` or `unfair …;`.
 pub(super) fn item(input: Input<'_>) -> ParseResult<'_, Item> {
     let (input, item) = if input.word() == "live" {
-        cut(|rest| named_form(input.peek().span, rest)).map(Item::Liveness).parse(input.advance())?
+        cut(|rest| named_form(input.peek().span, rest)).parse(input.advance())?
     } else {
         cut(fairness).map(Item::Fairness).parse(input)?
     };
@@ -52,7 +54,7 @@ pub(super) fn item(input: Input<'_>) -> ParseResult<'_, Item> {
 }
 
 /// Parses `NAME = …` as the entire input. The `live` and the `;` are optional.
-pub(super) fn single_definition(input: Input<'_>) -> ParseResult<'_, LivenessDefinition> {
+pub(super) fn single_definition(input: Input<'_>) -> ParseResult<'_, Item> {
     let start = input.peek().span;
     let has_word = input.word() == "live" && input.peek_at(1).kind == TokenKind::Name;
     let (input, definition) = named_form(start, if has_word { input.advance() } else { input })?;
@@ -60,7 +62,8 @@ pub(super) fn single_definition(input: Input<'_>) -> ParseResult<'_, LivenessDef
     if input.is_at_end() { Ok((input, definition)) } else { input.expected("the end of the definition") }
 }
 
-fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, LivenessDefinition> {
+/// Parses `NAME = …`, which gives an [`Item::Liveness`] or an [`Item::Response`].
+fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, Item> {
     let is_state =
         [Symbol::Dot, Symbol::Comma, Symbol::LeadsTo].into_iter().any(|sign| input.is_ahead(1, sign));
     if is_state || prefix(input).is_some() || (is_terminates(input) && !input.is_ahead(1, Symbol::Equal)) {
@@ -70,17 +73,63 @@ fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, LivenessDefiniti
     }
     let (input, name) = name("a name for the liveness property").parse(input)?;
     let (input, ()) = equals("a liveness property").parse(input)?;
+    if has_conditions(input) {
+        return response(start, name, input);
+    }
     let (input, (from, form)) = match prefix(input) {
         Some((rest, form)) => (rest, (Vec::new(), form)),
         None if is_terminates(input) => (input.advance(), (Vec::new(), Form::Terminates)),
-        None => left_side.map(|from| (from, Form::Response)).parse(input)?,
+        None => match left_side(input)? {
+            (rest, from) if rest.word() == "some" && rest.peek_at(1).kind == TokenKind::Name => {
+                (rest.advance(), (from, Form::ResponseBySome))
+            }
+            (rest, from) => (rest, (from, Form::Response)),
+        },
     };
     let (input, to) = if form == Form::Terminates { (input, Vec::new()) } else { list(input, states)? };
     if input.at(Symbol::LeadsTo) {
         return input
             .fail(no_form(input, "forms cannot be combined; write a separate `live` item for each part"));
     }
-    Ok((input, LivenessDefinition { name, form, from, to, span: input.span_from(start) }))
+    Ok((input, Item::Liveness(LivenessDefinition { name, form, from, to, span: input.span_from(start) })))
+}
+
+/// Whether the property that starts here has a `~>`, and an operator that only a condition can have.
+fn has_conditions(mut input: Input<'_>) -> bool {
+    if prefix(input).is_some() || misplaced(input).is_some() && input.kind() == TokenKind::Name {
+        return false;
+    }
+    let (mut has_arrow, mut has_operator) = (false, false);
+    while !input.is_at_end() && !input.at(Symbol::Semicolon) && !begins_item(input) {
+        has_arrow |= input.at(Symbol::LeadsTo);
+        has_operator |= begins_quantifier(input)
+            || matches!(
+                input.word(),
+                "#" | "!" | "(" | "[" | "==" | "!=" | "<" | "<=" | ">" | ">=" | "&" | "{"
+            );
+        input = input.advance();
+    }
+    has_arrow && has_operator
+}
+
+/// Parses `forall c in T: A ~> B`. Without parentheses, the quantifier extends over both sides.
+fn response(start: Span, name: Ident, mut input: Input<'_>) -> ParseResult<'_, Item> {
+    let mut bound = None;
+    if input.at_word("forall") && begins_quantifier(input) {
+        let colon = symbol(Symbol::Colon, "`:` before the body of the quantifier");
+        let (rest, (own, _)) = (|input| binder(input, 0), colon).parse(input.advance())?;
+        (input, bound) = (rest, Some(own));
+    }
+    if begins_quantifier(input) {
+        let message = "it is unclear whether this quantifier extends over `~>`";
+        let diagnostic = Diagnostic::new(&codes::UNEXPECTED, message, input.peek().span, "");
+        return input.fail(diagnostic.help("put the left side in parentheses; only one `forall`, such as `forall p, q in T:`, can apply to both sides"));
+    }
+    let (input, (from, _, to)) = (expression, symbol(Symbol::LeadsTo, "`~>`"), expression).parse(input)?;
+    Ok((
+        input,
+        Item::Response(ResponseDefinition { name, binder: bound, from, to, span: input.span_from(start) }),
+    ))
 }
 
 fn is_terminates(input: Input<'_>) -> bool {
@@ -122,14 +171,15 @@ fn misplaced(input: Input<'_>) -> Option<&'static str> {
     let has_operand = (next.kind() == TokenKind::Name && !next.peek().starts_line)
         || [Symbol::Hash, Symbol::LeftParen, Symbol::Not].into_iter().any(|sign| next.at(sign));
     Some(match input.word() {
-        "#" => "liveness properties use states, not counts; write `some t` instead of `#t >= 1`",
+        "#" => {
+            "this form takes states, not counts; write `some t` instead of `#t >= 1`, or use `CONDITION ~> CONDITION`"
+        }
         "!" | "~" => "negation is not supported; list the other states, separated by commas",
         "*" => "for all states of a type, write `Type.*`",
         "(" | "[" | "<" => FORMS,
         _ if !has_operand => return None,
         "some" => {
-            "`~> some t` requires `true` on the left; for a property of each \
-             component, write `s ~> t`"
+            "`some` belongs on the right of `~>`; on the left, a state already means any component that is in it"
         }
         "eventually" if next.word() == "always" => {
             "write `always eventually some t` if that suffices; otherwise check an LTL property for selected \
@@ -175,12 +225,26 @@ fn fairness(start: Input<'_>) -> ParseResult<'_, FairnessDeclaration> {
             return input.fail(malformed_fairness(message, input.peek().span).help(help));
         }
     };
-    let (input, items) = list(input, transitions)?;
+    let (input, items) = list(input, fair_item)?;
     Ok((input, FairnessDeclaration { strength, items, span: input.span_from(start.peek().span) }))
 }
 
 fn malformed_fairness(message: impl Into<String>, span: Span) -> Diagnostic {
     Diagnostic::new(&codes::MALFORMED_FAIRNESS, message, span, "")
+}
+
+/// Parses `p`, `each p` or `p | q`.
+fn fair_item(start: Input<'_>) -> ParseResult<'_, FairItem> {
+    let has_operand = start.peek_at(1).kind == TokenKind::Name || start.is_ahead(1, Symbol::Star);
+    let each = (start.word() == "each" && has_operand).then(|| start.peek().span);
+    let (mut input, first) = transitions(if each.is_some() { start.advance() } else { start })?;
+    let mut members = vec![first];
+    while input.word() == "|" {
+        let (rest, next) = transitions(input.advance())?;
+        members.push(next);
+        input = rest;
+    }
+    Ok((input, FairItem { each, members }))
 }
 
 /// Parses `*`, `Type.port`, `Type ->` or `Type.from -> to`.

@@ -12,6 +12,7 @@ use crate::syntax::ast::data::{
     Action, Behavior, Binder, Block, Definition, Expression, Kind, Operator, Parameters, Statement,
     StatementKind, Type, TypeBody, TypeDefinition, Variables,
 };
+use crate::syntax::ast::live::ResponseDefinition;
 
 /// The maximum number of statements in a block that stays on one line.
 const MAX_INLINE_STATEMENTS: usize = 3;
@@ -227,6 +228,27 @@ impl<'a> Printer<'a> {
         }
         head.push(text(" ="));
         self.defined(Doc::group(head), &definition.body)
+    }
+
+    /// Lays out a `live` item with conditions.
+    pub(super) fn response(&mut self, definition: &ResponseDefinition) -> Doc {
+        let head = text(format!("live {} =", definition.name.text));
+        let line =
+            self.line(definition.binder.as_ref().map_or(definition.from.span, |own| own.names[0].span).start);
+        Doc::group(vec![head, indented(Doc::group(vec![line, self.leads_to(definition)])), text(";")])
+    }
+
+    /// Lays out `forall c in T: A ~> B`.
+    pub(super) fn leads_to(
+        &mut self,
+        ResponseDefinition { binder, from, to, .. }: &ResponseDefinition,
+    ) -> Doc {
+        let mut parts = Vec::new();
+        if let Some(binder) = binder {
+            parts.extend([self.binder("forall", binder, 1), text(":"), self.line(from.span.start)]);
+        }
+        parts.extend([self.expression(from, 0), self.line(to.span.start), self.operand("~> ", to, 1)]);
+        Doc::group(parts)
     }
 
     /// Lays out a `type` item.

@@ -9,8 +9,9 @@ use rustc_hash::FxHashSet;
 use thiserror::Error;
 
 use super::Lasso;
+use crate::instance::action::FairAction;
 use crate::instance::net::{ComponentId, Marking, Net, NetTransition};
-use crate::system::runs::{MAX_STEPS, strength};
+use crate::system::runs::MAX_STEPS;
 use crate::system::trace::{ReplayError, replay};
 use paramcheck_model::live::{Fairness, Liveness, Places, Strength};
 use paramcheck_model::system::System;
@@ -92,7 +93,7 @@ pub fn check(
         (_, Some(from)) => checker.fair_loop(from),
         (Liveness::Terminates, None) => Err(Rejection::Ends),
         (_, None) => {
-            match checker.steps(&last)?.find(|step| strength(net, fairness, step) != Strength::Unfair) {
+            match checker.steps(&last)?.find(|step| checker.action(step).strength != Strength::Unfair) {
                 Some(step) => Err(Rejection::GoesOn(net.step_name(system, &step))),
                 None => Ok(()),
             }
@@ -109,11 +110,11 @@ struct Checker<'a> {
 }
 
 impl Checker<'_> {
-    /// Whether the lasso's component is in one of `places` or, if it has none, whether any component is.
-    fn is_in(&self, marking: &Marking, places: &Places) -> bool {
+    /// Whether `component` is in one of `places` or, if there is none, whether any component is.
+    fn is_in(&self, component: Option<ComponentId>, marking: &Marking, places: &Places) -> bool {
         let is_there =
             |id: ComponentId| places.contains(&(self.net.components()[id].component_type, marking[id]));
-        self.lasso.component.map_or_else(|| marking.enumerate().any(|(id, _)| is_there(id)), is_there)
+        component.map_or_else(|| marking.enumerate().any(|(id, _)| is_there(id)), is_there)
     }
 
     fn steps(&self, marking: &Marking) -> Result<impl Iterator<Item = Cow<'_, NetTransition>>, Rejection> {
@@ -127,7 +128,9 @@ impl Checker<'_> {
     fn waiting(&self, live: &Liveness) -> Result<(), Rejection> {
         let Lasso { ref trace, loop_from, component, waits_from } = *self.lasso;
         let fits = match live {
-            Liveness::Response { from: places, .. } | Liveness::PossibleEach(places) => component
+            Liveness::Response { from: places, .. }
+            | Liveness::ResponseBySome { from: places, .. }
+            | Liveness::PossibleEach(places) => component
                 .and_then(|id| self.net.components().get(id))
                 .is_some_and(|component| places.iter().any(|&(own, _)| own == component.component_type)),
             _ => component.is_none(),
@@ -138,7 +141,9 @@ impl Checker<'_> {
         let first = trace.markings.get(waits_from).ok_or(Rejection::NotWaiting(waits_from))?;
         let (begins, goal) = match live {
             Liveness::Terminates => (waits_from == 0, &Places::new()),
-            Liveness::Response { from, to } => (self.is_in(first, from), to),
+            Liveness::Response { from, to } | Liveness::ResponseBySome { from, to } => {
+                (self.is_in(component, first, from), to)
+            }
             Liveness::Recurs(goal) => (true, goal),
             Liveness::Eventually(goal) => (waits_from == 0, goal),
             Liveness::PossibleSome(goal) | Liveness::PossibleEach(goal) => {
@@ -150,35 +155,39 @@ impl Checker<'_> {
         }
         // The whole cycle repeats, including any part before the wait begins.
         let mut later = waits_from.min(loop_from.unwrap_or(waits_from))..trace.markings.len();
+        let served = component.filter(|_| !matches!(live, Liveness::ResponseBySome { .. }));
         later
-            .find(|&step| self.is_in(&trace.markings[step], goal))
+            .find(|&step| self.is_in(served, &trace.markings[step], goal))
             .map_or(Ok(()), |step| Err(Rejection::Served(step)))
     }
 
-    /// Checks that the cycle is fair to every transition. Two with the same effect count as one, because a
-    /// run can alternate between them.
+    fn action(&self, step: &NetTransition) -> FairAction {
+        FairAction::of(self.system, self.net, self.fairness, step)
+    }
+
+    /// Checks that the cycle is fair to every action. Two steps with the same effect count as one, because a run can
+    /// alternate between them.
     fn fair_loop(&self, from: usize) -> Result<(), Rejection> {
         let effect = |step: &NetTransition| {
-            step.moves
-                .iter()
-                .map(|local_move| (local_move.component, local_move.from, local_move.to))
-                .sorted()
-                .collect_vec()
+            step.moves.iter().map(|own| (own.component, own.from, own.to)).sorted().collect_vec()
         };
         let trace = &self.lasso.trace;
-        let fired: FxHashSet<_> = trace.steps[from..].iter().map(effect).collect();
-        let markings = &trace.markings[from..trace.steps.len()];
-        for (position, marking) in markings.iter().enumerate() {
-            for step in self.steps(marking)?.filter(|step| !fired.contains(&effect(step))) {
-                let enables = |other: &Marking| {
-                    step.moves.iter().all(|local_move| other[local_move.component] == local_move.from)
-                };
-                let name = || self.net.step_name(self.system, &step);
-                match strength(self.net, self.fairness, &step) {
+        let (mut fired, mut enabled) = (FxHashSet::default(), Vec::new());
+        for (taken, marking) in trace.steps.iter().zip(&trace.markings).skip(from) {
+            let steps = self.steps(marking)?.map(|step| (self.action(&step), step)).collect_vec();
+            let taken = effect(taken);
+            fired.extend(
+                steps.iter().filter(|(_, step)| effect(step) == taken).map(|(action, _)| action.clone()),
+            );
+            enabled.push(steps.into_iter().unique_by(|(action, _)| action.clone()).collect_vec());
+        }
+        let counts = enabled.iter().flatten().map(|(action, _)| action).counts();
+        for (position, steps) in enabled.iter().enumerate() {
+            for (action, step) in steps.iter().filter(|(action, _)| !fired.contains(action)) {
+                let name = || self.net.step_name(self.system, step);
+                match action.strength {
                     Strength::Strong => return Err(Rejection::Strong(name(), from + position + 1)),
-                    Strength::Weak if position == 0 && markings.iter().all(enables) => {
-                        return Err(Rejection::Weak(name()));
-                    }
+                    Strength::Weak if counts[action] == enabled.len() => return Err(Rejection::Weak(name())),
                     Strength::Weak | Strength::Progress | Strength::Unfair => {}
                 }
             }
@@ -191,7 +200,7 @@ impl Checker<'_> {
         let mut seen = FxHashSet::from_iter([last.clone()]);
         let mut open = vec![last];
         while let Some(marking) = open.pop() {
-            if self.is_in(&marking, goal) {
+            if self.is_in(self.lasso.component, &marking, goal) {
                 return Err(Rejection::StillPossible);
             }
             if seen.len() > max_states {
