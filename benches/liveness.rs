@@ -24,6 +24,7 @@ fn ring(n: usize) -> String {
 
 fn main() {
     cases::queries("liveness");
+    cases::queries("fairness");
     println!("states:");
     for n in [5, 10, 20, 40] {
         let run = measure::run(&["-", "--property", "served", "--quiet", "--time-limit", "60"], &ring(n));

@@ -6,9 +6,9 @@ use serde_json::{Value, json};
 
 use paramcheck_certificate::check::Rejection;
 use paramcheck_certificate::check::live::check;
-use paramcheck_certificate::data::live::{Configuration, LivenessCertificate, RulePart, Witness, Word};
+use paramcheck_certificate::data::live::{Configuration, LivenessCertificate, RulePart, Witness};
 use paramcheck_model::component::Transition;
-use paramcheck_model::live::{NamedLiveness, Strength};
+use paramcheck_model::live::{NamedLiveness, Strength, print};
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::unfold::unfold;
@@ -65,11 +65,13 @@ impl Offer {
     /// Weakens the fairness assumption, and updates the certificate's header to match.
     fn demote(&mut self, most: Strength) {
         self.system.fairness = self.system.fairness.at_most(most);
-        self.proof
-            .fairness
-            .iter_mut()
-            .flatten()
-            .for_each(|own| own.word = Word::from(most.min(own.word.into())));
+        for own in self.proof.fairness.iter_mut().flatten() {
+            let stronger =
+                [Strength::Progress, Strength::Weak, Strength::Strong].into_iter().filter(|it| *it > most);
+            if stronger.map(print::declaration).any(|words| words == own.strength) {
+                own.strength = print::declaration(most).to_owned();
+            }
+        }
     }
 
     /// For each small instance that violates the property, whether the counterexample found is infinite.
@@ -104,18 +106,18 @@ fn offers() -> [(Offer, Strength); 7] {
 type Forgery = fn(&mut Configuration, &Configuration) -> Option<()>;
 
 const FORGERIES: [(&str, Forgery); 8] = [
-    ("no step fires", |own, _| std::mem::take(&mut own.has_steps).then_some(())),
-    ("no component waits", |own, _| std::mem::take(&mut own.waits).then_some(())),
+    ("no step fires", |own, _| std::mem::take(&mut own.flags.has_steps).then_some(())),
+    ("no component waits", |own, _| std::mem::take(&mut own.flags.waits).then_some(())),
     ("a `meets` that no condition gave", |own, other| {
-        let (slot, within) = (own.places.first_mut()?, other.places.first()?.within);
+        let (slot, within) = (own.slots.first_mut()?, other.slots.first()?.within);
         (slot.within != within).then(|| slot.meets.push(within))
     }),
     ("an `avoids` that no condition gave", |own, other| {
-        let (slot, within) = (own.places.first_mut()?, other.places.first()?.within);
+        let (slot, within) = (own.slots.first_mut()?, other.slots.first()?.within);
         (std::mem::replace(&mut slot.within, within) != within).then_some(())
     }),
     ("a transition that is taken", |own, other| {
-        own.places.first_mut()?.takes.push(*other.places.first()?.takes.first()?);
+        own.slots.first_mut()?.takes.push(*other.slots.first()?.takes.first()?);
         Some(())
     }),
     ("an interior value left out", |own, _| {
@@ -125,7 +127,7 @@ const FORGERIES: [(&str, Forgery); 8] = [
         own.pending.push(other.pending.iter().find(|entry| !own.pending.contains(entry))?.clone());
         Some(())
     }),
-    ("a set that a step opens", |own, _| own.opened.pop().map(drop)),
+    ("a set that a step opens", |own, _| (std::mem::take(&mut own.flags.opened) != 0).then_some(())),
 ];
 
 /// Other configurations may cover for a forged one, so each forgery is applied to all of them.
@@ -223,7 +225,7 @@ fn auxiliary_proofs_are_checked() {
     // Claiming that more components wait is allowed, but then the root has a limit.
     let ring = Offer::of("liveness/token-ring-work.rs", "served");
     ring.is_rejected("a limit at the root", |it| {
-        it.proof.configurations.iter_mut().for_each(|one| one.waits = true)
+        it.proof.configurations.iter_mut().for_each(|one| one.flags.waits = true)
     });
 }
 

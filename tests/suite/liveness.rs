@@ -22,7 +22,7 @@ use paramcheck_text::limits::Budget;
 use super::fair::reference::Semantics;
 use super::support::random::live::{self as random, queries};
 use super::support::random::quantified_interaction;
-use super::support::scale::assert_enough;
+use super::support::scale::{assert_enough, is_long};
 use super::support::{case, seeds, system};
 use rule::{Mistake, Rule};
 
@@ -106,6 +106,8 @@ fn proofs_and_fair_cycles_agree() {
     }
     assert_enough!(tally.violated > 10 && tally.proved > 2 * tally.open, "{tally:?}");
     assert_enough!(tally.with_quantifiers > 10, "{tally:?}");
+    // Few random properties need more than the cycles.
+    assert_enough!(!is_long() || tally.with_lemmas > 10 && tally.with_witness > 10, "{tally:?}");
 }
 
 #[test]

@@ -203,7 +203,7 @@ export type CheckResult = ({
     checked_by: "certificate" | "reference-semantics" | "none" | "other-verifier";
     /** The kinds of invariants that the proof uses, as accepted by `--invariants`. */
     invariants: Array<string>;
-    /** The method, as a noun phrase: `trap invariant`, `ranking`, `45 states`. */
+    /** The method, as a noun phrase: `trap invariant`, `cycle analysis`, `45 states`. */
     method: string;
   };
   verdict: "proved";
@@ -454,7 +454,7 @@ export type Document = {
       checked_by: "certificate" | "reference-semantics" | "none" | "other-verifier";
       /** The kinds of invariants that the proof uses, as accepted by `--invariants`. */
       invariants: Array<string>;
-      /** The method, as a noun phrase: `trap invariant`, `ranking`, `45 states`. */
+      /** The method, as a noun phrase: `trap invariant`, `cycle analysis`, `45 states`. */
       method: string;
     };
     verdict: "proved";

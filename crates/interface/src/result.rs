@@ -205,7 +205,7 @@ pub enum Extent {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct Proof {
-    /// The method, as a noun phrase: `trap invariant`, `ranking`, `45 states`.
+    /// The method, as a noun phrase: `trap invariant`, `cycle analysis`, `45 states`.
     pub method: String,
     /// The kinds of invariants that the proof uses, as accepted by `--invariants`.
     pub invariants: Vec<String>,

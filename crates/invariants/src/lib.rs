@@ -40,7 +40,6 @@ pub mod direct;
 pub mod firing;
 mod intern;
 pub mod kind;
-mod meter;
 pub mod outcome;
 pub mod record;
 pub mod strategy;

@@ -1,9 +1,12 @@
 //! Resolved liveness properties and fairness assumptions.
 //!
-//! A *run* is either infinite or ends in a state where only unfair actions, if any, are enabled. [`fairness`] defines
-//! the actions, and [`violation`] states what a proof of a property has to refute.
+//! A *run* is either infinite or ends in a state where only unfair actions, if any, are enabled. [`fairness`] has
+//! the assumptions, [`action`] lists the actions of each rule, and [`violation`] states what a proof of a property has
+//! to refute.
 
+pub mod action;
 pub mod fairness;
+pub mod numbering;
 pub mod print;
 pub mod violation;
 

@@ -3,7 +3,9 @@
 use crate::component::{ComponentType, PortId, StateId, TypeId};
 use crate::error::{ErrorFormula, ErrorId, NamedError};
 use crate::live::{Fairness, NamedLiveness};
-use crate::rule::{Interaction, PatternGroupId, Predicate, PredicateId, Rule, RuleId};
+use crate::rule::{
+    Atom, Interaction, Ownership, PatternGroupId, Predicate, PredicateId, Rule, RuleId, VariableId,
+};
 use paramcheck_text::index::IndexVec;
 
 /// A well-formed rewriting system, as built by `model::lower`. Clients may rely on the invariants documented
@@ -37,6 +39,18 @@ pub struct System {
 }
 
 impl System {
+    /// Returns the position of the atom of `rule` that creates the component of a variable, directly or in its subtree.
+    /// There is none if the rule borrows the component.
+    pub fn creator(&self, rule: &Rule, variable: VariableId) -> Option<usize> {
+        rule.atoms.iter().position(|atom| match atom {
+            Atom::Instance(instance) => instance.variable == variable,
+            Atom::Predicate(call) => {
+                let mut all = call.arguments.iter().zip(&self.predicates[call.predicate].parameters);
+                all.any(|(own, parameter)| *own == variable && parameter.ownership == Ownership::Owned)
+            }
+        })
+    }
+
     /// Returns the name of the system, which is the name of its root predicate.
     pub fn name(&self) -> &str {
         &self.predicates[self.root].name

@@ -7,7 +7,8 @@
 //!    independently. It does so by running the evaluator of `evaluate` once for each sequence of choices.
 //! 3. `rules` turns each case of a step into ports and interactions.
 //! 4. `errors` turns the cases of an error condition into counts and patterns.
-//! 5. `live` does the same for a liveness property, and carries the fairness assumptions over.
+//! 5. `live` does the same for a liveness property, and carries the fairness assumptions over. If that fails,
+//!    `projection` lets it omit variables.
 //!
 //! `docs/internals/product.md` describes the construction and the finite fragment, for which it exists.
 
@@ -17,6 +18,7 @@ mod errors;
 mod evaluate;
 mod layout;
 mod live;
+mod projection;
 mod rules;
 
 use paramcheck_model::error::{ErrorFormula, NamedError};
@@ -100,7 +102,7 @@ impl Product {
                 |(_, goal)| if let Goal::Condition(condition) = goal { Some(*condition) } else { None },
             )
             .collect();
-        let cone = Cone::new(protocol, &conditions, variables, budget)?;
+        let cone = Cone::new(protocol, &conditions, (variables, &[]), budget)?;
         let layout = Layout::new(&cone, &conditions)?;
         let mut splitter = Splitter::new(&layout, budget)?;
         let behavior = splitter.behavior()?;

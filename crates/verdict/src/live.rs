@@ -30,7 +30,7 @@ use super::recheck::accepted;
 use super::rewriting::{engine_budget, not_proved, smallest};
 use super::vacuity::entered;
 use super::{Explored, InvariantChoice, Status, Tuning};
-pub use fairness::{MAX_EXCUSES, UNITE, below, divide, granted, level, strongest};
+pub use fairness::{MAX_IDLE, UNITE, below, divide, granted, level, strongest};
 pub use instance::search_instance;
 use search::Search;
 

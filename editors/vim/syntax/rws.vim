@@ -13,7 +13,7 @@ syntax match rwsPort /-\zs[A-Za-z_][A-Za-z0-9_']*\ze->/
 syntax match rwsState /#\zs[A-Za-z_][A-Za-z0-9_'.]*/
 syntax match rwsCall /\<[A-Za-z_][A-Za-z0-9_']*\ze\s*(/
 " These are keywords only before a name.
-syntax match rwsControl /\<\%(all\|some\|within\|\%(left\|right\)\s\+of\)\ze\s\+[A-Za-z_]/
+syntax match rwsControl /\<\%(all\|some\|each\|within\|\%(left\|right\)\s\+of\)\ze\s\+[A-Za-z_]/
 syntax match rwsFormula /\<\%(left\|right\|next\|first\|last\|above\|below\|meets\)\ze\s\+\%(of\>\)\@![A-Za-z_]/
 syntax match rwsDeclaration /\<guard\ze\s\+[A-Za-z_][A-Za-z0-9_']*\s*:/
 syntax match rwsDeclaration /\<\%(live\|unfair\|fair\s\+\%(weak\|strong\)\)\ze\s\+[A-Za-z_*]/

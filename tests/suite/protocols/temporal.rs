@@ -181,13 +181,15 @@ fn liveness_of(protocol: &Protocol, random: &mut Random) -> String {
     text + &forms.iter().enumerate().map(|(number, form)| format!("live l{number} = {form};\n")).join("")
 }
 
-/// The prover runs without the search for counterexamples that usually precedes it.
+/// The prover runs without the search for counterexamples that usually precedes it. Every other protocol omits some
+/// variables.
 #[test]
 fn proofs_for_all_sizes_hold_on_instances() {
-    let (mut proved, mut open, budget) = (0, 0, Budget::unlimited());
-    for seed in seeds(25, 1_500) {
-        let (text, protocol) = generate::protocol(seed, Fragment::Finite);
-        let text = format!("{text}\n{}", liveness_of(&protocol, &mut Random::new(!seed)));
+    let (mut whole, mut projected, mut open, budget) = (0, 0, 0, Budget::unlimited());
+    for seed in seeds(30, 600) {
+        let fragment = if seed % 4 == 3 { Fragment::Relational } else { Fragment::Finite };
+        let ((text, protocol), random) = (generate::protocol(seed, fragment), &mut Random::new(!seed));
+        let text = format!("{text}\n{}", liveness_of(&protocol, random));
         let _context = Context(seed, &text);
         let Some(protocol) = paramcheck_protocol::lower::load(&text).protocol else { continue };
         let states =
@@ -195,27 +197,120 @@ fn proofs_for_all_sizes_hold_on_instances() {
         for (name, goal) in
             states.chain(protocol.responses.iter().map(|own| (&own.name, LiveGoal::Response(own))))
         {
-            let Ok(product) = LiveProduct::new(&protocol, goal, &budget) else { continue };
-            let (granted, violation) = (&product.fairness(&protocol, &protocol.fairness), &product.violation);
-            let claim = Claim { system: &product.system, name, text: "", violation, granted };
-            if prove_claim(&claim, false, &InvariantChoice::default(), &budget.with_work(100))
-                .unwrap()
-                .is_none()
-            {
+            let mut omitted = LiveProduct::omissible(&protocol, goal, &budget).unwrap();
+            omitted.retain(|_| seed % 2 == 1 && random.chance(80));
+            let Ok(product) = LiveProduct::omitting(&protocol, goal, &omitted, &budget) else { continue };
+            if !is_proved(&protocol, &product) {
                 open += 1;
                 continue;
             }
-            proved += 1;
+            *if omitted.is_empty() { &mut whole } else { &mut projected } += 1;
             let Ok(mut model) = sized(&*load(&source(&text)), 1..=3) else { continue };
             let selected =
                 paramcheck::select(&mut *model, &[Request { text: name.clone(), kind: None }]).properties;
             let options = Options { max_states: Some(2_000), ..Options::default() };
             for result in check_with_defaults(&*model, &selected, &options, &budget).into_iter().flatten() {
-                assert_ne!(result.verdict(), Verdict::Violated, "{name}");
+                assert_ne!(result.verdict(), Verdict::Violated, "{name}, without {omitted:?}");
             }
         }
     }
-    assert_enough!(proved > 10 && open > 20, "{proved}, {open}");
+    assert_enough!(whole > 10 && projected > 10 && open > 20, "{whole}, {projected}, {open}");
+}
+
+fn is_proved(protocol: &Protocol, product: &LiveProduct) -> bool {
+    let (granted, violation) = (&product.fairness(protocol, &protocol.fairness), &product.violation);
+    let claim = Claim { system: &product.system, name: "it", text: "", violation, granted };
+    prove_claim(&claim, false, &InvariantChoice::default(), &Budget::unlimited().with_work(100))
+        .unwrap()
+        .is_some()
+}
+
+/// Each model has a variable `x`, which the product omits. The property is false unless the product proves it.
+#[test]
+fn a_step_is_ready_only_if_it_is_for_all_values_of_an_omitted_variable() {
+    let ports = |transitions| {
+        format!("{transitions} }} S() <- new p . <go(p) + spin(p)> (P(p)) | new p . <go(p)> (P(p), S());")
+    };
+    let actions = |actions| format!("}} system many P; {actions}");
+    let models = [
+        (ports("a -go-> b when x < 2; a -spin-> a;"), false),
+        (ports("a -go-> b when x < 2; a -go-> b when x == 2; a -spin-> a;"), true),
+        (ports("a -go-> b { x := x + 1; } a -spin-> a;"), false),
+        (ports("a -go-> b { if x < 2 { x := x + 1; } } a -spin-> a;"), true),
+        (ports("a -go-> b when x < 2; b -spin-> b;"), false),
+        (actions("action go(p: P) when p.x < 2 { p.state := b; } action spin(p: P) { }"), false),
+        (actions("action go(p: P) when p.x < 2 { p.state := b; }"), false),
+        (actions("action go(p: P) when p.x < 2 | p.x > 1 { p.state := b; } action spin(p: P) { }"), true),
+        (actions("action go(p: P) when forall q in P: q.x == p.x { p.state := b; }"), false),
+        (actions("action go(p: P) { if p.x < 2 { p.state := b; } }"), false),
+        (
+            actions(
+                "action low(p: P) when p.x < 2 { p.state := b; } action high(p: P) when p.x == 2 { p.state := b; }
+                 action spin(p: P) { } fair weak low | high;",
+            ),
+            true,
+        ),
+    ];
+    for ((model, holds), strength) in models.iter().cartesian_product(["weak", "strong"]) {
+        let text = format!(
+            "fair {strength} *; live it = a ~> b; component P {{ states a, b; init a; var x: 0..2 = any; {model}"
+        );
+        let (protocol, budget) =
+            (paramcheck_protocol::lower::load(&text).protocol.expect(&text), &Budget::unlimited());
+        let goal = LiveGoal::States(&protocol.architecture.lives[0].form);
+        let omitted = LiveProduct::omissible(&protocol, goal, budget).unwrap();
+        let product = LiveProduct::omitting(&protocol, goal, &omitted, budget).unwrap();
+        assert_eq!((omitted.len(), is_proved(&protocol, &product)), (1, *holds), "{text}");
+        assert_eq!(
+            check(&text, 2, &["it".to_owned()]).unwrap()[0].verdict() == Verdict::Proved,
+            *holds,
+            "{text}"
+        );
+    }
+}
+
+fn verdict_for_all_sizes(text: &str, property: &str) -> Verdict {
+    let mut model = load(&source(text));
+    let selected =
+        paramcheck::select(&mut *model, &[Request { text: property.to_owned(), kind: None }]).properties;
+    let options = Options { max_states: Some(2_000), ..Options::default() };
+    check_with_defaults(&*model, &selected, &options, &Budget::unlimited()).unwrap()[0].verdict()
+}
+
+#[test]
+fn large_counters_and_references_do_not_prevent_a_proof() {
+    let text = "var held: bool = false; system many P; fair strong *; live served = wait ~> inside;
+        component P {
+          states idle, wait, inside; init idle; var visits: 0..5000 = 0; var friend: P? = none;
+          idle -> wait with q: P when friend != q { friend := q; }
+          wait -> inside when !held { held := true; if visits < 5000 { visits := visits + 1; } }
+          inside -> idle { held := false; }
+        }";
+    assert_eq!(verdict_for_all_sizes(text, "served"), Verdict::Proved);
+}
+
+#[test]
+fn each_divides_a_port_with_variables() {
+    let model = |fairness| {
+        format!(
+            "component Coin {{ states up, won; init up; var side: bool = false;
+               up -toss-> up {{ side := !side; }} up -toss-> won when side; }}
+             S() <- new c . <toss(c)> (Coin(c)) | new c . <toss(c)> (Coin(c), S());
+             fair strong {fairness}; live wins = up ~> won;"
+        )
+    };
+    assert_eq!(verdict_for_all_sizes(&model("each toss"), "wins"), Verdict::Proved);
+    assert_eq!(verdict_for_all_sizes(&model("toss"), "wins"), Verdict::Violated);
+}
+
+#[test]
+fn bare_names_of_conditions_can_be_the_sides_of_a_response() {
+    let text = "component P { states idle, busy; init idle; idle -> busy { asked := true; } }
+        system many P; var asked, done: bool = false; def over = done & asked;
+        action finish() when asked { done := true; } fair weak *; live ends = asked ~> over;";
+    for property in ["ends", "other = asked ~> done"] {
+        assert_eq!(verdict_for_all_sizes(text, property), Verdict::Proved, "{property}");
+    }
 }
 
 #[test]
@@ -257,11 +352,7 @@ fn conditions_are_proved_for_all_sizes_and_certified() {
 fn ewd840_detects_termination_for_all_sizes() {
     let text = include_str!("../../cases/data/ewd840.rws").to_owned()
         + "unfair send, rest; live detects = (forall n in Node: !n.active) ~> (exists x in Node: detected(x));";
-    let mut model = load(&source(&text));
-    let selected =
-        paramcheck::select(&mut *model, &[Request { text: "detects".to_owned(), kind: None }]).properties;
-    let results = check_with_defaults(&*model, &selected, &Options::default(), &Budget::unlimited()).unwrap();
-    assert_eq!(results[0].verdict(), Verdict::Proved);
+    assert_eq!(verdict_for_all_sizes(&text, "detects"), Verdict::Proved);
 }
 
 #[test]
@@ -286,6 +377,8 @@ fn only_one_forall_extends_over_both_sides() {
         ("forall p in P: (exists q in P: q.x) ~> p.x", true),
         ("forall p in P: forall q in P: q.x ~> p.x", false),
         ("exists p in P: p.x ~> true", false),
+        ("forall p in P: (p.x ~> !p.x)", false),
+        ("forall p in P: always eventually p.x", false),
     ] {
         assert_eq!(
             super::try_load(&source(&format!("{model}{property};"))).model.is_some(),

@@ -93,12 +93,10 @@ pub enum Rejection {
         reason: Box<Rejection>,
     },
     /// A rule produces a part of a limit that no configuration covers.
-    #[error("not closed under rule {rule}: no configuration for {limit} has only valid claims")]
+    #[error("not closed under rule {rule}: it produces a limit that no configuration covers")]
     LimitNotCovered {
         /// The rule's label.
         rule: String,
-        /// The behavior of the parameters.
-        limit: String,
     },
     /// A configuration of the root is a whole limit, and nothing rules it out.
     #[error("configurations[{configuration}] is a limit at the root, and none of its sets refutes it")]

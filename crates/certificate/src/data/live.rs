@@ -5,19 +5,31 @@
 //! excludes the finite runs. Limits are described bottom-up, and none remains at the root.
 //! `docs/internals/liveness.md` lists the checked conditions.
 
-use paramcheck_model::live::Strength;
+use itertools::Itertools;
+use paramcheck_model::component::TypeId;
+use paramcheck_model::live::numbering::{self, Numbering};
 use serde::{Deserialize, Serialize};
 
 use super::{LemmaProof, ParameterSet};
 
 /// The version of this format.
-pub const VERSION: u32 = 3;
+pub const VERSION: u32 = 4;
 
-/// A position in [`LivenessCertificate::places`].
-pub type PlacesId = usize;
+/// A position in one of the [tables](Table) of a certificate. The types that refer to sets are generic, because the
+/// engine and the checker replace each position by the set itself.
+pub type SetId = usize;
 
-/// A position in [`LivenessCertificate::moves`].
-pub type MovesId = usize;
+/// A table of sets.
+#[derive(Clone, Copy, Debug)]
+pub enum Table {
+    /// [`LivenessCertificate::places`].
+    Places,
+    /// [`LivenessCertificate::moves`].
+    Moves,
+}
+
+/// A conversion between two representations of the sets of the tables.
+pub type Convert<'a, S, T, E> = &'a mut dyn FnMut(Table, &S) -> Result<T, E>;
 
 /// A certificate: every instance has the property under this fairness.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -42,13 +54,13 @@ pub struct LivenessCertificate {
     /// The transitions of a named participant that one step comprises.
     pub labels: Labels,
     /// The choice of the witness, if limits have one.
-    pub witness: Option<Witness>,
+    pub witness: Option<Witness<SetId>>,
     /// Sets of states, each written as `Type.state`.
     pub places: Vec<Vec<String>>,
     /// Sets of transitions, each written as `Type.from -port-> to`.
     pub moves: Vec<Vec<String>>,
     /// The facts by which components are counted.
-    pub features: Vec<Feature>,
+    pub features: Vec<Feature<SetId>>,
     /// The order in which the parts of each rule are joined.
     pub cuts: Vec<Cut>,
     /// The projections of invariants.
@@ -73,42 +85,8 @@ pub struct Heading {
 pub struct FairItem {
     /// The item, such as `each toss` or `*`.
     pub item: String,
-    /// Its strength.
-    pub word: Word,
-}
-
-/// The fairness level of an action, from weakest to strongest.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Word {
-    /// No fairness, and not even progress.
-    Unfair,
-    /// Progress alone.
-    None,
-    /// Weak fairness.
-    Weak,
-    /// Strong fairness.
-    Strong,
-}
-
-/// Each strength with its word.
-const WORDS: [(Strength, Word); 4] = [
-    (Strength::Unfair, Word::Unfair),
-    (Strength::Progress, Word::None),
-    (Strength::Weak, Word::Weak),
-    (Strength::Strong, Word::Strong),
-];
-
-impl From<Strength> for Word {
-    fn from(strength: Strength) -> Word {
-        WORDS[strength as usize].1
-    }
-}
-
-impl From<Word> for Strength {
-    fn from(word: Word) -> Strength {
-        WORDS[word as usize].0
-    }
+    /// The words that declare its strength: `unfair`, `progress`, `fair weak` or `fair strong`.
+    pub strength: String,
 }
 
 /// The granularity of steps.
@@ -161,23 +139,41 @@ pub enum Exclusion {
 }
 
 /// The choice of the witness, and the sets that it must mark.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Witness {
+pub struct Witness<S> {
     /// The witness is of the last of these kinds that the limit has. If it has none, it precedes any of its steps.
-    pub preferred: Vec<Kind>,
-    /// Sets that the witness marks if the limit visits them and its steps preserve them.
-    pub closed: Vec<Closed>,
+    pub preferred: Vec<Kind<S>>,
+    /// Sets that the witness marks if the limit visits them and its steps preserve them. There are at most 32.
+    pub closed: Vec<Closed<S>>,
+}
+
+impl<S> Witness<S> {
+    /// Converts the sets.
+    ///
+    /// # Errors
+    /// The first error of `convert`.
+    pub fn try_map<T, E>(&self, convert: Convert<'_, S, T, E>) -> Result<Witness<T>, E> {
+        let mut new = Witness { preferred: Vec::new(), closed: Vec::new() };
+        for Kind { moment, labels } in &self.preferred {
+            let labels = labels.iter().map(|label| convert(Table::Moves, label)).try_collect()?;
+            new.preferred.push(Kind { moment: *moment, labels });
+        }
+        for Closed { is_trap, places } in &self.closed {
+            new.closed.push(Closed { is_trap: *is_trap, places: convert(Table::Places, places)? });
+        }
+        Ok(new)
+    }
 }
 
 /// A kind of witness.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Kind {
+pub struct Kind<S> {
     /// Its relation to a step or an action.
     pub moment: Moment,
     /// The transitions of each participant of the step, or of the action's first member.
-    pub labels: Vec<MovesId>,
+    pub labels: Vec<S>,
 }
 
 /// The relation of a witness to a step or an action.
@@ -195,45 +191,58 @@ pub enum Moment {
 /// The places of all components that are in some states.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Closed {
+pub struct Closed<S> {
     /// Whether they are meant as a trap. Otherwise they are meant as a siphon.
     pub is_trap: bool,
     /// The states.
-    pub places: PlacesId,
+    pub places: S,
 }
 
-/// A condition on the states of one component.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase", deny_unknown_fields)]
+/// A relation between a component and a set of states.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
 pub enum Test {
-    /// It visits one of these states infinitely often.
-    Meets(PlacesId),
-    /// It eventually stays within these states.
-    Within(PlacesId),
-    /// It is in one of these states in the witness.
-    Witness(PlacesId),
+    /// It visits one of the states infinitely often.
+    Meets,
+    /// It eventually stays within the states.
+    Within,
+    /// It is in one of the states in the witness.
+    Witness,
 }
 
 /// A fact by which components are counted.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase", deny_unknown_fields)]
-pub enum Feature {
+pub enum Feature<S> {
     /// The component takes one of some transitions infinitely often, or passes a test.
-    Passes {
+    Atom {
+        /// Whether the components are counted that do neither.
+        is_negated: bool,
         /// The transitions.
-        takes: MovesId,
+        takes: S,
         /// The test.
         test: Test,
-    },
-    /// It does neither.
-    Fails {
-        /// The transitions.
-        takes: MovesId,
-        /// The test.
-        test: Test,
+        /// The states of the test.
+        places: S,
     },
     /// It takes one of these transitions through a quantifier of a step outside the subtree.
-    Need(MovesId),
+    Need(S),
+}
+
+impl<S> Feature<S> {
+    /// Converts the sets.
+    ///
+    /// # Errors
+    /// The first error of `convert`.
+    pub fn try_map<T, E>(&self, convert: Convert<'_, S, T, E>) -> Result<Feature<T>, E> {
+        Ok(match self {
+            Feature::Need(moves) => Feature::Need(convert(Table::Moves, moves)?),
+            &Feature::Atom { is_negated, ref takes, test, ref places } => {
+                let (takes, places) = (convert(Table::Moves, takes)?, convert(Table::Places, places)?);
+                Feature::Atom { is_negated, takes, test, places }
+            }
+        })
+    }
 }
 
 /// The order in which the parts of a rule are joined, one after the other. Any order is sound.
@@ -302,17 +311,9 @@ pub struct Configuration {
     /// The predicate at the subtree's root.
     pub predicate: String,
     /// One slot per parameter.
-    pub places: Vec<Slot>,
-    /// Whether the starving component may be created in the subtree.
-    pub waits: bool,
-    /// Whether a step of the subtree may fire infinitely often.
-    pub has_steps: bool,
-    /// The maximum of 2p + e over the subtree's kinds of witness, or 0. Here p is 2 plus the position in `preferred`, or
-    /// 1 for a step of no such kind; e is 1 if the witness is the one that belongs to that step or action.
-    pub rank: u32,
-    /// The positions of the `closed` sets that a step of the subtree may fail to preserve.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub opened: Vec<usize>,
+    pub slots: Vec<Slot<String, SetId>>,
+    /// The facts that concern no single component.
+    pub flags: Flags,
     /// For each feature, the number of components that have it and are bound to no parameter, capped at 2.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub interior: Vec<u8>,
@@ -324,25 +325,71 @@ pub struct Configuration {
     pub claims: Vec<Claim>,
 }
 
-/// The demands on one component.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// The facts about a subtree's limit that concern no single component.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Slot {
+pub struct Flags {
+    /// Whether the starving component may be created in the subtree.
+    pub waits: bool,
+    /// Whether a step of the subtree may fire infinitely often.
+    pub has_steps: bool,
+    /// The maximum of 2p + e over the subtree's kinds of witness, or 0. Here p is 2 plus the position in `preferred`, or
+    /// 1 for a step of no such kind; e is 1 if the witness is the one that belongs to that step or action.
+    pub rank: u32,
+    /// One bit for each `closed` set that a step of the subtree may fail to preserve.
+    pub opened: u32,
+}
+
+/// The demands on one component.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Slot<C, S> {
     /// The component type.
-    pub component: String,
+    pub component: C,
     /// It eventually stays within these states.
-    pub within: PlacesId,
+    pub within: S,
     /// It is in one of these in the witness.
-    pub witness: PlacesId,
+    pub witness: S,
     /// It visits each of these sets infinitely often.
-    pub meets: Vec<PlacesId>,
+    pub meets: Vec<S>,
     /// The transitions that steps of the subtree may make it take infinitely often.
-    pub allowed: MovesId,
+    pub allowed: S,
     /// It takes a transition of each of these sets infinitely often.
-    pub takes: Vec<MovesId>,
+    pub takes: Vec<S>,
     /// For `possible`: states that steps of the subtree can take it to from the witness, while the other parameters end
     /// in their original states.
-    pub ahead: PlacesId,
+    pub ahead: S,
+}
+
+impl Slot<TypeId, numbering::Set> {
+    /// Creates the slot of a component that takes no transition, and has no other demands than these.
+    pub fn new(
+        numbering: &Numbering,
+        component: TypeId,
+        within: numbering::Set,
+        witness: numbering::Set,
+    ) -> Self {
+        let (allowed, ahead) = (numbering.moves([]), numbering.places([]));
+        Slot { component, within, witness, meets: Vec::new(), allowed, takes: Vec::new(), ahead }
+    }
+}
+
+impl<C, S> Slot<C, S> {
+    /// Converts the sets, and replaces the type.
+    ///
+    /// # Errors
+    /// The first error of `convert`.
+    pub fn try_map<D, T, E>(&self, component: D, convert: Convert<'_, S, T, E>) -> Result<Slot<D, T>, E> {
+        Ok(Slot {
+            component,
+            within: convert(Table::Places, &self.within)?,
+            witness: convert(Table::Places, &self.witness)?,
+            meets: self.meets.iter().map(|set| convert(Table::Places, set)).try_collect()?,
+            allowed: convert(Table::Moves, &self.allowed)?,
+            takes: self.takes.iter().map(|set| convert(Table::Moves, set)).try_collect()?,
+            ahead: convert(Table::Places, &self.ahead)?,
+        })
+    }
 }
 
 /// The part of a requirement that concerns the components outside a subtree.

@@ -11,6 +11,7 @@
 
 mod certify;
 mod conditions;
+mod decide;
 mod exclusions;
 mod fixpoint;
 mod junction;

@@ -63,12 +63,12 @@ pub(super) fn to_result(
             let mut result = new(instance::extent(system, tree), &granted, trace.into());
             result.remarks.push(instance::starvation(live, net, &violated.lasso));
             let cause = recorder.unfair_cause(live, &violated.lasso);
-            let excuses = recorder.excuses(live, &violated.lasso);
+            let cycle = recorder.explain_cycle(live, &violated.lasso);
             // `--fairness` affects neither `unfair` steps nor `each`, so "fairness does not help" would mislead.
-            let is_complete = cause.is_none() && !excuses.iter().any(|excuse| excuse.ends_with("`each`"));
+            let is_complete = cause.is_none() && !cycle.suggests_each;
             let more = violated.more.as_ref();
             let more = more.filter(|more| is_complete || !matches!(more, MoreFairness::DoesNotHelp(_)));
-            result.remarks.extend(cause.into_iter().chain(excuses));
+            result.remarks.extend(cause.into_iter().chain(cycle.remarks));
             result.remarks.extend(more.map(|more| more_fairness(system, more)));
             result
         }

@@ -149,14 +149,20 @@ impl ProtocolModel {
         match kind {
             Kind::Error => safety(SafetyKind::Error),
             Kind::Invariant => safety(SafetyKind::Invariant),
-            Kind::Liveness => Ok(match well_formed(parser::parse_live_definition(text))? {
-                Item::Liveness(live) => lower_live(&self.core.system, &live)
-                    .map(|(live, warnings)| (liveness_property(live), warnings)),
-                Item::Response(own) => lower_response(&self.protocol, &own)
-                    .map(|own| (response_property(own), Vec::new()))
-                    .map_err(|error| vec![error]),
-                _ => unreachable!("the item is a liveness property"),
-            }),
+            Kind::Liveness => {
+                let response = |own: &_| {
+                    lower_response(&self.protocol, own).map(|own| (response_property(own), Vec::new()))
+                };
+                Ok(match well_formed(parser::parse_live_definition(text))? {
+                    Item::Liveness(live) => lower_live(&self.core.system, &live)
+                        .map(|(live, warnings)| (liveness_property(live), warnings))
+                        .or_else(|errors| {
+                            live.as_response(|_| true).and_then(|own| response(&own).ok()).ok_or(errors)
+                        }),
+                    Item::Response(own) => response(&own).map_err(|error| vec![error]),
+                    _ => unreachable!("the item is a liveness property"),
+                })
+            }
             Kind::Ltl => {
                 let lowered = lower_ltl(&self.protocol, &well_formed(parser::parse_property(text))?);
                 Ok(lowered.map(|ltl| (ltl_property(ltl), Vec::new())).map_err(|error| vec![error]))

@@ -4,18 +4,14 @@
 //! An action of an instance is an interaction of one node with all its choices, or an internal transition of one
 //! component as it is written, with all its sources. `each` divides an action, and `|` unites several.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
 
 use super::Strength;
 use crate::component::{PortId, TransitionId, TypeId};
-use crate::quantified_interaction::{Quantifier, Region};
 use crate::rule::{InteractionId, RuleId, VariableId};
 use crate::system::System;
-
-/// Transitions of component types, in ascending order.
-pub type Moves = Vec<(TypeId, TransitionId)>;
 
 /// A part of a model that a declaration can name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -71,6 +67,9 @@ pub struct Fairness {
     pub statements: BTreeMap<(TypeId, TransitionId), TransitionId>,
     /// In the product of a protocol, the interactions that come from actions.
     pub cases: BTreeMap<(RuleId, InteractionId), Case>,
+    /// In a product that omits some variables, the transitions on ports that some of their values disable. They may
+    /// fire, but they do not make an action count as enabled.
+    pub uncertain: BTreeSet<(TypeId, TransitionId)>,
 }
 
 /// The fairness of an interaction at a node.
@@ -82,40 +81,6 @@ pub struct Class {
     pub union: Option<(usize, VariableId)>,
     /// Whether `each *` applies.
     is_divided: bool,
-}
-
-/// An action at a node, or several that differ only in the components that they pick as [parameters](Term::parameter).
-#[derive(Clone, Debug)]
-pub struct Action {
-    /// The strength.
-    pub strength: Strength,
-    /// The ways to fire it.
-    pub members: Vec<Member>,
-}
-
-/// An interaction or an internal transition, with the transitions that each participant may take.
-#[derive(Clone, Debug)]
-pub struct Member {
-    /// The interaction; `None` for an internal transition.
-    pub interaction: Option<InteractionId>,
-    /// The named participants.
-    pub named: Vec<(VariableId, Moves)>,
-    /// The quantified participants, in the interaction's order.
-    pub terms: Vec<Term>,
-}
-
-/// A quantified participant. It ranges over the components of its region that are not named, and whose type has one of
-/// its moves.
-#[derive(Clone, Debug)]
-pub struct Term {
-    /// The quantifier.
-    pub quantifier: Quantifier,
-    /// The region.
-    pub region: Region,
-    /// The transitions.
-    pub moves: Moves,
-    /// If there is one action for each picked component: a number that the corresponding terms of all members share.
-    pub parameter: Option<usize>,
 }
 
 impl Fairness {
@@ -209,127 +174,4 @@ impl Fairness {
         }
         changed
     }
-
-    /// Partitions the interactions of a rule so that each action lies within one part, whatever the types are.
-    pub fn groups(&self, system: &System, id: RuleId) -> Vec<Vec<InteractionId>> {
-        let rule = &system.rules[id];
-        let key = |&own: &InteractionId| {
-            let mut named = rule.interactions[own].participants.iter();
-            let united = named.find(|&&(port, variable)| {
-                rule.variables[variable]
-                    .types
-                    .iter()
-                    .any(|ty| self.union_of(Subject::Port(*ty, port)).is_some())
-            });
-            match (self.cases.get(&(id, own)), united) {
-                (Some(case), _) => (Some(case.action), case.variables.clone(), None),
-                (None, Some(&(_, variable))) => (None, vec![variable], None),
-                (None, None) => (None, Vec::new(), Some(own)),
-            }
-        };
-        rule.interactions.indices().into_group_map_by(key).into_values().sorted().collect()
-    }
-
-    /// Returns the internal actions of a component.
-    pub fn internal_actions(&self, system: &System, variable: VariableId, component: TypeId) -> Vec<Action> {
-        let moves = system.types[component].internal_transitions().map(|(id, _)| (component, id));
-        let actions = self.by_statement(moves).into_iter().map(|moves| {
-            let subject = Subject::Internal(component, self.written(component, moves[0].1));
-            let member = Member { interaction: None, named: vec![(variable, moves)], terms: Vec::new() };
-            (self.union_of(subject), Action { strength: self.of([subject]), members: vec![member] })
-        });
-        united(actions)
-    }
-
-    /// Returns the actions of one of the [groups](Fairness::groups) of a rule, at a node whose variables have these
-    /// types, or `None` if there are more than `most`.
-    pub fn actions(
-        &self,
-        system: &System,
-        (rule, group): (RuleId, &[InteractionId]),
-        type_of: &dyn Fn(VariableId) -> TypeId,
-        most: usize,
-    ) -> Option<Vec<Action>> {
-        let mut actions = Vec::new();
-        for &id in group {
-            let (class, case) = (self.class(system, (rule, id), type_of), self.cases.get(&(rule, id)));
-            let key = case.map(|case| case.action).or(class.union.map(|(union, _)| union));
-            for member in self.members(system, (rule, id), class, type_of) {
-                actions.push((key, Action { strength: class.strength, members: vec![member] }));
-                (actions.len() <= most).then_some(())?;
-            }
-        }
-        Some(united(actions.into_iter()))
-    }
-
-    /// Divides an interaction as `each` requires. There is no result if a named or picked participant lacks its port.
-    fn members(
-        &self,
-        system: &System,
-        (rule, id): (RuleId, InteractionId),
-        class: Class,
-        type_of: &dyn Fn(VariableId) -> TypeId,
-    ) -> impl Iterator<Item = Member> {
-        let (interaction, case) = (&system.rules[rule].interactions[id], self.cases.get(&(rule, id)));
-        let on = |component: TypeId, port| {
-            system.types[component].transitions_on(port).map(move |(id, _)| (component, id))
-        };
-        // Each part says whether it is divided.
-        let parts = |types: Vec<TypeId>, port| {
-            let (divided, whole): (Vec<_>, Vec<_>) = types
-                .into_iter()
-                .flat_map(|ty| on(ty, port))
-                .partition(|(ty, _)| self.divides(class, *ty, port));
-            let whole = Some((whole, false)).filter(|(moves, _)| !moves.is_empty());
-            whole
-                .into_iter()
-                .chain(self.by_statement(divided.into_iter()).into_iter().map(|moves| (moves, true)))
-                .collect_vec()
-        };
-        let named =
-            interaction.participants.iter().map(|&(port, variable)| parts(vec![type_of(variable)], port));
-        let terms = interaction.quantified.iter().map(|term| match term.quantifier {
-            Quantifier::Some => parts(system.types.indices().collect(), term.port),
-            Quantifier::All => {
-                vec![(system.types.indices().flat_map(|ty| on(ty, term.port)).collect(), false)]
-            }
-        });
-        named.chain(terms).collect_vec().into_iter().multi_cartesian_product().map(move |chosen| {
-            let (mut chosen, mut picks) = (chosen.into_iter(), 0..);
-            let named = interaction
-                .participants
-                .iter()
-                .zip(&mut chosen)
-                .map(|(&(_, own), (moves, _))| (own, moves))
-                .collect();
-            let terms = interaction.quantified.iter().zip(chosen).map(|(term, (moves, is_divided))| {
-                let pick = (term.quantifier == Quantifier::Some).then(|| picks.next()).flatten();
-                let parameter = pick.and_then(|pick: usize| {
-                    case.map_or(is_divided.then_some(pick), |case| case.parameters[pick])
-                });
-                Term { quantifier: term.quantifier, region: term.region.clone(), moves, parameter }
-            });
-            Member { interaction: Some(id), named, terms: terms.collect() }
-        })
-    }
-
-    fn by_statement(&self, moves: impl Iterator<Item = (TypeId, TransitionId)>) -> Vec<Moves> {
-        let statements = moves.chunk_by(|&(component, id)| (component, self.written(component, id)));
-        statements.into_iter().map(|(_, own)| own.collect()).collect()
-    }
-}
-
-/// Merges the actions that have the same key.
-fn united(actions: impl Iterator<Item = (Option<usize>, Action)>) -> Vec<Action> {
-    let (mut all, mut positions) = (Vec::<Action>::new(), BTreeMap::new());
-    for (key, action) in actions {
-        match key.map(|key| *positions.entry(key).or_insert(all.len())).and_then(|at| all.get_mut(at)) {
-            Some(union) => {
-                union.strength = union.strength.min(action.strength);
-                union.members.extend(action.members);
-            }
-            None => all.push(action),
-        }
-    }
-    all
 }

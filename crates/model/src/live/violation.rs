@@ -1,10 +1,14 @@
 //! The runs that violate a liveness property, and the safety properties that a proof of their absence relies on.
 
+use std::collections::BTreeSet;
+
 use itertools::Itertools;
 use paramcheck_text::graph::reachable;
 use paramcheck_text::index::{Idx, IndexVec};
 
+use super::action::Party;
 use super::fairness::Subject;
+use super::numbering::Numbering;
 use super::{Fairness, Liveness, Places, Strength};
 use crate::component::{ComponentType, PortId, State, StateId, Transition, TypeId};
 use crate::error::{Comparison, Count, ErrorFormula, NamedError};
@@ -18,6 +22,9 @@ use crate::system::System;
 
 /// The number of assignments of types to the participants of an interaction that are distinguished.
 const MAX_TYPINGS: usize = 1_024;
+
+/// The position of the pattern group of an [ending](Violation::ending) that marks the starving component.
+pub const STARVES: usize = 1;
 
 /// A set of global states.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -47,6 +54,26 @@ pub enum Exclusion {
     },
 }
 
+impl Exclusion {
+    /// Whether it contains every state in which the `parties` of a step of `rule` are at one `end` of their transitions.
+    pub fn contains(&self, numbering: &Numbering, rule: RuleId, parties: &[Party], end: usize) -> bool {
+        let is_in = |party: &Party, places| {
+            !party.is_all() && numbering.at(&party.moves, end).is_subset(&numbering.set(places))
+        };
+        match self {
+            Exclusion::Local { rule: own, conditions } if *own == rule => {
+                conditions.iter().all(|(variable, places)| {
+                    parties.iter().any(|party| party.variable() == Some(*variable) && is_in(party, places))
+                })
+            }
+            Exclusion::Pair { first, second, is_ordered: false } => {
+                parties.iter().permutations(2).any(|pair| is_in(pair[0], first) && is_in(pair[1], second))
+            }
+            _ => false,
+        }
+    }
+}
+
 /// A necessary condition for a run to violate a property.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Violation {
@@ -66,12 +93,14 @@ pub struct Violation {
     pub is_exhaustive: bool,
 }
 
-/// The states that the component of an instance atom may be in, late in a violating run.
+/// The states that a component may be in, late in a violating run.
 pub struct Domain {
-    /// The states of any component.
-    pub any: Places,
-    /// The states of the one that starves.
-    pub starving: Places,
+    /// Its type.
+    pub component: TypeId,
+    /// The states.
+    pub places: Places,
+    /// Whether it is the component that starves.
+    pub is_starving: bool,
 }
 
 impl Liveness {
@@ -156,6 +185,23 @@ pub fn bare(system: &System) -> System {
     System { pattern_groups, lives, fairness: Fairness::default(), ..without_patterns(system) }
 }
 
+/// Returns the [bare] system with one pattern for each list of variables of a rule. The pattern matches in all states,
+/// and its group is the position of the list. So an instance shows the components that the variables are bound to.
+pub fn probe<'a>(system: &System, lists: impl Iterator<Item = (RuleId, &'a [VariableId])>) -> System {
+    let mut probe = bare(system);
+    for (rule, variables) in lists {
+        let group = probe.pattern_groups.push(format!("probe {}", probe.pattern_groups.len()));
+        let condition = |&variable: &VariableId| {
+            let types = &system.rules[rule].variables[variable].types;
+            (variable, places(system).filter(|(ty, _)| types.contains(ty)).collect())
+        };
+        probe.rules[rule]
+            .patterns
+            .push(Pattern { group, conditions: variables.iter().map(condition).collect() });
+    }
+    probe
+}
+
 /// Returns the safety problem whether some reachable state is in one of `exclusions`.
 pub fn excluded(system: &System, exclusions: &[Exclusion]) -> (System, NamedError) {
     let mut system = bare(system);
@@ -172,14 +218,22 @@ pub fn excluded(system: &System, exclusions: &[Exclusion]) -> (System, NamedErro
 }
 
 impl Violation {
-    /// Returns the domain of an instance atom of `rule`, given that no reachable state is in one of `exclusions`.
-    pub fn domain(
+    /// Returns the possible domains of the component of a variable, given that no reachable state is in one of
+    /// `exclusions`. They are restricted only if an instance atom of the rule creates the component.
+    pub fn domains(
         &self,
         system: &System,
         exclusions: &[Exclusion],
         rule: RuleId,
-        atom: &InstanceAtom,
-    ) -> Domain {
+        variable: VariableId,
+    ) -> Vec<Domain> {
+        let Some(atom) = system.rules[rule].instance_atoms().find(|atom| atom.variable == variable) else {
+            let whole = |&component: &TypeId| {
+                let places = places(system).filter(|(ty, _)| *ty == component).collect();
+                Domain { component, places, is_starving: false }
+            };
+            return system.rules[rule].variables[variable].types.iter().map(whole).collect();
+        };
         let never = exclusions.iter().filter_map(|exclusion| match exclusion {
             Exclusion::Local { rule: own, conditions } if *own == rule && conditions.len() == 1 => {
                 Some(&conditions[0].1).filter(|_| conditions[0].0 == atom.variable)
@@ -200,14 +254,16 @@ impl Violation {
             .filter(|state| self.waiting.as_ref().is_some_and(|all| is_in(all, *state)));
         let starving = reach(waiting.collect(), &[&self.serving, &self.avoided]);
         let any = reach(if self.is_from_start { atom.initial.clone() } else { reached }, &[&self.avoided]);
-        let [any, starving] =
-            [any, starving].map(|states| states.into_iter().map(|state| (atom.component, state)).collect());
-        Domain { any, starving }
+        let domain = |states: Vec<StateId>, is_starving| {
+            let places = states.into_iter().map(|state| (atom.component, state)).collect();
+            Domain { component: atom.component, places, is_starving }
+        };
+        vec![domain(starving, true), domain(any, false)]
     }
 
     /// Returns the safety problem whether a finite run ends in a violation: only unfair actions are enabled, and the
-    /// components are in their domains. Its first pattern group is `excused`, and its second marks the starving
-    /// component. The system may have a new root with one more component, above the original root.
+    /// components are in their domains. The system may have a new root with one more component, above the original
+    /// root.
     pub fn ending(
         &self,
         system: &System,
@@ -222,6 +278,9 @@ impl Violation {
             .map(ErrorFormula::negated)
             .collect_vec();
         let (mut unfair, mut needs_deadlock) = (Vec::new(), false);
+        let uncertain =
+            fairness.uncertain.iter().filter_map(|&(ty, own)| system.types[ty].transitions[own].port);
+        let uncertain: BTreeSet<PortId> = uncertain.collect();
         for (id, rule) in
             system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable)
         {
@@ -232,35 +291,35 @@ impl Violation {
             };
             for (own, interaction) in rule.interactions.enumerate() {
                 let (typings, is_all) = fair_typings(system, fairness, (id, own));
-                unfair.extend((!is_all).then_some((id, own)));
-                needs_deadlock |= is_all && interaction.is_quantified();
+                let named = interaction.participants.iter().map(|(port, _)| *port);
+                let mut ports = named.chain(interaction.quantified.iter().map(|term| term.port));
+                let is_fair = is_all && !ports.any(|port| uncertain.contains(&port));
+                unfair.extend((!is_fair).then_some((id, own)));
+                needs_deadlock |= is_fair && interaction.is_quantified();
                 for types in typings.into_iter().filter(|_| !interaction.is_quantified()) {
                     let ready = |(&(port, variable), ty): (&(PortId, VariableId), TypeId)| {
-                        (
-                            variable,
-                            system.types[ty]
-                                .transitions_on(port)
-                                .map(|(_, own)| (ty, own.from))
-                                .sorted()
-                                .dedup()
-                                .collect(),
-                        )
+                        let all = system.types[ty].transitions_on(port);
+                        let certain = all.filter(|(own, _)| !fairness.uncertain.contains(&(ty, *own)));
+                        (variable, certain.map(|(_, own)| (ty, own.from)).sorted().dedup().collect())
                     };
                     mark(excused, interaction.participants.iter().zip(types).map(ready).collect());
                 }
             }
             for atom in rule.instance_atoms() {
-                let (ty, Domain { any, starving }) =
-                    (atom.component, self.domain(system, exclusions, id, atom));
-                let internal =
-                    system.types[ty].internal_transitions().filter(|(own, _)| !is_unfair(fairness, ty, *own));
-                let outside = system.types[ty]
-                    .states
-                    .indices()
-                    .filter(|state| any.binary_search(&(ty, *state)).is_err());
-                let states = internal.map(|(_, own)| own.from).chain(outside).sorted().dedup();
-                mark(excused, vec![(atom.variable, states.map(|state| (ty, state)).collect())]);
-                mark(starves, vec![(atom.variable, starving)]);
+                for Domain { component: ty, places: inside, is_starving } in
+                    self.domains(system, exclusions, id, atom.variable)
+                {
+                    if is_starving {
+                        mark(starves, vec![(atom.variable, inside)]);
+                        continue;
+                    }
+                    let internal = system.types[ty].internal_transitions();
+                    let fair = internal.filter(|(own, _)| !is_unfair(fairness, ty, *own));
+                    let outside =
+                        places(system).filter(|place| place.0 == ty && inside.binary_search(place).is_err());
+                    let states = fair.map(|(_, own)| (ty, own.from)).chain(outside).sorted().dedup();
+                    mark(excused, vec![(atom.variable, states.collect())]);
+                }
             }
         }
         parts.push(ErrorFormula::Pattern(excused).negated());

@@ -75,6 +75,7 @@ pub fn parse(text: &str) -> Parsed {
     {
         read.diagnostics = vec![other];
     }
+    live::resolve_bare_conditions(&mut read.value);
     Parsed { model: Model { items: read.value }, comments: read.comments, diagnostics: read.diagnostics }
 }
 

@@ -6,7 +6,7 @@
 //! [`check()`] replays a lasso by the reference semantics, and shares nothing with the search.
 
 mod check;
-mod excuse;
+mod idle;
 
 use crate::instance::net::{ComponentId, Net};
 use crate::system::petri::{MarkingLayout, NetSystem};
@@ -31,7 +31,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 pub use self::check::{Rejection, check};
-pub use self::excuse::{Excuses, Idle, excuses};
+pub use self::idle::{CycleAnalysis, Idle, analyze_cycle};
 
 /// A run that violates a liveness property.
 #[derive(Clone, Debug, PartialEq, Eq)]

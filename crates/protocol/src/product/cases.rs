@@ -18,7 +18,7 @@ use rustc_hash::FxBuildHasher;
 use super::NoProduct;
 use super::evaluate::{Exit, Group, Purpose, Row, Run, Running};
 use super::layout::{Cell, Layout, MAX_STATES, STARTED, Valuation};
-use crate::model::LinkId;
+use crate::model::{LinkId, PortTransitionId};
 
 /// The maximum amount of work for one product, in expressions evaluated and local states visited.
 const MAX_WORK: usize = 20_000_000;
@@ -58,6 +58,8 @@ pub(super) struct Premises {
     pub(super) formulas: Vec<(ErrorFormula, bool)>,
     /// Whether a requirement has been left out. Only in error conditions.
     pub(super) is_weakened: bool,
+    /// Whether some valuation of the omitted variables may disable the step.
+    pub(super) is_uncertain: bool,
 }
 
 /// One way for a step to fire, or for a condition to hold. In a condition, all moves are self-loops.
@@ -79,11 +81,13 @@ pub(super) struct Cases {
     pub(super) faulty: Vec<Case>,
 }
 
-/// The transitions of a type on a port of the protocol.
+/// The transitions of a type on a port of the protocol, or one of them as it is written if `each` divides the port.
 pub(super) struct PortMoves {
     pub(super) ty: TypeId,
     pub(super) port: PortId,
     pub(super) moves: Moves,
+    /// The sources in which the step is certain.
+    pub(super) ready: BTreeSet<StateId>,
     /// Self-loops on the states in which a transition has a fault.
     pub(super) faulty: Moves,
 }
@@ -105,6 +109,10 @@ pub(super) struct Splitter<'a> {
     pub(super) layout: &'a Layout<'a>,
     /// Whether cases record their arguments, on which fairness depends.
     pub(super) keeps_arguments: bool,
+    /// Whether cases record if they are certain. That is needed only once all states are known.
+    pub(super) tests_certainty: bool,
+    /// Whether some port could not be divided as `each` requires.
+    pub(super) drops_each: bool,
     states: IndexVec<TypeId, IndexSet<Valuation, FxBuildHasher>>,
     budget: &'a Budget,
     work: usize,
@@ -114,7 +122,15 @@ impl<'a> Splitter<'a> {
     /// Creates a splitter that knows the initial states.
     pub(super) fn new(layout: &'a Layout<'a>, budget: &'a Budget) -> Result<Self, NoProduct> {
         let states = layout.cells.iter().map(|_| IndexSet::default()).collect();
-        let mut splitter = Splitter { layout, keeps_arguments: false, states, budget, work: 0 };
+        let mut splitter = Splitter {
+            layout,
+            keeps_arguments: false,
+            tests_certainty: false,
+            drops_each: false,
+            states,
+            budget,
+            work: 0,
+        };
         for rule in layout.protocol.architecture.rules.iter() {
             for atom in rule.instance_atoms() {
                 splitter.intern(atom.component, layout.initial_of(rule, atom)?)?;
@@ -180,9 +196,9 @@ impl<'a> Splitter<'a> {
         let total = |splitter: &Self| splitter.states.iter().map(IndexSet::len).sum::<usize>();
         loop {
             let (before, mut actions) = (total(self), Vec::new());
-            for action in protocol.actions.iter() {
+            for (id, action) in protocol.actions.enumerate() {
                 let subject = format!("the step `{}`", action.name);
-                actions.push(self.cases(Purpose::Step, &subject, |run| run.action(action))?);
+                actions.push(self.cases(Purpose::Step, &subject, |run| run.action(id))?);
             }
             let interactions = protocol.architecture.rules.iter().flat_map(|rule| &rule.interactions);
             let used: BTreeSet<PortId> = interactions
@@ -195,24 +211,54 @@ impl<'a> Splitter<'a> {
                 .collect();
             let ports = protocol.port_transitions.iter().map(|own| (own.arrow.owner, own.port));
             let ports = ports.filter(|(_, port)| used.contains(port)).unique();
-            let ports = ports.map(|(ty, port)| self.port_moves(ty, port)).try_collect()?;
-            if total(self) == before {
+            let ports = ports.map(|(ty, port)| self.port_parts(ty, port)).flatten_ok().try_collect()?;
+            if total(self) > before {
+                continue;
+            } else if self.tests_certainty || !self.layout.is_projection() {
                 return Ok(Behavior { initial, start, actions, ports });
             }
+            self.tests_certainty = true;
         }
     }
 
-    fn port_moves(&mut self, ty: TypeId, port: PortId) -> Result<PortMoves, NoProduct> {
+    /// Returns the moves on a port: for each written transition if fairness depends on it, unless two have a move in
+    /// common, and else together.
+    fn port_parts(&mut self, ty: TypeId, port: PortId) -> Result<Vec<PortMoves>, NoProduct> {
+        let protocol = self.layout.protocol;
+        if self.keeps_arguments && protocol.is_divided(ty, port) {
+            let written = protocol.transitions_on(ty, port);
+            let parts: Vec<_> = written.map(|(id, _)| self.port_moves(ty, port, Some(id))).try_collect()?;
+            let parts = parts.into_iter().filter(|part| !part.moves.is_empty()).collect_vec();
+            if !parts.iter().flat_map(|part| &part.moves).all_unique() {
+                self.drops_each = true;
+            } else if !parts.is_empty() {
+                return Ok(parts);
+            }
+        }
+        Ok(vec![self.port_moves(ty, port, None)?])
+    }
+
+    fn port_moves(
+        &mut self,
+        ty: TypeId,
+        port: PortId,
+        only: Option<PortTransitionId>,
+    ) -> Result<PortMoves, NoProduct> {
         let subject = format!("the port `{}`", self.layout.protocol.architecture.ports[port]);
-        let cases = self.cases(Purpose::Step, &subject, |run| run.port(ty, port))?;
-        let is_local = |case: &Case| {
-            case.named.len() == 2 && case.rest.is_empty() && case.premises == Premises::default()
+        let Cases { regular, faulty } =
+            self.cases(Purpose::Step, &subject, |run| run.port(ty, port, only))?;
+        let is_local = |Case { named, rest, premises }: &Case| {
+            named.len() == 2
+                && rest.is_empty()
+                && *premises == Premises { is_uncertain: premises.is_uncertain, ..Premises::default() }
         };
-        if !cases.regular.iter().chain(&cases.faulty).all(is_local) {
+        if !regular.iter().chain(&faulty).all(is_local) {
             return Err(NoProduct::Unsupported(format!("{subject} depends on other components")));
         }
+        let certain = regular.iter().filter(|case| !case.premises.is_uncertain);
+        let ready = certain.flat_map(|case| &case.named[1].moves).map(|(from, _)| *from).collect();
         let moves = |cases: &[Case]| cases.iter().flat_map(|case| &case.named[1].moves).copied().collect();
-        Ok(PortMoves { ty, port, moves: moves(&cases.regular), faulty: moves(&cases.faulty) })
+        Ok(PortMoves { ty, port, moves: moves(&regular), ready, faulty: moves(&faulty) })
     }
 
     /// Runs `program` once for each sequence of choices. `subject` names it in messages.
@@ -249,6 +295,7 @@ impl<'a> Splitter<'a> {
                 Err(Exit::Unsupported(what)) => {
                     return Err(NoProduct::Unsupported(format!("{subject} {what}")));
                 }
+                Err(Exit::Unknown) => unreachable!("conditions and statements absorb unknown values"),
                 Err(Exit::Failed(reason)) => return Err(reason),
             }
             while choices.pop_if(|last| last.len() == 1).is_some() {}

@@ -17,11 +17,12 @@ pub(super) struct Cone {
 }
 
 impl Cone {
-    /// Restricts `protocol` to `variables`, for the error conditions `goals`.
+    /// Restricts `protocol` to `variables`, for the error conditions `goals`. The `omitted` variables are not kept, even if
+    /// they are read.
     pub(super) fn new(
         protocol: &Protocol,
         goals: &[&Expr],
-        variables: Variables,
+        (variables, omitted): (Variables, &[VariableId]),
         budget: &Budget,
     ) -> Result<Cone, Stop> {
         // A reference that cannot be `none` has no value in an instance without its type, which disables `any`.
@@ -32,6 +33,7 @@ impl Cone {
                 || (ty.component().is_some() && !ty.is_optional)
         };
         let mut kept: BTreeSet<_> = protocol.variables.indices().filter(is_needed).collect();
+        kept.retain(|id| !omitted.contains(id));
         loop {
             budget.check()?;
             let (mut sliced, count) = (protocol.clone(), kept.len());
@@ -40,7 +42,9 @@ impl Cone {
                 slice(protocol, &kept, &mut body.block);
             }
             let mut keep = |part: &Expr| {
-                if let ExprKind::Read(place) = &part.kind {
+                if let ExprKind::Read(place) = &part.kind
+                    && !omitted.contains(&place.variable)
+                {
                     kept.insert(place.variable);
                 }
             };
@@ -68,9 +72,16 @@ fn slice(protocol: &Protocol, kept: &BTreeSet<VariableId>, block: &mut Vec<State
                 !body.is_empty()
             }
         };
-        let can_fault = |expression: &&Expr| expression.contains(&|part| protocol.is_unsafe_read(part));
-        has_effect
-            || protocol.is_unsafe_assignment(statement)
-            || statement.expressions().iter().any(can_fault)
+        has_effect || can_fault(protocol, statement)
     });
+}
+
+/// Whether the types allow a fault in a statement, or in one that is nested in it.
+pub(super) fn can_fault(protocol: &Protocol, statement: &Statement) -> bool {
+    let mut can_fault = false;
+    Statement::visit(std::slice::from_ref(statement), &mut |own| {
+        can_fault |= protocol.is_unsafe_assignment(own)
+            || own.expressions().iter().any(|it| it.contains(&|part| protocol.is_unsafe_read(part)));
+    });
+    can_fault
 }

@@ -21,10 +21,11 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::NoProduct;
 use super::cases::{Anchor, Premises, Splitter};
 use super::layout::{Cell, STARTED, compared_sort};
+use super::projection::Assumed;
 use super::rules::is_region;
 use crate::model::{
-    Action, Arithmetic, Domain, Expr, ExprKind, Initial, Local, LocalId, NONE, Place, Quantifier, Relation,
-    Statement, Type,
+    ActionId, Arithmetic, Domain, Expr, ExprKind, Initial, Local, LocalId, NONE, Place, PortTransitionId,
+    Quantifier, Relation, Statement, Type,
 };
 
 /// The hidden component.
@@ -50,6 +51,8 @@ pub(super) enum Exit {
     Infeasible,
     /// All states that fit the choices have a fault.
     Fault,
+    /// A value depends on a variable that the product omits.
+    Unknown,
     /// The program is not in the finite fragment. The text is a predicate, such as `has nested quantifiers`.
     Unsupported(&'static str),
     Failed(NoProduct),
@@ -107,7 +110,10 @@ pub(super) struct Run<'r, 'a> {
     choices: &'r mut Vec<Range<usize>>,
     chosen: usize,
     generic: Option<Group>,
-    locals: FxHashMap<LocalId, i64>,
+    /// The names whose values are known.
+    pub(super) locals: FxHashMap<LocalId, i64>,
+    /// The current valuation of the omitted variables, while the run only tests whether its case is certain.
+    pub(super) assumed: Option<Assumed>,
     /// The shared references that have been read. Their holders are named.
     references: Vec<(Cell, i64)>,
     /// Whether the error condition has required two opaque values to differ.
@@ -135,6 +141,7 @@ impl<'r, 'a> Run<'r, 'a> {
             chosen: 0,
             generic: None,
             locals: FxHashMap::default(),
+            assumed: None,
             references: Vec::new(),
             has_difference: false,
         }
@@ -236,17 +243,21 @@ impl<'r, 'a> Run<'r, 'a> {
         self.write(SHARED, cell, Some(i64::from(holder != NONE)))
     }
 
-    /// Returns the component that stores `place`, and the cell.
-    fn locate(&mut self, place: &Place) -> Running<(usize, Cell)> {
+    /// Returns the component that stores `place`, and the cell. `value` evaluates the owner and the indices.
+    fn locate(
+        &mut self,
+        place: &Place,
+        value: fn(&mut Self, &Expr) -> Running<i64>,
+    ) -> Running<(usize, Cell)> {
         let component = |value| usize::try_from(value).map_err(|_| Exit::Fault);
         let (mut who, mut indices) = (SHARED, Vec::new());
         if let Some(owner) = &place.owner {
-            who = component(self.value(owner)?)?;
+            who = component(value(self, owner)?)?;
         }
         for (index, ty) in
             place.indices.iter().zip(&self.splitter.layout.protocol.variables[place.variable].indices)
         {
-            match self.value(index)? {
+            match value(self, index)? {
                 value if !ty.contains(value) => return Err(Exit::Fault),
                 value if ty.component().is_some() => who = component(value)?,
                 value => indices.push(value),
@@ -255,7 +266,19 @@ impl<'r, 'a> Run<'r, 'a> {
         Ok((who, Cell::Element(place.variable, indices)))
     }
 
-    fn holds(&mut self, condition: &Expr) -> Running<bool> {
+    /// Like [`Run::value`], but chooses a value if it is unknown, unless the run is testing certainty.
+    fn any_value(&mut self, expression: &Expr) -> Running<i64> {
+        match self.value(expression) {
+            Err(Exit::Unknown) if self.assumed.is_none() => match self.generic {
+                // Components in the same state could choose differently.
+                Some(_) => Err(Exit::Unsupported("has a loop that depends on an omitted variable")),
+                None => self.choose_value(&expression.ty),
+            },
+            known => known,
+        }
+    }
+
+    pub(super) fn holds(&mut self, condition: &Expr) -> Running<bool> {
         Ok(self.value(condition)? != 0)
     }
 
@@ -263,10 +286,17 @@ impl<'r, 'a> Run<'r, 'a> {
         self.splitter.spend(1)?;
         Ok(match &expression.kind {
             ExprKind::Constant(value) => *value,
-            ExprKind::Local(local) => self.locals[local],
+            ExprKind::Local(local) => *self.locals.get(local).ok_or(Exit::Unknown)?,
             ExprKind::Read(place) => {
-                let (who, cell) = self.locate(place)?;
-                match self.splitter.layout.protocol.variables[place.variable].ty.component() {
+                let ((who, cell), layout) = (self.locate(place, Self::value)?, self.splitter.layout);
+                let ty = &layout.protocol.variables[place.variable].ty;
+                match ty.component() {
+                    _ if !layout.kept.contains(&place.variable) => {
+                        // A cell with two components, or of a component of the rest, has no key of its own.
+                        let components = place.operands().filter(|it| it.ty.component().is_some()).count();
+                        (who != GENERIC && components < 2).then_some(()).ok_or(Exit::Unknown)?;
+                        self.assumed_value((who, cell), ty)?
+                    }
                     Some(ty) => self.read_reference(&cell, ty)?,
                     None => self.read(who, Some(&cell))?,
                 }
@@ -442,13 +472,21 @@ impl<'r, 'a> Run<'r, 'a> {
     ///
     /// The choices that succeed cover exactly the states with that value, and those that fail with [`Exit::Fault`]
     /// the states with a fault. In an error condition, the former may include states with a fault.
+    ///
+    /// A part whose value is unknown counts as satisfied.
     pub(super) fn satisfy(&mut self, condition: &Expr, truth: bool) -> Running<()> {
+        self.satisfy_known(condition, truth)
+            .or_else(|exit| if matches!(exit, Exit::Unknown) { Ok(()) } else { Err(exit) })
+    }
+
+    fn satisfy_known(&mut self, condition: &Expr, truth: bool) -> Running<()> {
         let (mut size, mut is_plain, mut can_fault) = (0, true, false);
         condition.visit(&mut |part| {
             size += 1;
             can_fault |= self.splitter.layout.protocol.is_unsafe_read(part);
             is_plain &= !matches!(part.kind, ExprKind::Quantified(..) | ExprKind::Related(..));
             is_plain &= compared_sort(part).is_none();
+            is_plain &= !matches!(&part.kind, ExprKind::Read(it) if !self.splitter.layout.kept.contains(&it.variable));
         });
         self.splitter.spend(size)?;
         let is_error = self.purpose == Purpose::Error;
@@ -501,14 +539,15 @@ impl<'r, 'a> Run<'r, 'a> {
         }
     }
 
-    fn execute(&mut self, block: &[Statement]) -> Running<()> {
+    pub(super) fn execute(&mut self, block: &[Statement]) -> Running<()> {
         block.iter().try_for_each(|statement| match statement {
             Statement::Assign { place, value } => self.assign(place, value.as_ref()),
-            Statement::Let(local, value) => {
-                self.value(value).map(|value| _ = self.locals.insert(local.id, value))
-            }
+            Statement::Let(local, value) => match self.value(value) {
+                Err(Exit::Unknown) if self.assumed.is_none() => Ok(_ = self.locals.remove(&local.id)),
+                value => value.map(|value| _ = self.locals.insert(local.id, value)),
+            },
             Statement::If(condition, then, otherwise) => {
-                let branch = if self.holds(condition)? { then } else { otherwise };
+                let branch = if self.any_value(condition)? != 0 { then } else { otherwise };
                 self.execute(branch)
             }
             Statement::For(local, body) => {
@@ -519,10 +558,20 @@ impl<'r, 'a> Run<'r, 'a> {
 
     fn assign(&mut self, place: &Place, value: Option<&Expr>) -> Running<()> {
         let layout = self.splitter.layout;
-        let (ty, (who, cell)) = (&layout.protocol.variables[place.variable].ty, self.locate(place)?);
-        match (value.map(|value| self.value(value)).transpose()?, ty.component()) {
+        let (ty, is_kept) =
+            (&layout.protocol.variables[place.variable].ty, layout.kept.contains(&place.variable));
+        let is_test = self.assumed.is_some();
+        let (who, cell) = match self.locate(place, if is_kept { Self::any_value } else { Self::value }) {
+            Err(Exit::Unknown) if !is_test => return Ok(()),
+            located => located?,
+        };
+        let value = match value.map(|value| self.value(value)).transpose() {
+            Err(Exit::Unknown) if !is_test => None,
+            value => value?,
+        };
+        match (value, ty.component()) {
             (Some(value), _) if !ty.contains(value) => Err(Exit::Fault),
-            _ if !layout.kept.contains(&place.variable) => Ok(()),
+            _ if is_test || !is_kept => Ok(()),
             (value, None) => self.write(who, &cell, value),
             (value, Some(component)) => {
                 self.read_reference(&cell, component)?;
@@ -533,10 +582,12 @@ impl<'r, 'a> Run<'r, 'a> {
     }
 
     /// Takes a transition of each of these components on its port. A fault counts only if all of them are ready.
-    fn take_ports(&mut self, ports: &[(PortId, usize)]) -> Running<()> {
+    /// If `only` is given, no other transition is considered.
+    fn take_ports(&mut self, ports: &[(PortId, usize)], only: Option<PortTransitionId>) -> Running<()> {
         let (layout, mut blocks) = (self.splitter.layout, Vec::new());
         for &(port, who) in ports {
-            let transitions = layout.protocol.transitions_on(self.named[who].ty, port).collect_vec();
+            let transitions = layout.protocol.transitions_on(self.named[who].ty, port);
+            let transitions = transitions.filter(|(id, _)| only.is_none_or(|only| only == *id)).collect_vec();
             let body = &transitions[self.choose(transitions.len())?].1.body;
             self.locals.insert(LocalId::new(0), who as i64);
             blocks.push(match self.satisfy(&body.guard, true) {
@@ -551,10 +602,14 @@ impl<'r, 'a> Run<'r, 'a> {
         })
     }
 
-    /// Takes a transition of one component on `port`.
-    pub(super) fn port(&mut self, ty: TypeId, port: PortId) -> Running<()> {
-        let who = self.name(ty)?;
-        self.take_ports(&[(port, who)])
+    /// Takes any transition of one component on `port`, or `only` this one.
+    pub(super) fn port(&mut self, ty: TypeId, port: PortId, only: Option<PortTransitionId>) -> Running<()> {
+        let (who, protocol) = (self.name(ty)?, self.splitter.layout.protocol);
+        self.take_ports(&[(port, who)], only)?;
+        self.test_certainty(|run| match only {
+            Some(id) => run.can_fire(&protocol.port_transitions[id].body, Some(who)),
+            None => run.can_take(port, who),
+        })
     }
 
     /// Chooses a value for each parameter.
@@ -571,16 +626,18 @@ impl<'r, 'a> Run<'r, 'a> {
         Ok(())
     }
 
-    /// Takes a step of `action`.
-    pub(super) fn action(&mut self, action: &Action) -> Running<()> {
+    /// Takes a step of an action.
+    pub(super) fn action(&mut self, id: ActionId) -> Running<()> {
+        let action = &self.splitter.layout.protocol.actions[id];
         self.choose_arguments(&action.parameters)?;
         let arguments = self.locals.clone();
         let ports =
             action.ports.iter().map(|(port, parameter)| (*port, arguments[parameter] as usize)).collect_vec();
         require(ports.iter().map(|(_, who)| who).all_unique())?;
         self.satisfy(&action.body.guard, true)?;
-        self.take_ports(&ports)?;
+        self.take_ports(&ports, None)?;
         self.locals = arguments;
+        self.test_certainty(|run| run.can_act(id, &ports))?;
         self.execute(&action.body.block)
     }
 

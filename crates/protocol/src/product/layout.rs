@@ -98,6 +98,16 @@ impl<'a> Layout<'a> {
         Ok(())
     }
 
+    /// Whether some variable is read but not kept.
+    pub(super) fn is_projection(&self) -> bool {
+        let mut is_projection = false;
+        self.protocol.visit(&mut |part| {
+            is_projection |=
+                matches!(&part.kind, ExprKind::Read(place) if !self.kept.contains(&place.variable));
+        });
+        is_projection
+    }
+
     pub(super) fn too_many_states(&self, ty: TypeId) -> NoProduct {
         let owner = self.protocol.architecture.types.get(ty);
         let owner = owner.map_or("the shared variables".to_owned(), |owner| format!("`{}`", owner.name));

@@ -13,15 +13,16 @@ use paramcheck_model::live::fairness::{Declared, Grouping, Subject};
 use paramcheck_model::live::violation::{Exclusion, Violation, places};
 use paramcheck_model::live::{Fairness, Liveness, Places, Strength};
 use paramcheck_model::system::System;
-use paramcheck_text::limits::Budget;
+use paramcheck_text::limits::{Budget, Stop};
 
 use super::cases::{Case, Party, Splitter};
 use super::cone::Cone;
 use super::evaluate::{Purpose, SHARED};
 use super::layout::{Layout, compared_sort};
+use super::projection::candidates;
 use super::rules::{Builder, Origin, hidden};
 use super::{NoProduct, Variables};
-use crate::model::{Expr, Protocol};
+use crate::model::{Expr, Protocol, VariableId};
 use crate::temporal::Response;
 
 /// A liveness property of a protocol.
@@ -42,33 +43,90 @@ pub struct LiveProduct {
     pub violation: Violation,
     /// Whether `violation` ignores a part of the condition that ends the wait.
     pub is_partial: bool,
+    /// The variables that the product omits although they can affect the property.
+    pub omitted: Vec<VariableId>,
     origins: Vec<Origin>,
+    /// Whether the product ignores `each` on all ports.
+    drops_each: bool,
+}
+
+/// The maximum number of variables that a projection tries to keep.
+const MAX_KEPT: usize = 24;
+
+impl<'a> LiveGoal<'a> {
+    fn conditions(self) -> Vec<&'a Expr> {
+        match self {
+            LiveGoal::States(_) => Vec::new(),
+            LiveGoal::Response(response) => vec![&response.from, &response.to],
+        }
+    }
+
+    fn is_possibility(self) -> bool {
+        matches!(self, LiveGoal::States(live) if live.is_possibility())
+    }
 }
 
 impl LiveProduct {
-    /// Builds the product. The result depends on nothing else, so a certificate can be checked against a product that
-    /// is built again.
+    /// Builds the product, and omits variables if that is necessary. The result depends on nothing else, so a
+    /// certificate can be checked against a product that is built again.
     ///
     /// # Errors
     /// The protocol or the goal is not in the finite fragment, the product is too large, or the budget is exhausted.
     pub fn new(protocol: &Protocol, goal: LiveGoal<'_>, budget: &Budget) -> Result<LiveProduct, NoProduct> {
-        let unsupported = |what: &str| Err(NoProduct::Unsupported(what.to_owned()));
-        let conditions = match goal {
-            LiveGoal::States(live) if live.is_possibility() && protocol.can_fault() => {
-                return unsupported("a step may have a fault");
-            }
-            LiveGoal::States(_) => Vec::new(),
-            LiveGoal::Response(own)
-                if own.locals.len() > 1 || own.locals.iter().any(|own| own.ty.component().is_none()) =>
-            {
-                return unsupported("the property quantifies over more than one component, or over values");
-            }
-            LiveGoal::Response(own) => vec![&own.from, &own.to],
+        let attempt = |omitted: &[VariableId]| match LiveProduct::omitting(protocol, goal, omitted, budget) {
+            Err(NoProduct::Stopped(stop)) => Err(stop),
+            other => Ok(other),
         };
-        if conditions.iter().any(|own| own.contains(&|part| compared_sort(part).is_some())) {
+        let reason = match attempt(&[])? {
+            Ok(whole) => return Ok(whole),
+            Err(reason) => reason,
+        };
+        let candidates = LiveProduct::omissible(protocol, goal, budget)?;
+        let mut best = attempt(&candidates)?.map_err(|_| reason)?;
+        for variable in candidates.iter().take(MAX_KEPT) {
+            best = attempt(&best.omitted.iter().copied().filter(|id| id != variable).collect_vec())?
+                .unwrap_or(best);
+        }
+        Ok(best)
+    }
+
+    /// Returns the variables that a product can omit, beginning with those that are most likely to matter.
+    ///
+    /// # Errors
+    /// The budget is exhausted.
+    pub fn omissible(
+        protocol: &Protocol,
+        goal: LiveGoal<'_>,
+        budget: &Budget,
+    ) -> Result<Vec<VariableId>, Stop> {
+        let Cone { protocol, kept } =
+            Cone::new(protocol, &goal.conditions(), (Variables::Cone, &[]), budget)?;
+        // More behavior can make a goal reachable.
+        Ok(if goal.is_possibility() { Vec::new() } else { candidates(&protocol, &kept, &goal.conditions()) })
+    }
+
+    /// Builds the product without some [omissible](LiveProduct::omissible) variables.
+    ///
+    /// # Errors
+    /// As for [`LiveProduct::new`].
+    pub fn omitting(
+        protocol: &Protocol,
+        goal: LiveGoal<'_>,
+        omitted: &[VariableId],
+        budget: &Budget,
+    ) -> Result<LiveProduct, NoProduct> {
+        let (unsupported, conditions) =
+            (|what: &str| Err(NoProduct::Unsupported(what.to_owned())), goal.conditions());
+        if goal.is_possibility() && protocol.can_fault() {
+            return unsupported("a step may have a fault");
+        } else if let LiveGoal::Response(Response { locals, .. }) = goal
+            && (locals.len() > 1 || locals.iter().any(|local| local.ty.component().is_none()))
+        {
+            return unsupported("the property quantifies over more than one component, or over values");
+        } else if conditions.iter().any(|own| own.contains(&|part| compared_sort(part).is_some())) {
             return unsupported("the property compares opaque or ordered values");
         }
-        let cone = Cone::new(protocol, &conditions, Variables::Cone, budget)?;
+        let cone = Cone::new(protocol, &conditions, (Variables::Cone, omitted), budget)?;
         let layout = Layout::new(&cone, &conditions)?;
         let mut splitter = Splitter::new(&layout, budget)?;
         splitter.keeps_arguments = true;
@@ -86,20 +144,24 @@ impl LiveProduct {
         violation.forbidden.extend(
             (!early.is_empty()).then(|| Exclusion::Local { rule, conditions: vec![(hidden(), early)] }),
         );
-        Ok(LiveProduct { system: builder.system, violation, is_partial, origins: builder.origins })
+        let Builder { system, origins, splitter: Splitter { drops_each, .. }, .. } = builder;
+        Ok(LiveProduct { system, violation, is_partial, omitted: omitted.to_vec(), origins, drops_each })
     }
 
     /// Returns fairness assumptions for the product that follow from the assumptions `granted` for `protocol`.
     pub fn fairness(&self, protocol: &Protocol, granted: &Fairness) -> Fairness {
-        // The product does not divide actions. Strong fairness to each part implies strong fairness to the whole, but
-        // weak fairness does not.
+        // The product divides only the interactions of rules. Strong fairness to each part implies strong fairness to the
+        // whole, but weak fairness does not.
         let is_divided =
             granted.named.values().chain([&granted.otherwise]).any(|own| own.grouping == Grouping::Each);
         let undivided =
             |strength| if is_divided && strength == Strength::Weak { Strength::Progress } else { strength };
-        let whole = |own: &Declared| Declared {
-            strength: undivided(own.strength),
-            grouping: if own.grouping == Grouping::Each { Grouping::Unchanged } else { own.grouping },
+        let whole = |own: &Declared| match self.drops_each {
+            false => *own,
+            true => Declared {
+                strength: undivided(own.strength),
+                grouping: if own.grouping == Grouping::Each { Grouping::Unchanged } else { own.grouping },
+            },
         };
         let ports = granted.named.iter().filter(|(subject, _)| matches!(subject, Subject::Port(..)));
         let strength = |origin: &Origin| {

@@ -56,8 +56,8 @@ pub(super) struct Builder<'a> {
     pub(super) is_exact: bool,
     /// The origins of the cases, if the splitter keeps their arguments.
     pub(super) origins: Vec<Origin>,
-    /// The ports that have been added, by their type and moves.
-    ports: IndexMap<(TypeId, Moves), PortId, FxBuildHasher>,
+    /// The ports that have been added, by their type, their moves and whether these are uncertain.
+    ports: IndexMap<(TypeId, Moves, bool), PortId, FxBuildHasher>,
     combinations: usize,
 }
 
@@ -112,7 +112,9 @@ impl<'a> Builder<'a> {
             ports: IndexMap::default(),
             combinations: 0,
         };
-        behavior.ports.iter().for_each(|own| builder.add_moves(own.ty, own.port, &own.moves));
+        behavior.ports.iter().for_each(|own| {
+            builder.add_moves(own.ty, own.port, &own.moves, |from| own.ready.contains(&from))
+        });
         protocol.architecture.rules.indices().try_for_each(|rule| builder.adapt_rule(rule, behavior))?;
         builder.add_root(behavior);
         if builder.splitter.keeps_arguments {
@@ -181,20 +183,28 @@ impl<'a> Builder<'a> {
         known.unwrap_or_else(|| states.push(State { name: name.to_owned(), is_final: true }))
     }
 
-    /// Adds transitions on a port. It gets at least one, because `all` ignores the types that lack a port.
-    fn add_moves(&mut self, ty: TypeId, port: PortId, moves: &Moves) {
-        let never = moves.is_empty().then(|| self.unreachable_state(ty));
+    /// Adds transitions on a port, as one statement. It gets at least one, because `all` ignores the types that lack a
+    /// port.
+    fn add_moves(&mut self, ty: TypeId, port: PortId, moves: &Moves, is_certain: impl Fn(StateId) -> bool) {
+        let (never, mut first) = (moves.is_empty().then(|| self.unreachable_state(ty)), None);
         for (from, to) in moves.iter().copied().chain(never.zip(never)) {
-            self.system.types[ty].transitions.push(Transition { from, port: Some(port), to });
+            let id = self.system.types[ty].transitions.push(Transition { from, port: Some(port), to });
+            if self.splitter.keeps_arguments {
+                self.system.fairness.statements.insert((ty, id), *first.get_or_insert(id));
+                self.system
+                    .fairness
+                    .uncertain
+                    .extend((never.is_none() && !is_certain(from)).then_some((ty, id)));
+            }
         }
     }
 
     /// Returns a port that only `ty` has, with exactly these moves.
-    fn port(&mut self, name: &str, ty: TypeId, moves: &Moves) -> PortId {
-        let key = (ty, moves.clone());
+    fn port(&mut self, name: &str, ty: TypeId, moves: &Moves, is_uncertain: bool) -> PortId {
+        let key = (ty, moves.clone(), is_uncertain);
         self.ports.get(&key).copied().unwrap_or_else(|| {
             let port = self.system.ports.push(format!("{}/{}", name.replace(' ', ""), self.ports.len() + 1));
-            self.add_moves(ty, port, moves);
+            self.add_moves(ty, port, moves, |_| !is_uncertain);
             self.ports.insert(key, port);
             port
         })
@@ -253,7 +263,7 @@ impl<'a> Builder<'a> {
                 }
                 interaction
                     .participants
-                    .push((self.port("started", layout.shared, &self.running()), hidden()));
+                    .push((self.port("started", layout.shared, &self.running(), false), hidden()));
             }
             self.count_combinations(interaction)?;
         }
@@ -342,8 +352,10 @@ impl<'a> Builder<'a> {
             let mut interaction = Interaction { participants: Vec::new(), quantified: Vec::new() };
             for &(who, variable) in &site.variables {
                 let Party { ty, is_related: None, moves } = &case.named[who] else { return Err(misplaced()) };
-                if who != SHARED || !is_idle || case.named.len() == 1 {
-                    interaction.participants.push((self.port(name, *ty, moves), variable));
+                // One uncertain participant makes the whole interaction uncertain.
+                let is_uncertain = who == SHARED && case.premises.is_uncertain;
+                if who != SHARED || !is_idle || case.named.len() == 1 || is_uncertain {
+                    interaction.participants.push((self.port(name, *ty, moves, is_uncertain), variable));
                 }
             }
             let picked = case
@@ -361,7 +373,7 @@ impl<'a> Builder<'a> {
                 let region = self.region(case, &site, party).ok_or_else(misplaced)?;
                 interaction.quantified.push(Quantified {
                     quantifier,
-                    port: self.port(name, party.ty, &party.moves),
+                    port: self.port(name, party.ty, &party.moves, false),
                     region,
                 });
             }

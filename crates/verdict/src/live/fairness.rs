@@ -4,7 +4,7 @@ use paramcheck_interface::Fairness as Level;
 use paramcheck_model::live::{Fairness, Strength};
 
 /// The maximum number of idle actions that the remarks on a cycle name.
-pub const MAX_EXCUSES: usize = 3;
+pub const MAX_IDLE: usize = 3;
 
 /// The advice for a cycle that a union of actions would exclude.
 pub const UNITE: &str = "one of these actions is enabled in every state of the cycle; to be fair to them together, join them with `|`";

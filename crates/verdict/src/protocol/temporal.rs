@@ -25,7 +25,7 @@ use rustc_hash::FxHashSet;
 
 use super::{Counterexample, incomplete, lift, not_built};
 use crate::Status;
-use crate::live::{MAX_EXCUSES, UNITE, divide};
+use crate::live::{MAX_IDLE, UNITE, divide};
 
 /// A run that violates a temporal property.
 #[derive(Clone, Debug)]
@@ -206,7 +206,7 @@ fn unfair_cycle(
 ///
 /// # Errors
 /// The interpreter's budget is exhausted.
-pub fn excuses(
+pub fn explain_cycle(
     interpreter: &Interpreter<'_>,
     lasso: &Lasso,
     waiting: Option<ComponentId>,
@@ -251,7 +251,7 @@ pub fn excuses(
         let [name, blocker] = [instance.step_name(state, step), instance.step_name(states[at], &taken[at])];
         Some(format!("the cycle is fair: `{name}` is disabled by step {}, `{blocker}`", from + at + 1))
     });
-    let mut sentences = sentences.take(MAX_EXCUSES).collect_vec();
+    let mut sentences = sentences.take(MAX_IDLE).collect_vec();
     if waiting.is_some()
         && (0..states.len()).all(|at| idle.iter().any(|(_, action, _)| is_enabled(at, action)))
     {

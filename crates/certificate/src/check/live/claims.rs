@@ -4,10 +4,10 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
-use paramcheck_model::component::{PortId, StateId, TypeId};
-use paramcheck_model::rule::VariableId;
+use paramcheck_model::component::{StateId, TypeId};
 
-use super::cut::{Adds, Junction, Unit};
+use super::choose::Choosers;
+use super::cut::Junction;
 use super::query::{Query, hold};
 use crate::check::base::{Interner, Part};
 use crate::check::kind::Kind;
@@ -89,26 +89,26 @@ pub(super) struct Unions(Vec<Vec<(u32, u32)>>);
 
 impl Unions {
     /// `sets` are those of all symbols.
-    pub(super) fn of(query: &Query<'_>, junction: &Junction<'_>, sets: &[Sets]) -> Result<Self, Rejection> {
-        let (results, shared) = (&sets[junction.result.symbol], junction.shared());
-        let rights: Vec<_> =
+    pub(super) fn of(
+        query: &Query<'_>,
+        junction: &Junction,
+        choosers: &Choosers<'_>,
+        sets: &[Sets],
+    ) -> Result<Self, Rejection> {
+        let rights =
             junction.parts.get(1).map_or(vec![None], |part| sets[part.symbol].iter().map(Some).collect());
         let (mut by_left, mut count) = (Vec::new(), 0);
         for left in sets[junction.parts[0].symbol].iter() {
-            query.spend(rights.len())?;
-            let agrees = |right: &Set| {
-                left.kind == right.kind
-                    && shared.iter().all(|&[own, its]| left.slots[own] == right.slots[its])
-            };
             let mut unions = Vec::new();
-            for (right, other) in (0..).zip(&rights).filter(|(_, other)| other.is_none_or(agrees)) {
-                query.spend(query.ends.len() * (1 + junction.units().len()))?;
-                unions.extend(
-                    unite(query, junction, left, *other).and_then(|set| Some((right, results.find(&set)?))),
-                );
+            for (number, right) in
+                (0..).zip(&rights).filter(|(_, it)| it.is_none_or(|it| it.kind == left.kind))
+            {
+                let united = unite(query, junction, choosers, left, *right)?;
+                unions
+                    .extend(united.and_then(|set| Some((number, sets[junction.result.symbol].find(&set)?))));
             }
             count += unions.len();
-            hold(count, 0)?;
+            query.spend(rights.len()).and(hold(count, 0))?;
             by_left.push(unions);
         }
         Ok(Unions(by_left))
@@ -137,50 +137,41 @@ impl Unions {
     }
 }
 
-/// Merges compatible sets into one set over the slots of the result. Returns `None` if a transition violates it.
-fn unite(query: &Query<'_>, junction: &Junction<'_>, left: &Set, right: Option<&Set>) -> Option<Set> {
+/// Merges two sets of one kind into a set over the slots of the result. Returns `None` if they differ at a shared slot,
+/// or if a transition violates the union.
+fn unite(
+    query: &Query<'_>,
+    junction: &Junction,
+    choosers: &Choosers<'_>,
+    left: &Set,
+    right: Option<&Set>,
+) -> Result<Option<Set>, Rejection> {
     let sides = junction.parts.iter().zip([left].into_iter().chain(right));
-    let parts = sides.flat_map(|(piece, set)| piece.variables.iter().zip(&set.slots)).collect_vec();
-    let part = |variable: VariableId| parts.iter().find(|own| *own.0 == variable).map(|own| own.1);
-    // Only the weights that a transition takes and gives matter.
-    let preserves = |participants: &[(Option<PortId>, VariableId)]| {
-        let sums = participants.iter().try_fold(BTreeSet::from([(0, 0)]), |sums, &(port, variable)| {
-            let part = part(variable)?;
-            let moves = query.system.types[part.component].transitions.iter().filter(|own| own.port == port);
-            Some(
-                moves
-                    .cartesian_product(&sums)
-                    .map(|(own, (pre, post))| (pre + part.weight(own.from), post + part.weight(own.to)))
-                    .collect(),
-            )
-        });
-        sums.is_some_and(|sums| sums.iter().all(|&(pre, post)| left.kind.admits(pre, post)))
-    };
-    let groups = junction
-        .units()
-        .iter()
-        .filter_map(|unit| if let Unit::Interactions(group) = unit { Some(group) } else { None });
-    let named = |id| {
-        query.system.rules[junction.rule].interactions[id]
-            .participants
-            .iter()
-            .map(|&(port, own)| (Some(port), own))
-            .collect_vec()
-    };
-    let internal =
-        if let Adds::Leaf(Some(atom)) = junction.adds { Some(vec![(None, atom.variable)]) } else { None };
-    groups
-        .flatten()
-        .copied()
-        .map(named)
-        .chain(internal)
-        .all(|participants| preserves(&participants))
-        .then_some(())?;
-    let slots =
-        junction.result.variables.iter().map(|variable| part(*variable).cloned()).collect::<Option<_>>()?;
-    Some(Set {
-        kind: left.kind,
-        slots,
-        initial: left.kind.add_initial(left.initial, right.map_or(0, |right| right.initial)),
-    })
+    let parts = sides.flat_map(|(piece, set)| piece.variables.iter().zip(&set.slots));
+    let parts = parts.sorted_by_key(|(variable, _)| *variable).dedup().map(|(_, part)| part).collect_vec();
+    let types = parts.iter().map(|part| part.component).collect_vec();
+    // A slot with two different parts makes the list too long.
+    let Some(chooser) = choosers.get(&types) else { return Ok(None) };
+    for parties in chooser.steps() {
+        // Only the weights that a transition takes and gives matter.
+        let mut sums = BTreeSet::from([(0, 0)]);
+        for party in parties {
+            let Some(variable) = party.variable() else { return Ok(None) };
+            let weight =
+                |place: usize| parts[junction.slot(variable)].weight(query.numbering.states[place].1);
+            let weights = party.moves.ones().map(|edge| query.numbering.ends[edge].map(weight)).collect_vec();
+            query.spend(weights.len() * sums.len())?;
+            sums = weights
+                .iter()
+                .cartesian_product(&sums)
+                .map(|([from, to], (pre, post))| (pre + from, post + to))
+                .collect();
+        }
+        if !sums.iter().all(|&(pre, post)| left.kind.admits(pre, post)) {
+            return Ok(None);
+        }
+    }
+    let slots = junction.slots(&junction.result).into_iter().map(|slot| parts[slot].clone()).collect();
+    let initial = left.kind.add_initial(left.initial, right.map_or(0, |right| right.initial));
+    Ok(Some(Set { kind: left.kind, slots, initial }))
 }

@@ -9,18 +9,16 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use itertools::Itertools;
-use paramcheck_model::component::TypeId;
-use paramcheck_model::rule::InstanceAtom;
 use paramcheck_text::index::Idx;
 use rustc_hash::FxHashMap;
 
-use super::choose::Chooser;
+use super::choose::{Chooser, Choosers};
 use super::claims::{Claims, Sets, Unions};
-use super::cut::{Adds, Grammar, Junction};
+use super::cut::{Grammar, Junction, SymbolId};
 use super::demands::{Kin, Slot};
 use super::laws::{Deriver, Law};
-use super::outline::{Outline, Store, count};
-use super::query::{Feature, Query, hold};
+use super::outline::{Outline, Store};
+use super::query::{Query, hold};
 use super::read::Listed;
 use crate::check::rejection::Rejection;
 
@@ -38,47 +36,33 @@ struct Checker<'c> {
 }
 
 /// Checks that no infinite run violates the property, assuming that no reachable state is in an exclusion.
-pub(super) fn check(
-    query: &Query<'_>,
-    grammar: &Grammar<'_>,
-    Listed { mut store, sets, configurations }: Listed,
-) -> Result<(), Rejection> {
-    let system = query.system;
-    let whole =
-        Deriver { query, store: &mut store, rule: system.predicates[system.root].rules[0], slots: &[] }
-            .whole();
+pub(super) fn check(query: &Query<'_>, grammar: &Grammar, listed: Listed) -> Result<(), Rejection> {
+    let (system, Listed { mut store, sets, configurations }) = (query.system, listed);
+    let (root, rule) = (system.root.index(), system.predicates[system.root].rules[0]);
+    let whole = Deriver { query, store: &mut store, rule, slots: &[] }.whole();
     // All laws come first, because they determine which features are counted up to two.
-    let choosers = grammar.junctions.iter().map(|junction| {
-        let types = junction
-            .variables
-            .iter()
-            .map(|own| system.rules[junction.rule].variables[*own].types.iter().copied());
-        let each = types.multi_cartesian_product().map(|types| {
+    let mut all = Vec::new();
+    for junction in &grammar.junctions {
+        let (mut choosers, contexts) = (Choosers::default(), &grammar.contexts[junction.result.symbol]);
+        let types =
+            junction.variables.iter().map(|it| system.rules[junction.rule].variables[*it].types.clone());
+        for types in types.multi_cartesian_product() {
             query.spend(64 * types.len())?;
-            Ok((
-                Chooser::new(query, &mut store, junction, &types, &grammar.contexts[junction.result.symbol])?,
-                types,
-            ))
-        });
-        each.map_ok(|(chooser, types)| (types, chooser)).collect::<Result<FxHashMap<_, _>, Rejection>>()
-    });
-    let choosers: Vec<_> = choosers.try_collect()?;
+            choosers.insert(types.clone(), Chooser::new(query, &mut store, (junction, contexts), &types)?);
+        }
+        all.push((junction, choosers));
+    }
     let mut checker = Checker { query, store, tables: sets.iter().map(|_| Table::new()).collect(), sets };
     for (configuration, (symbol, outline, claims)) in configurations.into_iter().enumerate() {
-        if symbol == system.root.index()
-            && checker.is_limit(&outline, &whole)
-            && !claims.refutes(&checker.sets[symbol])
-        {
+        if symbol == root && checker.is_limit(&outline, &whole) && !claims.refutes(&checker.sets[root]) {
             return Err(Rejection::LimitNotRefuted { configuration });
         }
-        checker.tables[symbol]
-            .entry(checker.store.slots.kin(&outline.slots))
-            .or_default()
-            .push((outline, Rc::new(claims)));
+        let kin = checker.store.slots.kin(&outline.slots);
+        checker.tables[symbol].entry(kin).or_default().push((outline, Rc::new(claims)));
     }
-    for (junction, choosers) in grammar.junctions.iter().zip(&choosers) {
-        if let Adds::Leaf(atom) = junction.adds {
-            checker.guess(junction, atom)?;
+    for (junction, choosers) in &all {
+        if junction.is_leaf {
+            checker.guess(junction)?;
         }
         checker.join(junction, choosers)?;
     }
@@ -88,171 +72,115 @@ pub(super) fn check(
 impl Checker<'_> {
     /// Whether an outline of the root may be that of a whole limit, which satisfies `whole`.
     fn is_limit(&self, root: &Outline, whole: &Law) -> bool {
-        let query = self.query;
-        let is_need = |feature: &Feature| matches!(feature, Feature::Need(_));
-        root.has_steps
-            && (root.waits || query.violation.waiting.is_none())
-            && (root.rank % 2 == 1 || !query.has_witness)
-            && root
-                .requirements
-                .iter()
-                .map(|own| self.store.requirements.get(*own))
-                .all(|own| query.assets >> own.feature & 1 == 0 || own.count == 0)
-            && query.features.iter().positions(is_need).all(|need| count(root.groups[0].2, need) == 0)
+        let (query, mut pending) =
+            (self.query, root.requirements.iter().map(|it| self.store.requirements.get(*it)));
+        root.flags.has_steps
+            && (root.flags.waits || query.violation.waiting.is_none())
+            && (root.flags.rank % 2 == 1 || query.witness.is_none())
+            && pending.all(|own| !query.is_asset(own.feature) || own.count == 0)
+            && (0..query.features.len()).all(|it| !query.is_need(it) || root.groups[0].count(it) == 0)
             && self.may_hold(whole, root)
     }
 
     fn may_hold(&self, law: &Law, root: &Outline) -> bool {
+        let is_met = |number: &u32| {
+            let own = self.store.requirements.get(*number);
+            let found = root.groups[0].count(own.feature);
+            if self.query.is_asset(own.feature) { found >= own.count } else { found <= own.count }
+        };
         match law {
             Law::And(parts) => parts.iter().all(|part| self.may_hold(part, root)),
             Law::Or(parts) => parts.iter().any(|part| self.may_hold(part, root)),
             Law::Demands(..) => true,
-            Law::Facts(facts) => {
-                facts.opened & !root.opened == 0
-                    && facts.requirements.iter().map(|own| self.store.requirements.get(*own)).all(|own| {
-                        let found = count(root.groups[0].2, own.feature);
-                        if self.query.assets >> own.feature & 1 == 1 {
-                            found >= own.count
-                        } else {
-                            found <= own.count
-                        }
-                    })
-            }
+            Law::Facts(it) => it.flags.opened & !root.flags.opened == 0 && it.requirements.iter().all(is_met),
         }
     }
 
-    /// Adds a row to a table unless it implies one. A listed table must not need it.
-    fn add(&mut self, symbol: usize, (outline, claims): Row) -> Result<Option<Outline>, Rejection> {
-        let Checker { query, store, sets, tables, .. } = self;
-        let rows = tables[symbol].entry(store.slots.kin(&outline.slots)).or_default();
-        let found = rows
-            .iter()
-            .position(|row| store.implies(query, &outline, &row.0) && claims.implies(&row.1, &sets[symbol]));
-        query.spend(found.unwrap_or(2 * rows.len())).and(hold(rows.len(), claims.size() / 4))?;
-        match found {
-            Some(position) => rows.swap(position, position / 2),
+    /// Makes sure that a row implies one of its table. Returns `false` if it does not and the table is listed.
+    fn add(&mut self, symbol: SymbolId, new: Row) -> Result<bool, Rejection> {
+        let Checker { query, store, sets, tables } = self;
+        let rows = tables[symbol].entry(store.slots.kin(&new.0.slots)).or_default();
+        let mut implies = |one: &Row, other: &Row| {
+            store.implies(query, &one.0, &other.0) && one.1.implies(&other.1, &sets[symbol])
+        };
+        let found = rows.iter().position(|row| implies(&new, row));
+        query.spend(found.unwrap_or(2 * rows.len())).and(hold(rows.len(), new.1.size() / 4))?;
+        if let Some(position) = found {
+            rows.swap(position, position / 2);
+        } else if symbol < query.system.predicates.len() {
             // The order in which requirements are applied can add a demand that changes the kin.
-            None if symbol < query.system.predicates.len() => {
-                let types = |store: &Store, own: &Outline| {
-                    own.slots.iter().map(|slot| store.slots.get(*slot).component).collect_vec()
-                };
-                query.spend(tables[symbol].values().map(Vec::len).sum())?;
-                let is_covered = tables[symbol].values().flatten().any(|row| {
-                    types(store, &row.0) == types(store, &outline)
-                        && store.implies(query, &outline, &row.0)
-                        && claims.implies(&row.1, &sets[symbol])
-                });
-                return Ok((!is_covered).then_some(outline));
-            }
-            None => {
-                rows.retain(|row| {
-                    !(store.implies(query, &row.0, &outline) && row.1.implies(&claims, &sets[symbol]))
-                });
-                rows.push((outline, claims));
-            }
+            query.spend(tables[symbol].values().map(Vec::len).sum())?;
+            return Ok(tables[symbol].values().flatten().any(|row| implies(&new, row)));
+        } else {
+            rows.retain(|row| !implies(row, &new));
+            rows.push(new);
         }
-        Ok(None)
+        Ok(true)
     }
 
-    /// Fills the table of a bare component, which is either created by `atom` or borrowed.
-    fn guess(&mut self, leaf: &Junction<'_>, atom: Option<&InstanceAtom>) -> Result<(), Rejection> {
-        let (query, symbol, mut cases) = (self.query, leaf.parts[0].symbol, Vec::new());
-        if let Some(atom) = atom {
-            let domain = query.violation.domain(query.system, &query.lemmas, leaf.rule, atom);
-            for (start, (places, waits)) in
-                atom.initial.iter().cartesian_product([(&domain.starving, true), (&domain.any, false)])
-            {
-                cases.push((
-                    atom.component,
-                    Some(*start),
-                    query.places(places.iter().map(|own| query.place(*own))),
-                    waits,
-                ));
-            }
-        } else {
-            let types = &query.system.rules[leaf.rule].variables[leaf.variables[0]].types;
-            cases.extend(types.iter().map(|own| (*own, None, query.places_of(*own), false)));
-        }
+    /// Fills the table of a bare component.
+    fn guess(&mut self, leaf: &Junction) -> Result<(), Rejection> {
+        let (query, symbol, variable) = (self.query, leaf.parts[0].symbol, leaf.variables[0]);
+        let atom = query.system.rules[leaf.rule].instance_atoms().find(|atom| atom.variable == variable);
+        let starts = atom.map_or(vec![None], |atom| atom.initial.iter().copied().map(Some).collect());
         // Claims and lookahead need the state in the witness.
-        let is_exact = query.looks_ahead()
-            || query.has_witness && atom.is_some() && !query.system.has_quantified_interactions();
-        for (component, start, within, waits) in cases {
-            let witnesses = if is_exact {
-                within.ones().map(|place| query.places([place])).collect()
-            } else {
-                vec![within.clone()]
-            };
-            for witness in witnesses {
+        let has_claims =
+            query.witness.is_some() && atom.is_some() && !query.system.has_quantified_interactions();
+        for domain in query.violation.domains(query.system, &query.lemmas, leaf.rule, variable) {
+            let within = query.numbering.set(&domain.places);
+            let size = if has_claims || query.looks_ahead() { 1 } else { usize::MAX };
+            for (places, start) in domain.places.chunks(size).cartesian_product(&starts) {
                 query.spend(self.sets[symbol].iter().count())?;
-                let state = witness.ones().exactly_one().ok().map(|place| query.states[place].1);
-                let claims = Rc::new(Claims::of_component(
-                    &self.sets[symbol],
-                    component,
-                    start.map(|start| (start, state)),
-                ));
-                let slot = self
-                    .store
-                    .slots
-                    .intern(query, Slot { within: within.clone(), witness, ..Slot::free(query, component) });
-                self.add(
-                    symbol,
-                    (Outline { slots: [slot][..].into(), waits, ..Outline::default() }, claims),
-                )?;
+                let state = places.iter().exactly_one().ok().map(|(_, state)| *state);
+                let claims =
+                    Claims::of_component(&self.sets[symbol], domain.component, start.map(|it| (it, state)));
+                let slot =
+                    Slot::new(query.numbering, domain.component, within.clone(), query.numbering.set(places));
+                let mut outline = Outline {
+                    slots: [self.store.slots.intern(query, slot)][..].into(),
+                    ..Outline::default()
+                };
+                outline.flags.waits = domain.is_starving;
+                self.add(symbol, (outline, Rc::new(claims)))?;
             }
         }
         Ok(())
     }
 
     /// Adds each row that a junction produces from rows of its parts to the table of its result.
-    fn join(
-        &mut self,
-        junction: &Junction<'_>,
-        choosers: &FxHashMap<Vec<TypeId>, Chooser>,
-    ) -> Result<(), Rejection> {
-        let (query, symbol, kept) = (self.query, junction.result.symbol, junction.slots(&junction.result));
-        let (rule, unions) = (&query.system.rules[junction.rule], Unions::of(query, junction, &self.sets)?);
-        let mut parts = Vec::new();
+    fn join(&mut self, junction: &Junction, choosers: &Choosers<'_>) -> Result<(), Rejection> {
+        let (query, symbol, rule) =
+            (self.query, junction.result.symbol, &self.query.system.rules[junction.rule]);
+        let (unions, mut parts) = (Unions::of(query, junction, choosers, &self.sets)?, Vec::new());
         for part in &junction.parts {
-            let lift = |(outline, claims): &Row| {
-                (
-                    part.atom
-                        .into_iter()
-                        .fold(outline.clone(), |own, atom| self.store.lifted(rule, atom, own)),
-                    Rc::clone(claims),
-                )
-            };
-            parts.push(self.tables[part.symbol].values().flatten().map(lift).collect_vec());
+            let mut rows = self.tables[part.symbol].values().flatten().cloned().collect_vec();
+            if let Some(atom) = part.atom {
+                rows.iter_mut().for_each(|(outline, _)| self.store.lift(rule, atom, outline));
+            }
+            parts.push(rows);
         }
-        let positions = junction.parts.iter().map(|part| junction.slots(part)).collect_vec();
+        let positions = junction.parts.iter().flat_map(|part| junction.slots(part)).collect_vec();
+        let creators =
+            junction.result.variables.iter().map(|it| query.system.creator(rule, *it)).collect_vec();
         let (mut known, mut followed) = (FxHashMap::default(), FxHashMap::default());
         for rows in parts.iter().multi_cartesian_product() {
             query.spend(junction.variables.len())?;
-            let Some(slots) =
-                self.merged(junction.variables.len(), rows.iter().map(|row| &row.0).zip(&positions))
-            else {
-                continue;
-            };
+            let given = rows.iter().flat_map(|row| &row.0.slots).zip(&positions);
+            let Some(slots) = self.merged(junction.variables.len(), given) else { continue };
+            let types = slots.iter().map(|own| self.store.slots.get(*own).component).collect_vec();
             // A borrowing predicate may have assumed a type that this rule never passes.
-            let Some(chooser) =
-                choosers.get(&slots.iter().map(|own| self.store.slots.get(*own).component).collect_vec())
-            else {
-                continue;
-            };
+            let Some(chooser) = choosers.get(&types) else { continue };
             if !known.contains_key(&slots) {
-                let outline = Outline { slots: slots[..].into(), ..Outline::default() };
-                known.insert(slots.clone(), chooser.choices(query, &mut self.store, junction, outline)?);
+                known.insert(slots.clone(), chooser.choices(&mut self.store, &slots)?);
                 hold(known.len(), slots.len())?;
             }
             let key = rows.iter().map(|row| &*row.1).collect_vec();
             if !followed.contains_key(&key) {
-                followed.insert(
-                    key.clone(),
-                    Rc::new(unions.follow(query, key[0], key.get(1).copied(), &self.sets[symbol])?),
-                );
-                hold(followed.len(), followed[&key].size() / 4)?;
+                let claims = unions.follow(query, key[0], key.get(1).copied(), &self.sets[symbol])?;
+                hold(followed.len(), claims.size() / 4)?;
+                followed.insert(key.clone(), Rc::new(claims));
             }
-            let (mut below, creators) =
-                (Outline::default(), kept.iter().map(|slot| chooser.creators[*slot]).collect_vec());
+            let (mut below, claims) = (Outline::default(), &followed[&key]);
             rows.iter().for_each(|row| below.add(&row.0));
             for choice in &known[&slots] {
                 query.spend(below.requirements.len() + choice.requirements.len())?;
@@ -262,20 +190,10 @@ impl Checker<'_> {
                 for outline in
                     if is_head { self.store.close(query, &creators, outline)? } else { vec![outline] }
                 {
-                    if chooser.is_feasible(query, &mut self.store, &kept, &outline)?
-                        && let Some(outline) = self.add(symbol, (outline, Rc::clone(&followed[&key])))?
-                    {
-                        let types = outline
-                            .slots
-                            .iter()
-                            .map(|own| &query.system.types[self.store.slots.get(*own).component].name)
-                            .join(", ");
-                        let waiter = if outline.waits { " and a starving component" } else { "" };
-                        let limit = format!(
-                            "{}({types}) with rank {}{waiter}",
-                            query.system.predicates[rule.head].name, outline.rank
-                        );
-                        return Err(Rejection::LimitNotCovered { rule: rule.label.clone(), limit });
+                    let is_feasible =
+                        self.store.slots.are_feasible(query, &outline.slots, &chooser.outside)?;
+                    if is_feasible && !self.add(symbol, (outline, Rc::clone(claims)))? {
+                        return Err(Rejection::LimitNotCovered { rule: rule.label.clone() });
                     }
                 }
             }
@@ -283,24 +201,20 @@ impl Checker<'_> {
         Ok(())
     }
 
-    /// Returns the demands of some parts on the slots of their junction, or `None` if they disagree about a component.
+    /// Combines the demands of the parts, each with its slot in the junction. Returns `None` if they disagree about a
+    /// component.
     fn merged<'p>(
         &mut self,
         width: usize,
-        parts: impl Iterator<Item = (&'p Outline, &'p Vec<usize>)>,
+        given: impl Iterator<Item = (&'p u32, &'p usize)>,
     ) -> Option<Vec<u32>> {
         let (slots, mut all) = (&mut self.store.slots, vec![None; width]);
-        for (&own, &position) in parts.flat_map(|(outline, positions)| outline.slots.iter().zip(positions)) {
-            all[position] =
-                Some(match all[position].map(|known| (known, slots.get(known), slots.get(own))) {
-                    Some((_, one, other))
-                        if one.component != other.component || one.witness.is_disjoint(&other.witness) =>
-                    {
-                        return None;
-                    }
-                    Some((known, ..)) => slots.and(self.query, known, own),
-                    None => own,
-                });
+        for (&own, &position) in given {
+            if let Some(known) = all[position].replace(own) {
+                // Different types have no state in common.
+                (!slots.get(known).witness.is_disjoint(&slots.get(own).witness)).then_some(())?;
+                all[position] = Some(slots.and(self.query, known, own));
+            }
         }
         all.into_iter().collect()
     }

@@ -6,39 +6,20 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use itertools::Itertools;
+use paramcheck_model::live::action::Unit;
+use paramcheck_model::live::numbering::Set;
+use paramcheck_model::rule::{Atom, Ownership, RuleId, VariableId};
+use paramcheck_text::index::Idx;
+
 use super::query::{Query, hold, malformed};
 use crate::check::base::{Names, unpassed_parameters};
+use crate::check::premises::occurring_rules;
 use crate::check::rejection::{Rejection, Section};
 use crate::data::live::{Cut, RulePart, Symbol};
-use paramcheck_model::component::{PortId, Transition};
-use paramcheck_model::live::violation::Exclusion;
-use paramcheck_model::rule::{Atom, InstanceAtom, InteractionId, Ownership, RuleId, VariableId};
-use paramcheck_text::index::Idx;
 
 /// A position in [`Grammar::contexts`]. Predicates come first, in their order.
 pub(super) type SymbolId = usize;
-
-/// The possible effects of contexts on the component in a slot.
-#[derive(Clone, Default, PartialEq)]
-pub(super) struct Context {
-    /// The context may create the component, and so contains its internal transitions.
-    is_owner: bool,
-    /// The context has the component in another part, which may use any port.
-    is_sharing: bool,
-    /// The ports with which the context's interactions name the component.
-    ports: BTreeSet<PortId>,
-}
-
-impl Context {
-    fn new(is_owner: bool) -> Context {
-        Context { is_owner, is_sharing: is_owner, ports: BTreeSet::new() }
-    }
-
-    /// Whether a step of some context may name the component for this transition.
-    pub(super) fn may_fire(&self, transition: &Transition) -> bool {
-        transition.port.map_or(self.is_owner, |port| self.is_sharing || self.ports.contains(&port))
-    }
-}
 
 /// A symbol in a rule, with the variable of each slot.
 #[derive(Clone)]
@@ -49,62 +30,20 @@ pub(super) struct Piece {
     pub(super) atom: Option<usize>,
 }
 
-/// Actions or an exclusion, which one junction decides.
-pub(super) enum Unit<'a> {
-    Interactions(Vec<InteractionId>),
-    /// An exclusion, with the position and the variable of the atom that creates its first component unless it is local.
-    Exclusion(&'a Exclusion, Option<(usize, VariableId)>),
-}
-
-/// Returns the units of a rule, each with its variables.
-fn units<'a>(query: &'a Query<'a>, id: RuleId) -> Vec<(Unit<'a>, Vec<VariableId>)> {
-    let (rule, mut all) = (&query.system.rules[id], Vec::new());
-    for group in query.fairness.groups(query.system, id) {
-        let variables =
-            group.iter().flat_map(|own| rule.interactions[*own].participants.iter().map(|it| it.1)).collect();
-        all.push((Unit::Interactions(group), variables));
-    }
-    for exclusion in query.exclusions() {
-        let first = match exclusion {
-            Exclusion::Local { rule, conditions } => {
-                all.extend((*rule == id).then(|| {
-                    (Unit::Exclusion(exclusion, None), conditions.iter().map(|own| own.0).collect())
-                }));
-                continue;
-            }
-            Exclusion::Pair { first, .. } => Some(first),
-            Exclusion::Alone { own, .. } => own.as_ref(),
-        };
-        all.extend(rule.atoms.iter().enumerate().filter_map(|(position, atom)| {
-            let Atom::Instance(InstanceAtom { component, variable, .. }) = *atom else { return None };
-            first?
-                .iter()
-                .any(|own| own.0 == component)
-                .then(|| (Unit::Exclusion(exclusion, Some((position, variable))), vec![variable]))
-        }));
-    }
-    all
-}
-
-/// The steps that a junction adds to its parts.
-pub(super) enum Adds<'a> {
-    /// For a bare component: its internal transitions if the rule creates it, and none if it is borrowed.
-    Leaf(Option<&'a InstanceAtom>),
-    /// The units whose variables are first all present at this junction.
-    Units(Vec<Unit<'a>>),
-}
-
 /// A step that combines one or two pieces into one.
-pub(super) struct Junction<'a> {
+pub(super) struct Junction {
     pub(super) rule: RuleId,
+    /// Whether the only part is a bare component. If the rule creates it, the unit has its internal transitions.
+    pub(super) is_leaf: bool,
     pub(super) parts: Vec<Piece>,
     /// The junction's slots: the variables of its parts, ascending and without duplicates.
     pub(super) variables: Vec<VariableId>,
-    pub(super) adds: Adds<'a>,
+    /// The units whose variables are first all present at this junction.
+    pub(super) units: Vec<Unit>,
     pub(super) result: Piece,
 }
 
-impl Junction<'_> {
+impl Junction {
     /// The slot of one of its variables.
     pub(super) fn slot(&self, variable: VariableId) -> usize {
         self.variables.partition_point(|other| *other < variable)
@@ -114,178 +53,153 @@ impl Junction<'_> {
     pub(super) fn slots(&self, piece: &Piece) -> Vec<usize> {
         piece.variables.iter().map(|variable| self.slot(*variable)).collect()
     }
-
-    /// The slots of the first and of the second part that hold the same component.
-    pub(super) fn shared(&self) -> Vec<[usize; 2]> {
-        let [left, right] = &self.parts[..] else { return Vec::new() };
-        let both =
-            |(at, variable)| Some([left.variables.iter().position(|candidate| candidate == variable)?, at]);
-        right.variables.iter().enumerate().filter_map(both).collect()
-    }
-
-    pub(super) fn units(&self) -> &[Unit<'_>] {
-        if let Adds::Units(all) = &self.adds { all } else { &[] }
-    }
 }
 
 /// All rules that occur, cut.
 #[derive(Default)]
-pub(super) struct Grammar<'a> {
-    /// The context of each slot of each symbol.
-    pub(super) contexts: Vec<Vec<Context>>,
+pub(super) struct Grammar {
+    /// For each slot of each symbol, the transitions for which a step of some context may name its component.
+    pub(super) contexts: Vec<Vec<Set>>,
     /// The symbols that the document may name. Its leaves are the bare components.
     pub(super) named: BTreeMap<Symbol, SymbolId>,
     /// The junctions. Every part is a predicate, a bare component or the result of an earlier junction.
-    pub(super) junctions: Vec<Junction<'a>>,
+    pub(super) junctions: Vec<Junction>,
 }
 
-impl<'a> Grammar<'a> {
-    pub(super) fn of(query: &'a Query<'a>, names: &Names<'_>, cuts: &[Cut]) -> Result<Self, Rejection> {
+impl Grammar {
+    pub(super) fn of(query: &Query<'_>, names: &Names<'_>, cuts: &[Cut]) -> Result<Self, Rejection> {
         let mut grammar = Grammar::default();
         for predicate in query.system.predicates.iter() {
-            let slots =
-                predicate.parameters.iter().map(|parameter| parameter.ownership == Ownership::Borrowed);
-            grammar.symbol(Some(Symbol::Predicate(predicate.name.clone())), slots);
+            let symbol = grammar.symbol(
+                query,
+                Some(Symbol::Predicate(predicate.name.clone())),
+                predicate.parameters.len(),
+            );
+            for slot in predicate.parameters.iter().positions(|own| own.ownership == Ownership::Borrowed) {
+                grammar.contexts[symbol][slot].insert_range(..);
+            }
         }
         let mut cuts =
             Section::Main.read_each("cuts", cuts, |cut| Ok((names.rule(&cut.rule)?, &cut.order)))?;
         cuts.sort_unstable();
-        if !cuts.iter().map(|(rule, _)| rule).eq(&query.rules) {
+        if !cuts.iter().map(|(rule, _)| *rule).eq(occurring_rules(query.system)) {
             return Err(malformed("cuts", "each rule that occurs in an instance needs exactly one"));
         }
-        for (rule, order) in cuts {
-            let parts = grammar.parts(query, rule, order)?;
-            grammar.join(query, rule, &parts)?;
+        for (id, order) in cuts {
+            let rule = &query.system.rules[id];
+            let unpassed = unpassed_parameters(query.system, rule).map(|it| RulePart::Parameter(it.index()));
+            let all = (0..rule.atoms.len()).map(RulePart::Atom).chain(unpassed);
+            if order.is_empty() || !all.eq(order.iter().copied().sorted()) {
+                return Err(malformed(
+                    "cuts",
+                    format!("each part of rule {} must be listed exactly once", rule.label),
+                ));
+            }
+            let parts = order.iter().map(|part| grammar.part(query, id, *part)).collect_vec();
+            grammar.join(query, id, &parts)?;
         }
         while grammar.propagate_contexts(query)? {}
         Ok(grammar)
     }
 
-    /// A new symbol, given for each slot whether it is borrowed.
-    fn symbol(&mut self, name: Option<Symbol>, slots: impl IntoIterator<Item = bool>) -> SymbolId {
-        let id = self.contexts.len();
-        self.contexts.push(slots.into_iter().map(Context::new).collect());
-        self.named.extend(name.map(|name| (name, id)));
-        id
+    fn symbol(&mut self, query: &Query<'_>, name: Option<Symbol>, slots: usize) -> SymbolId {
+        self.named.extend(name.map(|name| (name, self.contexts.len())));
+        self.contexts.push(vec![query.numbering.moves([]); slots]);
+        self.contexts.len() - 1
     }
 
-    /// The parts of a rule in this order, with a junction for each leaf.
-    fn parts(
-        &mut self,
-        query: &'a Query<'a>,
-        id: RuleId,
-        order: &[RulePart],
-    ) -> Result<Vec<Piece>, Rejection> {
+    /// Returns a part of a rule, and adds its junction if it is a leaf.
+    fn part(&mut self, query: &Query<'_>, id: RuleId, part: RulePart) -> Piece {
         let rule = &query.system.rules[id];
-        let unpassed =
-            unpassed_parameters(query.system, rule).map(|parameter| RulePart::Parameter(parameter.index()));
-        let mut given = order.to_vec();
-        given.sort_unstable();
-        if given.is_empty() || !(0..rule.atoms.len()).map(RulePart::Atom).chain(unpassed).eq(given) {
-            return Err(malformed(
-                "cuts",
-                format!("each part of rule {} must be listed exactly once", rule.label),
-            ));
-        }
-        let mut leaf = |variable: VariableId, atom: Option<&'a InstanceAtom>| {
-            let name =
-                Symbol::Leaf { rule: rule.label.clone(), variable: rule.variables[variable].name.clone() };
-            let variables = vec![variable];
-            let [bare, result] = [Some(name), None].map(|name| Piece {
-                symbol: self.symbol(name, [atom.is_none()]),
-                variables: variables.clone(),
-                atom: None,
-            });
-            let (parts, adds) = (vec![bare], Adds::Leaf(atom));
-            self.junctions.push(Junction { rule: id, parts, variables, adds, result: result.clone() });
-            result
-        };
-        let parts = order.iter().map(|part| match *part {
-            RulePart::Parameter(position) => leaf(VariableId::new(position), None),
+        let (variable, units) = match part {
+            RulePart::Parameter(position) => (VariableId::new(position), Vec::new()),
             RulePart::Atom(position) => match &rule.atoms[position] {
-                Atom::Instance(atom) => leaf(atom.variable, Some(atom)),
-                Atom::Predicate(call) => Piece {
-                    symbol: call.predicate.index(),
-                    variables: call.arguments.clone(),
-                    atom: Some(position),
-                },
+                Atom::Instance(atom) => (atom.variable, vec![Unit::internal(atom.variable)]),
+                Atom::Predicate(call) => {
+                    return Piece {
+                        symbol: call.predicate.index(),
+                        variables: call.arguments.clone(),
+                        atom: Some(position),
+                    };
+                }
             },
+        };
+        let (name, variables) = (
+            Symbol::Leaf { rule: rule.label.clone(), variable: rule.variables[variable].name.clone() },
+            vec![variable],
+        );
+        let piece =
+            |name| Piece { symbol: self.symbol(query, name, 1), variables: variables.clone(), atom: None };
+        let [bare, result] = [Some(name), None].map(piece);
+        self.junctions.push(Junction {
+            rule: id,
+            is_leaf: true,
+            parts: vec![bare],
+            variables,
+            units,
+            result: result.clone(),
         });
-        Ok(parts.collect())
+        result
     }
 
     /// Adds the junctions that build a rule's head from its parts.
-    fn join(&mut self, query: &'a Query<'a>, id: RuleId, all: &[Piece]) -> Result<(), Rejection> {
-        let rule = &query.system.rules[id];
-        let mut waiting = units(query, id);
-        let mut result = all[0].clone();
+    fn join(&mut self, query: &Query<'_>, id: RuleId, all: &[Piece]) -> Result<(), Rejection> {
+        let (rule, mut result) = (&query.system.rules[id], all[0].clone());
+        let mut waiting = query.actions().units(id, &query.exclusions);
         for count in 2..=all.len().max(2) {
             let parts: Vec<Piece> = [result].into_iter().chain(all.get(count - 1).cloned()).collect();
-            let mut is_borrowed = BTreeMap::new();
-            for (variable, context) in
-                parts.iter().flat_map(|part| part.variables.iter().zip(&self.contexts[part.symbol]))
-            {
-                *is_borrowed.entry(*variable).or_insert(true) &= context.is_owner;
+            let present: BTreeSet<_> = parts.iter().flat_map(|part| part.variables.iter().copied()).collect();
+            query.spend(all.len() + waiting.len()).and(hold(count, present.len()))?;
+            let units =
+                waiting.extract_if(.., |unit| unit.variables.iter().all(|it| present.contains(it))).collect();
+            let (mut symbol, mut kept) =
+                (rule.head.index(), (0..rule.parameter_count).map(VariableId::new).collect_vec());
+            if count < all.len() {
+                kept.extend(all[count..].iter().flat_map(|part| &part.variables));
+                kept.extend(waiting.iter().flat_map(|unit| &unit.variables));
+                kept =
+                    kept.into_iter().filter(|variable| present.contains(variable)).sorted().dedup().collect();
+                symbol = self.symbol(
+                    query,
+                    Some(Symbol::Prefix { rule: rule.label.clone(), parts: count }),
+                    kept.len(),
+                );
             }
-            query.spend(all.len() + waiting.len())?;
-            hold(count, is_borrowed.len())?;
-            let here = waiting
-                .extract_if(.., |(_, variables)| variables.iter().all(|own| is_borrowed.contains_key(own)));
-            let adds = Adds::Units(here.map(|(unit, _)| unit).collect());
-            let parameters = (0..rule.parameter_count).map(VariableId::new);
-            result = if count >= all.len() {
-                Piece { symbol: rule.head.index(), variables: parameters.collect(), atom: None }
-            } else {
-                let later = all[count..].iter().flat_map(|part| part.variables.iter().copied());
-                let named = waiting.iter().flat_map(|(_, variables)| variables).copied();
-                let needed = parameters.chain(later).chain(named);
-                let kept: BTreeMap<_, _> =
-                    needed.filter_map(|variable| Some((variable, *is_borrowed.get(&variable)?))).collect();
-                let name = Symbol::Prefix { rule: rule.label.clone(), parts: count };
-                Piece {
-                    symbol: self.symbol(Some(name), kept.values().copied()),
-                    variables: kept.into_keys().collect(),
-                    atom: None,
-                }
-            };
-            let variables = is_borrowed.into_keys().collect();
-            self.junctions.push(Junction { rule: id, parts, variables, adds, result: result.clone() });
+            result = Piece { symbol, variables: kept, atom: None };
+            let variables = present.into_iter().collect();
+            self.junctions.push(Junction {
+                rule: id,
+                is_leaf: false,
+                parts,
+                variables,
+                units,
+                result: result.clone(),
+            });
         }
         Ok(())
     }
 
-    /// Propagates contexts downward: the context of a part consists of the result's context, the interactions
-    /// and the other part. Returns whether anything changed.
+    /// Propagates contexts downward: the context of a part consists of the result's context, the interactions and the
+    /// other part. Returns whether anything changed.
     fn propagate_contexts(&mut self, query: &Query<'_>) -> Result<bool, Rejection> {
         let mut has_changed = false;
-        for junction in self.junctions.iter().rev() {
-            query.spend(junction.variables.len())?;
-            let mut around = vec![Context::default(); junction.variables.len()];
-            for (slot, above) in
-                junction.slots(&junction.result).into_iter().zip(&self.contexts[junction.result.symbol])
-            {
-                around[slot] = above.clone();
-            }
-            let groups = junction
-                .units()
-                .iter()
-                .filter_map(|unit| if let Unit::Interactions(group) = unit { Some(group) } else { None });
-            for (port, variable) in groups
-                .flatten()
-                .flat_map(|own| &query.system.rules[junction.rule].interactions[*own].participants)
-            {
-                around[junction.slot(*variable)].ports.insert(*port);
-            }
-            for [left, _] in junction.shared() {
-                around[junction.slot(junction.parts[0].variables[left])].is_sharing = true;
-            }
-            for part in &junction.parts {
-                for (slot, context) in junction.slots(part).into_iter().zip(&mut self.contexts[part.symbol]) {
-                    let before = (context.is_sharing, context.ports.len());
-                    context.is_sharing |= around[slot].is_sharing;
-                    context.ports.extend(&around[slot].ports);
-                    has_changed |= before != (context.is_sharing, context.ports.len());
+        for Junction { rule, parts, units, result, .. } in self.junctions.iter().rev() {
+            let interactions = units.iter().flat_map(|unit| &unit.interactions);
+            let named = interactions.flat_map(|id| &query.system.rules[*rule].interactions[*id].participants);
+            let slots =
+                parts.iter().flat_map(|part| part.variables.iter().enumerate().map(|it| (part.symbol, it)));
+            for (symbol, (slot, variable)) in slots.clone() {
+                query.spend(query.numbering.ends.len())?;
+                let ports = named.clone().filter(|(_, own)| own == variable).map(|(port, _)| Some(*port));
+                let mut more = query.actions().moves_on(&ports.collect_vec());
+                for at in result.variables.iter().positions(|own| own == variable) {
+                    more |= &self.contexts[result.symbol][at];
                 }
+                if slots.clone().filter(|(_, (_, own))| *own == variable).count() > 1 {
+                    more.insert_range(..);
+                }
+                has_changed |= !more.is_subset(&self.contexts[symbol][slot]);
+                self.contexts[symbol][slot] |= more;
             }
         }
         Ok(has_changed)

@@ -5,8 +5,9 @@
 use std::cell::Cell;
 
 use itertools::Itertools;
+use paramcheck_model::live::numbering::{Numbering, Set, set_of};
 use paramcheck_model::live::violation::Exclusion;
-use paramcheck_model::live::{Fairness, Places, print};
+use paramcheck_model::live::{Fairness, Places, Strength, print};
 use paramcheck_model::quantified_interaction::{Beyond, Side};
 use paramcheck_model::rule::{Ownership, PredicateId, VariableId};
 use paramcheck_model::system::System;
@@ -16,16 +17,15 @@ use rustc_hash::FxHashMap;
 
 use super::Claim;
 use super::claims::{Claims, Set as Invariant, Sets};
-use super::cut::{Adds, Grammar, SymbolId};
-use super::demands::Slot;
-use super::outline::{Outline, Requirement, Store};
-use super::query::{Feature, Numbers, Query, Set, Test, malformed};
+use super::cut::{Grammar, SymbolId};
+use super::outline::{Group, Outline, Requirement, Store};
+use super::query::{Query, malformed};
 use crate::check::base::{self, Names, Part};
 use crate::check::kind::Kind;
 use crate::check::rejection::{Rejection, Section};
-use crate::check::{premises, resolve};
+use crate::check::resolve;
 use crate::data::ParameterSet;
-use crate::data::live::{self as data, LivenessCertificate};
+use crate::data::live::{self as data, Feature, LivenessCertificate, SetId, Table, Test};
 
 /// Sets and configurations.
 pub(super) struct Listed {
@@ -40,15 +40,10 @@ fn require(condition: bool, problem: &str) -> Result<(), String> {
     if condition { Ok(()) } else { Err(problem.to_owned()) }
 }
 
-fn lookup(table: &FxHashMap<String, usize>, names: &[String]) -> Result<Vec<usize>, String> {
-    names
-        .iter()
-        .map(|name| table.get(name).copied().ok_or_else(|| format!("the model has no `{name}`")))
-        .collect()
-}
-
-fn entry(table: &[Set], position: usize) -> Result<Set, String> {
-    table.get(position).cloned().ok_or_else(|| format!("there is no set {position} of states or transitions"))
+/// Returns the set with these names, given the number of each name.
+fn lookup(numbers: &FxHashMap<String, usize>, capacity: usize, names: &[String]) -> Result<Set, String> {
+    let each = names.iter().map(|name| numbers.get(name).ok_or_else(|| format!("the model has no `{name}`")));
+    each.process_results(|all| set_of(capacity, all.copied()))
 }
 
 /// A reader of one certificate.
@@ -56,169 +51,144 @@ pub(super) struct Reader<'a> {
     system: &'a System,
     certificate: &'a LivenessCertificate,
     pub(super) names: Names<'a>,
-    numbers: Numbers,
+    numbering: Numbering,
     place_named: FxHashMap<String, usize>,
-    places: Vec<Set>,
-    moves: Vec<Set>,
+    /// The sets of each [`Table`].
+    tables: [Vec<Set>; 2],
 }
 
 impl<'a> Reader<'a> {
     pub(super) fn new(system: &'a System, certificate: &'a LivenessCertificate) -> Result<Self, Rejection> {
-        let numbers = Numbers::of(system);
+        let numbering = Numbering::new(system);
+        let (places, moves) = (numbering.states.len(), numbering.ends.len());
         let place_named =
-            numbers.states.iter().map(|&(own, state)| system.state_name(own, state)).zip(0..).collect();
-        let moves = system.types.enumerate().flat_map(|(id, own)| {
-            own.transitions.indices().map(move |it| print::transition(system, (id, it)))
-        });
-        let move_named = moves.zip(0..).collect();
-        let places = Section::Main.read_each("places", &certificate.places, |names| {
-            Ok(numbers.places(lookup(&place_named, names)?))
-        })?;
-        let moves = Section::Main
-            .read_each("moves", &certificate.moves, |names| Ok(numbers.moves(lookup(&move_named, names)?)))?;
-        Ok(Reader { system, certificate, names: Names::of(system), numbers, place_named, places, moves })
+            numbering.states.iter().map(|&(ty, state)| system.state_name(ty, state)).zip(0..).collect();
+        let move_named =
+            (0..moves).map(|at| (print::transition(system, numbering.transition(at)), at)).collect();
+        let tables = [
+            Section::Main
+                .read_each("places", &certificate.places, |names| lookup(&place_named, places, names))?,
+            Section::Main
+                .read_each("moves", &certificate.moves, |names| lookup(&move_named, moves, names))?,
+        ];
+        Ok(Reader { system, certificate, names: Names::of(system), numbering, place_named, tables })
+    }
+
+    fn entries(&self) -> impl FnMut(Table, &SetId) -> Result<Set, String> {
+        |table, id| {
+            self.tables[table as usize].get(*id).cloned().ok_or_else(|| format!("there is no set {id}"))
+        }
     }
 
     /// Returns the fairness that the proof assumes. The model determines the actions, and the certificate only their
     /// strengths.
-    fn fairness(&self, granted: &Fairness) -> Result<Fairness, Rejection> {
-        let (items, given) = (print::items(self.system, granted), self.certificate.fairness.iter().flatten());
-        if let Some(pair) = items
-            .iter()
-            .zip_longest(given.clone())
-            .find(|pair| pair.as_ref().both().is_none_or(|(own, other)| **own != other.item))
-        {
-            let item = pair.map_any(String::as_str, |own| own.item.as_str()).reduce(|_, own| own);
-            return Err(malformed("fairness", format!("its items differ from the model's at `{item}`")));
+    fn fairness(&self, granted: &Fairness, given: &[data::FairItem]) -> Result<Fairness, Rejection> {
+        let items = print::items(self.system, granted);
+        if !items.iter().eq(given.iter().map(|own| &own.item)) {
+            return Err(malformed("fairness", "it is for other declarations than those of the model"));
         }
-        let mut words = given.map(|own| own.word.into());
-        Ok(granted.map(|own| words.next().unwrap_or(own)))
+        let strengths = Section::Main.read_each("fairness", given, |own| {
+            let mut all =
+                [Strength::Unfair, Strength::Progress, Strength::Weak, Strength::Strong].into_iter();
+            all.find(|it| print::declaration(*it) == own.strength)
+                .ok_or_else(|| "there is no such strength".to_owned())
+        })?;
+        let mut strengths = strengths.into_iter();
+        Ok(granted.map(|own| strengths.next().unwrap_or(own)))
     }
 
-    pub(super) fn lemmas(&self) -> Result<Vec<Exclusion>, Rejection> {
-        let places = |names: &Vec<String>| -> Result<Places, String> {
-            Ok(lookup(&self.place_named, names)?
-                .into_iter()
-                .sorted()
-                .dedup()
-                .map(|own| self.numbers.states[own])
-                .collect())
-        };
-        let some = |names| {
-            places(names).and_then(|own| require(!own.is_empty(), "a set of states is empty").map(|()| own))
-        };
-        Section::Main.read_each("lemmas", &self.certificate.lemmas, |lemma| {
-            Ok(match &lemma.never {
-                data::Exclusion::Local { rule: label, conditions } => {
-                    let rule = self.names.rule(label)?;
-                    let condition = |(name, states): &(String, Vec<String>)| {
-                        let found =
-                            self.system.rules[rule].variables.enumerate().find(|(_, own)| own.name == *name);
-                        let (id, variable) =
-                            found.ok_or_else(|| format!("rule {label} has no variable `{name}`"))?;
-                        let states = places(states)?;
-                        require(
-                            !states.is_empty() && states.iter().all(|own| variable.types.contains(&own.0)),
-                            "a variable cannot have these states",
-                        )?;
-                        Ok::<_, String>((id, states))
-                    };
-                    let conditions: Vec<_> = conditions.iter().map(condition).try_collect()?;
-                    require(
-                        !conditions.is_empty() && conditions.is_sorted_by(|a, b| a.0 < b.0),
-                        "the variables are not in the order of the rule",
-                    )?;
-                    Exclusion::Local { rule, conditions }
+    fn places(&self, names: &[String]) -> Result<Places, String> {
+        Ok(self.numbering.list(&lookup(&self.place_named, self.numbering.states.len(), names)?))
+    }
+
+    fn exclusion(&self, given: &data::Exclusion) -> Result<Exclusion, String> {
+        let some =
+            |names: &Vec<_>| require(!names.is_empty(), "a set of states is empty").and(self.places(names));
+        Ok(match given {
+            data::Exclusion::Local { rule, conditions: given } => {
+                let (rule, mut conditions) = (self.names.rule(rule)?, Vec::new());
+                for (name, states) in given {
+                    let (mut variables, states) =
+                        (self.system.rules[rule].variables.enumerate(), some(states)?);
+                    let found = variables.find(|(_, it)| {
+                        it.name == *name && states.iter().all(|(ty, _)| it.types.contains(ty))
+                    });
+                    conditions.push((
+                        found.ok_or_else(|| format!("no variable `{name}` has these states"))?.0,
+                        states,
+                    ));
                 }
-                data::Exclusion::Pair { first, second, is_ordered } => {
-                    Exclusion::Pair { first: some(first)?, second: some(second)?, is_ordered: *is_ordered }
-                }
-                data::Exclusion::Alone { own, others } => {
-                    Exclusion::Alone { own: own.as_ref().map(some).transpose()?, others: places(others)? }
-                }
-            })
+                let is_ordered = !conditions.is_empty() && conditions.is_sorted_by(|a, b| a.0 < b.0);
+                require(is_ordered, "the variables are not in the order of the rule")?;
+                Exclusion::Local { rule, conditions }
+            }
+            data::Exclusion::Pair { first, second, is_ordered } => {
+                Exclusion::Pair { first: some(first)?, second: some(second)?, is_ordered: *is_ordered }
+            }
+            data::Exclusion::Alone { own, others } => {
+                Exclusion::Alone { own: own.as_ref().map(some).transpose()?, others: self.places(others)? }
+            }
         })
     }
 
-    fn feature(&self, given: &data::Feature) -> Result<Feature, String> {
-        let (takes, test) = match given {
-            data::Feature::Need(moves) => return Ok(Feature::Need(entry(&self.moves, *moves)?)),
-            data::Feature::Passes { takes, test } | data::Feature::Fails { takes, test } => {
-                (entry(&self.moves, *takes)?, test)
-            }
-        };
-        let test = match *test {
-            data::Test::Meets(places) => Test::Meets(entry(&self.places, places)?),
-            data::Test::Within(places) => Test::Within(entry(&self.places, places)?),
-            data::Test::Witness(places) => require(self.certificate.witness.is_some(), "there is no witness")
-                .and(entry(&self.places, places).map(Test::Witness))?,
-        };
-        Ok(Feature::Atom { counts_failures: matches!(given, data::Feature::Fails { .. }), takes, test })
+    pub(super) fn lemmas(&self) -> Result<Vec<Exclusion>, Rejection> {
+        Section::Main.read_each("lemmas", &self.certificate.lemmas, |lemma| self.exclusion(&lemma.never))
     }
 
     pub(super) fn query<'q>(&'q self, claim: &Claim<'q>, budget: &'q Budget) -> Result<Query<'q>, Rejection> {
-        let LivenessCertificate { witness, features, labels, .. } = self.certificate;
+        let (LivenessCertificate { witness, features, labels, .. }, lemmas) =
+            (self.certificate, self.lemmas()?);
         // Once the goal of `possible` is unreachable, a run that is fair to every transition never reaches it.
         let (fairness, granted) = match (&self.certificate.fairness, claim.violation.is_exhaustive) {
             (None, true) => (Fairness::finest(), Fairness::finest()),
-            (Some(_), false) => (self.fairness(claim.granted)?, claim.granted.clone()),
+            (Some(given), false) => (self.fairness(claim.granted, given)?, claim.granted.clone()),
             _ => return Err(malformed("fairness", "it must be absent for `possible` and present otherwise")),
         };
-        let (preferred, closed) =
-            witness.as_ref().map_or((&[][..], &[][..]), |own| (&own.preferred, &own.closed));
-        let features = Section::Main.read_each("features", features, |own| self.feature(own))?;
-        if features.len() > u128::BITS as usize
-            || closed.len() > u32::BITS as usize
-            || features.iter().array_combinations().any(|[a, b]| a == b)
-        {
-            return Err(malformed(
-                "features",
-                "there are too many features or closed sets, or a feature is repeated",
-            ));
+        let witness = Section::Main
+            .read_each("witness", witness, |own| {
+                require(own.closed.len() <= u32::BITS as usize, "too many sets are closed")
+                    .and(own.try_map(&mut self.entries()))
+            })?
+            .pop();
+        let features = Section::Main.read_each("features", features, |own| {
+            require(
+                witness.is_some() || !matches!(own, Feature::Atom { test: Test::Witness, .. }),
+                "there is no witness",
+            )?;
+            own.try_map(&mut self.entries())
+        })?;
+        if features.len() > u128::BITS as usize || !features.iter().all_unique() {
+            return Err(malformed("features", "there are too many, or one is repeated"));
         }
-        let labels_of = |kind: &data::Kind| {
-            Ok((kind.moment, kind.labels.iter().map(|own| entry(&self.moves, *own)).try_collect()?))
-        };
+        let is_asset = |own: &_| matches!(own, Feature::Atom { is_negated: false, .. });
         Ok(Query {
             system: claim.system,
+            numbering: &self.numbering,
             violation: claim.violation,
-            rules: premises::occurring_rules(claim.system),
             fairness,
             granted,
-            lemmas: self.lemmas()?,
+            exclusions: [&lemmas[..], &claim.violation.forbidden].concat(),
+            lemmas,
             labels: *labels,
-            has_witness: witness.is_some(),
-            preferred: Section::Main.read_each("witness.preferred", preferred, labels_of)?,
-            closed: Section::Main.read_each("witness.closed", closed, |own| {
-                Ok((own.is_trap, entry(&self.places, own.places)?))
-            })?,
-            assets: features.iter().rfold(0, |bits, own| {
-                bits << 1 | u128::from(matches!(own, Feature::Atom { counts_failures: false, .. }))
-            }),
+            witness,
+            assets: features.iter().rfold(0, |bits, own| bits << 1 | u128::from(is_asset(own))),
             features,
-            numbers: &self.numbers,
             budget,
             work: Cell::new(0),
         })
     }
 
-    pub(super) fn listed(&self, query: &Query<'_>, grammar: &Grammar<'_>) -> Result<Listed, Rejection> {
+    pub(super) fn listed(&self, query: &Query<'_>, grammar: &Grammar) -> Result<Listed, Rejection> {
         let (mut sets, mut store) =
             (grammar.contexts.iter().map(|_| Sets::default()).collect_vec(), Store::default());
         let numbers = Section::Main.read_each("sets", &self.certificate.sets, |set| {
-            require(
-                !self.system.has_quantified_interactions(),
-                "with `all` or `some`, invariants must be lemmas",
-            )?;
+            require(!self.system.has_quantified_interactions(), "with `all` or `some`, use lemmas")?;
             let symbol = *grammar.named.get(&set.at).ok_or("the cuts have no such symbol")?;
-            require(
-                set.slots.len() == grammar.contexts[symbol].len(),
-                "the number of slots does not match its symbol",
-            )?;
+            require(set.slots.len() == grammar.contexts[symbol].len(), "the number of slots is wrong")?;
             Ok((symbol, sets[symbol].intern(self.set(set)?)))
         })?;
         // A leaf has the sets of its bare component.
-        for leaf in grammar.junctions.iter().filter(|junction| matches!(junction.adds, Adds::Leaf(_))) {
+        for leaf in grammar.junctions.iter().filter(|junction| junction.is_leaf) {
             for set in sets[leaf.parts[0].symbol].iter().cloned().collect_vec() {
                 sets[leaf.result.symbol].intern(set);
             }
@@ -244,11 +214,8 @@ impl<'a> Reader<'a> {
             .ok_or_else(|| format!("no kind of invariant is called `{}`", given.kind))?;
         let initial = i64::try_from(given.initial).unwrap_or(i64::MAX);
         require(kind.is_initial(initial), "its kind has no such initial count")?;
-        Ok(Invariant {
-            kind,
-            slots: given.slots.iter().map(|part| self.part(kind, part)).try_collect()?,
-            initial,
-        })
+        let slots = given.slots.iter().map(|part| self.part(kind, part)).try_collect()?;
+        Ok(Invariant { kind, slots, initial })
     }
 
     fn part(&self, kind: Kind, given: &ParameterSet) -> Result<Part, String> {
@@ -266,65 +233,29 @@ impl<'a> Reader<'a> {
         predicate: PredicateId,
         given: &data::Configuration,
     ) -> Result<Outline, String> {
-        let parameters = &self.system.predicates[predicate].parameters;
-        require(given.places.len() == parameters.len(), "the number of places does not match its predicate")?;
+        let (parameters, mut outline) = (&self.system.predicates[predicate].parameters, Outline::default());
+        require(given.slots.len() == parameters.len(), "the number of slots is wrong")?;
         require(given.interior.len() == query.features.len(), "`interior` needs one count for each feature")?;
-        require(
-            given.opened.iter().all(|own| *own < query.closed.len()),
-            "`opened` names a set that is not listed",
-        )?;
+        for slot in &given.slots {
+            let slot = slot.try_map(self.names.component(&slot.component)?, &mut self.entries())?;
+            outline.slots.push(store.slots.intern(query, slot));
+        }
         let is_borrowed =
-            |at: &usize| parameters.get(*at).is_some_and(|own| own.ownership == Ownership::Borrowed);
-        let pending = given.pending.iter().map(|own| {
-            require(
-                own.feature < query.features.len() && own.count <= 2 && own.named.iter().all(is_borrowed),
-                "an entry of `pending` is malformed",
-            )?;
-            store.doubles |=
-                u128::from(u128::from(own.count) > query.assets >> own.feature & 1) << own.feature;
-            let side = own.is_left.map(|is_left| if is_left { Side::Left } else { Side::Right });
-            let beyond = Some(Beyond {
-                side,
-                within: own.within.as_ref().map(|name| self.names.predicate(name)).transpose()?,
-            });
-            let named = own.named.iter().copied().map(VariableId::new).collect();
-            Ok::<_, String>(store.requirements.intern(Requirement {
-                feature: own.feature,
-                count: own.count,
-                atoms: Vec::new(),
-                named,
-                beyond,
-            }))
-        });
-        let requirements = pending.try_collect()?;
-        let counts = [1, 2].map(|least| {
-            given.interior.iter().rfold(0, |bits, count| bits << 1 | u128::from(*count >= least))
-        });
-        Ok(Outline {
-            slots: given
-                .places
-                .iter()
-                .map(|slot| Ok::<_, String>(store.slots.intern(query, self.slot(query, slot)?)))
-                .try_collect()?,
-            waits: given.waits,
-            has_steps: given.has_steps,
-            rank: given.rank,
-            opened: given.opened.iter().fold(0, |bits, own| bits | 1 << own),
-            groups: (!query.features.is_empty()).then_some((0, None, counts)).into_iter().collect(),
-            requirements,
-        })
-    }
-
-    fn slot(&self, query: &Query<'_>, given: &data::Slot) -> Result<Slot, String> {
-        let component = self.names.component(&given.component)?;
-        Ok(Slot {
-            component,
-            within: entry(&self.places, given.within)?,
-            witness: entry(&self.places, given.witness)?,
-            meets: given.meets.iter().map(|own| entry(&self.places, *own)).try_collect()?,
-            allowed: entry(&self.moves, given.allowed)?,
-            takes: given.takes.iter().map(|own| entry(&self.moves, *own)).try_collect()?,
-            ahead: &entry(&self.places, given.ahead)? & &query.places_of(component),
-        })
+            |at: &usize| parameters.get(*at).is_some_and(|it| it.ownership == Ownership::Borrowed);
+        for &data::Pending { feature, count, is_left, ref within, ref named } in &given.pending {
+            let is_valid = feature < query.features.len() && count <= 2 && named.iter().all(is_borrowed);
+            require(is_valid, "an entry of `pending` is malformed")?;
+            let side = is_left.map(|is_left| if is_left { Side::Left } else { Side::Right });
+            let within = within.as_ref().map(|name| self.names.predicate(name)).transpose()?;
+            let (named, beyond) =
+                (named.iter().copied().map(VariableId::new).collect(), Some(Beyond { side, within }));
+            outline
+                .add(&store.require(query, Requirement { feature, count, atoms: Vec::new(), named, beyond }));
+        }
+        let at_least =
+            |least| given.interior.iter().rfold(0, |bits, count| bits << 1 | u128::from(*count >= least));
+        let group = Group { once: at_least(1), twice: at_least(2), ..Group::default() };
+        outline.groups.extend((!query.features.is_empty()).then_some(group));
+        Ok(Outline { flags: given.flags, ..outline })
     }
 }

@@ -1,116 +1,38 @@
 //! Converts a fixpoint without limits to a certificate, which refers to everything by name.
 
+use std::convert::Infallible;
+
 use itertools::Itertools;
 use paramcheck_certificate::check::FORMAT;
-use paramcheck_certificate::data::LemmaProof;
-use paramcheck_certificate::data::live::{
-    self as data, Claim, LivenessCertificate, RulePart, Symbol, VERSION,
-};
+use paramcheck_certificate::data::live::{self as data, Claim, LivenessCertificate, RulePart, Symbol, Table};
+use paramcheck_model::live::numbering::Set;
 use paramcheck_model::live::violation::Exclusion;
 use paramcheck_model::live::{Places, print};
 use paramcheck_model::quantified_interaction::Side;
+use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 
-use super::fixpoint::{Fixpoint, Frame};
-use super::local::{Feature, Set, Slot, Test};
-use super::outline::{Bound, Outline, Requirement};
-use super::query::{Problem, Query};
+use super::fixpoint::Fixpoint;
+use super::outline::{Outline, Requirement};
+use super::query::Problem;
 use crate::direct::grammar::{SymbolId, SymbolKind};
 use crate::direct::{Direct, level};
 use crate::intern::Numbered;
 use crate::summary::Site;
 
-/// The sets that a certificate refers to by their positions.
-#[derive(Default)]
-struct Tables {
-    places: Numbered<Set>,
-    moves: Numbered<Set>,
+fn names(system: &System, places: &Places) -> Vec<String> {
+    places.iter().map(|&(component, state)| system.state_name(component, state)).collect()
 }
 
-impl Tables {
-    fn places(&mut self, set: &Set) -> usize {
-        self.places.number(set.clone()) as usize
-    }
-
-    fn moves(&mut self, set: &Set) -> usize {
-        self.moves.number(set.clone()) as usize
-    }
-
-    fn feature(&mut self, feature: &Feature) -> data::Feature {
-        match feature {
-            Feature::Need(moves) => data::Feature::Need(self.moves(moves)),
-            Feature::Atom { is_universal, takes, test } => {
-                let test = match test {
-                    Test::Meets(places) => data::Test::Meets(self.places(places)),
-                    Test::Within(places) => data::Test::Within(self.places(places)),
-                    Test::Witness(places) => data::Test::Witness(self.places(places)),
-                };
-                let takes = self.moves(takes);
-                if *is_universal {
-                    data::Feature::Fails { takes, test }
-                } else {
-                    data::Feature::Passes { takes, test }
-                }
-            }
-        }
-    }
-
-    fn slot(&mut self, query: &Query<'_>, slot: &Slot) -> data::Slot {
-        data::Slot {
-            component: query.system.types[slot.component].name.clone(),
-            within: self.places(&slot.within),
-            witness: self.places(&slot.witness),
-            meets: slot.meets.iter().map(|set| self.places(set)).collect(),
-            allowed: self.moves(&slot.allowed),
-            takes: slot.takes.iter().map(|set| self.moves(set)).collect(),
-            ahead: self.places(&slot.ahead),
-        }
-    }
-
-    fn configuration(
-        &mut self,
-        frame: &Frame<'_>,
-        predicate: String,
-        outline: &Outline,
-        claims: Vec<Claim>,
-    ) -> data::Configuration {
-        let Outline { slots, flags, groups, requirements } = outline;
-        let pending = requirements.iter().filter_map(|id| {
-            let Requirement { feature, bound, named, beyond, .. } = frame.outlines.requirement(*id);
-            Some(data::Pending {
-                feature: *feature,
-                count: if let Bound::AtMost(count) | Bound::AtLeast(count) = bound { *count } else { 0 },
-                is_left: (*beyond)?.side.map(|side| side == Side::Left),
-                within: (*beyond)?.within.map(|id| frame.query.system.predicates[id].name.clone()),
-                named: named.iter().map(|parameter| parameter.index()).collect(),
-            })
-        });
-        let features = 0..frame.outlines.slots.features.values().len();
-        data::Configuration {
-            predicate,
-            places: slots.iter().map(|id| self.slot(frame.query, frame.outlines.slots.get(*id))).collect(),
-            waits: flags.waits,
-            has_steps: flags.has_steps,
-            rank: flags.rank,
-            opened: (0..frame.setting.closed.len())
-                .filter(|position| flags.opened >> position & 1 == 1)
-                .collect(),
-            interior: features.map(|feature| groups[0].counts.get(feature)).collect(),
-            pending: pending.collect(),
-            claims,
-        }
-    }
-}
-
-fn names(query: &Query<'_>, places: &Places) -> Vec<String> {
-    places.iter().map(|&(component, state)| query.system.state_name(component, state)).collect()
-}
-
-/// The certificate, without its proofs of safety.
-pub(super) fn certificate(fixpoint: &Fixpoint<'_, '_>) -> LivenessCertificate {
-    let (frame, mut tables) = (&*fixpoint.frame, Tables::default());
-    let (Frame { query, setting, engine, .. }, system) = (frame, frame.query.system);
-    let (mut sets, mut first) = (Vec::new(), IndexVec::<SymbolId, usize>::new());
+/// Returns the certificate, without its proofs of safety.
+pub(super) fn certificate(fixpoint: &Fixpoint<'_>) -> LivenessCertificate {
+    let Fixpoint { query, setting, engine, outlines, found, .. } = fixpoint;
+    let Problem { system, name, text, fairness, violation, .. } = *query.problem;
+    let mut tables: [Numbered<Set>; 2] = Default::default();
+    let number = &mut |table: Table, set: &Set| {
+        Ok::<_, Infallible>(tables[table as usize].number(set.clone()) as usize)
+    };
+    let (mut sets, mut first, mut configurations) = (Vec::new(), IndexVec::<SymbolId, _>::new(), Vec::new());
     for (symbol, learned) in symbols(engine).iter().zip(&fixpoint.sets.symbols) {
         first.push(sets.len());
         sets.extend(learned.states.iter().map(|state| data::Set {
@@ -120,47 +42,50 @@ pub(super) fn certificate(fixpoint: &Fixpoint<'_, '_>) -> LivenessCertificate {
             initial: state.initial.into(),
         }));
     }
-    let configurations = fixpoint.configurations.iter().filter(|own| !own.is_dropped).filter_map(|own| {
-        let SymbolKind::Predicate(predicate) = engine.grammar.symbols[own.symbol].kind else { return None };
-        let learned = &fixpoint.sets.symbols[own.symbol];
-        let claim = |(set, count): (usize, usize)| Claim {
+    let features = outlines.slots.features.values();
+    for own in found.configurations.iter().filter(|own| !own.is_dropped) {
+        let SymbolKind::Predicate(predicate) = engine.grammar.symbols[own.symbol].kind else { continue };
+        let (Outline { slots, flags, groups, requirements }, learned) =
+            (&own.outline, &fixpoint.sets.symbols[own.symbol]);
+        let claims = learned.elements_in(found.elements.get(own.elements)).map(|(set, count)| Claim {
             set: first[own.symbol] + set,
             marked: level::claim(learned.states[set].kind, count),
-        };
-        let claims = learned.elements_in(fixpoint.elements.get(own.elements)).map(claim).collect();
-        Some(tables.configuration(frame, system.predicates[predicate].name.clone(), &own.outline, claims))
-    });
-    let configurations = configurations.collect();
-    let preferred = setting.preferred.iter().map(|kind| data::Kind {
-        moment: kind.moment,
-        labels: kind.labels.iter().map(|own| tables.moves(own)).collect(),
-    });
-    let preferred = preferred.collect();
-    let closed = setting
-        .closed
-        .iter()
-        .map(|set| data::Closed { is_trap: set.is_trap, places: tables.places(&set.places) })
-        .collect();
-    let features =
-        frame.outlines.slots.features.values().iter().map(|feature| tables.feature(feature)).collect();
-    let Problem { name, text, fairness, violation, .. } = *query.problem;
+        });
+        let slots = slots.iter().map(|id| outlines.slots.get(*id));
+        let Ok(slots) =
+            slots.map(|slot| slot.try_map(system.types[slot.component].name.clone(), number)).collect();
+        configurations.push(data::Configuration {
+            predicate: system.predicates[predicate].name.clone(),
+            slots,
+            flags: *flags,
+            interior: (0..features.len()).map(|feature| groups[0].counts.get(feature)).collect(),
+            pending: requirements
+                .iter()
+                .filter_map(|id| pending(system, outlines.requirements.get(*id)))
+                .collect(),
+            claims: claims.collect(),
+        });
+    }
+    let Ok(witness) = setting.witness.as_ref().map(|witness| witness.try_map(number)).transpose();
+    let Ok(features) = features.iter().map(|feature| feature.try_map(number)).collect();
     let items = print::items(system, fairness).into_iter().zip(fairness.strengths());
-    let moves =
-        |set: &Set| set.ones().map(|own| print::transition(system, query.universe.transition(own))).collect();
+    let items =
+        items.map(|(item, own)| data::FairItem { item, strength: print::declaration(own).to_owned() });
+    let transition = |number| print::transition(system, query.numbering.transition(number));
+    let [places, moves] = tables.each_ref().map(|table| table.values().iter());
     LivenessCertificate {
         format: FORMAT.to_owned(),
-        version: VERSION,
+        version: data::VERSION,
         system: system.name().to_owned(),
         live: name.to_owned(),
         property: text.to_owned(),
-        fairness: (!violation.is_exhaustive)
-            .then(|| items.map(|(item, own)| data::FairItem { item, word: own.into() }).collect()),
+        fairness: (!violation.is_exhaustive).then(|| items.collect()),
         lemmas: Vec::new(),
         ending: None,
         labels: setting.labels,
-        witness: setting.has_witness.then_some(data::Witness { preferred, closed }),
-        places: tables.places.values().iter().map(|set| names(query, &query.universe.listed(set))).collect(),
-        moves: tables.moves.values().iter().map(moves).collect(),
+        witness,
+        places: places.map(|set| names(system, &query.numbering.list(set))).collect(),
+        moves: moves.map(|set| set.ones().map(transition).collect()).collect(),
         features,
         cuts: cuts(engine),
         sets,
@@ -168,31 +93,32 @@ pub(super) fn certificate(fixpoint: &Fixpoint<'_, '_>) -> LivenessCertificate {
     }
 }
 
-/// Returns exclusions with their proofs, as a certificate lists them.
-pub(super) fn lemmas<'a>(
-    query: &Query<'_>,
-    all: impl Iterator<Item = (&'a Exclusion, &'a LemmaProof)>,
-) -> Vec<data::Lemma> {
-    let names = |places| names(query, places);
-    let each = all.map(|(exclusion, proof)| {
-        let never = match exclusion {
-            Exclusion::Local { rule, conditions } => {
-                let rule = &query.system.rules[*rule];
-                let conditions = conditions
-                    .iter()
-                    .map(|(variable, places)| (rule.variables[*variable].name.clone(), names(places)));
-                data::Exclusion::Local { rule: rule.label.clone(), conditions: conditions.collect() }
-            }
-            Exclusion::Pair { first, second, is_ordered } => {
-                data::Exclusion::Pair { first: names(first), second: names(second), is_ordered: *is_ordered }
-            }
-            Exclusion::Alone { own, others } => {
-                data::Exclusion::Alone { own: own.as_ref().map(names), others: names(others) }
-            }
-        };
-        data::Lemma { never, proof: proof.clone() }
-    });
-    each.collect_vec()
+fn pending(system: &System, own: &Requirement) -> Option<data::Pending> {
+    Some(data::Pending {
+        feature: own.feature,
+        count: own.count,
+        is_left: own.beyond?.side.map(|side| side == Side::Left),
+        within: own.beyond?.within.map(|id| system.predicates[id].name.clone()),
+        named: own.named.iter().map(|parameter| parameter.index()).collect(),
+    })
+}
+
+pub(super) fn exclusion(system: &System, exclusion: &Exclusion) -> data::Exclusion {
+    let names = |places| names(system, places);
+    match exclusion {
+        Exclusion::Local { rule, conditions } => {
+            let rule = &system.rules[*rule];
+            let named =
+                conditions.iter().map(|(id, places)| (rule.variables[*id].name.clone(), names(places)));
+            data::Exclusion::Local { rule: rule.label.clone(), conditions: named.collect() }
+        }
+        Exclusion::Pair { first, second, is_ordered } => {
+            data::Exclusion::Pair { first: names(first), second: names(second), is_ordered: *is_ordered }
+        }
+        Exclusion::Alone { own, others } => {
+            data::Exclusion::Alone { own: own.as_ref().map(names), others: names(others) }
+        }
+    }
 }
 
 fn cuts(Direct { system, grammar, .. }: &Direct<'_>) -> Vec<data::Cut> {
@@ -205,7 +131,7 @@ fn cuts(Direct { system, grammar, .. }: &Direct<'_>) -> Vec<data::Cut> {
         rule: system.rules[productions[0].rule].label.clone(),
         order: productions.iter().flat_map(|production| production.sites).flatten().map(part).collect(),
     });
-    cuts.collect()
+    cuts.collect_vec()
 }
 
 fn symbols(Direct { system, grammar, .. }: &Direct<'_>) -> IndexVec<SymbolId, Symbol> {

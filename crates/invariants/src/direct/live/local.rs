@@ -4,21 +4,19 @@
 //! test is that for the emptiness of a generalized Büchi automaton. Nothing is guessed, and the number of states
 //! matters only here.
 
-use std::ops::Range;
 use std::rc::Rc;
 
-use fixedbitset::FixedBitSet;
 use itertools::Itertools;
-use paramcheck_model::component::{StateId, TransitionId, TypeId};
-use paramcheck_model::live::Places;
-use paramcheck_model::system::System;
+use paramcheck_certificate::data::live::{self as data, Feature, Test};
+use paramcheck_model::component::TypeId;
+use paramcheck_model::live::numbering::{Set, set_of};
 use paramcheck_text::define_index;
 use paramcheck_text::graph::components;
 use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 
+use super::query::{LOOKUPS_PER_JOIN, Query};
 use crate::intern::Numbered;
-use crate::meter::Meter;
 use crate::outcome::Halt;
 
 define_index! {
@@ -28,161 +26,24 @@ define_index! {
     pub(super) struct DemandId;
 }
 
-/// A set of places, or of transitions, of all types.
-pub(super) type Set = FixedBitSet;
-
 /// A set of [features](Feature), by their positions.
 pub(super) type Bits = u128;
 
-/// The number of states and transitions whose test costs as much as one join.
-const EDGES_PER_JOIN: usize = 16;
-
-/// The numbering of the states and the transitions of all types.
-pub(super) struct Universe {
-    places: IndexVec<TypeId, Range<usize>>,
-    moves: IndexVec<TypeId, Range<usize>>,
-    /// The type and the state of each place.
-    pub(super) states: Places,
-    /// The source and the target of each transition.
-    pub(super) ends: Vec<[usize; 2]>,
-}
-
-/// Returns the members of `left` that are in `right`.
-pub(super) fn both(left: &Set, right: &Set) -> Set {
-    let mut set = left.clone();
-    set.intersect_with(right);
-    set
-}
-
-pub(super) fn complement(set: &Set) -> Set {
-    let mut set = set.clone();
-    set.toggle_range(..);
-    set
-}
-
-fn set_of(capacity: usize, members: impl IntoIterator<Item = usize>) -> Set {
-    let mut set = Set::with_capacity(capacity);
-    members.into_iter().for_each(|member| set.insert(member));
-    set
-}
-
-impl Universe {
-    pub(super) fn new(system: &System) -> Universe {
-        let mut all = Universe {
-            places: IndexVec::new(),
-            moves: IndexVec::new(),
-            states: Vec::new(),
-            ends: Vec::new(),
-        };
-        for (id, own) in system.types.enumerate() {
-            let (first, count) = (all.states.len(), all.ends.len());
-            all.states.extend(own.states.indices().map(|state| (id, state)));
-            all.ends
-                .extend(own.transitions.iter().map(|it| [it.from, it.to].map(|state| first + state.index())));
-            all.places.push(first..all.states.len());
-            all.moves.push(count..all.ends.len());
-        }
-        all
-    }
-
-    pub(super) fn place(&self, component: TypeId, state: StateId) -> usize {
-        self.places[component].start + state.index()
-    }
-
-    pub(super) fn places(&self, members: impl IntoIterator<Item = usize>) -> Set {
-        set_of(self.states.len(), members)
-    }
-
-    pub(super) fn of_places(&self, places: &Places) -> Set {
-        self.places(places.iter().map(|&(component, state)| self.place(component, state)))
-    }
-
-    pub(super) fn listed(&self, places: &Set) -> Places {
-        places.ones().map(|place| self.states[place]).collect()
-    }
-
-    /// Returns all places of these types.
-    pub(super) fn of_types(&self, types: impl IntoIterator<Item = TypeId>) -> Set {
-        self.places(types.into_iter().dedup().flat_map(|own| self.places[own].clone()))
-    }
-
-    pub(super) fn moves(&self, members: impl IntoIterator<Item = usize>) -> Set {
-        set_of(self.ends.len(), members)
-    }
-
-    pub(super) fn of_moves(&self, moves: &[(TypeId, TransitionId)]) -> Set {
-        self.moves(moves.iter().map(|(component, id)| self.moves[*component].start + id.index()))
-    }
-
-    pub(super) fn moves_of(&self, component: TypeId) -> Set {
-        self.moves(self.moves[component].clone())
-    }
-
-    pub(super) fn owner(&self, transition: usize) -> TypeId {
-        self.states[self.ends[transition][0]].0
-    }
-
-    pub(super) fn transition(&self, number: usize) -> (TypeId, TransitionId) {
-        (self.owner(number), TransitionId::new(number - self.moves[self.owner(number)].start))
-    }
-
-    /// Returns the sources (0) or the targets (1) of some transitions.
-    pub(super) fn at_end(&self, moves: &Set, end: usize) -> Set {
-        self.places(moves.ones().map(|own| self.ends[own][end]))
-    }
-
-    pub(super) fn is_loop(&self, transition: usize) -> bool {
-        self.ends[transition][0] == self.ends[transition][1]
-    }
-
-    fn is_inside(&self, transition: usize, places: &Set) -> bool {
-        self.ends[transition].iter().all(|end| places.contains(*end))
-    }
-}
-
-/// A condition on the states of one component.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Test {
-    /// It visits one of these states infinitely often.
-    Meets(Set),
-    /// It eventually stays within these states.
-    Within(Set),
-    /// It is in one of these states in the witness.
-    Witness(Set),
-}
+/// The demands on one component. Once it is interned, `witness` and each of `meets` are subsets of `within`.
+pub(super) type Slot = data::Slot<TypeId, Set>;
 
 /// An addition to the knowledge about a component.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Demand {
-    Test(Test),
+    Passes(Test, Set),
     /// It takes one of these transitions infinitely often.
     Takes(Set),
     /// It may take these transitions infinitely often.
     Allows(Set),
     /// It can reach these states from the witness, while the other slots end in their original states.
     Ahead(Set),
-}
-
-/// A fact about components that a subtree counts for quantified interactions.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Feature {
-    /// The components that take one of `takes` or pass `test`; if `is_universal`, the others.
-    Atom { is_universal: bool, takes: Set, test: Test },
-    /// The components that take one of these transitions, although no step so far allows that.
-    Need(Set),
-}
-
-/// The demands on one component.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Slot {
-    pub(super) component: TypeId,
-    pub(super) within: Set,
-    /// A subset of `within`, like each of `meets`.
-    pub(super) witness: Set,
-    pub(super) meets: Vec<Set>,
-    pub(super) allowed: Set,
-    pub(super) takes: Vec<Set>,
-    pub(super) ahead: Set,
+    /// It satisfies the demands of another slot.
+    Like(SlotId),
 }
 
 /// One way for a component to satisfy all its demands.
@@ -202,286 +63,225 @@ fn minimize(sets: &mut Vec<Set>) {
     sets.retain(|set| !all.iter().any(|other| other != set && other.is_subset(set)));
 }
 
-impl Slot {
-    fn normalized(mut self) -> Slot {
-        self.witness.intersect_with(&self.within);
-        self.meets.iter_mut().for_each(|set| set.intersect_with(&self.within));
-        self.meets.retain(|set| !self.witness.is_subset(set));
-        minimize(&mut self.meets);
-        minimize(&mut self.takes);
-        self
-    }
-
-    /// Whether every component that satisfies `other` satisfies these demands, also after the same additions.
-    fn covers(&self, other: &Slot) -> bool {
-        other.within.is_subset(&self.within)
-            && other.witness.is_subset(&self.witness)
-            && other.allowed.is_subset(&self.allowed)
-            && self.ahead.is_subset(&other.ahead)
-            && self
-                .meets
-                .iter()
-                .all(|set| other.meets.iter().chain([&other.witness]).any(|own| own.is_subset(set)))
-            && self.takes.iter().all(|set| other.takes.iter().any(|own| own.is_subset(set)))
-    }
+fn normalized(mut slot: Slot) -> Slot {
+    slot.witness &= &slot.within;
+    slot.meets.iter_mut().for_each(|set| *set &= &slot.within);
+    slot.meets.retain(|set| !slot.witness.is_subset(set));
+    minimize(&mut slot.meets);
+    minimize(&mut slot.takes);
+    slot
 }
 
-/// The slots of one attempt, with their memoized operations.
-pub(super) struct Slots<'a> {
-    pub(super) universe: &'a Universe,
-    pub(super) features: Numbered<Feature>,
+/// Whether every component that satisfies `other` satisfies `one`, also after the same additions.
+fn covers(one: &Slot, other: &Slot) -> bool {
+    let is_met = |set| other.meets.iter().chain([&other.witness]).any(|own| own.is_subset(set));
+    other.within.is_subset(&one.within)
+        && other.witness.is_subset(&one.witness)
+        && other.allowed.is_subset(&one.allowed)
+        && one.ahead.is_subset(&other.ahead)
+        && one.meets.iter().all(is_met)
+        && one.takes.iter().all(|set| other.takes.iter().any(|own| own.is_subset(set)))
+}
+
+/// Returns the strongly connected components that satisfy the demands of `slot`, given the `allowed` transitions.
+fn cycles(query: &Query<'_>, slot: &Slot, allowed: &Set) -> Result<Vec<Set>, Halt> {
+    let (numbering, range) = (&query.numbering, &query.numbering.places_by_type[slot.component]);
+    let edges = allowed.ones().filter(|edge| numbering.is_inside(*edge, &slot.within)).collect_vec();
+    query.spend(1 + (range.len() + edges.len()) / LOOKUPS_PER_JOIN)?;
+    let mut successors = vec![Vec::new(); range.len()];
+    for [from, to] in edges.iter().map(|edge| numbering.ends[*edge]).filter(|[from, to]| from != to) {
+        successors[from - range.start].push((to - range.start) as u32);
+    }
+    let numbers = components(range.len(), |state| &successors[state]);
+    let number = |place: usize| numbers[place - range.start] as usize;
+    let mut good = set_of(range.len(), slot.witness.ones().map(number));
+    slot.meets.iter().for_each(|set| good &= set_of(range.len(), set.ones().map(number)));
+    for set in &slot.takes {
+        let ends = edges.iter().filter(|edge| set[**edge]).map(|edge| numbering.ends[*edge].map(number));
+        good &= set_of(range.len(), ends.filter(|[from, to]| from == to).map(|[from, _]| from));
+    }
+    let members = slot.within.ones().map(|place| (number(place), place)).filter(|(at, _)| good[*at]);
+    Ok(members.into_group_map().into_values().sorted().map(|places| numbering.places(places)).collect())
+}
+
+/// The slots and the features of one attempt, with the memoized operations on slots.
+#[derive(Default)]
+pub(super) struct Slots {
+    pub(super) features: Numbered<Feature<Set>>,
+    /// The features for which a greater count makes a limit easier to complete.
+    pub(super) assets: Bits,
+    /// The features that are needs.
+    pub(super) needs: Bits,
     slots: Numbered<Slot>,
     demands: Numbered<Demand>,
     /// For each slot, a number for its type and the transitions that it takes. Only equal kins are compared.
-    kin_of: IndexVec<SlotId, u32>,
+    pub(super) kin_of: IndexVec<SlotId, u32>,
     kins: Numbered<(TypeId, Vec<Set>)>,
     added: FxHashMap<(SlotId, DemandId), SlotId>,
-    merged: FxHashMap<(SlotId, SlotId), SlotId>,
     covered: FxHashMap<(SlotId, SlotId), bool>,
-    feasible: FxHashMap<(SlotId, DemandId), bool>,
+    feasible: FxHashMap<SlotId, bool>,
     profiles: FxHashMap<SlotId, Rc<[Profile]>>,
 }
 
-impl<'a> Slots<'a> {
-    pub(super) fn new(universe: &'a Universe) -> Self {
-        let (features, slots, demands, kins) = Default::default();
-        let (added, merged, covered, feasible, profiles) = Default::default();
-        Slots {
-            universe,
-            features,
-            slots,
-            demands,
-            kin_of: IndexVec::new(),
-            kins,
-            added,
-            merged,
-            covered,
-            feasible,
-            profiles,
-        }
-    }
-
+impl Slots {
     pub(super) fn get(&self, id: SlotId) -> &Slot {
         self.slots.get(id.index() as u32)
-    }
-
-    pub(super) fn kin(&self, id: SlotId) -> u32 {
-        self.kin_of[id]
     }
 
     pub(super) fn demand(&mut self, demand: Demand) -> DemandId {
         DemandId::new(self.demands.number(demand) as usize)
     }
 
-    fn intern(&mut self, slot: Slot) -> SlotId {
-        let id = SlotId::new(self.slots.number(slot.normalized()) as usize);
+    pub(super) fn intern(&mut self, slot: Slot) -> SlotId {
+        let id = SlotId::new(self.slots.number(normalized(slot)) as usize);
         if id.index() == self.kin_of.len() {
-            let Slot { component, takes, .. } = self.get(id);
-            let kin = (*component, takes.clone());
+            let kin = (self.get(id).component, self.get(id).takes.clone());
             self.kin_of.push(self.kins.number(kin));
         }
         id
     }
 
-    /// Returns the slot of a component that stays `within` some states, and is in one of `witness` in the witness.
-    pub(super) fn bare(&mut self, component: TypeId, within: Set, witness: Set) -> SlotId {
-        let (allowed, ahead) = (self.universe.moves([]), self.universe.places([]));
-        self.intern(Slot { component, within, witness, meets: Vec::new(), allowed, takes: Vec::new(), ahead })
-    }
-
-    pub(super) fn add(&mut self, id: SlotId, demand: DemandId) -> SlotId {
+    pub(super) fn add(&mut self, query: &Query<'_>, id: SlotId, demand: DemandId) -> SlotId {
         if let Some(&known) = self.added.get(&(id, demand)) {
             return known;
         }
         let mut slot = self.get(id).clone();
-        let own = |moves| both(moves, &self.universe.moves_of(slot.component));
         match self.demands.get(demand.index() as u32) {
-            Demand::Test(Test::Meets(places)) => slot.meets.push(places.clone()),
-            Demand::Test(Test::Within(places)) => slot.within.intersect_with(places),
-            Demand::Test(Test::Witness(places)) => slot.witness.intersect_with(places),
-            Demand::Takes(moves) => slot.takes.push(own(moves)),
-            Demand::Allows(moves) => slot.allowed.union_with(&own(moves)),
-            Demand::Ahead(places) => slot.ahead.union_with(places),
+            Demand::Passes(Test::Meets, places) => slot.meets.push(places.clone()),
+            Demand::Passes(Test::Within, places) => slot.within &= places,
+            Demand::Passes(Test::Witness, places) => slot.witness &= places,
+            Demand::Takes(moves) => slot.takes.push(moves & &query.numbering.moves_of(slot.component)),
+            Demand::Allows(moves) => slot.allowed |= moves & &query.numbering.moves_of(slot.component),
+            Demand::Ahead(places) => slot.ahead |= places,
+            Demand::Like(other) => {
+                let other = self.get(*other);
+                slot.within &= &other.within;
+                slot.witness &= &other.witness;
+                slot.allowed |= &other.allowed;
+                slot.ahead |= &other.ahead;
+                slot.meets.extend_from_slice(&other.meets);
+                slot.takes.extend_from_slice(&other.takes);
+            }
         }
         let sum = self.intern(slot);
-        self.added.insert((id, demand), sum);
-        sum
+        *self.added.entry((id, demand)).or_insert(sum)
     }
 
-    /// Returns the demands of two slots of one type together.
-    pub(super) fn merge(&mut self, left: SlotId, right: SlotId) -> SlotId {
-        if let Some(&known) = self.merged.get(&(left, right)) {
-            return known;
-        }
-        let (mut slot, more) = (self.get(left).clone(), self.get(right));
-        slot.within.intersect_with(&more.within);
-        slot.witness.intersect_with(&more.witness);
-        slot.allowed.union_with(&more.allowed);
-        slot.ahead.union_with(&more.ahead);
-        slot.meets.extend_from_slice(&more.meets);
-        slot.takes.extend_from_slice(&more.takes);
-        let sum = self.intern(slot);
-        self.merged.insert((left, right), sum);
-        sum
+    /// Like [`Slots::add`], for a demand that has not been interned.
+    pub(super) fn with(&mut self, query: &Query<'_>, id: SlotId, demand: Demand) -> SlotId {
+        let demand = self.demand(demand);
+        self.add(query, id, demand)
     }
 
     pub(super) fn covers(&mut self, one: SlotId, other: SlotId) -> bool {
         let get = |id: SlotId| self.slots.get(id.index() as u32);
-        one == other || *self.covered.entry((one, other)).or_insert_with(|| get(one).covers(get(other)))
+        one == other || *self.covered.entry((one, other)).or_insert_with(|| covers(get(one), get(other)))
     }
 
-    /// Returns the strongly connected components that satisfy the demands of `slot`, given the `allowed` transitions.
-    fn cycles(&self, slot: &Slot, allowed: &Set, effort: &mut Meter<'_>) -> Result<Vec<Set>, Halt> {
-        let (universe, range) = (self.universe, self.universe.places[slot.component].clone());
-        let edges = allowed.ones().filter(|own| universe.is_inside(*own, &slot.within)).collect_vec();
-        effort.spend(1 + (range.len() + edges.len()) / EDGES_PER_JOIN)?;
-        let mut successors = vec![Vec::new(); range.len()];
-        for [from, to] in edges.iter().map(|own| universe.ends[*own]).filter(|[from, to]| from != to) {
-            successors[from - range.start].push((to - range.start) as u32);
-        }
-        let numbers = components(range.len(), |state| &successors[state]);
-        let number = |place: usize| numbers[place - range.start] as usize;
-        let mut good = set_of(range.len(), slot.witness.ones().map(number));
-        slot.meets.iter().for_each(|set| good.intersect_with(&set_of(range.len(), set.ones().map(number))));
-        for set in &slot.takes {
-            let own =
-                edges.iter().filter(|own| set.contains(**own)).map(|own| universe.ends[*own].map(number));
-            good.intersect_with(&set_of(
-                range.len(),
-                own.filter(|[from, to]| from == to).map(|[from, _]| from),
-            ));
-        }
-        let members = slot
-            .within
-            .ones()
-            .filter(|place| good.contains(number(*place)))
-            .into_group_map_by(|place| number(*place));
-        Ok(members.into_values().sorted().map(|places| universe.places(places)).collect())
+    /// Whether the features `one` make a limit at least as easy to complete as `other`.
+    pub(super) fn is_better(&self, one: Bits, other: Bits) -> bool {
+        (one ^ self.assets) & !(other ^ self.assets) == 0
     }
 
-    /// Whether a component can satisfy its demands, if it may also take the transitions that `optional` allows.
-    pub(super) fn is_feasible(
+    /// Whether each component can satisfy its demands, if it may also take the transitions that its `optional` allows.
+    pub(super) fn are_feasible(
         &mut self,
-        id: SlotId,
-        optional: DemandId,
-        effort: &mut Meter<'_>,
+        query: &Query<'_>,
+        slots: &[SlotId],
+        optional: &[DemandId],
     ) -> Result<bool, Halt> {
-        if let Some(&known) = self.feasible.get(&(id, optional)) {
-            return Ok(known);
+        for (id, optional) in slots.iter().zip(optional) {
+            let id = self.add(query, *id, *optional);
+            if !self.feasible.contains_key(&id) {
+                let slot = self.get(id);
+                self.feasible
+                    .insert(id, !slot.witness.is_clear() && !cycles(query, slot, &slot.allowed)?.is_empty());
+            }
+            if !self.feasible[&id] {
+                return Ok(false);
+            }
         }
-        let (slot, Demand::Allows(more)) = (self.get(id), self.demands.get(optional.index() as u32)) else {
-            unreachable!("the demand allows transitions")
-        };
-        let is_feasible =
-            !slot.witness.is_clear() && !self.cycles(slot, &(&slot.allowed | more), effort)?.is_empty();
-        self.feasible.insert((id, optional), is_feasible);
-        Ok(is_feasible)
-    }
-
-    /// Returns the transitions that components can take through quantifiers.
-    pub(super) fn offered(&self) -> Set {
-        let needs = self
-            .features
-            .values()
-            .iter()
-            .filter_map(|own| if let Feature::Need(moves) = own { Some(moves) } else { None });
-        self.universe.moves(needs.flat_map(Set::ones))
-    }
-
-    /// Returns the features for which a greater count makes a limit harder to complete.
-    pub(super) fn burdens(&self) -> Bits {
-        let is_burden = |own: &Feature| !matches!(own, Feature::Atom { is_universal: false, .. });
-        self.features.values().iter().positions(is_burden).map(|position| 1 << position).sum()
+        Ok(true)
     }
 
     /// Returns the best profiles of a component to which no step will add a named participation.
-    pub(super) fn profiles(&mut self, id: SlotId, effort: &mut Meter<'_>) -> Result<Rc<[Profile]>, Halt> {
+    pub(super) fn profiles(&mut self, query: &Query<'_>, id: SlotId) -> Result<Rc<[Profile]>, Halt> {
         if let Some(known) = self.profiles.get(&id) {
             return Ok(Rc::clone(known));
         }
-        let (slot, features) = (self.get(id), self.features.values());
+        let (slot, features, numbering) = (self.get(id), self.features.values(), &query.numbering);
         let is_tested =
-            |own| features.iter().any(|it| matches!(it, Feature::Atom { takes, .. } if takes.contains(own)));
+            |edge| features.iter().any(|it| matches!(it, Feature::Atom { takes, .. } if takes[edge]));
         let needs = features.iter().enumerate().filter_map(|(position, feature)| {
             let Feature::Need(moves) = feature else { return None };
-            let own = both(moves, &self.universe.moves_of(slot.component));
-            let matters = own.difference(&slot.allowed).any(|it| !self.universe.is_loop(it) || is_tested(it));
+            let own = moves & &numbering.moves_of(slot.component);
+            let matters =
+                own.difference(&slot.allowed).any(|edge| !numbering.is_loop(edge) || is_tested(edge));
             matters.then_some((1 << position, own))
         });
-        let mut found = Vec::new();
-        self.choose_needs(slot.clone(), &needs.collect_vec(), 0, &mut found, effort)?;
-        let found: Rc<[Profile]> = found.into();
-        self.profiles.insert(id, Rc::clone(&found));
-        Ok(found)
+        let mut search = Profiler { slots: self, query, found: Vec::new() };
+        search.choose_needs(slot.clone(), &needs.collect_vec(), 0)?;
+        let found = search.found.into();
+        Ok(Rc::clone(self.profiles.entry(id).or_insert(found)))
     }
+}
 
+/// The search for the best profiles of one slot.
+struct Profiler<'p> {
+    slots: &'p Slots,
+    query: &'p Query<'p>,
+    found: Vec<Profile>,
+}
+
+impl Profiler<'_> {
     /// Chooses which of the labels `open` the component takes through quantifiers.
-    fn choose_needs(
-        &self,
-        slot: Slot,
-        open: &[(Bits, Set)],
-        needs: Bits,
-        found: &mut Vec<Profile>,
-        effort: &mut Meter<'_>,
-    ) -> Result<(), Halt> {
+    fn choose_needs(&mut self, mut slot: Slot, open: &[(Bits, Set)], needs: Bits) -> Result<(), Halt> {
         let Some(((bit, moves), rest)) = open.split_first() else {
-            return self.choose_states(&slot, 0, needs, found, effort);
+            return self.choose_states(&slot, 0, needs);
         };
         let optional = open.iter().fold(slot.allowed.clone(), |all, (_, more)| &all | more);
-        if self.cycles(&slot, &optional, effort)?.is_empty() {
+        if cycles(self.query, &slot, &optional)?.is_empty() {
             return Ok(());
         }
-        let taking = Slot {
-            allowed: &slot.allowed | moves,
-            takes: [&slot.takes[..], std::slice::from_ref(moves)].concat(),
-            ..slot.clone()
-        };
-        self.choose_needs(slot, rest, needs, found, effort)?;
-        self.choose_needs(taking, rest, needs | bit, found, effort)
+        self.choose_needs(slot.clone(), rest, needs)?;
+        slot.allowed |= moves;
+        slot.takes.push(moves.clone());
+        self.choose_needs(slot, rest, needs | bit)
     }
 
     /// Adds the profiles of `slot`, and those with fewer states that pass further atoms from position `first` on.
-    fn choose_states(
-        &self,
-        slot: &Slot,
-        first: usize,
-        needs: Bits,
-        found: &mut Vec<Profile>,
-        effort: &mut Meter<'_>,
-    ) -> Result<(), Halt> {
-        let (cycles, features, burdens) =
-            (self.cycles(slot, &slot.allowed, effort)?, self.features.values(), self.burdens());
-        let is_better = |one: Bits, other: Bits| (other ^ burdens) & !(one ^ burdens) == 0;
-        let has_witness =
-            features.iter().any(|own| matches!(own, Feature::Atom { test: Test::Witness(_), .. }));
+    fn choose_states(&mut self, slot: &Slot, first: usize, needs: Bits) -> Result<(), Halt> {
+        let (cycles, features) = (cycles(self.query, slot, &slot.allowed)?, self.slots.features.values());
+        let has_witness = features.iter().any(|own| matches!(own, Feature::Atom { test: Test::Witness, .. }));
         for visited in &cycles {
+            let numbering = &self.query.numbering;
             let taken =
-                self.universe.moves(slot.allowed.ones().filter(|own| self.universe.is_inside(*own, visited)));
+                numbering.moves(slot.allowed.ones().filter(|edge| numbering.is_inside(*edge, visited)));
             for witness in slot.witness.intersection(visited).take(if has_witness { usize::MAX } else { 1 }) {
-                effort.spend(1)?;
-                let counts = |feature: &Feature| {
-                    let Feature::Atom { is_universal, takes, test } = feature else { return false };
+                self.query.spend(1)?;
+                let counts = |feature: &Feature<Set>| {
+                    let Feature::Atom { is_negated, takes, test, places } = feature else { return false };
                     let passes = match test {
-                        Test::Meets(places) => !places.is_disjoint(visited),
-                        Test::Within(places) => visited.is_subset(places),
-                        Test::Witness(places) => places.contains(witness),
+                        Test::Meets => !places.is_disjoint(visited),
+                        Test::Within => visited.is_subset(places),
+                        Test::Witness => places[witness],
                     };
-                    (passes || !takes.is_disjoint(&taken)) != *is_universal
+                    (passes || !takes.is_disjoint(&taken)) != *is_negated
                 };
                 let bits =
-                    needs | features.iter().positions(counts).map(|position| 1 << position).sum::<Bits>();
-                if !found.iter().any(|known| is_better(known.bits, bits)) {
-                    found.retain(|known| !is_better(bits, known.bits));
-                    found.push(Profile { bits, visited: visited.clone(), witness });
+                    features.iter().positions(counts).fold(needs, |bits, position| bits | 1 << position);
+                if !self.found.iter().any(|known| self.slots.is_better(known.bits, bits)) {
+                    self.found.retain(|known| !self.slots.is_better(bits, known.bits));
+                    self.found.push(Profile { bits, visited: visited.clone(), witness });
                 }
             }
         }
         for (position, feature) in features.iter().enumerate().skip(first) {
-            if let Feature::Atom { test: Test::Within(places), .. } = feature
+            if let Feature::Atom { test: Test::Within, places, .. } = feature
                 && cycles.iter().any(|own| !own.is_subset(places) && !own.is_disjoint(places))
             {
-                let narrower = Slot { within: both(&slot.within, places), ..slot.clone() }.normalized();
-                self.choose_states(&narrower, position + 1, needs, found, effort)?;
+                let narrower = normalized(Slot { within: &slot.within & places, ..slot.clone() });
+                self.choose_states(&narrower, position + 1, needs)?;
             }
         }
         Ok(())

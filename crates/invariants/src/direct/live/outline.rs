@@ -5,21 +5,16 @@
 //! requirement is applied to the rule's atoms, and what remains of it is passed on to the context.
 
 use itertools::Itertools;
+use paramcheck_certificate::data::live::{Feature, Flags};
 use paramcheck_model::quantified_interaction::Beyond;
-use paramcheck_model::rule::{Atom, Ownership, Rule, RuleId, VariableId};
-use paramcheck_model::system::System;
-use paramcheck_text::define_index;
+use paramcheck_model::rule::{RuleId, VariableId};
 use paramcheck_text::index::Idx;
 use rustc_hash::FxHashMap;
 use smallvec::{SmallVec, smallvec};
 
-use super::local::{Bits, Demand, Feature, SlotId, Slots};
+use super::local::{Bits, Demand, SlotId, Slots};
+use super::query::Query;
 use crate::intern::Numbered;
-
-define_index! {
-    /// An interned [`Requirement`].
-    pub(super) struct RequirementId;
-}
 
 /// The number of components with each feature, capped at 2.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -46,22 +41,13 @@ pub(super) struct Group {
     pub(super) counts: Counts,
 }
 
-/// The effect of a requirement on the components of its region.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Bound {
-    /// At most this many count for the feature.
-    AtMost(u8),
-    /// At least this many do.
-    AtLeast(u8),
-    /// They may take the transitions of the feature, which is a need.
-    Offer,
-}
-
-/// A requirement of a node on the components of a region.
+/// A requirement of a node on the components of a region. If the feature is a need, it is an *offer* instead: they may
+/// take its transitions.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Requirement {
     pub(super) feature: usize,
-    pub(super) bound: Bound,
+    /// The least number of components with the feature if that is an asset, and else the greatest.
+    pub(super) count: u8,
     /// The atoms of the current rule that remain to be counted.
     pub(super) atoms: Vec<usize>,
     /// The variables whose components are not in the region.
@@ -69,268 +55,161 @@ pub(super) struct Requirement {
     pub(super) beyond: Option<Beyond>,
 }
 
-/// The facts about a partial limit that concern no single component.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub(super) struct Flags {
-    pub(super) waits: bool,
-    pub(super) has_steps: bool,
-    /// Twice the highest priority of a kind of witness that the limit has, plus 1 if the witness is of that kind.
-    pub(super) rank: u32,
-    /// The traps and siphons that some step of the limit does not preserve.
-    pub(super) opened: u32,
-}
-
-impl Flags {
-    pub(super) fn sum(self, other: Flags) -> Flags {
-        Flags {
-            waits: self.waits || other.waits,
-            has_steps: self.has_steps || other.has_steps,
-            rank: self.rank.max(other.rank),
-            opened: self.opened | other.opened,
-        }
-    }
-
-    fn covers(self, other: Flags) -> bool {
-        // The maximum of all ranks must be odd, so a high odd rank is best, and a high even one is worst.
-        let reward = |rank: u32| if rank % 2 == 1 { i64::from(rank) } else { -i64::from(rank) };
-        self.waits >= other.waits
-            && self.has_steps >= other.has_steps
-            && reward(self.rank) >= reward(other.rank)
-            && other.opened & !self.opened == 0
+impl Requirement {
+    fn covers(&self, atom: usize, variable: Option<VariableId>) -> bool {
+        self.atoms.contains(&atom) && variable.is_none_or(|own| !self.named.contains(&own))
     }
 }
+
+/// The demands on each slot of a symbol or a junction.
+pub(super) type SlotIds = SmallVec<[SlotId; 4]>;
 
 /// The interface of a partial limit. At a predicate, it has one group if there are features.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Outline {
-    pub(super) slots: SmallVec<[SlotId; 4]>,
+    pub(super) slots: SlotIds,
     pub(super) flags: Flags,
-    pub(super) groups: SmallVec<[Group; 1]>,
-    /// Ascending.
-    pub(super) requirements: SmallVec<[RequirementId; 12]>,
+    pub(super) groups: Vec<Group>,
+    /// Ascending numbers in [`Outlines::requirements`].
+    pub(super) requirements: SmallVec<[u32; 8]>,
 }
 
 impl Outline {
-    pub(super) fn require(&mut self, requirement: RequirementId) {
+    pub(super) fn require(&mut self, requirement: u32) {
         if let Err(position) = self.requirements.binary_search(&requirement) {
             self.requirements.insert(position, requirement);
         }
     }
-}
 
-/// Returns the atom of a rule that creates the component of a variable, unless it is borrowed.
-pub(super) fn owner(system: &System, rule: &Rule, variable: VariableId) -> Option<usize> {
-    rule.atoms.iter().position(|atom| match atom {
-        Atom::Instance(own) => own.variable == variable,
-        Atom::Predicate(call) => (call.arguments.iter().zip(&system.predicates[call.predicate].parameters))
-            .any(|(own, parameter)| *own == variable && parameter.ownership == Ownership::Owned),
-    })
+    pub(super) fn raise(&mut self, flags: Flags) {
+        self.flags.waits |= flags.waits;
+        self.flags.has_steps |= flags.has_steps;
+        self.flags.rank = self.flags.rank.max(flags.rank);
+        self.flags.opened |= flags.opened;
+    }
 }
 
 /// The interned parts of the outlines of one attempt.
-pub(super) struct Outlines<'a> {
-    system: &'a System,
-    pub(super) slots: Slots<'a>,
-    requirements: Numbered<Requirement>,
-    /// For each requirement, whether it is an offer.
-    offers: Vec<bool>,
+#[derive(Default)]
+pub(super) struct Outlines {
+    pub(super) slots: Slots,
+    pub(super) requirements: Numbered<Requirement>,
     /// The features that are counted up to 2.
     pub(super) doubles: Bits,
-    /// The result of [`Slots::burdens`], once all features are known.
-    pub(super) burdens: Bits,
-    lifted: FxHashMap<(RuleId, usize, RequirementId), RequirementId>,
-    passed: FxHashMap<(RuleId, RequirementId, Bound), RequirementId>,
+    lifted: FxHashMap<(RuleId, usize, u32), u32>,
+    passed: FxHashMap<(RuleId, u32, u8), u32>,
 }
 
-impl<'a> Outlines<'a> {
-    pub(super) fn new(system: &'a System, slots: Slots<'a>) -> Self {
-        let (requirements, lifted, passed) = Default::default();
-        Outlines { system, slots, requirements, offers: Vec::new(), doubles: 0, burdens: 0, lifted, passed }
+impl Outlines {
+    /// Whether a requirement asks for at least some number of components.
+    pub(super) fn is_existential(&self, id: u32) -> bool {
+        self.slots.assets >> self.requirements.get(id).feature & 1 == 1
     }
 
-    pub(super) fn requirement(&self, id: RequirementId) -> &Requirement {
-        self.requirements.get(id.index() as u32)
-    }
-
-    pub(super) fn intern(&mut self, requirement: Requirement) -> RequirementId {
-        let is_offer = requirement.bound == Bound::Offer;
-        let id = self.requirements.number(requirement) as usize;
-        self.offers.extend((id == self.offers.len()).then_some(is_offer));
-        RequirementId::new(id)
+    fn is_offer(&self, id: u32) -> bool {
+        self.slots.needs >> self.requirements.get(id).feature & 1 == 1
     }
 
     /// Returns the part on which two outlines must agree to be compared.
     pub(super) fn kin(&self, outline: &Outline) -> SmallVec<[u32; 4]> {
-        outline.slots.iter().map(|slot| self.slots.kin(*slot)).collect()
+        outline.slots.iter().map(|slot| self.slots.kin_of[*slot]).collect()
     }
 
     /// For two outlines of the same kin, whether every context that completes `other` to a limit also completes `one`.
     pub(super) fn covers(&mut self, one: &Outline, other: &Outline) -> bool {
-        let is_better = |own: Bits, its: Bits| (its ^ self.burdens) & !(own ^ self.burdens) == 0;
-        let counts = |(own, its): (&Group, &Group)| {
-            is_better(own.counts.once, its.counts.once) && is_better(own.counts.twice, its.counts.twice)
+        let has_better_counts = |(own, its): (&Group, &Group)| {
+            self.slots.is_better(own.counts.once, its.counts.once)
+                && self.slots.is_better(own.counts.twice, its.counts.twice)
         };
-        let includes = |part: &Outline, whole: &Outline, are_offers: bool| {
-            part.requirements
-                .iter()
-                .all(|own| self.offers[own.index()] != are_offers || whole.requirements.contains(own))
-        };
-        one.groups.iter().zip(&other.groups).all(counts)
-            && one.flags.covers(other.flags)
-            && includes(one, other, false)
-            && includes(other, one, true)
+        // The maximum of all ranks must be odd, so a high odd rank is best, and a high even one is worst.
+        let reward = |rank: u32| if rank % 2 == 1 { i64::from(rank) } else { -i64::from(rank) };
+        one.groups.iter().zip(&other.groups).all(has_better_counts)
+            && one.flags.waits >= other.flags.waits
+            && one.flags.has_steps >= other.flags.has_steps
+            && reward(one.flags.rank) >= reward(other.flags.rank)
+            && other.flags.opened & !one.flags.opened == 0
+            && one.requirements.iter().all(|id| other.requirements.contains(id) || self.is_offer(*id))
+            && other.requirements.iter().all(|id| one.requirements.contains(id) || !self.is_offer(*id))
             && one.slots.iter().zip(&other.slots).all(|(own, its)| self.slots.covers(*own, *its))
     }
 
-    /// Adds everything but the slots of `part` to `whole`, which belongs to a rule. If `part` is the outline of a
-    /// predicate, `atom` is the position of that.
-    pub(super) fn absorb(&mut self, whole: &mut Outline, part: &Outline, rule: RuleId, atom: Option<usize>) {
-        whole.flags = whole.flags.sum(part.flags);
-        whole
-            .groups
-            .extend(part.groups.iter().map(|group| Group { atom: atom.unwrap_or(group.atom), ..*group }));
-        for &own in &part.requirements {
-            whole.require(atom.map_or(own, |atom| self.lift(rule, atom, own)));
-        }
+    /// Restates a requirement that a predicate passes on, for a rule that has the predicate as the atom `from`.
+    pub(super) fn lift(&mut self, query: &Query<'_>, rule: RuleId, from: usize, id: u32) -> u32 {
+        *self.lifted.entry((rule, from, id)).or_insert_with(|| {
+            let (rule, own) = (&query.system.rules[rule], self.requirements.get(id));
+            let atoms =
+                (0..rule.atoms.len()).filter(|atom| own.beyond.is_some_and(|it| it.covers(*atom, from)));
+            let named = own.named.iter().map(|parameter| rule.atoms[from].variables()[parameter.index()]);
+            let beyond = own.beyond.and_then(|beyond| beyond.above(rule.head));
+            let lifted =
+                Requirement { atoms: atoms.collect(), named: named.sorted().collect(), beyond, ..*own };
+            self.requirements.number(lifted)
+        })
     }
 
-    /// Restates a requirement that a predicate passes on, in terms of a rule that has the predicate as an atom.
-    fn lift(&mut self, id: RuleId, from: usize, requirement: RequirementId) -> RequirementId {
-        if let Some(&known) = self.lifted.get(&(id, from, requirement)) {
-            return known;
-        }
-        let (rule, own) = (&self.system.rules[id], self.requirement(requirement));
-        let lifted = self.intern(Requirement {
-            atoms: (0..rule.atoms.len())
-                .filter(|atom| own.beyond.is_some_and(|it| it.covers(*atom, from)))
-                .collect(),
-            named: own
-                .named
-                .iter()
-                .map(|parameter| rule.atoms[from].variables()[parameter.index()])
-                .sorted()
-                .collect(),
-            beyond: own.beyond.and_then(|beyond| beyond.above(rule.head)),
-            ..*own
-        });
-        self.lifted.insert((id, from, requirement), lifted);
-        lifted
-    }
-
-    /// Adds what remains of a requirement to the outline of a rule's head. Returns `None` if nothing can satisfy it.
-    fn pass_on(
-        &mut self,
-        rule: RuleId,
-        id: RequirementId,
-        bound: Bound,
-        mut outline: Outline,
-    ) -> Option<Outline> {
-        match (bound, self.requirement(id).beyond) {
-            (Bound::AtLeast(0), _) | (Bound::AtMost(_) | Bound::Offer, None) => return Some(outline),
-            (Bound::AtLeast(_), None) => return None,
-            _ => {}
-        }
-        let passed = self.passed.get(&(rule, id, bound)).copied().unwrap_or_else(|| {
-            let (own, definition) = (self.requirement(id), &self.system.rules[rule]);
-            let named = own
-                .named
-                .iter()
-                .copied()
-                .filter(|it| owner(self.system, definition, *it).is_none())
-                .collect();
-            let passed = self.intern(Requirement { bound, atoms: Vec::new(), named, ..*own });
-            self.passed.insert((rule, id, bound), passed);
-            passed
-        });
-        outline.require(passed);
-        Some(outline)
-    }
-
-    /// Applies all requirements of a rule to its atoms. The slots of `outline` are the rule's parameters, and `owners`
-    /// has the atom that creates each. Returns the possible outlines of the head.
+    /// Applies all requirements of a rule to its atoms. The slots of `outline` are the rule's parameters, and
+    /// `creators` has the atom that creates each. Returns the possible outlines of the head.
     pub(super) fn close(
         &mut self,
+        query: &Query<'_>,
         rule: RuleId,
-        owners: &[Option<usize>],
+        creators: &[Option<usize>],
         mut outline: Outline,
     ) -> SmallVec<[Outline; 1]> {
         let (mut groups, mut open) = (std::mem::take(&mut outline.groups), SmallVec::<[_; 16]>::new());
         for id in std::mem::take(&mut outline.requirements) {
-            let Requirement { feature, bound, atoms, named, .. } = self.requirement(id);
-            let covered = groups.iter_mut().filter(|own| {
-                atoms.contains(&own.atom) && own.variable.is_none_or(|it| !named.contains(&it))
-            });
-            open.push((
-                id,
-                match *bound {
-                    Bound::AtLeast(count) => Bound::AtLeast(
-                        count.saturating_sub(covered.map(|own| own.counts.get(*feature)).sum()),
-                    ),
-                    Bound::AtMost(count) => {
-                        match count.checked_sub(covered.map(|own| own.counts.get(*feature)).sum()) {
-                            Some(left) => Bound::AtMost(left),
-                            None => return SmallVec::new(),
-                        }
-                    }
-                    Bound::Offer => {
-                        covered.for_each(|own| own.counts.once &= !(1 << feature));
-                        Bound::Offer
-                    }
-                },
-            ));
+            let (own, mut found) = (self.requirements.get(id), 0_u8);
+            for group in groups.iter_mut().filter(|group| own.covers(group.atom, group.variable)) {
+                group.counts.once &= !(self.slots.needs & 1 << own.feature);
+                found =
+                    found.saturating_add(if self.is_offer(id) { 0 } else { group.counts.get(own.feature) });
+            }
+            if found > own.count && !self.is_existential(id) {
+                return SmallVec::new();
+            }
+            open.push((id, own.count.saturating_sub(found)));
         }
-        let counts = groups.iter().map(|own| own.counts).fold(Counts::default(), Counts::sum);
-        let counts = Counts { twice: counts.twice & self.doubles, ..counts };
-        outline.groups.extend((!self.slots.features.values().is_empty()).then_some(Group {
-            atom: 0,
-            variable: None,
-            counts,
-        }));
+        let mut counts = groups.iter().map(|group| group.counts).fold(Counts::default(), Counts::sum);
+        counts.twice &= self.doubles;
+        if !self.slots.features.values().is_empty() {
+            groups.splice(.., [Group { atom: 0, variable: None, counts }]);
+            outline.groups = groups;
+        }
         let mut all: SmallVec<[Outline; 1]> = smallvec![outline];
-        for (id, bound) in open {
-            let mut cases: SmallVec<[_; 1]> = all.into_iter().map(|outline| (outline, bound)).collect();
-            for (slot, atom) in owners.iter().enumerate() {
-                let Requirement { feature, atoms, named, .. } = self.requirement(id);
-                if atom.is_some_and(|atom| atoms.contains(&atom)) && !named.contains(&VariableId::new(slot)) {
-                    let feature = *feature;
-                    cases = cases
-                        .into_iter()
-                        .flat_map(|(outline, bound)| self.apply(feature, bound, slot, outline))
-                        .collect();
+        for (id, count) in open {
+            let mut cases: SmallVec<[_; 1]> = all.into_iter().map(|outline| (outline, count)).collect();
+            for (slot, atom) in creators.iter().enumerate() {
+                if atom
+                    .is_some_and(|atom| self.requirements.get(id).covers(atom, Some(VariableId::new(slot))))
+                {
+                    cases = cases.into_iter().flat_map(|case| self.apply(query, id, slot, case)).collect();
                 }
             }
-            all = cases
-                .into_iter()
-                .filter_map(|(outline, bound)| self.pass_on(rule, id, bound, outline))
-                .collect();
+            all = cases.into_iter().filter_map(|case| self.pass_on(rule, creators, id, case)).collect();
         }
         all
     }
 
-    /// Returns the ways in which the component of a slot can contribute to a requirement, each with what remains.
-    fn apply(
-        &mut self,
-        feature: usize,
-        bound: Bound,
-        slot: usize,
-        outline: Outline,
-    ) -> Vec<(Outline, Bound)> {
-        let own = self.slots.universe.moves_of(self.slots.get(outline.slots[slot]).component);
-        let demands = match self.slots.features.get(feature as u32).clone() {
+    /// Returns the ways in which the component of a slot can contribute to a requirement, each with the count that
+    /// remains.
+    fn apply(&mut self, query: &Query<'_>, id: u32, slot: usize, (outline, count): Case) -> Vec<Case> {
+        let own = query.numbering.moves_of(self.slots.get(outline.slots[slot]).component);
+        let demands = match self.slots.features.get(self.requirements.get(id).feature as u32).clone() {
             Feature::Need(moves) => vec![Demand::Allows(moves)],
-            Feature::Atom { takes, test, .. } if takes.is_disjoint(&own) => vec![Demand::Test(test)],
-            Feature::Atom { takes, test, .. } => vec![Demand::Test(test), Demand::Takes(takes)],
+            Feature::Atom { takes, test, places, .. } => {
+                let taking = (!takes.is_disjoint(&own)).then_some(Demand::Takes(takes));
+                [Demand::Passes(test, places)].into_iter().chain(taking).collect()
+            }
         };
-        let (passing, failing) = match bound {
-            Bound::AtLeast(0) => return vec![(outline, bound)],
-            Bound::AtLeast(count) => (Bound::AtLeast(count - 1), Some(bound)),
-            Bound::AtMost(count) => (bound, count.checked_sub(1).map(Bound::AtMost)),
-            Bound::Offer => (bound, None),
+        let (passing, failing) = match (self.is_existential(id), count) {
+            (true, 0) => return vec![(outline, 0)],
+            (true, _) => (count - 1, Some(count)),
+            (false, _) => (count, count.checked_sub(1)),
         };
-        let mut cases = Vec::from_iter(failing.map(|bound| (outline.clone(), bound)));
+        let mut cases = Vec::from_iter(failing.map(|count| (outline.clone(), count)));
         for demand in demands {
-            let (demand, mut next) = (self.slots.demand(demand), outline.clone());
-            next.slots[slot] = self.slots.add(next.slots[slot], demand);
+            let mut next = outline.clone();
+            next.slots[slot] = self.slots.with(query, next.slots[slot], demand);
             if next == outline {
                 return vec![(next, passing)];
             }
@@ -338,4 +217,21 @@ impl<'a> Outlines<'a> {
         }
         cases
     }
+
+    /// Adds what remains of a requirement to the outline of a rule's head. Returns `None` if nothing can satisfy it.
+    fn pass_on(&mut self, rule: RuleId, creators: &[Option<usize>], id: u32, case: Case) -> Option<Outline> {
+        let ((mut outline, count), is_existential) = (case, self.is_existential(id));
+        if self.requirements.get(id).beyond.is_none() || is_existential && count == 0 {
+            return (!is_existential || count == 0).then_some(outline);
+        }
+        outline.require(*self.passed.entry((rule, id, count)).or_insert_with(|| {
+            let mut rest = Requirement { count, atoms: Vec::new(), ..self.requirements.get(id).clone() };
+            rest.named.retain(|variable| creators.get(variable.index()) == Some(&None));
+            self.requirements.number(rest)
+        }));
+        Some(outline)
+    }
 }
+
+/// An outline, with the count that remains of one requirement.
+type Case = (Outline, u8);

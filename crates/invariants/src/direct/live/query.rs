@@ -1,21 +1,29 @@
 //! The input of a liveness proof, and the setting of one attempt.
 
+use std::cell::Cell;
+
 use paramcheck_certificate::data::LemmaProof;
-use paramcheck_certificate::data::live::{Labels, Moment};
+use paramcheck_certificate::data::live::{Labels, Witness};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::live::Fairness;
+use paramcheck_model::live::action::Actions;
+use paramcheck_model::live::numbering::{Numbering, Set};
 use paramcheck_model::live::violation::{Exclusion, Violation};
 use paramcheck_model::rule::{Rule, RuleId};
 use paramcheck_model::system::System;
-use paramcheck_model::tree::{RewritingTree, TreeMarking};
+use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::{NotUnfolded, try_unfold};
 use paramcheck_text::limits::Budget;
 
-use super::local::{Set, Universe};
-use crate::direct::{Direct, Outcome};
-use crate::outcome::{Halt, NoExplorer, Unfinished};
+use crate::outcome::Halt;
 use crate::strategy::InvariantChoice;
+
+/// The number of joins between two budget checks.
+const JOINS_PER_CHECK: u64 = 1_024;
+
+/// The number of comparisons, or of states and transitions that are tested, that cost about as much as one join.
+pub(super) const LOOKUPS_PER_JOIN: usize = 16;
 
 /// Tries to prove a safety property for which the invariants of the direct engine are too weak.
 pub type Prover<'a> = &'a dyn Fn(&System, &NamedError) -> Option<LemmaProof>;
@@ -51,51 +59,42 @@ pub(super) struct Query<'a> {
     pub(super) system: &'a System,
     /// The fairness of the violating runs.
     pub(super) fairness: Fairness,
-    pub(super) universe: Universe,
+    pub(super) numbering: Numbering,
+    /// The number of joins that remain.
+    pub(super) effort: Cell<u64>,
 }
 
-/// The result of a safety query.
-pub(super) enum Safety {
-    Proved(LemmaProof),
-    PotentialCounterexample(RewritingTree, TreeMarking),
-}
-
-/// A kind of witness: a moment, and the transitions of each participant of the step or action that it refers to.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Kind {
-    pub(super) moment: Moment,
-    pub(super) labels: Vec<Set>,
-}
-
-/// States of component types that may be a trap, or a siphon, of the steps of a limit.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Closed {
-    pub(super) is_trap: bool,
-    pub(super) places: Set,
-}
-
-/// The precision and lemmas of one attempt.
+/// The precision and the lemmas of one attempt.
 #[derive(Clone)]
 pub(super) struct Setting {
     pub(super) labels: Labels,
-    pub(super) exclusions: Vec<Exclusion>,
-    pub(super) has_witness: bool,
-    /// The most preferred kind is the last.
-    pub(super) preferred: Vec<Kind>,
-    pub(super) closed: Vec<Closed>,
+    pub(super) lemmas: Vec<Exclusion>,
+    pub(super) witness: Option<Witness<Set>>,
 }
 
 impl<'a> Query<'a> {
     pub(super) fn new(problem: &'a Problem<'a>) -> Self {
-        let fairness =
-            if problem.violation.is_exhaustive { Fairness::finest() } else { problem.fairness.clone() };
-        Query { problem, system: problem.system, fairness, universe: Universe::new(problem.system) }
+        let Problem { system, violation, effort, .. } = *problem;
+        let fairness = if violation.is_exhaustive { Fairness::finest() } else { problem.fairness.clone() };
+        Query { problem, system, fairness, numbering: Numbering::new(system), effort: effort.into() }
+    }
+
+    pub(super) fn actions(&self) -> Actions<'_> {
+        Actions { system: self.system, numbering: &self.numbering, fairness: &self.fairness }
+    }
+
+    /// Counts work, in joins.
+    pub(super) fn spend(&self, joins: usize) -> Result<(), Halt> {
+        let left = self.effort.get().checked_sub(joins as u64).ok_or(Halt::Effort)?;
+        if self.effort.replace(left) / JOINS_PER_CHECK != left / JOINS_PER_CHECK {
+            self.problem.budget.check()?;
+        }
+        Ok(())
     }
 
     /// The rules that occur in some tree.
-    pub(super) fn rules(&self) -> impl Iterator<Item = (RuleId, &'a Rule)> + use<'a> {
-        let system = self.system;
-        system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable)
+    pub(super) fn rules(&self) -> impl Iterator<Item = (RuleId, &'a Rule)> {
+        self.system.rules.enumerate().filter(|(_, rule)| self.system.predicates[rule.head].is_reachable)
     }
 
     pub(super) fn unfold(&self, system: &System, tree: &RewritingTree) -> Result<Net, Halt> {
@@ -103,26 +102,5 @@ impl<'a> Query<'a> {
             NotUnfolded::Stopped(stop) => Halt::Stopped(stop),
             NotUnfolded::TooLarge => Halt::Effort,
         })
-    }
-
-    /// Runs the direct engine on a safety problem, with at most `joins` joins.
-    pub(super) fn check(
-        &self,
-        (system, error): &(System, NamedError),
-        invariants: &InvariantChoice,
-        joins: u64,
-    ) -> Result<Safety, Halt> {
-        let Problem { budget, effort, .. } = *self.problem;
-        let engine = Direct::within(system, budget)?.with_effort(joins.min(effort));
-        match engine.decide(error, invariants, &mut NoExplorer, budget) {
-            Outcome::Proved { evidence, .. } => Ok(Safety::Proved(LemmaProof::Sets(evidence))),
-            Outcome::PotentialCounterexample { tree, marking, .. } => {
-                Ok(Safety::PotentialCounterexample(tree, marking))
-            }
-            Outcome::Stopped { reason: Unfinished::Stopped(stop), .. } => Err(stop.into()),
-            Outcome::Stopped { .. } | Outcome::Unsettled { .. } | Outcome::Unsupported(_) => {
-                Err(Halt::Effort)
-            }
-        }
     }
 }

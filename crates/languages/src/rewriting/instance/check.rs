@@ -226,7 +226,7 @@ impl<'a> Engine<'a, InstanceModel> {
                 Outcome::Violated(lasso) if task.weaker.is_empty() => {
                     task.remarks.push(starvation(live, &instance.net, &lasso));
                     task.remarks.extend(instance.recorder(core).unfair_cause(live, &lasso));
-                    task.remarks.extend(instance.recorder(core).excuses(live, &lasso));
+                    task.remarks.extend(instance.recorder(core).explain_cycle(live, &lasso).remarks);
                     return instance.recorder(core).lasso(task.property, &lasso).map(violated);
                 }
                 Outcome::Violated(_) => drop(task.weaker.remove(0)),

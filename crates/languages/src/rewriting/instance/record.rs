@@ -8,10 +8,10 @@ use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::{ComponentId, Net};
 use paramcheck_nets::instance::term::print_term;
-use paramcheck_nets::system::fair::{self, Excuses, Idle, Lasso, Rejection};
+use paramcheck_nets::system::fair::{self, CycleAnalysis, Idle, Lasso, Rejection};
 use paramcheck_nets::system::trace::Trace as FiringSequence;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::live::{MAX_EXCUSES, UNITE, divide, granted, strongest};
+use paramcheck_verdict::live::{MAX_IDLE, UNITE, divide, granted, strongest};
 
 use super::semantics::Reference;
 use crate::rewriting::pictures::witnesses;
@@ -95,13 +95,13 @@ impl Recorder<'_> {
     }
 
     /// The remarks that say why the cycle of `lasso` is fair, and which finer or coarser actions would exclude it.
-    pub(in crate::rewriting) fn excuses(self, live: &NamedLiveness, lasso: &Lasso) -> Vec<String> {
+    pub(in crate::rewriting) fn explain_cycle(self, live: &NamedLiveness, lasso: &Lasso) -> CycleRemarks {
         let Recorder { system, net, settings, .. } = self;
         let fairness = granted(settings.fairness, &system.fairness);
         if live.form.is_possibility() || strongest(&fairness) < Strength::Weak {
-            return Vec::new();
+            return CycleRemarks::default();
         }
-        let Excuses { idle, would_unite, omitted } = fair::excuses(system, net, &fairness, lasso);
+        let CycleAnalysis { idle, would_unite, omitted } = fair::analyze_cycle(system, net, &fairness, lasso);
         let sentence = |action: &Idle| {
             let name = net.step_name(system, &action.step);
             let Some((at, blocker)) = action.blocked.filter(|_| action.strength >= Strength::Weak) else {
@@ -122,10 +122,10 @@ impl Recorder<'_> {
         // Without a waiting component, any action could be the one that matters.
         let shown = idle.iter().filter(|action| lasso.component.is_some() || action.is_ever_enabled);
         let shown = shown.filter(|action| action.is_ever_enabled || action.strength >= Strength::Weak);
-        let mut remarks: Vec<_> = shown.take(MAX_EXCUSES).map(sentence).collect();
+        let mut remarks: Vec<_> = shown.take(MAX_IDLE).map(sentence).collect();
         remarks.extend(would_unite.then(|| UNITE.to_owned()));
-        remarks.extend(omitted.map(|step| divide(&net.step_name(system, &step))));
-        remarks
+        remarks.extend(omitted.as_ref().map(|step| divide(&net.step_name(system, step))));
+        CycleRemarks { remarks, suggests_each: omitted.is_some() }
     }
 
     /// Whether every component is in a final state.
@@ -137,6 +137,14 @@ impl Recorder<'_> {
     fn names(self, components: impl IntoIterator<Item = ComponentId>) -> Vec<String> {
         components.into_iter().map(|id| self.net.components()[id].name.clone()).collect()
     }
+}
+
+/// The remarks on the fairness of a cycle.
+#[derive(Default)]
+pub(in crate::rewriting) struct CycleRemarks {
+    pub(in crate::rewriting) remarks: Vec<String>,
+    /// Whether one of them suggests `each`.
+    pub(in crate::rewriting) suggests_each: bool,
 }
 
 /// A sentence that explains how a lasso violates its property.

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use itertools::Itertools;
 use paramcheck_certificate::check::Rejection;
 use paramcheck_certificate::check::live::{Claim, check_claim};
 use paramcheck_certificate::data::live::LivenessCertificate;
@@ -60,6 +61,8 @@ pub(super) fn prove(
             return Ok(());
         }
     };
+    let omitted = product.omitted.iter().map(|id| format!("`{}`", protocol.variables[*id].name)).join(", ");
+    let omitted = (!omitted.is_empty()).then(|| format!("the values of {omitted} were ignored"));
     let (last, is_fair) = (granted(choice, &protocol.fairness), !product.violation.is_exhaustive);
     for assumed in below(choice, &protocol.fairness).iter().filter(|_| is_fair).chain([&last]) {
         let (fairness, budget) = (product.fairness(protocol, assumed), &budget.with_work(MAX_WORK));
@@ -67,8 +70,8 @@ pub(super) fn prove(
         let Some(certificate) = prove_claim(&claim, *assumed == last, invariants, budget)? else { continue };
         let mut result = sweep.result(task, liveness::proof(&certificate).into());
         result.scope.settings.fairness = is_fair.then(|| level(strongest(assumed)));
-        let details = vec![liveness::size(&certificate), size(&product.system)];
-        let explanation = vec![
+        let mut details = vec![liveness::size(&certificate), size(&product.system)];
+        let mut explanation = vec![
             format!(
                 "the variables that can affect the property were multiplied out, which gives {}",
                 details[1].text
@@ -76,6 +79,8 @@ pub(super) fn prove(
             "in no instance can these states repeat in a fair run that violates the property".to_owned(),
             "no run ends in a violation".to_owned(),
         ];
+        explanation.splice(1..1, omitted.clone());
+        details.extend(omitted.map(|text| Detail::verbose("projection", text)));
         let evidence =
             Evidence { certificate: Some(Certificate::Liveness(certificate)), explanation, induction: None };
         task.attempt = Some(Attempt::Proved(Box::new(CheckResult {
@@ -92,6 +97,7 @@ pub(super) fn prove(
         false => "no invariant found excludes all runs in which the wait never ends",
     };
     task.fail(Detail::new("liveness", reason));
+    omitted.into_iter().for_each(|text| task.fail(Detail::new("projection", text)));
     task.fail(size(&product.system));
     Ok(())
 }

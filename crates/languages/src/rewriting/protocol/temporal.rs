@@ -9,7 +9,7 @@ use paramcheck_protocol::temporal::{Assumption, Demand, Ltl, Obligation, Respons
 use paramcheck_text::diagnostic::codes::input::NO_COMPONENT;
 use paramcheck_verdict::Status;
 use paramcheck_verdict::live::{granted, level, strongest};
-use paramcheck_verdict::protocol::temporal::{Lasso, check, excuses};
+use paramcheck_verdict::protocol::temporal::{Lasso, check, explain_cycle};
 
 use super::ProtocolModel;
 use super::check::{Task, Totals};
@@ -102,7 +102,7 @@ impl ProtocolModel {
                     // If time is up, only the remarks are lost.
                     let is_per_action = matches!(assumption, Assumption::PerAction(_));
                     let remarks = is_per_action
-                        .then(|| excuses(&interpreter, &lasso, obligation.component, &assumption).ok())
+                        .then(|| explain_cycle(&interpreter, &lasso, obligation.component, &assumption).ok())
                         .flatten();
                     let result =
                         violated(&mut Reference::new(self, interpreter), task, &obligation, lasso, scope);

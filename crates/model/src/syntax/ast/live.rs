@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::data::{Binder, Expression};
+use super::data::{Binder, Expression, Kind};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
@@ -19,6 +19,25 @@ pub struct LivenessDefinition {
     pub to: Vec<States>,
     /// The span of the item, excluding the `;`.
     pub span: Span,
+}
+
+impl LivenessDefinition {
+    /// Reads `a ~> b` as a property about conditions, if `is_condition` accepts both names.
+    pub fn as_response(&self, is_condition: impl Fn(&str) -> bool) -> Option<ResponseDefinition> {
+        let [from, to] = [&self.from, &self.to].map(|side| match &side[..] {
+            [States::Named(None, name)] if self.form == Form::Response && is_condition(&name.text) => {
+                Some(Expression { kind: Kind::Name(name.clone()), span: name.span })
+            }
+            _ => None,
+        });
+        Some(ResponseDefinition {
+            name: self.name.clone(),
+            binder: None,
+            from: from?,
+            to: to?,
+            span: self.span,
+        })
+    }
 }
 
 /// `live NAME = forall c in T: A ~> B;`, in which the quantifier is optional and the sides are conditions.

@@ -5,6 +5,7 @@
 
 use nom::Parser;
 use nom::combinator::cut;
+use rustc_hash::FxHashSet;
 
 use super::expression::{begins_quantifier, binder, expression};
 use super::input::{Input, ParseResult, list, name, semicolon, symbol};
@@ -73,8 +74,14 @@ fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, Item> {
     }
     let (input, name) = name("a name for the liveness property").parse(input)?;
     let (input, ()) = equals("a liveness property").parse(input)?;
-    if has_conditions(input) {
+    if let Some(diagnostic) = nested_arrow(input) {
+        return input.fail(diagnostic);
+    } else if has_conditions(input) {
         return response(start, name, input);
+    } else if begins_quantifier(input) {
+        let help =
+            "a quantifier needs `~>`; for `always eventually`, write `forall c in T: true ~> CONDITION`";
+        return input.fail(no_form(input, help));
     }
     let (input, (from, form)) = match prefix(input) {
         Some((rest, form)) => (rest, (Vec::new(), form)),
@@ -92,6 +99,38 @@ fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, Item> {
             .fail(no_form(input, "forms cannot be combined; write a separate `live` item for each part"));
     }
     Ok((input, Item::Liveness(LivenessDefinition { name, form, from, to, span: input.span_from(start) })))
+}
+
+/// Turns each `a ~> b` between shared variables or definitions into a property about conditions. Only the declarations
+/// distinguish it from one about states.
+pub(super) fn resolve_bare_conditions(items: &mut [Item]) {
+    let declared = items.iter().flat_map(|item| match item {
+        Item::Variables(variables) => variables.declared.iter().map(|variable| &variable.name).collect(),
+        Item::Definition(definition) => vec![&definition.name],
+        _ => Vec::new(),
+    });
+    let declared: FxHashSet<String> = declared.map(|name| name.text.clone()).collect();
+    for item in items {
+        if let Item::Liveness(live) = item
+            && let Some(response) = live.as_response(|name| declared.contains(name))
+        {
+            *item = Item::Response(response);
+        }
+    }
+}
+
+/// Returns the error for a `~>` inside parentheses in the property that starts here, if there is one.
+fn nested_arrow(mut input: Input<'_>) -> Option<Diagnostic> {
+    let mut depth = 0;
+    while !input.is_at_end() && !input.at(Symbol::Semicolon) && !begins_item(input) {
+        depth += i64::from(input.at(Symbol::LeftParen)) - i64::from(input.at(Symbol::RightParen));
+        if depth > 0 && input.at(Symbol::LeadsTo) {
+            let help = "`~>` cannot be nested; remove the parentheses, as in `forall c in T: A ~> B`";
+            return Some(no_form(input, help));
+        }
+        input = input.advance();
+    }
+    None
 }
 
 /// Whether the property that starts here has a `~>`, and an operator that only a condition can have.
@@ -125,7 +164,11 @@ fn response(start: Span, name: Ident, mut input: Input<'_>) -> ParseResult<'_, I
         let diagnostic = Diagnostic::new(&codes::UNEXPECTED, message, input.peek().span, "");
         return input.fail(diagnostic.help("put the left side in parentheses; only one `forall`, such as `forall p, q in T:`, can apply to both sides"));
     }
-    let (input, (from, _, to)) = (expression, symbol(Symbol::LeadsTo, "`~>`"), expression).parse(input)?;
+    let (input, (from, _)) = (expression, symbol(Symbol::LeadsTo, "`~>`")).parse(input)?;
+    if input.word() == "some" && input.peek_at(1).kind == TokenKind::Name {
+        return input.fail(no_form(input, "after a condition, write `exists c in T: …` or `#t >= 1`"));
+    }
+    let (input, to) = expression(input)?;
     Ok((
         input,
         Item::Response(ResponseDefinition { name, binder: bound, from, to, span: input.span_from(start) }),

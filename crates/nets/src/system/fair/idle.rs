@@ -28,7 +28,7 @@ pub struct Idle {
 
 /// The reasons why a cycle is fair.
 #[derive(Clone, Debug, Default)]
-pub struct Excuses {
+pub struct CycleAnalysis {
     /// The idle actions, in the order of the net.
     pub idle: Vec<Idle>,
     /// Whether every state of the cycle enables one of the weakly fair idle actions, so that their union would fire.
@@ -38,9 +38,9 @@ pub struct Excuses {
 }
 
 /// Explains the cycle of `lasso`. The result is empty if there is no cycle, or if the net has too many choices.
-pub fn excuses(system: &System, net: &Net, fairness: &Fairness, lasso: &Lasso) -> Excuses {
+pub fn analyze_cycle(system: &System, net: &Net, fairness: &Fairness, lasso: &Lasso) -> CycleAnalysis {
     let (Some(from), Ok(expanded)) = (lasso.loop_from, net.expanded(MAX_CHOICES)) else {
-        return Excuses::default();
+        return CycleAnalysis::default();
     };
     let cycle = &lasso.trace.markings[from..lasso.trace.steps.len()];
     let action = |step: &NetTransition| FairAction::of(system, net, fairness, step);
@@ -93,7 +93,7 @@ pub fn excuses(system: &System, net: &Net, fairness: &Fairness, lasso: &Lasso) -
             && fired.contains(action)
             && cycle.iter().any(|marking| missing(step, marking).is_empty())
     };
-    Excuses {
+    CycleAnalysis {
         idle: idle.iter().filter_map(describe).collect(),
         would_unite: lasso.component.is_some()
             && cycle.iter().all(|marking| weak().any(|action| enables(marking, action))),
