@@ -145,6 +145,14 @@ impl Protocol {
         declared.unwrap_or(&self.fairness.otherwise).grouping == Grouping::Each
     }
 
+    /// Whether `each` divides an action by the transition on one of its ports. A union is never divided.
+    pub fn divides(&self, id: ActionId, owner: TypeId, port: PortId) -> bool {
+        let is_named = |subject| self.fairness.named.contains_key(&subject);
+        self.is_divided(owner, port)
+            && (is_named(Subject::Port(owner, port)) || !self.subjects(id).any(is_named))
+            && self.fairness.union_of(Subject::Action(id.index())).is_none()
+    }
+
     /// Returns the subjects of an action: the action itself, and the ports that it uses.
     pub fn subjects(&self, id: ActionId) -> impl Iterator<Item = Subject> {
         let action = &self.actions[id];
@@ -169,11 +177,7 @@ fn action_of(fairness: &Fairness, instance: &Instance<'_>, label: &Label) -> (Un
     };
     match label.origin {
         Origin::Action(id) => {
-            let is_named = protocol.subjects(id).any(|subject| fairness.named.contains_key(&subject));
-            let divides = |ty, port| {
-                protocol.is_divided(ty, port)
-                    && (!is_named || fairness.named.contains_key(&Subject::Port(ty, port)))
-            };
+            let divides = |ty, port| protocol.divides(id, ty, port);
             let unit = match fairness.union_of(Subject::Action(id.index())).zip(label.arguments.first()) {
                 Some((union, first)) => Unit::Union(union, *first, None),
                 None => Unit::Action(id, label.arguments.clone(), divided(usize::MAX, &divides)),

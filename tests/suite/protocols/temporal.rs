@@ -109,6 +109,17 @@ fn an_action_is_fair_to_each_choice_of_components_but_not_of_values() {
 }
 
 #[test]
+fn a_cycle_says_that_values_are_not_chosen_fairly() {
+    let actions = ["action go() when !done { done := any; }", "action go(b: bool) when !done { done := b; }"];
+    for action in actions {
+        let text =
+            format!("component P {{ }} system many P; var done: bool = false; {action} fair strong go;");
+        let results = check(&text, 1, &["live ends = !done ~> done".to_owned()]).unwrap();
+        assert!(format!("{:?}", results[0]).contains("could leave the cycle"), "{text}");
+    }
+}
+
+#[test]
 fn a_cycle_replays_although_its_steps_have_twins() {
     let component = "component P { states idle, done; init idle; idle -p-> idle;";
     let twins = [
@@ -153,6 +164,11 @@ fn liveness_of(protocol: &Protocol, random: &mut Random) -> String {
             text += &format!("{} {last};\n", random.pick(&["unfair", "fair weak", "fair strong"]))
         }
         _ => {}
+    }
+    for (port, _) in protocol.actions.iter().flat_map(|action| &action.ports).unique_by(|(port, _)| *port) {
+        if random.chance(40) {
+            text += &format!("fair {} each {};\n", random.pick(&["weak", "strong"]), system.ports[*port]);
+        }
     }
     let (id, ty) = system.types.enumerate().next().unwrap();
     let (name, states) = (&ty.name, ty.states.iter().map(|state| &state.name).collect_vec());
@@ -240,6 +256,10 @@ fn a_step_is_ready_only_if_it_is_for_all_values_of_an_omitted_variable() {
         (ports("a -go-> b when x < 2; b -spin-> b;"), false),
         (actions("action go(p: P) when p.x < 2 { p.state := b; } action spin(p: P) { }"), false),
         (actions("action go(p: P) when p.x < 2 { p.state := b; }"), false),
+        (
+            "a -go-> b when x < 2; a -go-> a; } system many P; action run(p: P) <go(p)> { } fair strong each go;".to_owned(),
+            false,
+        ),
         (actions("action go(p: P) when p.x < 2 | p.x > 1 { p.state := b; } action spin(p: P) { }"), true),
         (actions("action go(p: P) when forall q in P: q.x == p.x { p.state := b; }"), false),
         (actions("action go(p: P) { if p.x < 2 { p.state := b; } }"), false),
@@ -291,16 +311,28 @@ fn large_counters_and_references_do_not_prevent_a_proof() {
 
 #[test]
 fn each_divides_a_port_with_variables() {
-    let model = |fairness| {
-        format!(
+    let systems = [
+        "S() <- new c . <toss(c)> (Coin(c)) | new c . <toss(c)> (Coin(c), S());",
+        "action flip(c: Coin) <toss(c)> { } system many Coin;",
+    ];
+    let assumptions = [
+        ("strong each toss", Verdict::Proved),
+        ("strong each *", Verdict::Proved),
+        ("weak each toss", Verdict::Violated),
+        ("strong toss", Verdict::Violated),
+    ];
+    for (system, (fairness, verdict)) in systems.iter().cartesian_product(assumptions) {
+        let text = format!(
             "component Coin {{ states up, won; init up; var side: bool = false;
                up -toss-> up {{ side := !side; }} up -toss-> won when side; }}
-             S() <- new c . <toss(c)> (Coin(c)) | new c . <toss(c)> (Coin(c), S());
-             fair strong {fairness}; live wins = up ~> won;"
-        )
-    };
-    assert_eq!(verdict_for_all_sizes(&model("each toss"), "wins"), Verdict::Proved);
-    assert_eq!(verdict_for_all_sizes(&model("toss"), "wins"), Verdict::Violated);
+             {system} fair {fairness}; live wins = up ~> won;"
+        );
+        assert_eq!(verdict_for_all_sizes(&text, "wins"), verdict, "{text}");
+        let protocol = paramcheck_protocol::lower::load(&text).protocol.unwrap();
+        let goal = LiveGoal::States(&protocol.architecture.lives[0].form);
+        let product = LiveProduct::new(&protocol, goal, &Budget::unlimited()).unwrap();
+        assert_eq!(is_proved(&protocol, &product), verdict == Verdict::Proved, "{text}");
+    }
 }
 
 #[test]
@@ -308,7 +340,7 @@ fn bare_names_of_conditions_can_be_the_sides_of_a_response() {
     let text = "component P { states idle, busy; init idle; idle -> busy { asked := true; } }
         system many P; var asked, done: bool = false; def over = done & asked;
         action finish() when asked { done := true; } fair weak *; live ends = asked ~> over;";
-    for property in ["ends", "other = asked ~> done"] {
+    for property in ["ends", "other = asked ~> done", "often = true ~> done"] {
         assert_eq!(verdict_for_all_sizes(text, property), Verdict::Proved, "{property}");
     }
 }

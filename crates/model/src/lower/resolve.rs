@@ -414,7 +414,10 @@ pub(super) fn find_state(components: &Components, name: &Ident, report: &mut Rep
         let mut seen = FxHashSet::default();
         let names =
             states.map(|state| state.name.as_str()).take(MAX_COMPARED).filter(|name| seen.insert(*name));
-        help = help.or_else(|| listed("state", "states", names));
+        // A type with variables need not declare states. It then has one, without a name.
+        let none = "the model declares no states; conditions on variables belong on both sides of `~>`, as in `true ~> done`";
+        help = help.or_else(|| listed("state", "states", names.filter(|name| !name.is_empty())));
+        help = help.or_else(|| (!components.types.is_empty()).then(|| none.to_owned()));
         let diagnostic = Diagnostic::new(
             &errors::UNKNOWN_STATE,
             format!("unknown state `{}`", name.text),

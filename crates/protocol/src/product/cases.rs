@@ -51,6 +51,8 @@ pub(super) struct Anchor {
 pub(super) struct Premises {
     /// The participant of each component parameter, if the splitter keeps them.
     pub(super) arguments: Vec<usize>,
+    /// The transition on each port by which `each` divides the action, if the splitter keeps arguments.
+    pub(super) transitions: Vec<PortTransitionId>,
     /// A link that holds for these participants.
     pub(super) link: Option<(LinkId, Vec<usize>)>,
     pub(super) anchor: Option<Anchor>,
@@ -225,9 +227,9 @@ impl<'a> Splitter<'a> {
     /// common, and else together.
     fn port_parts(&mut self, ty: TypeId, port: PortId) -> Result<Vec<PortMoves>, NoProduct> {
         let protocol = self.layout.protocol;
+        let written = protocol.transitions_on(ty, port).map(|(id, _)| id).collect_vec();
         if self.keeps_arguments && protocol.is_divided(ty, port) {
-            let written = protocol.transitions_on(ty, port);
-            let parts: Vec<_> = written.map(|(id, _)| self.port_moves(ty, port, Some(id))).try_collect()?;
+            let parts: Vec<_> = written.iter().map(|id| self.port_moves(ty, port, &[*id])).try_collect()?;
             let parts = parts.into_iter().filter(|part| !part.moves.is_empty()).collect_vec();
             if !parts.iter().flat_map(|part| &part.moves).all_unique() {
                 self.drops_each = true;
@@ -235,18 +237,18 @@ impl<'a> Splitter<'a> {
                 return Ok(parts);
             }
         }
-        Ok(vec![self.port_moves(ty, port, None)?])
+        Ok(vec![self.port_moves(ty, port, &written)?])
     }
 
     fn port_moves(
         &mut self,
         ty: TypeId,
         port: PortId,
-        only: Option<PortTransitionId>,
+        transitions: &[PortTransitionId],
     ) -> Result<PortMoves, NoProduct> {
         let subject = format!("the port `{}`", self.layout.protocol.architecture.ports[port]);
         let Cases { regular, faulty } =
-            self.cases(Purpose::Step, &subject, |run| run.port(ty, port, only))?;
+            self.cases(Purpose::Step, &subject, |run| run.port(ty, transitions))?;
         let is_local = |Case { named, rest, premises }: &Case| {
             named.len() == 2
                 && rest.is_empty()

@@ -582,13 +582,10 @@ impl<'r, 'a> Run<'r, 'a> {
     }
 
     /// Takes a transition of each of these components on its port. A fault counts only if all of them are ready.
-    /// If `only` is given, no other transition is considered.
-    fn take_ports(&mut self, ports: &[(PortId, usize)], only: Option<PortTransitionId>) -> Running<()> {
-        let (layout, mut blocks) = (self.splitter.layout, Vec::new());
-        for &(port, who) in ports {
-            let transitions = layout.protocol.transitions_on(self.named[who].ty, port);
-            let transitions = transitions.filter(|(id, _)| only.is_none_or(|only| only == *id)).collect_vec();
-            let body = &transitions[self.choose(transitions.len())?].1.body;
+    fn take_ports(&mut self, takers: &[Taker]) -> Running<()> {
+        let (protocol, mut blocks) = (self.splitter.layout.protocol, Vec::new());
+        for &Taker { who, ref transitions } in takers {
+            let body = &protocol.port_transitions[transitions[self.choose(transitions.len())?]].body;
             self.locals.insert(LocalId::new(0), who as i64);
             blocks.push(match self.satisfy(&body.guard, true) {
                 Err(Exit::Fault) => Err(Exit::Fault),
@@ -602,14 +599,11 @@ impl<'r, 'a> Run<'r, 'a> {
         })
     }
 
-    /// Takes any transition of one component on `port`, or `only` this one.
-    pub(super) fn port(&mut self, ty: TypeId, port: PortId, only: Option<PortTransitionId>) -> Running<()> {
-        let (who, protocol) = (self.name(ty)?, self.splitter.layout.protocol);
-        self.take_ports(&[(port, who)], only)?;
-        self.test_certainty(|run| match only {
-            Some(id) => run.can_fire(&protocol.port_transitions[id].body, Some(who)),
-            None => run.can_take(port, who),
-        })
+    /// Takes one of these transitions of one component.
+    pub(super) fn port(&mut self, ty: TypeId, transitions: &[PortTransitionId]) -> Running<()> {
+        let takers = [Taker { who: self.name(ty)?, transitions: transitions.to_vec() }];
+        self.take_ports(&takers)?;
+        self.test_certainty(|run| run.can_take(&takers[0]))
     }
 
     /// Chooses a value for each parameter.
@@ -628,16 +622,25 @@ impl<'r, 'a> Run<'r, 'a> {
 
     /// Takes a step of an action.
     pub(super) fn action(&mut self, id: ActionId) -> Running<()> {
-        let action = &self.splitter.layout.protocol.actions[id];
+        let protocol = self.splitter.layout.protocol;
+        let action = &protocol.actions[id];
         self.choose_arguments(&action.parameters)?;
-        let arguments = self.locals.clone();
-        let ports =
-            action.ports.iter().map(|(port, parameter)| (*port, arguments[parameter] as usize)).collect_vec();
-        require(ports.iter().map(|(_, who)| who).all_unique())?;
+        let (arguments, mut takers) = (self.locals.clone(), Vec::new());
+        for (port, parameter) in &action.ports {
+            let who = arguments[parameter] as usize;
+            let ty = self.named[who].ty;
+            let mut transitions = protocol.transitions_on(ty, *port).map(|(own, _)| own).collect_vec();
+            if self.splitter.keeps_arguments && protocol.divides(id, ty, *port) {
+                transitions = vec![transitions[self.choose(transitions.len())?]];
+                self.premises.transitions.push(transitions[0]);
+            }
+            takers.push(Taker { who, transitions });
+        }
+        require(takers.iter().map(|taker| taker.who).all_unique())?;
         self.satisfy(&action.body.guard, true)?;
-        self.take_ports(&ports, None)?;
+        self.take_ports(&takers)?;
         self.locals = arguments;
-        self.test_certainty(|run| run.can_act(id, &ports))?;
+        self.test_certainty(|run| run.can_act(id, &takers))?;
         self.execute(&action.body.block)
     }
 
@@ -656,6 +659,13 @@ impl<'r, 'a> Run<'r, 'a> {
         layout.protocol.initial.iter().try_for_each(|condition| self.satisfy(condition, true))?;
         self.write(SHARED, &layout.cells[layout.shared][STARTED], Some(1))
     }
+}
+
+/// A participant that takes a transition on a port.
+pub(super) struct Taker {
+    pub(super) who: usize,
+    /// The transitions that it can choose from.
+    pub(super) transitions: Vec<PortTransitionId>,
 }
 
 /// Returns the operator that gives the same result on swapped operands.

@@ -46,7 +46,7 @@ pub struct LiveProduct {
     /// The variables that the product omits although they can affect the property.
     pub omitted: Vec<VariableId>,
     origins: Vec<Origin>,
-    /// Whether the product ignores `each` on all ports.
+    /// Whether the product ignores `each` in the interactions of rules.
     drops_each: bool,
 }
 
@@ -118,7 +118,7 @@ impl LiveProduct {
         let (unsupported, conditions) =
             (|what: &str| Err(NoProduct::Unsupported(what.to_owned())), goal.conditions());
         if goal.is_possibility() && protocol.can_fault() {
-            return unsupported("a step may have a fault");
+            return unsupported("the types alone do not exclude a fault in every step");
         } else if let LiveGoal::Response(Response { locals, .. }) = goal
             && (locals.len() > 1 || locals.iter().any(|local| local.ty.component().is_none()))
         {
@@ -150,8 +150,7 @@ impl LiveProduct {
 
     /// Returns fairness assumptions for the product that follow from the assumptions `granted` for `protocol`.
     pub fn fairness(&self, protocol: &Protocol, granted: &Fairness) -> Fairness {
-        // The product divides only the interactions of rules. Strong fairness to each part implies strong fairness to the
-        // whole, but weak fairness does not.
+        // Strong fairness to each part of an interaction implies strong fairness to the whole, but weak fairness does not.
         let is_divided =
             granted.named.values().chain([&granted.otherwise]).any(|own| own.grouping == Grouping::Each);
         let undivided =
@@ -165,10 +164,7 @@ impl LiveProduct {
         };
         let ports = granted.named.iter().filter(|(subject, _)| matches!(subject, Subject::Port(..)));
         let strength = |origin: &Origin| {
-            let each = origin.actions.iter().map(|&id| match granted.of(protocol.subjects(id)) {
-                strength if protocol.actions[id].ports.is_empty() => strength,
-                strength => undivided(strength),
-            });
+            let each = origin.actions.iter().map(|&id| granted.of(protocol.subjects(id)));
             each.chain((!origin.is_whole).then_some(Strength::Progress)).fold(Strength::Strong, Strength::min)
         };
         let actions = self.origins.iter().enumerate().map(|(number, origin)| {

@@ -9,12 +9,11 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use itertools::Itertools;
-use paramcheck_model::component::PortId;
 use paramcheck_model::live::fairness::Subject;
 use paramcheck_text::index::Idx;
 
 use super::cone::can_fault;
-use super::evaluate::{Exit, Run, Running};
+use super::evaluate::{Exit, Run, Running, Taker};
 use super::layout::Cell;
 use crate::model::{ActionId, Body, Domain, Expr, ExprKind, LocalId, NONE, Protocol, Type, VariableId};
 
@@ -99,19 +98,19 @@ impl Run<'_, '_> {
     }
 
     /// Whether some transition of a component on a port [can fire](Run::can_fire).
-    pub(super) fn can_take(&mut self, port: PortId, who: usize) -> Running<bool> {
-        let transitions = self.splitter.layout.protocol.transitions_on(self.named[who].ty, port);
-        transitions
-            .map(|(_, own)| self.can_fire(&own.body, Some(who)))
+    pub(super) fn can_take(&mut self, taker: &Taker) -> Running<bool> {
+        let written = &self.splitter.layout.protocol.port_transitions;
+        (taker.transitions.iter())
+            .map(|id| self.can_fire(&written[*id].body, Some(taker.who)))
             .process_results(|mut all| all.contains(&true))
     }
 
     /// Whether an action [can fire](Run::can_fire) with the current arguments, or else another member of its union.
-    pub(super) fn can_act(&mut self, id: ActionId, ports: &[(PortId, usize)]) -> Running<bool> {
+    pub(super) fn can_act(&mut self, id: ActionId, takers: &[Taker]) -> Running<bool> {
         let (protocol, arguments) = (self.splitter.layout.protocol, self.locals.clone());
         let mut fires = self.can_fire(&protocol.actions[id].body, None)?;
-        for &(port, who) in ports {
-            fires = fires && self.can_take(port, who)?;
+        for taker in takers {
+            fires = fires && self.can_take(taker)?;
         }
         let union_of = |id: ActionId| protocol.fairness.union_of(Subject::Action(id.index()));
         for (other, action) in protocol.actions.enumerate().filter(|_| union_of(id).is_some()) {

@@ -37,7 +37,7 @@ pub(super) struct Site {
 }
 
 /// The cases that make up some actions in the sense of fairness: those of a union, or those of one `action` in which
-/// the same parameters are equal.
+/// the same parameters are equal, and the same transitions are taken on the ports that `each` divides.
 #[derive(Clone, Debug)]
 pub(super) struct Origin {
     /// The declarations that the cases come from; none for the start step.
@@ -139,11 +139,12 @@ impl<'a> Builder<'a> {
         for (id, cases) in protocol.actions.indices().zip(&behavior.actions) {
             let union = protocol.fairness.union_of(Subject::Action(id.index()));
             for case in &cases.regular {
-                groups.entry(union.ok_or((id, &case.premises.arguments))).or_default().push((id, case));
+                let key = union.ok_or((id, &case.premises.arguments, &case.premises.transitions));
+                groups.entry(key).or_default().push((id, case));
             }
         }
         for (key, cases) in groups {
-            let parameters = key.map_or_else(|(_, arguments)| arguments.iter().unique().count(), |_| 1);
+            let parameters = key.map_or_else(|(_, arguments, _)| arguments.iter().unique().count(), |_| 1);
             let placed = cases
                 .iter()
                 .map(|(_, case)| (&case.premises.link, self.named_by_rule(case)))

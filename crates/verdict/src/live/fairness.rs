@@ -12,7 +12,7 @@ pub const UNITE: &str = "one of these actions is enabled in every state of the c
 /// Returns the advice for a cycle that fires the action of `step`, but only with other choices.
 pub fn divide(step: &str) -> String {
     format!(
-        "the cycle is fair to `{step}` but omits one of its choices; to be fair to each, declare its port with `each`"
+        "the cycle never fires `{step}`, only other choices of the same action; to be fair to each choice, declare its port with `each`"
     )
 }
 

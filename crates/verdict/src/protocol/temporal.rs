@@ -257,14 +257,20 @@ pub fn explain_cycle(
     {
         sentences.push(UNITE.to_owned());
     }
-    let is_omitted = |(_, action, step): &(_, &_, &Step)| {
-        let is_new = |step: &Step| step.target.as_ref().is_ok_and(|target| !states.contains(&target));
-        fired.contains(action)
-            && !step.moves.is_empty()
-            && taken.iter().all(|own| own.moves != step.moves)
-            && is_new(step)
+    let leaves = |(_, action, step): &(_, &_, &Step)| {
+        fired.contains(action) && step.target.as_ref().is_ok_and(|target| !states.contains(&target))
     };
-    sentences.extend(own().find(is_omitted).map(|(state, _, step)| divide(&instance.step_name(state, step))));
+    let is_divisible =
+        |step: &Step| !step.moves.is_empty() && taken.iter().all(|own| own.moves != step.moves);
+    if let Some((state, _, step)) = own().filter(leaves).find(|(_, _, step)| is_divisible(step)) {
+        sentences.push(divide(&instance.step_name(state, step)));
+    } else if let Some((state, _, step)) = own().find(leaves) {
+        let name = instance.step_name(state, step);
+        sentences.push(format!(
+            "`{name}` could leave the cycle, but any step of its action satisfies fairness, whichever values it \
+             chooses and even if it changes nothing"
+        ));
+    }
     Ok(sentences)
 }
 

@@ -22,19 +22,19 @@ pub struct LivenessDefinition {
 }
 
 impl LivenessDefinition {
-    /// Reads `a ~> b` as a property about conditions, if `is_condition` accepts both names.
+    /// Reads `a ~> b` as a property about conditions, if `is_condition` accepts one of the names.
     pub fn as_response(&self, is_condition: impl Fn(&str) -> bool) -> Option<ResponseDefinition> {
-        let [from, to] = [&self.from, &self.to].map(|side| match &side[..] {
-            [States::Named(None, name)] if self.form == Form::Response && is_condition(&name.text) => {
-                Some(Expression { kind: Kind::Name(name.clone()), span: name.span })
-            }
-            _ => None,
-        });
-        Some(ResponseDefinition {
+        let ([States::Named(None, from)], [States::Named(None, to)]) = (&self.from[..], &self.to[..]) else {
+            return None;
+        };
+        let applies = self.form == Form::Response && (is_condition(&from.text) || is_condition(&to.text));
+        let [from, to] =
+            [from, to].map(|name| Expression { kind: Kind::Name(name.clone()), span: name.span });
+        applies.then(|| ResponseDefinition {
             name: self.name.clone(),
             binder: None,
-            from: from?,
-            to: to?,
+            from,
+            to,
             span: self.span,
         })
     }

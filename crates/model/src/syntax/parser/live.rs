@@ -197,7 +197,11 @@ fn left_side(input: Input<'_>) -> ParseResult<'_, Vec<States>> {
     } else if !rest.at(Symbol::LeadsTo) {
         let message = format!("expected `~>`, found {}", rest.found());
         let diagnostic = rest.diagnose(&codes::MALFORMED_LIVE, message, "");
-        return rest.fail(diagnostic.help(FORMS));
+        return rest.fail(diagnostic.help(if rest.at(Symbol::Equal) {
+            "to compare, write `==`"
+        } else {
+            FORMS
+        }));
     }
     Ok((rest.advance(), from))
 }
@@ -217,7 +221,9 @@ fn misplaced(input: Input<'_>) -> Option<&'static str> {
         "#" => {
             "this form takes states, not counts; write `some t` instead of `#t >= 1`, or use `CONDITION ~> CONDITION`"
         }
-        "!" | "~" => "negation is not supported; list the other states, separated by commas",
+        "!" | "~" => {
+            "to negate a state, list the other states, separated by commas; to negate a condition in `CONDITION ~> CONDITION`, write `!`"
+        }
         "*" => "for all states of a type, write `Type.*`",
         "(" | "[" | "<" => FORMS,
         _ if !has_operand => return None,
@@ -307,9 +313,8 @@ fn transitions(start: Input<'_>) -> ParseResult<'_, Transitions> {
     let (input, (component, first)) = qualified("a port, an internal transition or `*`").parse(start)?;
     if input.at(Symbol::Dash) || input.at(Symbol::LeftParen) {
         let diagnostic = malformed_fairness(format!("unexpected {}", input.found()), input.peek().span);
-        return input.fail(
-            diagnostic.help("refer to a transition that has a port by the port alone: `fair weak out;`"),
-        );
+        return input
+            .fail(diagnostic.help("refer to a port or an action by its name alone: `fair weak out;`"));
     }
     if !input.at(Symbol::RightArrow) {
         return Ok((input, Transitions::Port(component, first)));
