@@ -156,8 +156,11 @@ impl ProtocolModel {
                 Ok(match well_formed(parser::parse_live_definition(text))? {
                     Item::Liveness(live) => lower_live(&self.core.system, &live)
                         .map(|(live, warnings)| (liveness_property(live), warnings))
-                        .or_else(|errors| {
-                            live.as_response(|_| true).and_then(|own| response(&own).ok()).ok_or(errors)
+                        .or_else(|errors| match live.as_response(|_| true).map(|own| response(&own)) {
+                            Some(Ok(lowered)) => Ok(lowered),
+                            // Neither side is a state.
+                            Some(Err(error)) if errors.len() > 1 => Err(vec![error]),
+                            _ => Err(errors),
                         }),
                     Item::Response(own) => response(&own).map_err(|error| vec![error]),
                     _ => unreachable!("the item is a liveness property"),
