@@ -9,7 +9,7 @@
 use std::ops::Range;
 
 use itertools::Itertools;
-use paramcheck_model::component::{PortId, StateId, TypeId};
+use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::error::structure::Relation as TreeRelation;
 use paramcheck_model::error::{Count, ErrorFormula};
 use paramcheck_model::live::Places;
