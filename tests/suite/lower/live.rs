@@ -101,7 +101,7 @@ fn a_mistake_gives_one_message_that_helps() {
         ("fair weak open;", "E0203", "is a state"),
         ("fair weak Dor ->;", "E0202", "did you mean `Door`"),
         ("fair weak Door.*;", "E0134", "`Door ->`"),
-        ("fair weak open -push-> shut;", "E0134", "port alone"),
+        ("fair weak open -push-> shut;", "E0134", "name alone"),
         ("fair weak Door ->\nlive a = terminates;", "E0111", "missing `;`"),
         ("fair weak *; fair strong *;", "E0240", "both `fair weak` and `fair strong`"),
         ("weak fair push;", "E0124", "did you mean `fair`"),
