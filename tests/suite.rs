@@ -60,6 +60,7 @@ mod suite {
     mod simulate;
     mod summaries;
     mod support;
+    mod symbolic;
     mod syntax;
     mod terms;
     mod tidy;

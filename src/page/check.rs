@@ -347,6 +347,9 @@ fn describe(checked_by: CheckedBy) -> &'static str {
         CheckedBy::ReferenceSemantics => {
             "the proof was rechecked against the reference semantics of the language"
         }
+        CheckedBy::InductiveInvariant => {
+            "the invariant was rechecked by code that shares nothing with the search"
+        }
         CheckedBy::None => "the proof was not rechecked by an independent method",
         CheckedBy::OtherVerifier => "this result comes from an external verifier and was not rechecked",
     }

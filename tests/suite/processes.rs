@@ -8,7 +8,7 @@ mod ltl;
 mod messages;
 pub(super) mod random;
 mod traces;
-mod triples;
+pub(super) mod triples;
 
 use std::path::Path;
 

@@ -200,7 +200,7 @@ export type CheckResult = ({
   /** The proof method, and the way in which the proof was rechecked. */
   proof: {
     /** The independent check that the proof has passed. */
-    checked_by: "certificate" | "reference-semantics" | "none" | "other-verifier";
+    checked_by: "certificate" | "reference-semantics" | "inductive-invariant" | "none" | "other-verifier";
     /** The kinds of invariants that the proof uses, as accepted by `--invariants`. */
     invariants: Array<string>;
     /** The method, as a noun phrase: `trap invariant`, `cycle analysis`, `45 states`. */
@@ -451,7 +451,7 @@ export type Document = {
     /** The proof method, and the way in which the proof was rechecked. */
     proof: {
       /** The independent check that the proof has passed. */
-      checked_by: "certificate" | "reference-semantics" | "none" | "other-verifier";
+      checked_by: "certificate" | "reference-semantics" | "inductive-invariant" | "none" | "other-verifier";
       /** The kinds of invariants that the proof uses, as accepted by `--invariants`. */
       invariants: Array<string>;
       /** The method, as a noun phrase: `trap invariant`, `cycle analysis`, `45 states`. */

@@ -6,6 +6,7 @@
 
 mod engines;
 mod slice;
+mod strategy;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};

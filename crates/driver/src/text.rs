@@ -119,7 +119,9 @@ fn wrapped_verdict(result: &CheckResult, style: &Style) -> String {
 /// Returns the proof method followed by a comma, or the empty string if the result is not a proof.
 fn method(result: &CheckResult) -> String {
     match &result.status {
-        Status::Proved { proof } if proof.checked_by == CheckedBy::ReferenceSemantics => {
+        Status::Proved { proof }
+            if matches!(proof.checked_by, CheckedBy::ReferenceSemantics | CheckedBy::InductiveInvariant) =>
+        {
             format!("{}, rechecked, ", proof.method)
         }
         Status::Proved { proof } => format!("{}, ", proof.method),

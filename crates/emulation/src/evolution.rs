@@ -14,7 +14,7 @@ use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Phase};
 use rustc_hash::FxHashSet;
 
-use super::expression::{Expression, Reference};
+use super::expression::{Expression, Reference, Variable};
 use super::triple::{CounterId, Location, LocationId, Structure, Triple, TripleId};
 
 /// A state of a structure.
@@ -124,9 +124,6 @@ impl<'a> Evolution<'a> {
     /// Like [`Evolution::initial`], but lazy.
     pub(crate) fn each_initial(&self) -> impl Iterator<Item = State> + '_ {
         let variables = &self.structure.variables;
-        let counters: Vec<LocationId> =
-            self.structure.counters.iter().map(|counter| counter.initial).collect();
-        let changed: Vec<CounterId> = self.structure.counters.indices().collect();
         let has_some = variables.iter().all(|variable| !variable.initial.is_empty());
         let mut next: Option<Vec<usize>> = has_some.then(|| vec![0; variables.len()]);
         let choices = std::iter::from_fn(move || {
@@ -144,15 +141,18 @@ impl<'a> Evolution<'a> {
             }
             Some(values)
         });
-        choices.filter_map(move |values| {
-            let mut state = State { counters: counters.clone(), values };
-            let assumption = self.structure.assumption.as_ref();
-            if assumption.is_some_and(|assumption| !self.structure.holds(assumption, &state)) {
-                return None;
-            }
-            self.settle(&mut state, &mut changed.clone());
-            Some(state)
-        })
+        choices.filter_map(|values| self.start(values))
+    }
+
+    /// Returns the initial state with these values, after the start triples, if there is one.
+    pub fn start(&self, values: Vec<i64>) -> Option<State> {
+        let Structure { variables, counters, assumption, .. } = self.structure;
+        let is_initial = |(variable, value): (&Variable, &i64)| variable.initial.binary_search(value).is_ok();
+        (values.len() == variables.len() && variables.iter().zip(&values).all(is_initial)).then_some(())?;
+        let mut state = State { counters: counters.iter().map(|counter| counter.initial).collect(), values };
+        assumption.iter().all(|assumption| self.structure.holds(assumption, &state)).then_some(())?;
+        self.settle(&mut state, &mut counters.indices().collect());
+        Some(state)
     }
 
     /// Returns the enabled steps in ascending order, each with the state after the step and any start and

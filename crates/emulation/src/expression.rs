@@ -26,8 +26,11 @@ paramcheck_text::define_index! {
 pub struct Variable {
     /// Its name, unique among the structure's variables.
     pub name: String,
-    /// The agent that owns it, or `None` if it is shared.
+    /// The agent or component that owns it, or `None` if it is shared.
     pub agent: Option<u32>,
+    /// Its name without the owner. Variables with the same field are alike, which guides the order of a decision
+    /// diagram.
+    pub field: String,
     /// The least value.
     pub least: i64,
     /// The greatest value; at least `least`.
@@ -39,7 +42,7 @@ pub struct Variable {
 impl Variable {
     /// Creates a shared variable.
     pub fn shared(name: String, (least, greatest): (i64, i64), initial: Vec<i64>) -> Variable {
-        Variable { name, agent: None, least, greatest, initial }
+        Variable { field: name.clone(), name, agent: None, least, greatest, initial }
     }
 
     /// The least and the greatest value.

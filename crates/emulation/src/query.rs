@@ -157,7 +157,7 @@ pub enum Demand {
 
 impl Demand {
     /// Returns the condition that must be avoided or reached.
-    pub(crate) fn condition(&self) -> &Condition {
+    pub fn condition(&self) -> &Condition {
         match self {
             Demand::Never(condition)
             | Demand::Eventually(condition)

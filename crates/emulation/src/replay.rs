@@ -16,6 +16,9 @@ use super::query::{self, Condition, Demand};
 use super::triple::{Structure, Triple, TripleId};
 
 mod outcomes;
+mod walk;
+
+pub use walk::Walk;
 
 /// An unconfirmed counterexample from a back end. It lists steps only, without start and join triples.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -53,6 +56,9 @@ pub struct Replayed {
 /// The reason why a run is not a counterexample. Steps are numbered from 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Mismatch {
+    /// The first state is not initial.
+    #[error("it does not start in an initial state")]
+    NotInitial,
     /// The step is not enabled.
     #[error("step {0} is not possible")]
     Impossible(usize),
@@ -100,6 +106,21 @@ pub fn replay(
         }
     }
     Err(worst)
+}
+
+/// Like [`replay`], for a finite run whose `initial` values are known.
+///
+/// # Errors
+/// The run is not a counterexample.
+pub fn replay_from(
+    program: &Program<'_>,
+    initial: Vec<i64>,
+    steps: Vec<TripleId>,
+    budget: &Budget,
+) -> Result<Replayed, Mismatch> {
+    let evolution = Evolution::new(program.structure);
+    let initial = evolution.start(initial).ok_or(Mismatch::NotInitial)?;
+    from(program, &evolution, &Counterexample::finite(steps), initial, budget)
 }
 
 /// Returns the mismatch that occurs later in the run.

@@ -12,6 +12,8 @@ pub const DEFAULT_MAX_STATES: usize = 100_000_000;
 pub struct Options<'a> {
     /// The maximum number of states in one search, if the user has set a limit; see [`Options::state_limit`].
     pub max_states: Option<usize>,
+    /// The limit on the work of a symbolic engine, in units of about one node of a decision diagram.
+    pub max_work: Option<u64>,
     /// The maximum length of the runs to examine, in steps.
     pub max_steps: Option<usize>,
     /// The number of random runs to examine instead of the whole state space.
@@ -44,6 +46,7 @@ impl Default for Options<'_> {
     fn default() -> Self {
         Options {
             max_states: None,
+            max_work: None,
             max_steps: None,
             simulate: None,
             seed: 0,

@@ -229,6 +229,8 @@ pub enum CheckedBy {
     Certificate,
     /// The check was repeated on the reference semantics.
     ReferenceSemantics,
+    /// Separate code has checked that the invariant is inductive and implies the property.
+    InductiveInvariant,
     /// The proof comes from a built-in engine and was not rechecked.
     None,
     /// The proof comes from an external verifier and was not rechecked.

@@ -15,7 +15,7 @@ use paramcheck_verdict::{self as verdict, Finding, Status};
 pub(crate) struct Engine<'a, M> {
     pub model: &'a M,
     pub options: Options<'a>,
-    /// The external verifier, or `None` for the built-in engine.
+    /// The engine for programs, or `None` for explicit search.
     pub verifier: Option<Verifier<'a>>,
 }
 
@@ -67,6 +67,14 @@ pub(crate) fn fault_position(source: &SourceFile, span: Span) -> String {
     format!("the runtime error is in line {}", source.line_column(span.start).0)
 }
 
+/// Formats a number of states that is given in decimal. Beyond 12 digits, it is truncated to three.
+fn rounded_states(digits: &str) -> String {
+    match digits.parse() {
+        Ok(count) if digits.len() <= 12 => plural(count, "state"),
+        _ => format!("{}.{}e{} states", &digits[..1], &digits[1..3], digits.len() - 1),
+    }
+}
+
 fn proof(found: verdict::Proof, search: String) -> Proof {
     match found {
         verdict::Proof::Rechecked => Proof::new(search, CheckedBy::ReferenceSemantics),
@@ -75,6 +83,16 @@ fn proof(found: verdict::Proof, search: String) -> Proof {
         }
         verdict::Proof::Explored => Proof::new(search, CheckedBy::None),
         verdict::Proof::Values => Proof::new("value analysis", CheckedBy::ReferenceSemantics),
+        verdict::Proof::Diagram { states, is_rechecked } => {
+            let checked_by = if is_rechecked { CheckedBy::InductiveInvariant } else { CheckedBy::None };
+            let rechecked = if is_rechecked { "" } else { ", not rechecked" };
+            Proof::new(format!("decision diagram of {}{rechecked}", rounded_states(&states)), checked_by)
+        }
+        verdict::Proof::Clauses(count) => Proof::new(
+            format!("inductive invariant of {}", plural(count, "clause")),
+            CheckedBy::InductiveInvariant,
+        ),
+        verdict::Proof::NoFailingStep => Proof::new("no step can fail", CheckedBy::None),
         verdict::Proof::Verifier(title, is_tested) => {
             let untested = if is_tested { "" } else { ", untested" };
             Proof::new(format!("by {title}{untested}"), CheckedBy::OtherVerifier)

@@ -189,7 +189,9 @@ impl Encoder<'_> {
                 structure.invariants.push(any(listed.iter().map(|value| is(slot_variable(id), *value))));
             }
             let name = instance.slot_name(id).replace('[', ".").replace(", ", ".").replace(']', "");
-            structure.variables.push(Variable::shared(name, (least, greatest), initial));
+            let agent = slot.owner.map(|owner| owner.index() as u32);
+            let field = instance.protocol.variables[slot.variable].name.clone();
+            structure.variables.push(Variable { name, agent, field, least, greatest, initial });
         }
         // The initial command makes one choice for each slot whose value is not constant.
         let chosen = start.effects.iter().filter_map(|effect| match effect {

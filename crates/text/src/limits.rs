@@ -115,6 +115,8 @@ pub enum Phase {
     Exploring,
     /// Listing instances. The count is the number of instances.
     Listing,
+    /// Running a symbolic engine. The count is its work so far.
+    Solving,
     /// Running other verifiers. The count is the number of their results.
     RunningVerifiers,
 }
@@ -139,6 +141,7 @@ impl Progress {
             2 => Phase::Certifying,
             3 => Phase::Exploring,
             4 => Phase::Listing,
+            5 => Phase::Solving,
             _ => Phase::RunningVerifiers,
         };
         (phase, self.0.count.load(Ordering::Relaxed))

@@ -33,6 +33,11 @@ impl Random {
         // The high half of the product is as uniform as 64 bits allow.
         ((u128::from(self.number()) * u128::from(count)) >> 64) as u64
     }
+
+    /// Returns a uniformly distributed item, unless there is none.
+    pub fn choose<'a, T>(&mut self, items: &'a [T]) -> Option<&'a T> {
+        items.get(self.below(items.len().max(1) as u64) as usize)
+    }
 }
 
 #[cfg(test)]

@@ -36,7 +36,7 @@ pub struct Finding<V> {
 }
 
 /// The evidence that a property holds.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Proof {
     /// An exhaustive search, which was checked against the reference semantics.
     Rechecked,
@@ -47,6 +47,17 @@ pub enum Proof {
     Explored,
     /// The possible values of the variables are an inductive invariant that implies the property.
     Values,
+    /// A decision diagram, which was checked to contain all reachable states.
+    Diagram {
+        /// The number of reachable states of the program, in decimal.
+        states: String,
+        /// Whether that check implies the property.
+        is_rechecked: bool,
+    },
+    /// A checked inductive invariant with this many clauses.
+    Clauses(usize),
+    /// No step of the program can cause a runtime error.
+    NoFailingStep,
     /// The unchecked claim of the verifier with this title. The flag is whether its back end is tested.
     Verifier(&'static str, bool),
 }

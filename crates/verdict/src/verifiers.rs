@@ -1,16 +1,18 @@
-//! Other verifiers as engines, for all languages.
+//! The engines that decide sequential programs, for all languages.
 //!
-//! A language translates its model and one property to a sequential [`Program`]. A [`Verifier`] runs the jobs
-//! that its back end requests on the caller's [`Host`]. A counterexample is accepted only after it has been
-//! replayed on the program's triples and confirmed by the language's reference semantics. A proof is taken on
-//! trust.
+//! A language translates its model and one property to a [`Program`]. A [`Verifier`] passes it to a built-in symbolic
+//! engine, or runs the jobs that a back end requests on the caller's [`Host`]. A counterexample is accepted only after
+//! it has been replayed on the program's triples and confirmed by the language's reference semantics. The proof of an
+//! external verifier is taken on trust.
+
+mod symbolic;
 
 use std::path::PathBuf;
 use std::time::Duration;
 
 use paramcheck_emulation::backend::{self, Backend, Command, Next, Output};
 use paramcheck_emulation::program::Program;
-use paramcheck_emulation::replay::{Mismatch, Replayed, replay};
+use paramcheck_emulation::replay::{Mismatch, Replayed, replay, replay_from};
 use paramcheck_interface::host::{Finished, Host, HostError};
 use paramcheck_interface::{Bug, Choice, Detail, Failure, Options, Reason, Unknown};
 use paramcheck_text::diagnostic::Diagnostic;
@@ -18,13 +20,17 @@ use paramcheck_text::diagnostic::codes::process::calls::MISSING_BACKEND;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use crate::{Finding, Proof, Status};
+use symbolic::Symbolic;
 
-/// The name of the built-in engine for concrete systems.
+/// The name of the engine that enumerates the states of a concrete system.
 pub const EXPLICIT: &str = "explicit";
 
-/// The engines for concrete systems: the built-in one, then the other verifiers.
-pub const ENGINES: [Choice; 8] = [
+/// The engines for concrete systems: the built-in ones, then the other verifiers.
+pub const ENGINES: [Choice; 11] = [
     Choice { name: EXPLICIT, help: "Built-in explicit-state search" },
+    Choice { name: "bdd", help: "Built-in binary decision diagrams with saturation" },
+    Choice { name: "ic3", help: "Built-in search for an inductive invariant by SAT solving" },
+    Choice { name: "random", help: "Built-in random runs, which can only refute" },
     Choice { name: "spin", help: "Spin: explicit-state model checking" },
     Choice { name: "nusmv", help: "NuSMV: symbolic model checking with BDDs" },
     Choice { name: "esbmc", help: "ESBMC: k-induction by SMT solving" },
@@ -46,9 +52,19 @@ pub fn engine_names() -> Vec<&'static str> {
     ENGINES.iter().map(|engine| engine.name).collect()
 }
 
+/// An engine that is ready to decide programs.
+#[derive(Debug)]
+pub struct Verifier<'a>(Kind<'a>);
+
+#[derive(Debug)]
+enum Kind<'a> {
+    BuiltIn(Symbolic),
+    External(External<'a>),
+}
+
 /// Another verifier whose programs are installed.
 #[derive(Debug)]
-pub struct Verifier<'a> {
+struct External<'a> {
     backend: &'a dyn Backend,
     host: &'a dyn Host,
     /// The paths of the back end's tools, in its order.
@@ -57,11 +73,14 @@ pub struct Verifier<'a> {
 }
 
 impl<'a> Verifier<'a> {
-    /// Finds the programs of the engine `name` on the host of `options`.
+    /// Returns the engine `name`. The programs of an external one must be on the host of `options`.
     ///
     /// # Errors
     /// There is no such engine or no host, or a program is not installed.
     pub fn new(name: &str, options: &Options<'a>) -> Result<Self, Failure> {
+        if let Some(symbolic) = Symbolic::named(name, options) {
+            return Ok(Verifier(Kind::BuiltIn(symbolic)));
+        }
         let backend = backend::named(name).ok_or_else(|| {
             let help = format!("the engines are {}", engine_names().join(", "));
             Failure::unsupported(format!("there is no engine `{name}` for this model"), help)
@@ -84,12 +103,13 @@ impl<'a> Verifier<'a> {
             let help = || format!("it needs {}: {}", tool.names.join(" or "), tool.package);
             host.find(tool.names).ok_or_else(|| missing(help()))
         });
-        Ok(Verifier { backend, host, tools: tools.collect::<Result<_, _>>()?, memory: options.memory })
+        let tools = tools.collect::<Result<_, _>>()?;
+        Ok(Verifier(Kind::External(External { backend, host, tools, memory: options.memory })))
     }
 
     /// Decides a program. `confirm` checks a run of its triples against the reference semantics of the
-    /// language, and returns a [`Bug`] if the run is not a counterexample. That is the verifier's fault, so
-    /// the result is *unknown*.
+    /// language, and returns a [`Bug`] if the run is not a counterexample. For an external verifier, the result
+    /// is then *unknown*.
     pub fn decide<V>(
         &self,
         program: &Program<'_>,
@@ -99,6 +119,50 @@ impl<'a> Verifier<'a> {
         if let Err(stop) = budget.check() {
             return Finding::unknown(stop);
         }
+        let symbolic = match &self.0 {
+            Kind::BuiltIn(symbolic) => symbolic,
+            Kind::External(external) => return external.decide(program, budget, confirm),
+        };
+        let finding = symbolic.search(program, budget).and_then(|found| match found {
+            Status::Proved(proof) => Ok(Finding::new(Ok(Status::Proved(proof)))),
+            Status::Unknown(why) => Ok(Finding::unknown(why)),
+            Status::Violated(run) => {
+                let remark = (!run.is_shortest).then(|| "a shorter counterexample may exist".to_owned());
+                let replayed = replay_from(program, run.initial, run.steps, &budget.for_evidence());
+                let violation = confirm(&replayed.map_err(not_replayed)?)?;
+                Ok(Finding { remarks: Vec::from_iter(remark), ..Finding::violated(violation) })
+            }
+        });
+        finding.unwrap_or_else(|failure| match failure {
+            Failure::Stopped(stop) => Finding::unknown(stop),
+            Failure::Bug(bug) => Finding::new(Err(bug)),
+            Failure::Input(diagnostic) => Finding::unsupported(diagnostic.message),
+        })
+    }
+
+    /// The proof that a program has no runtime error because it has no step that could fail.
+    pub(crate) fn proved<V>(&self) -> Finding<V> {
+        match &self.0 {
+            Kind::BuiltIn(_) => Finding::new(Ok(Status::Proved(Proof::NoFailingStep))),
+            Kind::External(external) => external.proved(),
+        }
+    }
+}
+
+fn not_replayed(mismatch: Mismatch) -> Failure {
+    match mismatch {
+        Mismatch::Stopped(stop) => Failure::Stopped(stop),
+        mismatch => Bug::new(mismatch).into(),
+    }
+}
+
+impl External<'_> {
+    fn decide<V>(
+        &self,
+        program: &Program<'_>,
+        budget: &Budget,
+        confirm: impl FnOnce(&Replayed) -> Result<V, Failure>,
+    ) -> Finding<V> {
         budget.progress.enter(Phase::RunningVerifiers);
         let limited =
             if budget.deadline.is_some() { budget.clone() } else { budget.within(DEFAULT_TIME_LIMIT) };
@@ -110,11 +174,7 @@ impl<'a> Verifier<'a> {
                 failed(format!("{title} claims a violation, but gives no run that could be replayed"))
             }
             Ok(backend::CheckResult::Violated(Some(run))) => {
-                let replayed =
-                    replay(program, &run, &budget.for_evidence()).map_err(|mismatch| match mismatch {
-                        Mismatch::Stopped(stop) => Failure::Stopped(stop),
-                        mismatch => Bug::new(mismatch).into(),
-                    });
+                let replayed = replay(program, &run, &budget.for_evidence()).map_err(not_replayed);
                 match replayed.and_then(|run| confirm(&run)) {
                     Ok(violation) => Finding::violated(violation),
                     Err(Failure::Stopped(stop)) => Finding::unknown(stop),
@@ -138,7 +198,7 @@ impl<'a> Verifier<'a> {
     }
 
     /// A proof that rests on this verifier's claim.
-    pub(crate) fn proved<V>(&self) -> Finding<V> {
+    fn proved<V>(&self) -> Finding<V> {
         let about = self.backend.about();
         Finding::new(Ok(Status::Proved(Proof::Verifier(about.title, about.is_tested))))
     }
@@ -226,6 +286,6 @@ mod tests {
     #[test]
     fn every_back_end_is_an_engine() {
         let backends: Vec<_> = super::backend::ALL.iter().map(|backend| backend.about().name).collect();
-        assert_eq!(super::engine_names()[1..], backends);
+        assert_eq!(super::engine_names()[4..], backends);
     }
 }

@@ -60,7 +60,7 @@ impl Builder {
 
     fn variable(mut self, (least, greatest): (i64, i64), initial: &[i64]) -> Builder {
         let name = format!("v{}", self.0.variables.len());
-        self.0.variables.push(Variable { name, agent: None, least, greatest, initial: initial.to_vec() });
+        self.0.variables.push(Variable::shared(name, (least, greatest), initial.to_vec()));
         self
     }
 

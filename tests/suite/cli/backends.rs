@@ -282,9 +282,9 @@ fn a_missing_engine_is_reported() {
     assert!(errors.contains("needs spin: Debian package spin"), "{errors}");
     let all = with(&["check", TWO_PHASE, "-p", "done", "--engine", "all", "--json"]);
     let document = document_of("check", &all, 0);
-    assert_eq!(document["results"][0]["engines"].as_array().unwrap().len(), 1);
+    assert_eq!(document["results"][0]["engines"].as_array().unwrap().len(), 4);
     let errors = with(&["check", TWO_PHASE, "--engine", "spinn", "-q"]).errors_of(2);
-    assert!(errors.contains("explicit, spin, nusmv"), "{errors}");
+    assert!(errors.contains("explicit, bdd, ic3, random, spin"), "{errors}");
 }
 
 /// Runs the program with the real verifiers.
@@ -341,7 +341,7 @@ fn every_installed_verifier_is_called() {
     let all = run_with_all(&["check", &path, "-p", "runs", "--engine", "all", "--json"]);
     let all = document_of("check", &all, 0);
     let backends = all["results"][0]["engines"].as_array().unwrap();
-    for name in ["explicit", "spin", "nusmv", "esbmc", "z3"] {
+    for name in ["explicit", "bdd", "ic3", "spin", "nusmv", "esbmc", "z3"] {
         assert!(backends.iter().any(|one| one["engine"] == name && one["verdict"] == "proved"), "{name}");
     }
 }

@@ -18,7 +18,7 @@ fn search(behavior: &str, options: &Options<'_>) -> Findings {
 fn verdict(behavior: &str) -> Result<(Proof, usize), usize> {
     let finding = &search(behavior, &Options::default()).results[0];
     match checked(finding) {
-        Status::Proved(proof) => Ok((*proof, finding.states)),
+        Status::Proved(proof) => Ok((proof.clone(), finding.states)),
         Status::Violated(violation) => Err(violation.run.labels.len()),
         Status::Unknown(unknown) => panic!("{behavior}: {unknown:?}"),
     }

@@ -418,7 +418,7 @@ fn slow_the_conditions_of_triples_are_limited() {
 }
 
 /// A random system.
-pub(super) fn random(seed: u64) -> (System, String) {
+pub(crate) fn random(seed: u64) -> (System, String) {
     let mut random = Generator::new(seed);
     let (text, language) = match seed % 4 {
         3 => (format!("system {}; a@x;\n", random.choreography(4)), Language::Chor),

@@ -10,7 +10,7 @@ use paramcheck_interface::{
 };
 use paramcheck_text::limits::Budget;
 
-use super::ALL_ENGINES;
+use super::{ALL_ENGINES, strategy};
 use crate::load::no_such_value;
 use crate::select::property;
 
@@ -26,6 +26,8 @@ pub(super) struct Engines<'a> {
     /// group.
     others: Vec<&'static str>,
     options: Options<'a>,
+    /// Whether the default [`strategy`] chooses the engines.
+    has_strategy: bool,
 }
 
 struct Engine<'a> {
@@ -58,7 +60,13 @@ impl<'a> Engines<'a> {
         }
         let mut engines = engines.into_iter();
         let first = engines.next().ok_or_else(|| Bug::new("the model has no engine"))?;
-        Ok(Engines { first, others: engines.map(|engine| engine.name).collect(), options: *options })
+        let has_strategy = requested.is_empty() && strategy::applies(model, options);
+        Ok(Engines {
+            first,
+            others: engines.map(|engine| engine.name).collect(),
+            options: *options,
+            has_strategy,
+        })
     }
 
     /// Runs all engines, and returns one combined result for each property of `group`.
@@ -68,7 +76,12 @@ impl<'a> Engines<'a> {
         group: &[PropertyId],
         budget: &Budget,
     ) -> Result<Vec<Decided>, Failure> {
-        let Engines { first, others, options } = self;
+        let Engines { first, others, options, has_strategy } = self;
+        if *has_strategy {
+            return strategy::decide(model, group, options, |name, options, open| {
+                Engine { name, checker: model.checker(name, options)? }.decide(model, open, budget)
+            });
+        }
         let run = |name| Engine { name, checker: model.checker(name, options)? }.decide(model, group, budget);
         let by_engine: Result<Vec<_>, Failure> = thread::scope(|scope| {
             let spawn =

@@ -47,6 +47,7 @@ pub fn progress(progress: &Progress) -> String {
         Phase::Certifying => ("checking the proof", None),
         Phase::Exploring => ("exploring", Some("state")),
         Phase::Listing => ("listing", Some("instance")),
+        Phase::Solving => ("searching symbolically", Some("operation")),
         Phase::RunningVerifiers => ("running other verifiers", Some("result")),
     };
     match (usize::try_from(count), noun) {

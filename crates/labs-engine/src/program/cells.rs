@@ -81,13 +81,18 @@ impl Cells {
             for (cell, own) in values.iter().enumerate().skip(first).take(size) {
                 let own = if is_array { &joint } else { own };
                 let text = system.cell_name(cell).1;
-                let name = identifier(system, agent, &text);
                 cells.places.push(match own.bounds() {
                     None if !is_array => Place::Fixed(None),
                     Some((low, high)) if low == high && !own.is_undefined && !is_array => {
                         Place::Fixed(Some(low))
                     }
-                    _ => place(own, &system.initial[cell], agent, name, structure),
+                    _ => place(
+                        own,
+                        &system.initial[cell],
+                        agent,
+                        [identifier(system, agent, &text), text.to_string()],
+                        structure,
+                    ),
                 });
             }
             if is_array {
@@ -246,7 +251,7 @@ fn place(
     values: &Values,
     initial: &Initial,
     agent: Option<AgentId>,
-    name: String,
+    [name, field]: [String; 2],
     structure: &mut Structure,
 ) -> Place {
     let (low, high) = number_bounds(values);
@@ -267,6 +272,7 @@ fn place(
     let id = structure.variables.push(Variable {
         name,
         agent,
+        field,
         least,
         greatest: high.max(least + 1),
         initial: first,

@@ -69,6 +69,7 @@ impl Shared {
                     structure.variables.push(Variable {
                         name: identifier(system, Some(holder.agent), &format!("{what} {name}")),
                         agent: u32::try_from(holder.agent.index()).ok(),
+                        field: format!("{what} {name}"),
                         least: 0,
                         greatest,
                         initial: vec![initial],

@@ -128,9 +128,9 @@ impl Engine<'_, LabsModel> {
         let found = verdict::decide(&self.model.system, goals, self.model.rules, &self.options, budget)?;
         // A proof that covers all states also excludes runtime errors.
         let excluded = goals.iter().zip(&found.results).find_map(|(goal, finding)| {
-            let Finding { status: Ok(Status::Proved(proof)), states, by_symmetry, is_alone, elapsed, .. } = *finding else { return None };
+            let Finding { status: Ok(Status::Proved(ref proof)), states, by_symmetry, is_alone, elapsed, .. } = *finding else { return None };
             let is_partial = matches!(goal, Goal::Property(property) if !matches!(property.modality, Modality::Always | Modality::FairlyInfinite));
-            (!is_partial).then(|| Finding { states, by_symmetry, is_alone, elapsed, ..Finding::new(Ok(Status::Proved(proof))) })
+            (!is_partial).then(|| Finding { states, by_symmetry, is_alone, elapsed, ..Finding::new(Ok(Status::Proved(proof.clone()))) })
         });
         Ok((found.results, found.fault.map(Finding::violated).or(excluded)))
     }

@@ -14,6 +14,7 @@ mod select;
 mod semantics;
 
 use std::borrow::Cow;
+use std::sync::OnceLock;
 
 use paramcheck_driver::Walk;
 use paramcheck_interface::{
@@ -48,6 +49,8 @@ pub(super) use select::{Instance, MAX_SIZE, Selected, not_unfolded, sizes};
 struct InstanceModel {
     core: Core,
     selected: Selected,
+    /// The scope of its results. Describing a range of sizes is expensive.
+    scope: OnceLock<Scope>,
 }
 
 /// Implements [`paramcheck_interface::Family::select`].
@@ -70,7 +73,7 @@ pub(super) fn select(
         core.add(Goal::Marking(target));
         selected = Selected::One(Box::new(instance));
     }
-    let mut model = InstanceModel { core, selected };
+    let mut model = InstanceModel { core, selected, scope: OnceLock::new() };
     model.merge_groups();
     Ok(Box::new(model))
 }
@@ -86,7 +89,7 @@ impl InstanceModel {
     }
 
     fn scope(&self) -> Scope {
-        self.selected.scope(&self.core)
+        self.scope.get_or_init(|| self.selected.scope(&self.core)).clone()
     }
 
     /// Defines `name = Phil#1=eat, …`, an error condition that holds in exactly one state.

@@ -57,7 +57,7 @@ impl Builder<'_, '_> {
         let (instance, agent) = (&system.instances[id], system.agent_of(id));
         let initial = initial_values(system, id, Quota::ALL).map_err(|_| NotProgrammed::TooLarge)?;
         let (layout, unit) = (&self.engine.machine.layout, self.engine.machine.units[id]);
-        self.field(&format!("{} at", instance.name), layout.bounds(unit.base), vec![0]);
+        self.field(id, [&format!("{} at", instance.name), "(at)"], layout.bounds(unit.base), vec![0]);
 
         let mut combinations: usize = 1;
         for (local, variable) in agent.locals.enumerate() {
@@ -70,7 +70,7 @@ impl Builder<'_, '_> {
             }
             let own: Vec<i64> = initial.iter().map(|values| values[local.index()]).sorted().dedup().collect();
             combinations = combinations.saturating_mul(own.len());
-            self.field(&name, bounds, own);
+            self.field(id, [&name, &variable.name], bounds, own);
             if let (Some(Expression::Atom(Reference::Variable(variable))), Some(few)) =
                 (self.fields.get(unit.local(local)), few)
             {
@@ -89,12 +89,17 @@ impl Builder<'_, '_> {
         Ok(truth(self.value(&code, &|field| Ok(self.fields[field].clone()))?.value))
     }
 
-    fn field(&mut self, name: &str, bounds: (i64, i64), initial: Vec<i64>) {
-        let field = match bounds.0 == bounds.1 {
+    /// Declares a field of an instance, given its name with and without the instance.
+    fn field(&mut self, id: InstanceId, [name, field]: [&str; 2], bounds: (i64, i64), initial: Vec<i64>) {
+        let first = self.definitions.structure.variables.len();
+        let value = match bounds.0 == bounds.1 {
             true => number(bounds.0),
             false => variable(self.state_variable(name, bounds, initial)),
         };
-        self.fields.push(field);
+        self.fields.push(value);
+        for variable in self.definitions.structure.variables.iter_mut().skip(first) {
+            (variable.agent, variable.field) = (Some(id.index() as u32), field.to_owned());
+        }
     }
 
     /// Returns the condition that two values are equal.

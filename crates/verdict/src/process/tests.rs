@@ -213,8 +213,8 @@ fn temporal_proofs_are_rechecked_if_states_are_few() {
     let text = scheduler(3) + "check some = eventually did a2; check often = ltl G F did a1; check deadlock;";
     for (max_lts_states, temporal) in [(MAX_LTS_STATES, Proof::Rechecked), (10, Proof::StatesRechecked)] {
         let found = decide(None, &text, &Setup { max_lts_states, ..Setup::default() });
-        for (finding, expected) in found.checks.iter().zip([temporal, temporal, Proof::Rechecked]) {
-            assert!(matches!(finding.status, Ok(Status::Proved(proof)) if proof == expected), "{finding:?}");
+        for (finding, expected) in found.checks.iter().zip([&temporal, &temporal, &Proof::Rechecked]) {
+            assert!(matches!(&finding.status, Ok(Status::Proved(proof)) if proof == expected), "{finding:?}");
         }
     }
 }

@@ -118,7 +118,7 @@ fn structure() -> Structure {
     }
     let limits = [("x", -7, 9, vec![-7, 3, 4]), ("y", -2, 5, (-2..=5).collect()), ("z", 0, 1, vec![0])];
     for (name, least, greatest, initial) in limits {
-        structure.variables.push(Variable { name: name.to_owned(), agent: None, least, greatest, initial });
+        structure.variables.push(Variable::shared(name.to_owned(), (least, greatest), initial));
     }
     let defined = binary(Operator::Less, number(0), binary(Operator::Divide, variable(0), variable(1)));
     let guarded = or(

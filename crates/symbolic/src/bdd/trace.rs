@@ -1,0 +1,112 @@
+//! Extracts a run from diagrams.
+//!
+//! Saturation forgets the order of steps, so the states are reached again, and each intermediate set is kept. A
+//! breadth-first search gives a shortest run. If it is too expensive, each relation is applied to all states so far.
+
+use itertools::Itertools;
+use paramcheck_emulation::triple::TripleId;
+use paramcheck_text::limits::Stop;
+
+use super::diagrams::{Direction, LEAF, Node, Relation};
+use super::space::Space;
+use crate::Run;
+
+/// The work that the breadth-first search may take.
+const MAX_SHORTEST: u64 = 200_000;
+
+/// An image that has added states.
+struct Firing {
+    source: Node,
+    relation: Relation,
+    /// All states so far.
+    reached: Node,
+}
+
+impl<'m, 'id: 'm> Space<'m, 'id> {
+    /// Returns a run from `initial` to `goal` that stays `within` some states. There must be one.
+    pub(super) fn trace(&mut self, initial: Node, within: Node, goal: Node) -> Result<Run, Stop> {
+        let shortest = self.fire([initial, within, goal], true)?;
+        let is_shortest = shortest.is_some();
+        let firings =
+            shortest.map_or_else(|| self.fire([initial, within, goal], false), |it| Ok(Some(it)))?;
+        let Some(firings) = firings else { unreachable!("only the breadth-first search gives up") };
+        let last = self.diagrams.and(firings.last().map_or(initial, |it| it.reached), goal)?;
+        let (mut state, mut triples) = (self.pick(last)?, Vec::new());
+        while !self.contains(initial, &state) {
+            let first = firings.partition_point(|firing| !self.contains(firing.reached, &state));
+            let target = self.singleton(&state)?;
+            let sources = self.diagrams.image(target, firings[first].relation, Direction::Backward)?;
+            let sources = self.diagrams.and(sources, firings[first].source)?;
+            let source = self.pick(sources)?;
+            triples.push(self.triple(&source, &state));
+            state = source;
+        }
+        Ok(self.circuit.run(&state, triples.into_iter().rev(), is_shortest))
+    }
+
+    /// Applies the relations until a state of `goal` is reached. Returns `None` if that takes too long by layers.
+    fn fire(
+        &mut self,
+        [initial, within, goal]: [Node; 3],
+        by_layers: bool,
+    ) -> Result<Option<Vec<Firing>>, Stop> {
+        let mut relations = self.groups.iter().flat_map(|(_, group)| group).copied().collect_vec();
+        let (mut firings, mut reached, start) = (Vec::new(), initial, self.diagrams.meter.left);
+        while self.diagrams.and(reached, goal)? == Node::FALSE {
+            let layer = reached;
+            for &relation in &relations {
+                if by_layers && start - self.diagrams.meter.left > MAX_SHORTEST {
+                    return Ok(None);
+                }
+                let source = if by_layers { layer } else { reached };
+                let image = self.diagrams.image(source, relation, Direction::Forward)?;
+                let image = self.diagrams.and(image, within)?;
+                let more = self.diagrams.or(reached, image)?;
+                firings.extend((more != reached).then_some(Firing { source, relation, reached: more }));
+                reached = more;
+            }
+            assert_ne!(reached, layer, "saturation has reached the goal");
+            relations.reverse();
+        }
+        Ok(Some(firings))
+    }
+
+    /// Returns a state of a set that is not empty.
+    fn pick(&mut self, mut set: Node) -> Result<Vec<bool>, Stop> {
+        let mut state = vec![false; self.order.len()];
+        while let level @ ..LEAF = self.diagrams.level(set) {
+            let [low, high] = self.diagrams.split(set, level)?;
+            state[self.order[level as usize / 2]] = low == Node::FALSE;
+            set = if low == Node::FALSE { high } else { low };
+        }
+        assert_eq!(set, Node::TRUE, "the set has a state");
+        Ok(state)
+    }
+
+    fn contains(&self, set: Node, state: &[bool]) -> bool {
+        self.diagrams.evaluate(set, |level| state[self.order[level as usize / 2]])
+    }
+
+    fn singleton(&mut self, state: &[bool]) -> Result<Node, Stop> {
+        self.diagrams.meter.spend(1 + state.len() as u64 / 8)?;
+        self.order.iter().try_rfold(Node::TRUE, |below, bit| {
+            self.diagrams.node(
+                self.levels[*bit],
+                if state[*bit] { [Node::FALSE, below] } else { [below, Node::FALSE] },
+            )
+        })
+    }
+
+    /// Returns a triple that leads from one state to another.
+    fn triple(&self, source: &[bool], target: &[bool]) -> TripleId {
+        let gates = self.circuit.graph.evaluate(source, |bit| target[bit]);
+        let changed = source.iter().zip(target).filter(|(old, new)| old != new).count();
+        let found = self.circuit.steps.enumerate().find(|(_, step)| {
+            step.guard.value(&gates)
+                && step.choice.value(&gates)
+                && step.writes.iter().all(|(bit, value)| value.value(&gates) == target[*bit])
+                && step.writes.iter().filter(|(bit, _)| source[*bit] != target[*bit]).count() == changed
+        });
+        found.map_or_else(|| unreachable!("a relation is a union of triples"), |(id, _)| id)
+    }
+}

@@ -1,0 +1,38 @@
+//! Random runs. They find shallow counterexamples in systems of any size, and prove nothing.
+
+use paramcheck_emulation::evolution::Evolution;
+use paramcheck_emulation::program::Program;
+use paramcheck_emulation::replay::Walk;
+use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::random::Random;
+
+use crate::{Meter, Run};
+
+/// The maximum number of steps of one run.
+const MAX_LENGTH: usize = 2_000;
+
+/// The number of operations of the interpreter that count as one unit of work.
+const OPERATIONS_PER_UNIT: usize = 16;
+
+/// Looks for a run to a state in which the condition of the program's property holds.
+///
+/// # Errors
+/// The budget is exhausted, or `work` is ([`Stop::Work`]).
+pub fn search(program: &Program<'_>, seed: u64, work: u64, budget: &Budget) -> Result<Run, Stop> {
+    let (evolution, random) = (&Evolution::new(program.structure), &mut Random::new(seed));
+    let (mut meter, cost) =
+        (Meter { left: work, budget }, 2 + (Walk::cost(program) / OPERATIONS_PER_UNIT) as u64);
+    loop {
+        meter.spend(cost)?;
+        let mut walk = Walk::new(program, evolution, random).ok_or(Stop::Work)?;
+        while !walk.holds() && walk.steps.len() < MAX_LENGTH {
+            meter.spend(cost)?;
+            if random.choose(&walk.enabled()).and_then(|step| walk.take(*step, random)).is_none() {
+                break;
+            }
+        }
+        if walk.holds() {
+            return Ok(Run { is_shortest: walk.steps.is_empty(), initial: walk.initial, steps: walk.steps });
+        }
+    }
+}

@@ -1,0 +1,162 @@
+//! A circuit as one sequential machine, the input of hardware model checkers.
+//!
+//! All latches begin at 0, and a first step chooses an initial state. In each later step, the inputs select a triple by
+//! its number, which is taken if it is enabled.
+
+use itertools::Itertools;
+use paramcheck_emulation::triple::TripleId;
+use paramcheck_text::index::IndexVec;
+
+use crate::graph::{Gate, Graph, Literal};
+use crate::word::{Word, width};
+use crate::{Circuit, Run};
+
+/// A machine with one output, which is true in the states that satisfy the circuit's condition.
+#[derive(Clone, Debug)]
+pub struct Sequential {
+    pub(crate) graph: Graph,
+    /// The next value of each latch. A latch holds whether its bit differs from its fixed initial value, if that exists.
+    /// The last one is set by the first step.
+    pub(crate) next: Vec<Literal>,
+    pub(crate) bad: Literal,
+    /// The condition that each triple is taken.
+    taken: IndexVec<TripleId, Literal>,
+    is_inverted: Vec<bool>,
+}
+
+impl Graph {
+    /// Copies the cones of `roots` from another graph, with new literals for its state bits. Returns the translation.
+    fn import(
+        &mut self,
+        other: &Graph,
+        roots: Vec<Literal>,
+        state: &[Literal],
+    ) -> impl Fn(Literal) -> Literal + use<> {
+        let mut copies = vec![Literal::FALSE; other.gates.len()];
+        let translate = |copies: &[Literal], it: Literal| copies[it.gate()].negated_if(it.is_negated());
+        for gate in other.cone(roots, |_| false) {
+            copies[gate] = match other.gates[gate] {
+                Gate::State(bit) => state[bit],
+                Gate::And([first, second]) => self.and(translate(&copies, first), translate(&copies, second)),
+                same @ (Gate::False | Gate::Input(_)) => self.add(same),
+            };
+        }
+        move |literal| translate(&copies, literal)
+    }
+}
+
+impl Sequential {
+    /// Builds the machine of a circuit.
+    pub fn new(circuit: &Circuit) -> Sequential {
+        let (mut graph, count) = (Graph::default(), circuit.bits());
+        let is_inverted = circuit.fixed.iter().map(|fixed| *fixed == Some(true)).collect_vec();
+        let now =
+            (0..count).map(|bit| graph.add(Gate::State(bit)).negated_if(is_inverted[bit])).collect_vec();
+        let has_started = graph.add(Gate::State(count));
+        let first = circuit.fixed.iter().enumerate();
+        let first = first
+            .map(|(bit, it)| it.map_or_else(|| graph.add(Gate::Input(bit)), Literal::constant))
+            .collect_vec();
+        let is_initial = graph.import(&circuit.graph, vec![circuit.initial], &first)(circuit.initial);
+        let starts = graph.and(!has_started, is_initial);
+
+        let values = circuit.steps.iter().flat_map(|step| step.writes.iter().map(|(_, value)| *value));
+        let roots = circuit.steps.iter().flat_map(|step| [step.guard, step.choice]).chain(values);
+        let copy = graph.import(&circuit.graph, roots.chain([circuit.condition]).collect(), &now);
+        let bits = (0..width(0, circuit.steps.len() as i128))
+            .map(|at| graph.add(Gate::Input(count + at)))
+            .collect_vec();
+        let selector = Word { least: 0, greatest: (1 << bits.len()) - 1, bits };
+        // For each bit, the conditions under which it is set and cleared.
+        let (mut changes, mut taken) = (vec![[Vec::new(), Vec::new()]; count], IndexVec::new());
+        for (number, step) in (0_i64..).zip(circuit.steps.iter()) {
+            let is_selected = graph.equal(&selector, &Word::constant(number));
+            let is_taken = graph.all([is_selected, has_started, copy(step.guard), copy(step.choice)]);
+            for &(bit, value) in &step.writes {
+                changes[bit][0].push(graph.and(is_taken, copy(value)));
+                changes[bit][1].push(graph.and(is_taken, !copy(value)));
+            }
+            taken.push(is_taken);
+        }
+        let next = changes.into_iter().enumerate().map(|(bit, changes)| {
+            let [is_set, is_cleared] = changes.map(|conditions| graph.any(conditions));
+            let stays = graph.and(now[bit], !is_cleared);
+            let value = graph.or(is_set, stays);
+            let value =
+                if circuit.fixed[bit].is_some() { value } else { graph.choose(starts, first[bit], value) };
+            value.negated_if(is_inverted[bit])
+        });
+        let mut next = next.collect_vec();
+        next.push(graph.or(has_started, is_initial));
+        let bad = graph.and(has_started, copy(circuit.condition));
+        Sequential { graph, next, bad, taken, is_inverted }
+    }
+
+    /// Returns the latches for the bits of a state.
+    pub(crate) fn latches(&self, state: &[bool]) -> Vec<bool> {
+        state
+            .iter()
+            .zip(&self.is_inverted)
+            .map(|(bit, is_inverted)| bit ^ is_inverted)
+            .chain([true])
+            .collect()
+    }
+
+    /// Returns the run for a sequence of inputs, each given by the bits that are set.
+    pub(crate) fn run<'i>(&self, circuit: &Circuit, inputs: impl Iterator<Item = &'i [usize]>) -> Run {
+        let (mut latches, mut initial, mut triples) = (vec![false; self.next.len()], Vec::new(), Vec::new());
+        for set in inputs {
+            let (gates, has_started) =
+                (self.graph.evaluate(&latches, |it| set.contains(&it)), latches[circuit.bits()]);
+            triples.extend(self.taken.enumerate().find(|(_, it)| it.value(&gates)).map(|(id, _)| id));
+            latches = self.next.iter().map(|next| next.value(&gates)).collect();
+            if !has_started {
+                initial = latches
+                    .iter()
+                    .zip(&self.is_inverted)
+                    .map(|(latch, is_inverted)| latch ^ is_inverted)
+                    .collect();
+            }
+        }
+        let is_shortest = triples.is_empty();
+        circuit.run(&initial, triples.into_iter(), is_shortest)
+    }
+
+    /// Writes the machine in the binary AIGER format (Biere, *The AIGER And-Inverter Graph Format*, 2007).
+    pub fn aiger(&self) -> Vec<u8> {
+        let cone = self.graph.cone(self.next.iter().copied().chain([self.bad]), |_| false);
+        let inputs = cone.iter().filter(|gate| matches!(self.graph.gates[**gate], Gate::Input(_))).count();
+        let (mut numbers, mut last_input, mut gates) = (vec![0; self.graph.gates.len()], 0, Vec::new());
+        let code = |numbers: &[usize], literal: Literal| {
+            2 * numbers[literal.gate()] + usize::from(literal.is_negated())
+        };
+        for gate in cone {
+            numbers[gate] = match self.graph.gates[gate] {
+                Gate::False => 0,
+                Gate::Input(_) => {
+                    last_input += 1;
+                    last_input
+                }
+                Gate::State(latch) => inputs + 1 + latch,
+                Gate::And(operands) => {
+                    let ([one, other], own) =
+                        (operands.map(|it| code(&numbers, it)), inputs + self.next.len() + gates.len() + 1);
+                    gates.push([2 * own - one.max(other), one.abs_diff(other)]);
+                    own
+                }
+            };
+        }
+        let (latches, ands) = (self.next.len(), gates.len());
+        let lines = self.next.iter().chain([&self.bad]).map(|it| code(&numbers, *it)).join("\n");
+        let mut bytes =
+            format!("aig {} {inputs} {latches} 1 {ands}\n{lines}\n", inputs + latches + ands).into_bytes();
+        for mut difference in gates.into_iter().flatten() {
+            while difference >= 0x80 {
+                bytes.push(difference as u8 | 0x80);
+                difference >>= 7;
+            }
+            bytes.push(difference as u8);
+        }
+        bytes
+    }
+}

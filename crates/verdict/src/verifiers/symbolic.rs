@@ -1,0 +1,137 @@
+//! The built-in engines for programs. An invariant is accepted only after [`check`] has verified it.
+
+use paramcheck_emulation::program::Program;
+use paramcheck_emulation::query::Demand;
+use paramcheck_interface::{Bug, Failure, Options, Reason, Unknown};
+use paramcheck_symbolic::bdd::{self, Diagram, Goal};
+use paramcheck_symbolic::check::{self, Rejection};
+use paramcheck_symbolic::order::Order;
+use paramcheck_symbolic::{Circuit, Outcome, Run, Sequential, ic3, random};
+use paramcheck_text::limits::{Budget, Phase, Stop};
+
+use crate::{Proof, Status};
+
+/// The work that each order of a diagram gets at first. Each round multiplies it by [`GROWTH`].
+const FIRST_ROUND: u64 = 1 << 17;
+const GROWTH: u64 = 4;
+
+/// The work for each order of a diagram, unless the caller limits it. It also bounds the memory.
+const MAX_DIAGRAM_WORK: u64 = 1 << 25;
+
+/// The work for random runs, unless the caller limits it.
+const MAX_RANDOM_WORK: u64 = 1 << 20;
+
+/// The work for IC3, unless the caller limits it.
+const MAX_IC3_WORK: u64 = 1 << 28;
+
+/// A way to decide a program.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Method {
+    Random,
+    Diagrams,
+    Ic3,
+}
+
+/// A method with its limits.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Symbolic {
+    method: Method,
+    work: Option<u64>,
+    seed: u64,
+}
+
+type Found = Status<Proof, Run, Unknown>;
+
+impl Symbolic {
+    /// Returns the engine with this name, if it is one of these.
+    pub(super) fn named(name: &str, options: &Options<'_>) -> Option<Symbolic> {
+        let method = match name {
+            "random" => Method::Random,
+            "bdd" => Method::Diagrams,
+            "ic3" => Method::Ic3,
+            _ => return None,
+        };
+        Some(Symbolic { method, work: options.max_work, seed: options.seed })
+    }
+
+    /// Returns a checked proof, or a run that has not been replayed.
+    pub(super) fn search(self, program: &Program<'_>, budget: &Budget) -> Result<Found, Failure> {
+        let unknown = |reason, text: &str| Ok(Status::Unknown(Unknown::new(reason, text)));
+        let goal = match program.query.demand {
+            Demand::Never(_) => Goal::Never,
+            Demand::Recoverable { is_always: true, .. } => Goal::AlwaysReachable,
+            Demand::Recoverable { is_always: false, .. } => Goal::ReachableUntilReached,
+            Demand::Eventually(_) => {
+                return unknown(
+                    Reason::Unsupported,
+                    "this engine does not search for cycles; use `explicit`",
+                );
+            }
+        };
+        budget.progress.enter(Phase::Solving);
+        match self.method {
+            Method::Diagrams => self.by_diagrams(program, goal, budget),
+            _ if goal != Goal::Never => {
+                unknown(Reason::Unsupported, "this engine checks only safety properties; use `bdd`")
+            }
+            Method::Ic3 => self.by_ic3(program, budget),
+            Method::Random => {
+                match random::search(program, self.seed, self.work.unwrap_or(MAX_RANDOM_WORK), budget) {
+                    Err(Stop::Work) => unknown(Reason::Bounded, "no random run violates the property"),
+                    found => Ok(Status::Violated(found?)),
+                }
+            }
+        }
+    }
+
+    fn by_diagrams(self, program: &Program<'_>, goal: Goal, budget: &Budget) -> Result<Found, Failure> {
+        let circuit = Circuit::new(program, budget)?;
+        let set = match self.in_some_order(program, &circuit, |order, work| {
+            bdd::decide(&circuit, goal, order, work, budget)
+        })? {
+            Outcome::Holds(set) => set,
+            Outcome::Violated(run) => return Ok(Status::Violated(run)),
+        };
+        check::diagram(program, &circuit, &set, budget).map_err(rejected)?;
+        let Diagram { states, .. } = set;
+        Ok(Status::Proved(Proof::Diagram { states: states.to_string(), is_rechecked: goal == Goal::Never }))
+    }
+
+    /// Returns the first result of `search`, which gets each order in turn, with more work in each round.
+    fn in_some_order<T>(
+        self,
+        program: &Program<'_>,
+        circuit: &Circuit,
+        search: impl Fn(&[usize], u64) -> Result<T, Stop>,
+    ) -> Result<T, Stop> {
+        let candidates = Order::candidates(program.structure);
+        let orders: Vec<_> = candidates.iter().map(|order| order.bits(program.structure, circuit)).collect();
+        // A caller that limits the work has its own rounds.
+        let rounds = std::iter::successors(Some(FIRST_ROUND), |work| Some(work * GROWTH));
+        let rounds: Vec<u64> = match self.work {
+            Some(work) => vec![work / orders.len() as u64],
+            None => rounds.take_while(|work| *work <= MAX_DIAGRAM_WORK).collect(),
+        };
+        let mut results = itertools::iproduct!(rounds, &orders).map(|(work, order)| search(order, work));
+        results.find(|result| !matches!(result, Err(Stop::Work))).unwrap_or(Err(Stop::Work))
+    }
+
+    fn by_ic3(self, program: &Program<'_>, budget: &Budget) -> Result<Found, Failure> {
+        let circuit = Circuit::new(program, budget)?;
+        let machine = Sequential::new(&circuit);
+        match ic3::decide(&circuit, &machine, self.work.unwrap_or(MAX_IC3_WORK), budget)? {
+            Outcome::Violated(run) => Ok(Status::Violated(run)),
+            Outcome::Holds(cubes) => {
+                check::cubes(program, &circuit, &machine, &cubes, budget).map_err(rejected)?;
+                Ok(Status::Proved(Proof::Clauses(cubes.len())))
+            }
+        }
+    }
+}
+
+fn rejected(rejection: Rejection) -> Failure {
+    match rejection {
+        Rejection::Invalid(why) => Bug::new(format!("the invariant was rejected: {why}")).into(),
+        Rejection::Stopped(stop) => stop.into(),
+    }
+}

@@ -1,0 +1,168 @@
+//! The symbolic engines agree with explicit search in every language, and decide systems that are too large for it.
+
+use std::sync::Arc;
+
+use itertools::Itertools;
+use paramcheck_driver::{Plan, check_all, language_of, load, select};
+use paramcheck_interface::{CheckResult, Model, Options, Schedule, Selection, Settings, Status, Verdict};
+use paramcheck_languages::ALL;
+use paramcheck_text::limits::Budget;
+use paramcheck_text::source::SourceFile;
+
+use super::conformance::traces::replay;
+use super::emulation::rcheck::random::Systems;
+use super::support::random::protocol::{self, Fragment};
+use super::support::scale::{self, assert_enough, seeds};
+use super::support::{corpus, random};
+
+const ENGINES: [&str; 3] = ["bdd", "ic3", "random"];
+
+/// Loads a model. Of a parameterized one, it selects the first instance with `size` components.
+fn model(source: &Arc<SourceFile>, settings: &Settings, size: usize) -> Option<Box<dyn Model>> {
+    let (language, budget) = (language_of(ALL, &source.name, None).unwrap(), &Budget::unlimited());
+    let model = load(ALL, language, Arc::clone(source), settings, budget).model?;
+    match model.family() {
+        Some(family) => family.select(&Selection::Numbered { size, number: 1 }, None, budget).ok(),
+        None => Some(model),
+    }
+}
+
+/// The number of proofs and counterexamples of the symbolic engines that explicit search has confirmed.
+#[derive(Debug, Default)]
+struct Confirmed {
+    proofs: usize,
+    counterexamples: usize,
+}
+
+impl Confirmed {
+    /// Runs each engine on the default properties. A rejected invariant or run fails the test.
+    fn compare(&mut self, source: SourceFile, settings: &Settings, size: usize) {
+        let source = &Arc::new(source);
+        let Some(mut model) = model(source, settings, size) else { return };
+        let (ids, context) = (select(&mut *model, &[]).properties, format!("{settings:?}:\n{}", source.text));
+        let options = Options { max_states: Some(5_000), max_work: Some(1 << 17), ..Options::default() };
+        let results = |engine| {
+            let options = Options {
+                max_work: options.max_work.map(|work| if engine == "random" { work / 64 } else { work }),
+                ..options
+            };
+            let plan = Plan { engines: &[engine], ..Plan::default() };
+            let results = check_all(&*model, &ids, &plan, &options, &Budget::unlimited()).ok()?;
+            let unwrap =
+                |it: Result<CheckResult, _>| it.unwrap_or_else(|bug| panic!("{engine}: {bug:?}\n{context}"));
+            Some(results.into_iter().map(unwrap).collect_vec())
+        };
+        let Some(expected) = results("explicit") else { return };
+        for engine in ENGINES {
+            for found in results(engine).into_iter().flatten() {
+                let name = &found.property.name;
+                let known = expected.iter().find(|it| it.property.name == *name).map(CheckResult::verdict);
+                let Some(known) =
+                    known.filter(|known| ![*known, found.verdict()].contains(&Verdict::Unknown))
+                else {
+                    continue;
+                };
+                assert_eq!(found.verdict(), known, "{engine}, {name}, {context}");
+                *if known == Verdict::Proved { &mut self.proofs } else { &mut self.counterexamples } += 1;
+            }
+        }
+    }
+
+    /// Compares the engines on random texts, of which some are checked under round-robin scheduling.
+    fn on_random(name: &str, has_schedules: bool, text: impl Fn(u64) -> String) {
+        let mut confirmed = Confirmed::default();
+        for seed in seeds(25, 1_000) {
+            let schedule = if has_schedules && seed % 3 == 0 { Schedule::RoundRobin } else { Schedule::Any };
+            let settings = Settings { schedule, ..Settings::default() };
+            confirmed.compare(SourceFile::new(name, text(seed)), &settings, 2 + seed as usize % 3);
+        }
+        assert_enough!(confirmed.proofs >= 3 && confirmed.counterexamples >= 3, "{confirmed:?}");
+    }
+}
+
+#[test]
+fn the_engines_agree_on_random_instances() {
+    Confirmed::on_random("random.rws", false, |seed| random::structure::system(seed).0);
+}
+
+#[test]
+fn the_engines_agree_on_random_protocols() {
+    Confirmed::on_random("random.rws", false, |seed| protocol::text(seed, Fragment::Finite));
+}
+
+#[test]
+fn the_engines_agree_on_random_processes() {
+    Confirmed::on_random("random.ccs", true, |seed| {
+        let system = super::processes::triples::random(4 * seed).1;
+        system + "check deadlock; check safe = always !(did tau & can 'b);"
+    });
+}
+
+#[test]
+fn the_engines_agree_on_random_labs_systems() {
+    Confirmed::on_random("random.labs", true, super::labs::random::system);
+}
+
+#[test]
+fn the_engines_agree_on_random_rcheck_systems() {
+    Confirmed::on_random("random.rcp", false, |seed| Systems::new(seed).text(3));
+}
+
+#[test]
+fn the_engines_agree_on_the_examples() {
+    let entries = corpus::folders("examples").into_iter().flat_map(|folder| corpus::entries(&folder));
+    let mut confirmed = Confirmed::default();
+    for entry in scale::every(6, 1, entries.unique_by(|entry| entry.source.name.clone())) {
+        let source = SourceFile::new(&entry.source.name, &entry.source.text);
+        confirmed.compare(source, &entry.case.configuration.settings, 4);
+    }
+    assert_enough!(confirmed.proofs >= 5 && confirmed.counterexamples >= 1, "{confirmed:?}");
+}
+
+/// Returns the result of the default strategy, or of one engine, for `deadlock`.
+fn deadlock(source: &Arc<SourceFile>, size: usize, engines: &[&str]) -> CheckResult {
+    let mut model = model(source, &Settings::default(), size).unwrap();
+    let request = paramcheck::Request { text: "deadlock".to_owned(), kind: None };
+    let (ids, plan) = (select(&mut *model, &[request]).properties, Plan { engines, ..Plan::default() });
+    check_all(&*model, &ids, &plan, &Options::default(), &Budget::unlimited()).unwrap().remove(0).unwrap()
+}
+
+fn method(result: &CheckResult) -> &str {
+    let Status::Proved { proof } = &result.status else { panic!("{result:?}") };
+    &proof.method
+}
+
+/// Milner's scheduler with n cells has 3n·2ⁿ⁻¹ states.
+#[test]
+fn diagrams_take_over_when_explicit_search_does_not_finish() {
+    let scheduler = |count: usize| {
+        let cell = |at| {
+            format!(
+                "{}[a{at}/a, b{at}/b, g{at}/g, g{}/c]",
+                if at == 0 { "START" } else { "CELL" },
+                (at + 1) % count
+            )
+        };
+        let (cells, hidden) =
+            ((0..count).map(cell).join(" | "), (0..count).map(|at| format!("g{at}")).join(", "));
+        let text = format!(
+            "CELL = g.START; START = a.(b.'c.CELL + 'c.b.CELL); system ({cells}) \\ {{{hidden}}}; check deadlock;"
+        );
+        deadlock(&Arc::new(SourceFile::new("scheduler.ccs", text)), 0, &[])
+    };
+    assert_eq!(method(&scheduler(3)), "36 states");
+    assert_eq!(method(&scheduler(24)), "decision diagram of 603,979,776 states");
+    assert_eq!(method(&scheduler(100)), "decision diagram of 1.90e32 states");
+}
+
+#[test]
+fn each_engine_finds_the_deadlock_of_many_philosophers() {
+    let source = &Arc::new(corpus::read("examples/philosophers/alt-philo-sym.rws"));
+    for engine in ENGINES {
+        let result = deadlock(source, 30, &[engine]);
+        let trace = result.trace().expect(engine);
+        replay(source, trace);
+        let may_be_longer = result.remarks.iter().any(|remark| remark.contains("shorter"));
+        assert!(trace.steps.len() == 15 || may_be_longer, "{engine}");
+    }
+}
