@@ -69,7 +69,7 @@ pub struct LivenessCertificate {
     pub configurations: Vec<Configuration>,
 }
 
-/// The field that distinguishes a [`LivenessCertificate`] from a [`Certificate`]. Any JSON object
+/// The field that distinguishes a [`LivenessCertificate`] from one for safety. Any JSON object
 /// deserializes to this type.
 #[derive(Debug, Deserialize)]
 pub struct Heading {
