@@ -7,7 +7,7 @@ use itertools::Itertools;
 use paramcheck_certificate::check::Rejection;
 use paramcheck_certificate::check::live::check;
 use paramcheck_certificate::data::live::LivenessCertificate;
-use paramcheck_explanation::live::explain;
+use paramcheck_explanation::live::{Proved, explain};
 use paramcheck_invariants::direct::live::{LivenessOutcome, Problem, decide};
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_invariants::strategy::InvariantChoice;
@@ -201,7 +201,15 @@ fn arguments_and_fair_cycles_agree() {
         let proofs = lives.iter().map(|live| prove(&system, live, &fairness, EFFORT, &text)).collect_vec();
         let Some(any) = proofs.iter().flatten().next() else { continue };
         for (live, proof) in lives.iter().zip(&proofs) {
-            let argument = explain(&system, (&live.form, &fairness), any, None, &budget).unwrap();
+            let violation = &live.form.violation(&system);
+            let proved = Proved {
+                system: &system,
+                translation: None,
+                violation,
+                fairness: &fairness,
+                certificate: any,
+            };
+            let argument = explain(proved, None, &budget).unwrap();
             if proof.is_some() {
                 *if argument.is_whole { &mut whole } else { &mut broken } += 1;
             } else if let Outcome::Violated(lasso) =

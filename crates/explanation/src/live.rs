@@ -1,24 +1,26 @@
 //! Explanations of liveness proofs, in terms of the model.
 //!
-//! The input is a system, a liveness property and its certificate. `general` states the safety properties that the
+//! The input is a system, the runs that violate a liveness property, and its certificate. `general` states the safety properties that the
 //! proof relies on. `argument` gives a proof by contradiction for one instance: suppose that some component waits
 //! forever; then some steps stop, and so on, until fairness is violated. That argument covers only its instance. This
 //! module prints nothing.
 
 mod argument;
 mod general;
+mod names;
 mod suffix;
 
 use paramcheck_certificate::data::live::LivenessCertificate;
-use paramcheck_model::live::{Fairness, Liveness};
+use paramcheck_model::live::Fairness;
+use paramcheck_model::live::violation::Violation;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::enumerate::{smallest_size, trees_within};
-use paramcheck_nets::instance::term::print_term;
 use paramcheck_nets::instance::unfold::unfold_within;
 use paramcheck_text::limits::{Budget, Stop};
 
 pub use general::lemmas;
+pub use names::Translation;
 use suffix::Instance;
 
 /// The maximum number of components, and of transitions, of the example instance.
@@ -36,8 +38,10 @@ pub struct LivenessExplanation {
     pub ending: Option<String>,
     /// The lemmas: combinations of states that are unreachable.
     pub lemmas: Vec<String>,
-    /// The rewriting tree of the example instance, as a term. It is absent if all instances are too large.
-    pub instance: Option<String>,
+    /// The example instance. It is absent if all instances are too large.
+    pub instance: Option<RewritingTree>,
+    /// Whether a violation has to be refuted in the example instance.
+    pub is_representative: bool,
     /// The argument for the example instance.
     pub argument: Vec<Sentence>,
     /// Whether the argument covers all cases.
@@ -53,24 +57,38 @@ pub struct Sentence {
     pub text: String,
 }
 
-/// Explains the proof of `form` under `fairness`. The example is the instance of `wanted`, or else the
-/// smallest instance in which a component can wait.
+/// A property that has been proved.
+#[derive(Clone, Copy, Debug)]
+pub struct Proved<'a> {
+    /// The system, which may be the product of a protocol.
+    pub system: &'a System,
+    /// The protocol's names, if the system is a product.
+    pub translation: Option<&'a Translation>,
+    /// The runs that would violate the property.
+    pub violation: &'a Violation,
+    /// The fairness that the proof assumes.
+    pub fairness: &'a Fairness,
+    /// The proof.
+    pub certificate: &'a LivenessCertificate,
+}
+
+/// Explains a proof. The example is the instance of `wanted`, or else the smallest instance in which a component can
+/// wait.
 ///
 /// # Errors
 /// The budget is exhausted.
 pub fn explain(
-    system: &System,
-    (form, fairness): (&Liveness, &Fairness),
-    certificate: &LivenessCertificate,
+    proved: Proved<'_>,
     wanted: Option<&RewritingTree>,
     budget: &Budget,
 ) -> Result<LivenessExplanation, Stop> {
-    let everything = Fairness::finest();
-    let fairness = if form.is_possibility() { &everything } else { fairness };
+    let (Proved { system, violation, certificate, .. }, everything) = (proved, Fairness::finest());
+    let proved = if violation.is_exhaustive { Proved { fairness: &everything, ..proved } } else { proved };
     let mut explanation = LivenessExplanation {
-        ending: general::ending(form, certificate),
+        ending: general::ending(violation, certificate),
         lemmas: lemmas(certificate),
         instance: None,
+        is_representative: false,
         argument: Vec::new(),
         is_whole: false,
     };
@@ -82,15 +100,15 @@ pub fn explain(
     for tree in &trees {
         let Some(net) = unfold_within(system, tree, MAX_NET) else { break };
         let Ok(net) = net.expanded(MAX_CHOICES) else { break };
-        let Some(instance) = Instance::new(system, &net, fairness, budget)? else { break };
-        let assumptions = instance.violations(form);
+        let Some(instance) = Instance::new(proved, &net, budget)? else { break };
+        let assumptions = instance.violations(violation);
         if assumptions.is_empty() && explanation.instance.is_some() {
             continue;
         }
-        let is_representative = !assumptions.is_empty();
+        explanation.is_representative = !assumptions.is_empty();
         (explanation.argument, explanation.is_whole) = argument::refute(&instance, assumptions, budget)?;
-        explanation.instance = Some(print_term(system, tree));
-        if is_representative {
+        explanation.instance = Some(tree.clone());
+        if explanation.is_representative {
             break;
         }
     }

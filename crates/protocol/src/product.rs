@@ -125,15 +125,13 @@ impl Product {
         RewritingTree { nodes: nodes.collect() }
     }
 
-    /// Returns the instance of the product that corresponds to an instance of the protocol's architecture. Each
+    /// Returns the instance of the product `system` that corresponds to an instance of the protocol's architecture. Each
     /// component starts in the first of its initial states.
-    pub fn lift(&self, tree: &RewritingTree) -> RewritingTree {
-        let rule = self.system.predicates[self.system.root].rules[0];
+    pub fn lift(system: &System, tree: &RewritingTree) -> RewritingTree {
+        let rule = system.predicates[system.root].rules[0];
         let root =
-            first_start(&self.system, &TreeNode { rule, initial: Vec::new(), children: vec![1] }, |child| {
-                child
-            });
-        let nodes = tree.nodes.iter().map(|node| first_start(&self.system, node, |child| child + 1));
+            first_start(system, &TreeNode { rule, initial: Vec::new(), children: vec![1] }, |child| child);
+        let nodes = tree.nodes.iter().map(|node| first_start(system, node, |child| child + 1));
         RewritingTree { nodes: [root].into_iter().chain(nodes).collect() }
     }
 }

@@ -66,7 +66,7 @@ struct Tally {
 
 /// Explores the instance of the product that corresponds to `architecture`, unless it is too large.
 fn explore(product: &Product, architecture: &Net, limit: usize) -> Option<Tally> {
-    let (system, tree) = (&product.system, product.lift(architecture.tree()));
+    let (system, tree) = (&product.system, Product::lift(&product.system, architecture.tree()));
     let net = unfold_within(system, &tree, 20 * limit)?;
     let atoms = tree.nodes.iter().map(|node| &system.rules[node.rule]).flat_map(Rule::instance_atoms);
     let initial = atoms.map(|atom| atom.initial.iter().copied()).multi_cartesian_product();

@@ -31,14 +31,16 @@ fn parse(line: &str) -> (String, Output) {
     (key.to_owned(), Output { code, signal, stdout, stderr })
 }
 
-/// Appends a record to the file that `PARAMCHECK_RECORD` names, if it is set.
-pub(super) fn append(tool: &str, key: &str, output: &Output) {
-    let Some(path) = env::var_os("PARAMCHECK_RECORD") else { return };
+/// Appends a record to the file that `PARAMCHECK_RECORD` names, if it is set, and returns the output as recorded.
+/// A test thus fails while it is being recorded, and not only afterwards, if it reads something that is dropped.
+pub(super) fn append(tool: &str, key: &str, output: Output) -> Output {
+    let Some(path) = env::var_os("PARAMCHECK_RECORD") else { return output };
     let [stdout, stderr] = [&output.stdout, &output.stderr].map(|text| abridge(tool, text));
     let line = format!("{key}\t{}\n", serde_json::json!([output.code, output.signal, stdout, stderr]));
     // A single write, because tests run in parallel.
     let mut file = fs::OpenOptions::new().create(true).append(true).open(path).unwrap();
     file.write_all(line.as_bytes()).unwrap();
+    Output { stdout, stderr, ..output }
 }
 
 /// The parts of a tool's output that the back ends and the tests read. Abridging twice changes nothing.
@@ -100,9 +102,9 @@ fn esbmc_line(line: &str) -> Option<&str> {
     line.split(" (").next().filter(|line| starts_with_any(line, &["VERIFICATION ", "choice = ", "saves = "]))
 }
 
-/// Keeps the verdict and, of a refutation, the reachable states.
+/// Keeps the verdicts and, of a refutation, the reachable states.
 fn z3_lines(text: &str) -> Vec<String> {
-    let Some(refutation) = text.strip_prefix("unsat\n") else {
+    let Some(refutation) = text.strip_prefix("unsat\n").filter(|rest| rest.starts_with('(')) else {
         return text.lines().map(str::to_owned).collect();
     };
     let is_value = |word: &str| {

@@ -145,7 +145,7 @@ impl Session<'_> {
             }
             self.execute(tool, &arguments)
         };
-        records::append(tool, &key, &output);
+        let output = records::append(tool, &key, output);
         (output.signal != Some(SIGKILL)).then_some(output)
     }
 

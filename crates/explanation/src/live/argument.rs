@@ -80,6 +80,7 @@ impl<'a> Case<'a> {
         actions
             .indices()
             .filter(|id| actions[*id].strength >= least && !firing.contains(&actions[*id]))
+            .filter(|id| self.instance.is_certain(*id))
             .collect()
     }
 
@@ -87,6 +88,7 @@ impl<'a> Case<'a> {
     fn markings(&self) -> Vec<&'a Marking> {
         let fits = |marking: &&Marking| {
             marking.iter().zip(&self.suffix.states).all(|(state, all)| all.contains(state))
+                && !self.instance.is_forbidden(marking)
         };
         self.instance.reachable.iter().filter(fits).collect()
     }

@@ -3,17 +3,14 @@
 use itertools::Itertools;
 use paramcheck_certificate::data::LemmaProof;
 use paramcheck_certificate::data::live::{Exclusion, LivenessCertificate};
-use paramcheck_model::live::Liveness;
+use paramcheck_model::live::violation::Violation;
 
 use crate::sentence::{either, in_rule};
 
 /// Returns the reason why no finite run violates the property. There is none for `terminates`.
-pub(super) fn ending(form: &Liveness, certificate: &LivenessCertificate) -> Option<String> {
-    let is_about_each = matches!(
-        form,
-        Liveness::Response { .. } | Liveness::ResponseBySome { .. } | Liveness::PossibleEach(_)
-    );
-    let condition = if is_about_each { "while a component waits" } else { "in violation of the property" };
+pub(super) fn ending(violation: &Violation, certificate: &LivenessCertificate) -> Option<String> {
+    let condition =
+        if violation.waiting.is_some() { "while a component waits" } else { "in violation of the property" };
     let kinds = match certificate.ending.as_ref()? {
         LemmaProof::Clauses(_) => "clause".to_owned(),
         LemmaProof::Sets(proof) => {

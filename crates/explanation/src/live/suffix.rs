@@ -5,16 +5,16 @@ use std::collections::BTreeSet;
 use itertools::Itertools;
 
 use paramcheck_model::component::StateId;
-use paramcheck_model::live::{Fairness, Liveness, Places};
-use paramcheck_model::system::System;
+use paramcheck_model::live::Places;
+use paramcheck_model::live::violation::{Exclusion, Violation};
 use paramcheck_nets::instance::action::FairAction;
-use paramcheck_nets::instance::net::{ComponentId, Marking, Net, NetTransitionId};
+use paramcheck_nets::instance::net::{ComponentId, Marking, Move, Net, NetTransitionId};
 use paramcheck_nets::system::search;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
 
+use super::Proved;
 use crate::fixpoint::reachable;
-use crate::sentence;
 
 /// The maximum number of reachable markings of the example instance.
 const MAX_MARKINGS: usize = 20_000;
@@ -22,7 +22,7 @@ const MAX_MARKINGS: usize = 20_000;
 pub(super) type States = BTreeSet<StateId>;
 
 pub(super) struct Instance<'a> {
-    pub(super) system: &'a System,
+    pub(super) proved: Proved<'a>,
     pub(super) net: &'a Net,
     pub(super) actions: IndexVec<NetTransitionId, FairAction>,
     pub(super) reachable: Vec<Marking>,
@@ -65,26 +65,43 @@ impl Suffix {
 
 impl<'a> Instance<'a> {
     /// Explores the instance. Returns `None` if it has too many reachable markings.
-    pub(super) fn new(
-        system: &'a System,
-        net: &'a Net,
-        fairness: &Fairness,
-        budget: &Budget,
-    ) -> Result<Option<Self>, Stop> {
+    pub(super) fn new(proved: Proved<'a>, net: &'a Net, budget: &Budget) -> Result<Option<Self>, Stop> {
         let mut reachable = Vec::new();
         let has_all = search::reachable(net, MAX_MARKINGS, budget, |marking| reachable.push(marking.clone()));
         budget.check()?;
-        let actions =
-            net.transitions().iter().map(|transition| FairAction::of(system, net, fairness, transition));
-        Ok(has_all.then(|| Instance { system, net, actions: actions.collect(), reachable }))
+        let actions = net
+            .transitions()
+            .iter()
+            .map(|transition| FairAction::of(proved.system, net, proved.fairness, transition));
+        Ok(has_all.then(|| Instance { proved, net, actions: actions.collect(), reachable }))
+    }
+
+    /// Whether a step makes its action count as enabled, which a product may not know.
+    pub(super) fn is_certain(&self, id: NetTransitionId) -> bool {
+        let key = |own: &Move| (self.net.components()[own.component].component_type, own.transition);
+        self.net.transitions()[id].moves.iter().all(|own| !self.proved.fairness.uncertain.contains(&key(own)))
+    }
+
+    /// Whether a violating run is known to avoid a marking.
+    pub(super) fn is_forbidden(&self, marking: &Marking) -> bool {
+        let ids = || self.net.components().indices();
+        let is_in = |id: ComponentId, places: &Places| {
+            places.contains(&(self.net.components()[id].component_type, marking[id]))
+        };
+        self.proved.violation.forbidden.iter().any(|exclusion| match exclusion {
+            Exclusion::Pair { first, second, is_ordered: false } => {
+                ids().any(|own| is_in(own, first) && ids().any(|other| other != own && is_in(other, second)))
+            }
+            Exclusion::Alone { own: Some(places), others } => {
+                ids().any(|own| is_in(own, places) && ids().all(|other| other == own || is_in(other, others)))
+            }
+            _ => false,
+        })
     }
 
     /// The cases in which an infinite run could violate the property, each with a description.
-    pub(super) fn violations(&self, form: &Liveness) -> Vec<(String, Suffix)> {
+    pub(super) fn violations(&self, violation: &Violation) -> Vec<(String, Suffix)> {
         let (net, ids) = (self.net, || self.net.components().indices());
-        let states = ids().map(|id| self.reachable.iter().map(|marking| marking[id]).collect()).collect();
-        let mut suffix =
-            Suffix { states, left: net.transitions().indices().collect(), recurring: Vec::new() };
         let own = |id: ComponentId, places: &Places| -> States {
             places
                 .iter()
@@ -92,79 +109,36 @@ impl<'a> Instance<'a> {
                 .map(|place| place.1)
                 .collect()
         };
-        if let Liveness::ResponseBySome { to, .. } = form {
-            ids().for_each(|id| suffix.states[id] = &suffix.states[id] - &own(id, to));
-        }
-        let each = |from: Option<&Places>, to: &Places| {
-            let waiting = ids().filter(|&id| !own(id, from.unwrap_or(to)).is_empty()).filter_map(|id| {
-                let unserved = suffix.keeping(id, &suffix.states[id] - &own(id, to));
-                let states =
-                    unserved.reach(net, id, from.map_or(suffix.states[id].clone(), |from| own(id, from)));
-                let words = format!("{} waits forever in {}", self.name(id), self.either(id, &states));
+        let visited = |id| self.reachable.iter().map(|marking| marking[id]).collect::<States>();
+        let states = ids().map(|id| &visited(id) - &own(id, &violation.avoided)).collect();
+        let mut suffix =
+            Suffix { states, left: net.transitions().indices().collect(), recurring: Vec::new() };
+        if let Some(waiting) = &violation.waiting {
+            let cases = ids().filter_map(|id| {
+                let unserved = suffix.keeping(id, &suffix.states[id] - &own(id, &violation.serving));
+                let states = unserved.reach(net, id, own(id, waiting));
+                let words = match self.is_shared(id) {
+                    true => "the right side of `~>` never holds again".to_owned(),
+                    false => format!("{} waits forever in {}", self.name(id), self.either(id, &states)),
+                };
                 (!states.is_empty()).then(|| (words, suffix.keeping(id, states)))
             });
-            waiting.collect()
-        };
-        let goal = match form {
-            Liveness::Terminates => return vec![("a run is infinite".to_owned(), suffix)],
-            Liveness::Response { from, to } | Liveness::ResponseBySome { from, to } => {
-                return each(Some(from), to);
-            }
-            Liveness::PossibleEach(to) => return each(None, to),
-            Liveness::Recurs(goal) | Liveness::Eventually(goal) | Liveness::PossibleSome(goal) => goal,
-        };
-        for id in ids() {
-            suffix.states[id] = &suffix.states[id] - &own(id, goal);
-            if matches!(form, Liveness::Eventually(_)) {
-                suffix.states[id] = suffix.reach(net, id, [net.components()[id].initial]);
-            }
+            return cases.collect();
         }
-        let when = if matches!(form, Liveness::Eventually(_)) {
-            "no component is ever"
-        } else {
-            "from some point on, no component is"
-        };
-        let goal =
-            goal.iter().map(|&(component, state)| self.system.state_name(component, state)).join(" or ");
-        Vec::from_iter(
-            suffix
-                .states
-                .iter()
-                .all(|states| !states.is_empty())
-                .then(|| (format!("{when} in {goal}"), suffix)),
-        )
-    }
-
-    pub(super) fn name(&self, id: ComponentId) -> &str {
-        &self.net.components()[id].name
-    }
-
-    /// Lists states of a component, as in `` `a` or `b` ``.
-    pub(super) fn either<'s>(
-        &self,
-        id: ComponentId,
-        states: impl IntoIterator<Item = &'s StateId>,
-    ) -> String {
-        let all = &self.system.types[self.net.components()[id].component_type].states;
-        sentence::either(states.into_iter().map(|&state| &all[state].name))
-    }
-
-    /// The name of a transition, followed by its moves if the name alone is ambiguous.
-    pub(super) fn step(&self, id: NetTransitionId) -> String {
-        let (all, name) = (self.net.transitions(), self.net.transition_name(self.system, id));
-        let own = &all[id];
-        if own.interaction.is_none()
-            || all
-                .iter()
-                .filter(|transition| (transition.node, transition.interaction) == (own.node, own.interaction))
-                .count()
-                == 1
-        {
-            return name;
+        for id in ids().filter(|_| violation.is_from_start) {
+            suffix.states[id] = suffix.reach(net, id, [net.components()[id].initial]);
         }
-        let mut moves = own.moves.iter().map(|step| {
-            [step.from, step.to].iter().dedup().map(|state| self.either(step.component, [state])).join(" -> ")
-        });
-        format!("{name} [{}]", moves.join(", ").replace('`', ""))
+        // The states of a product that copy one state of the protocol begin with its name.
+        let names = violation
+            .avoided
+            .iter()
+            .map(|&(component, state)| self.proved.system.state_name(component, state));
+        let goal = names.filter_map(|name| name.split(',').next().map(str::to_owned)).unique().join(" or ");
+        let words = match violation {
+            Violation { is_infinite: true, .. } => "a run is infinite".to_owned(),
+            Violation { is_from_start: true, .. } => format!("no component is ever in {goal}"),
+            _ => format!("from some point on, no component is in {goal}"),
+        };
+        Vec::from_iter(suffix.states.iter().all(|states| !states.is_empty()).then_some((words, suffix)))
     }
 }

@@ -148,23 +148,27 @@ impl Explainer<'_> {
         };
         // An instance that violates the property under less fairness shows why fairness is needed.
         let telling = verdict.fairness_levels.iter().rev().find_map(|(_, tree)| tree.as_ref());
-        let (claim, tree) = (
-            (&verdict.live.form, &proved.fairness),
-            chosen.as_ref().map(|instance| &instance.tree).or(telling),
+        let proved = live::Proved {
+            system,
+            translation: None,
+            violation: &verdict.live.form.violation(system),
+            fairness: &proved.fairness,
+            certificate: &proved.certificate,
+        };
+        let explained =
+            live::explain(proved, chosen.as_ref().map(|instance| &instance.tree).or(telling), budget)?;
+        let remarks = liveness_argument(
+            &explained,
+            explained.instance.as_ref().map(|tree| sizes::of_tree(system, tree)),
+            0,
         );
-        let explained = live::explain(system, claim, &proved.certificate, tree, budget)?;
         let instance = match (chosen, &explained.instance) {
             (Some(instance), _) => instance,
-            (None, Some(term)) => Instance::select(system, &Selection::Tree(term.clone()), budget)?,
-            (None, None) => {
-                return Ok(Explanation {
-                    remarks: liveness_argument(&explained, None),
-                    ..Explanation::default()
-                });
+            (None, Some(tree)) => {
+                Instance::select(system, &Selection::Tree(print_term(system, tree)), budget)?
             }
+            (None, None) => return Ok(Explanation { remarks, ..Explanation::default() }),
         };
-        let size = explained.instance.is_some().then(|| sizes::of_tree(system, &instance.tree));
-        let remarks = liveness_argument(&explained, size);
         let pictures = Vec::from_iter(self.initial_picture(&instance));
         Ok(Explanation { pictures, ..self.within(&instance.tree, remarks) })
     }
@@ -226,13 +230,17 @@ fn with_list(head: &str, items: impl IntoIterator<Item = impl AsRef<str>>) -> St
 }
 
 /// The number of lines that a sentence takes in a report of the default width.
-fn height(sentence: &str) -> usize {
+pub(super) fn height(sentence: &str) -> usize {
     sentence.chars().count().div_ceil(96)
 }
 
 /// The paragraphs of a liveness proof. `size` is the size of the example instance, unless it was too large to
-/// examine.
-fn liveness_argument(explained: &LivenessExplanation, size: Option<String>) -> Vec<String> {
+/// examine. `reserved` lines are left for other remarks.
+pub(super) fn liveness_argument(
+    explained: &LivenessExplanation,
+    size: Option<String>,
+    reserved: usize,
+) -> Vec<String> {
     let LivenessExplanation { ending, lemmas, argument, is_whole, .. } = explained;
     let mut remarks = Vec::from_iter(ending.as_ref().map(|ending| format!("finite runs: {ending}")));
     let short = lemmas.iter().filter(|lemma| height(lemma) == 1).take(MAX_LEMMAS).cloned().collect_vec();
@@ -243,7 +251,10 @@ fn liveness_argument(explained: &LivenessExplanation, size: Option<String>) -> V
         remarks.push("note: the instance is too large to show the argument; select a smaller one".to_owned());
         return remarks;
     };
-    let room = MAX_LINES - remarks.iter().flat_map(|remark| remark.lines()).map(height).sum::<usize>() - 2;
+    let room = MAX_LINES
+        - reserved
+        - remarks.iter().flat_map(|remark| remark.lines()).map(height).sum::<usize>()
+        - 2;
     // The first assumption is typical of the others.
     let first = 1 + argument.iter().skip(1).take_while(|sentence| sentence.depth > 0).count();
     let line = |sentence: &live::Sentence| "- ".repeat(sentence.depth.saturating_sub(1)) + &sentence.text;

@@ -11,6 +11,7 @@ use paramcheck_invariants::direct::live::Limit;
 use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_model::live::{NamedLiveness, Strength, print};
 use paramcheck_model::system::System;
+use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_verdict::Status;
 use paramcheck_verdict::live::{LivenessVerdict, MoreFairness, level, strongest};
@@ -82,7 +83,9 @@ pub(super) fn to_result(
         }
     };
     let is_verbose = matches!(verdict.status, Status::Violated(_));
-    result.details.extend(weaker_levels(system, verdict).map(|detail| Detail { is_verbose, ..detail }));
+    result.details.extend(
+        weaker_levels(system, &verdict.fairness_levels).map(|detail| Detail { is_verbose, ..detail }),
+    );
     // The scope states only the strongest fairness, which the model may assume for just some actions.
     if !live.form.is_possibility() && granted != granted.throughout(strongest(&granted)) {
         let is_verbose = matches!(verdict.status, Status::Proved(_));
@@ -136,9 +139,8 @@ fn under(strength: Strength) -> String {
 }
 
 /// The fairness levels at which a counterexample was found.
-fn weaker_levels(system: &System, verdict: &LivenessVerdict) -> Option<Detail> {
-    let violated =
-        || verdict.fairness_levels.iter().filter_map(|(strength, tree)| Some((*strength, tree.as_ref()?)));
+pub(super) fn weaker_levels(system: &System, levels: &[(Strength, Option<RewritingTree>)]) -> Option<Detail> {
+    let violated = || levels.iter().filter_map(|(strength, tree)| Some((*strength, tree.as_ref()?)));
     let text =
         violated().map(|(strength, tree)| format!("{} ({})", under(strength), sizes::of_tree(system, tree)));
     let text = itertools::join(text, " and ");

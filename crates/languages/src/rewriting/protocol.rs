@@ -370,10 +370,15 @@ impl Family for ProtocolModel {
     fn explain(
         &self,
         result: &CheckResult,
-        _: &Selection,
+        shown: &Selection,
         with_pictures: bool,
-        _: &Budget,
+        budget: &Budget,
     ) -> Result<Explanation, Failure> {
+        if let Some(evidence @ Evidence { liveness: Some(proved), .. }) = Evidence::of(result)
+            && let Some(certificate::Certificate::Liveness(certificate)) = &evidence.certificate
+        {
+            return liveness::explain(self, proved, (certificate, &evidence.explanation), shown, budget);
+        }
         let remarks = Evidence::of(result)
             .map_or_else(|| check::explain(result), |evidence| evidence.explanation.clone());
         let drawn =

@@ -1,10 +1,12 @@
 //! The action that a step of an instance belongs to. Fairness assumptions apply to actions.
 
+use std::collections::BTreeMap;
+
 use paramcheck_model::component::TransitionId;
 use paramcheck_model::live::fairness::Subject;
 use paramcheck_model::live::{Fairness, Strength};
 use paramcheck_model::quantified_interaction::Quantifier;
-use paramcheck_model::rule::InteractionId;
+use paramcheck_model::rule::{InteractionId, VariableId};
 use paramcheck_model::system::System;
 
 use super::net::{ComponentId, Move, Net, NetTransition};
@@ -26,6 +28,8 @@ enum Steps {
     Interaction { node: usize, interaction: InteractionId, divided: Vec<Option<(ComponentId, TransitionId)>> },
     /// Those in which a component takes part by a member of a union, at one node or internally.
     Union { node: Option<usize>, union: usize, component: ComponentId },
+    /// In a product, the cases of a protocol's action at one node, for one choice of its parameters.
+    Cases { node: usize, action: usize, variables: Vec<VariableId>, picked: BTreeMap<usize, ComponentId> },
 }
 
 impl FairAction {
@@ -41,6 +45,17 @@ impl FairAction {
             return FairAction { strength: fairness.of([subject]), steps };
         };
         let interaction = &system.rules[step.rule].interactions[id];
+        if let Some(case) = fairness.cases.get(&(step.rule, id)) {
+            let picked = case.parameters.iter().zip(&step.moves[interaction.participants.len()..]);
+            let picked = picked.filter_map(|(parameter, own)| Some(((*parameter)?, own.component))).collect();
+            let steps = Steps::Cases {
+                node: step.node,
+                action: case.action,
+                variables: case.variables.clone(),
+                picked,
+            };
+            return FairAction { strength: fairness.of([Subject::Action(case.action)]), steps };
+        }
         let named = |variable| {
             &step.moves[interaction.participants.iter().take_while(|own| own.1 != variable).count()]
         };

@@ -187,7 +187,7 @@ impl<'a> Layout<'a> {
     /// Returns a name such as `idle,flag=1`, which no other state of `ty` has.
     pub(super) fn state_name(&self, ty: TypeId, valuation: &Valuation) -> String {
         let show = |ty: &Type, value: i64| match ty.domain {
-            Domain::Bool | Domain::Component(_) => (value != 0).to_string(),
+            Domain::Bool => (value != 0).to_string(),
             Domain::Enumeration(_) => self.protocol.symbol(value).to_owned(),
             Domain::Sort(_) if value == NONE => "none".to_owned(),
             _ => value.to_string(),
@@ -197,6 +197,15 @@ impl<'a> Layout<'a> {
             let variable = &self.protocol.variables[*id];
             let types = variable.indices.iter().filter(|ty| ty.component().is_none());
             let indices = types.zip(indices).map(|(ty, index)| format!("[{}]", show(ty, *index))).join("");
+            if variable.ty.component().is_some() {
+                let (is_equal, other) =
+                    if ty == self.shared { (value == 0, "none") } else { (value != 0, "self") };
+                return Some(format!(
+                    "{}{indices}{}{other}",
+                    variable.name,
+                    if is_equal { "=" } else { "!=" }
+                ));
+            }
             let value = show(&variable.ty, value);
             Some(if self.protocol.is_state(*id) {
                 value

@@ -148,6 +148,15 @@ impl LiveProduct {
         Ok(LiveProduct { system, violation, is_partial, omitted: omitted.to_vec(), origins, drops_each })
     }
 
+    /// Returns the name of each action that the cases refer to.
+    pub fn action_names(&self, protocol: &Protocol) -> Vec<String> {
+        let name = |origin: &Origin| match &origin.actions[..] {
+            [] => "init".to_owned(),
+            actions => actions.iter().map(|&id| &protocol.actions[id].name).join("|"),
+        };
+        self.origins.iter().map(name).collect()
+    }
+
     /// Returns fairness assumptions for the product that follow from the assumptions `granted` for `protocol`.
     pub fn fairness(&self, protocol: &Protocol, granted: &Fairness) -> Fairness {
         // Strong fairness to each part of an interaction implies strong fairness to the whole, but weak fairness does not.

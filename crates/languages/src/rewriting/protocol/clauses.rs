@@ -117,7 +117,7 @@ pub(super) fn prove(
                         .into_iter()
                         .chain(printer.proof(proof, &mut numbers))
                         .collect(),
-                    induction: None,
+                    ..Evidence::default()
                 };
                 let result = sweep.result(task, by_clauses(proof.clauses.len()).into());
                 Attempt::Proved(Box::new(CheckResult {

@@ -105,9 +105,7 @@ impl Prover {
             Goal::Temporal(temporal) => {
                 let invariants =
                     InvariantChoice { clauses: self.uses_clauses, ..self.tuning.invariants.clone() };
-                return temporal
-                    .goal()
-                    .map_or(Ok(()), |goal| super::liveness::prove(sweep, task, goal, &invariants, budget));
+                return super::liveness::prove(sweep, task, temporal, &invariants, budget);
             }
         };
         // After the clause engine, its reason is the one that helps.
@@ -210,7 +208,7 @@ fn proof(sweep: &Sweep<'_>, task: &Task<'_>, system: &System, proved: Proved) ->
     let evidence = Arc::new(Evidence {
         certificate: certificate.map(certificate::Certificate::Product),
         explanation,
-        induction: None,
+        ..Evidence::default()
     });
     CheckResult { details, evidence: Some(evidence), ..sweep.result(task, proof.into()) }
 }
@@ -250,7 +248,8 @@ pub(super) fn emit(
     }
     let mut product = Product::new(&model.protocol, &[], Variables::All, budget).map_err(failure)?;
     defer_initial_choices(&mut product.system);
-    let tree = product.lift(&model.selection(budget)?.one(&model.core.system, budget)?.tree);
+    let tree =
+        Product::lift(&product.system, &model.selection(budget)?.one(&model.core.system, budget)?.tree);
     let unfolded = Instance::unfold(&product.system, tree, budget).map_err(instance::not_unfolded)?;
     instance::emit(&core(product.system), &unfolded, format, about, budget)
 }
