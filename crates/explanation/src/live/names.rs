@@ -10,7 +10,7 @@ use crate::sentence;
 /// The maximum number of states of a product that a sentence lists.
 const MAX_LISTED: usize = 2;
 
-/// What the parts of a product stand for in its protocol.
+/// The meaning of the parts of a product in its protocol.
 #[derive(Clone, Debug)]
 pub struct Translation {
     /// The type of the hidden component, which holds the shared variables.

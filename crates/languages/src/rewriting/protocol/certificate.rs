@@ -30,7 +30,7 @@ pub(super) struct Evidence {
     /// The certificate; `None` for a proof by MONA.
     pub(super) certificate: Option<Certificate>,
     pub(super) explanation: Vec<String>,
-    /// What the explanation of a liveness proof is computed from.
+    /// The input for the explanation of a liveness proof.
     pub(super) liveness: Option<super::liveness::Proved>,
     /// The picture of a counterexample to induction, in SVG.
     pub(super) induction: Option<String>,
