@@ -217,7 +217,7 @@ impl Model for Counters {
         Ok(())
     }
 
-    fn emit(&self, format: &str, _: &About<'_>, _: &Budget) -> Result<String, Failure> {
+    fn emit(&self, format: &str, _: &About<'_>, _: &Budget) -> Result<Vec<u8>, Failure> {
         Err(INFO.no_such_output(format))
     }
 

@@ -59,13 +59,13 @@ impl Console {
 
     /// Prints `text` to standard output with control characters escaped, and flushes.
     pub(super) fn print(&self, text: &str) -> io::Result<()> {
-        print_unchanged(&printable::filter(text, self.output_color))
+        print_unchanged(printable::filter(text, self.output_color).as_bytes())
     }
 
     /// Prints the contents of a file: unchanged to a pipe or a file, and like [`Console::print`] to a terminal.
     pub(super) fn print_source(&self, text: &str) -> io::Result<()> {
         match io::stdout().is_terminal() {
-            true => print_unchanged(&printable::filter(&line::with_ending(text, "\n"), Color::Off)),
+            true => print_unchanged(printable::filter(&line::with_ending(text, "\n"), Color::Off).as_bytes()),
             false => print_unchanged(text),
         }
     }
@@ -110,9 +110,9 @@ impl Console {
     }
 }
 
-fn print_unchanged(text: &str) -> io::Result<()> {
+pub(super) fn print_unchanged(contents: impl AsRef<[u8]>) -> io::Result<()> {
     let mut output = io::stdout().lock();
     let _no_progress_meanwhile = progress::erase();
-    output.write_all(text.as_bytes())?;
+    output.write_all(contents.as_ref())?;
     output.flush()
 }

@@ -116,7 +116,7 @@ impl Run for Arguments {
             options,
             ..About::default()
         };
-        outputs::deliver(session, output.as_deref(), &subject.model.emit(name, &about, &budget)?)
+        outputs::deliver_bytes(session, output.as_deref(), &subject.model.emit(name, &about, &budget)?)
     }
 }
 

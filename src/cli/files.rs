@@ -204,11 +204,16 @@ pub(super) fn reason(error: &io::Error) -> String {
 ///
 /// # Errors
 /// See [`paramcheck_files::write`].
-pub(super) fn write(path: &Path, mode: Mode, contents: &str) -> io::Result<()> {
-    paramcheck_files::write(path, mode, |file| file.write_all(contents.as_bytes()))
+pub(super) fn write(path: &Path, mode: Mode, contents: &(impl AsRef<[u8]> + ?Sized)) -> io::Result<()> {
+    paramcheck_files::write(path, mode, |file| file.write_all(contents.as_ref()))
 }
 
 /// Like [`write`], with the diagnostic of [`unwritable`].
-pub(super) fn save(path: &Path, mode: Mode, what: &str, contents: &str) -> Result<(), Diagnostic> {
+pub(super) fn save(
+    path: &Path,
+    mode: Mode,
+    what: &str,
+    contents: &(impl AsRef<[u8]> + ?Sized),
+) -> Result<(), Diagnostic> {
     write(path, mode, contents).map_err(|error| unwritable(what, path, &error))
 }

@@ -4,13 +4,14 @@
 //! repeats the first check on every write, so even a command that omits the validation cannot overwrite a
 //! file that it has read.
 
+use std::io::{self, IsTerminal};
 use std::path::Path;
 
 use paramcheck_files::Mode;
 
 use super::error::Error;
 use super::session::Session;
-use super::{Languages, files};
+use super::{Languages, console, files};
 
 /// Well-known extensions, in addition to those of the languages and their output formats.
 const KNOWN: [&str; 39] = [
@@ -18,6 +19,9 @@ const KNOWN: [&str; 39] = [
     "jpeg", "jpg", "js", "json", "markdown", "md", "odt", "pdf", "png", "pptx", "ps", "py", "svg", "svgz",
     "tex", "tif", "tiff", "tla", "toml", "webp", "xml", "yaml", "yml", "zip",
 ];
+
+/// The start of a binary AIGER file, which may be valid UTF-8 by chance.
+const AIGER_MAGIC: &[u8] = b"aig ";
 
 /// The format of an output file.
 #[derive(Clone, Copy)]
@@ -93,6 +97,17 @@ pub(super) fn deliver(session: &Session, output: Option<&Path>, text: &str) -> R
     match output.filter(|path| !files::is_stdin(path)) {
         Some(path) => Ok(files::save(path, Mode::Replace, "", text)?),
         None => session.print(text),
+    }
+}
+
+/// Like [`deliver`], for contents that may be binary. These are never written to a terminal.
+pub(super) fn deliver_bytes(session: &Session, output: Option<&Path>, bytes: &[u8]) -> Result<(), Error> {
+    let file = output.filter(|path| !files::is_stdin(path));
+    match (str::from_utf8(bytes), file) {
+        (_, Some(path)) => Ok(files::save(path, Mode::Replace, "", bytes)?),
+        (Ok(text), None) if !bytes.starts_with(AIGER_MAGIC) => session.print(text),
+        _ if io::stdout().is_terminal() => Err(Error::usage("the format is binary; give --output FILE")),
+        _ => Ok(console::print_unchanged(bytes)?),
     }
 }
 

@@ -37,6 +37,7 @@ mod serve;
 mod signals;
 #[cfg(target_os = "linux")]
 mod supervisor;
+mod symbolic;
 mod terminal;
 mod text;
 mod transcripts;

@@ -4,8 +4,12 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_driver::{Plan, check_all, language_of, load, select};
-use paramcheck_interface::{CheckResult, Model, Options, Schedule, Selection, Settings, Status, Verdict};
+use paramcheck_interface::{
+    CheckResult, Model, Options, PropertyId, Schedule, Selection, Settings, Status, Verdict,
+};
 use paramcheck_languages::ALL;
+use paramcheck_symbolic::order::Order;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
@@ -17,6 +21,10 @@ use super::support::{corpus, random};
 
 const ENGINES: [&str; 3] = ["bdd", "ic3", "random"];
 
+/// The limits of explicit search and of the symbolic engines in a comparison.
+const MAX_STATES: usize = 5_000;
+const MAX_WORK: u64 = 1 << 16;
+
 /// Loads a model. Of a parameterized one, it selects the first instance with `size` components.
 fn model(source: &Arc<SourceFile>, settings: &Settings, size: usize) -> Option<Box<dyn Model>> {
     let (language, budget) = (language_of(ALL, &source.name, None).unwrap(), &Budget::unlimited());
@@ -27,34 +35,55 @@ fn model(source: &Arc<SourceFile>, settings: &Settings, size: usize) -> Option<B
     }
 }
 
-/// The number of proofs and counterexamples of the symbolic engines that explicit search has confirmed.
+/// The number of results of the symbolic engines that explicit search has confirmed.
 #[derive(Debug, Default)]
 struct Confirmed {
     proofs: usize,
     counterexamples: usize,
+    counts: usize,
+}
+
+/// Returns the exact numbers of states, deadlocks, stores and initial states, as far as the language counts them.
+fn counts(model: &dyn Model, options: &Options<'_>) -> Option<[Option<String>; 4]> {
+    let mut found = None;
+    model.explore(options, &Budget::unlimited(), &mut |space| found = Some(space)).ok()?;
+    let space = found.filter(|space| space.incomplete.is_none())?;
+    let detail = |key| space.details.iter().find(|it| it.key == key).map(|it| it.text.clone());
+    Some([Some(space.states.clone()), space.deadlocks.clone(), detail("stores"), detail("initial-states")])
 }
 
 impl Confirmed {
-    /// Runs each engine on the default properties. A rejected invariant or run fails the test.
+    /// Runs each engine on the default properties and `deadlock`, and diagrams in every order. A rejected invariant
+    /// or run fails the test.
     fn compare(&mut self, source: SourceFile, settings: &Settings, size: usize) {
         let source = &Arc::new(source);
         let Some(mut model) = model(source, settings, size) else { return };
         let (ids, context) = (select(&mut *model, &[]).properties, format!("{settings:?}:\n{}", source.text));
-        let options = Options { max_states: Some(5_000), max_work: Some(1 << 17), ..Options::default() };
-        let results = |engine| {
-            let options = Options {
-                max_work: options.max_work.map(|work| if engine == "random" { work / 64 } else { work }),
-                ..options
-            };
+        let deadlock = model.properties().iter().position(|it| it.name == "deadlock").map(PropertyId::new);
+        let ids = ids.into_iter().chain(deadlock).unique().collect_vec();
+        let results = |engine, options: &Options<'_>| {
             let plan = Plan { engines: &[engine], ..Plan::default() };
-            let results = check_all(&*model, &ids, &plan, &options, &Budget::unlimited()).ok()?;
+            let results = check_all(&*model, &ids, &plan, options, &Budget::unlimited()).ok()?;
             let unwrap =
                 |it: Result<CheckResult, _>| it.unwrap_or_else(|bug| panic!("{engine}: {bug:?}\n{context}"));
             Some(results.into_iter().map(unwrap).collect_vec())
         };
-        let Some(expected) = results("explicit") else { return };
-        for engine in ENGINES {
-            for found in results(engine).into_iter().flatten() {
+        let explicit = &Options { max_states: Some(MAX_STATES), ..Options::default() };
+        let Some(expected) = results("explicit", explicit) else { return };
+        if expected.iter().all(|it| it.verdict() == Verdict::Unknown) {
+            return;
+        }
+        let limited = |work, bit_order| Options { max_work: Some(work), bit_order, ..Options::default() };
+        let orders = (0..Order::ALL.len()).map(|order| limited(MAX_WORK, Some(order))).collect_vec();
+        if let Some(expected) = counts(&*model, explicit) {
+            for found in orders.iter().filter_map(|options| counts(&*model, options)) {
+                assert_eq!(found, expected, "{context}");
+                self.counts += 1;
+            }
+        }
+        let others = [("ic3", limited(MAX_WORK, None)), ("random", limited(MAX_WORK / 32, None))];
+        for (engine, options) in orders.into_iter().map(|options| ("bdd", options)).chain(others) {
+            for found in results(engine, &options).into_iter().flatten() {
                 let name = &found.property.name;
                 let known = expected.iter().find(|it| it.property.name == *name).map(CheckResult::verdict);
                 let Some(known) =
@@ -62,7 +91,7 @@ impl Confirmed {
                 else {
                     continue;
                 };
-                assert_eq!(found.verdict(), known, "{engine}, {name}, {context}");
+                assert_eq!(found.verdict(), known, "{engine}, {options:?}, {name}, {context}");
                 *if known == Verdict::Proved { &mut self.proofs } else { &mut self.counterexamples } += 1;
             }
         }
@@ -71,12 +100,15 @@ impl Confirmed {
     /// Compares the engines on random texts, of which some are checked under round-robin scheduling.
     fn on_random(name: &str, has_schedules: bool, text: impl Fn(u64) -> String) {
         let mut confirmed = Confirmed::default();
-        for seed in seeds(25, 1_000) {
+        for seed in seeds(20, 10_000) {
             let schedule = if has_schedules && seed % 3 == 0 { Schedule::RoundRobin } else { Schedule::Any };
             let settings = Settings { schedule, ..Settings::default() };
             confirmed.compare(SourceFile::new(name, text(seed)), &settings, 2 + seed as usize % 3);
         }
-        assert_enough!(confirmed.proofs >= 3 && confirmed.counterexamples >= 3, "{confirmed:?}");
+        assert_enough!(
+            confirmed.proofs >= 3 && confirmed.counterexamples >= 3 && confirmed.counts >= 3,
+            "{confirmed:?}"
+        );
     }
 }
 
@@ -94,7 +126,7 @@ fn the_engines_agree_on_random_protocols() {
 fn the_engines_agree_on_random_processes() {
     Confirmed::on_random("random.ccs", true, |seed| {
         let system = super::processes::triples::random(4 * seed).1;
-        system + "check deadlock; check safe = always !(did tau & can 'b);"
+        system + "check deadlock; check safe = always !(did tau & can 'b); check live = eventually did a;"
     });
 }
 

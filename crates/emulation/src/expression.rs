@@ -45,6 +45,11 @@ impl Variable {
         Variable { field: name.clone(), name, agent: None, least, greatest, initial }
     }
 
+    /// Whether it stands for a mathematical integer, which only Horn clauses can express.
+    pub fn is_unbounded(&self) -> bool {
+        self.bounds() == bounds::ANY
+    }
+
     /// The least and the greatest value.
     pub fn bounds(&self) -> (i64, i64) {
         (self.least, self.greatest)

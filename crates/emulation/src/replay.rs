@@ -108,19 +108,19 @@ pub fn replay(
     Err(worst)
 }
 
-/// Like [`replay`], for a finite run whose `initial` values are known.
+/// Like [`replay`], for a run whose `initial` values are known.
 ///
 /// # Errors
 /// The run is not a counterexample.
 pub fn replay_from(
     program: &Program<'_>,
     initial: Vec<i64>,
-    steps: Vec<TripleId>,
+    claimed: &Counterexample,
     budget: &Budget,
 ) -> Result<Replayed, Mismatch> {
     let evolution = Evolution::new(program.structure);
     let initial = evolution.start(initial).ok_or(Mismatch::NotInitial)?;
-    from(program, &evolution, &Counterexample::finite(steps), initial, budget)
+    from(program, &evolution, claimed, initial, budget)
 }
 
 /// Returns the mismatch that occurs later in the run.

@@ -219,7 +219,7 @@ impl Triple {
     }
 
     /// Iterates over all target locations, in `exit` and in `cases`.
-    pub(crate) fn targets(&self) -> impl Iterator<Item = (CounterId, LocationId)> {
+    pub fn targets(&self) -> impl Iterator<Item = (CounterId, LocationId)> {
         let by_cases = self
             .cases
             .iter()
@@ -282,6 +282,11 @@ impl Structure {
             let offers_it = |location: &Location| location.is_final && location.offers == [offer];
             counter.parent.is_some() && counter.locations.get(counter.initial).is_some_and(offers_it)
         })
+    }
+
+    /// Whether some variable [is unbounded](Variable::is_unbounded).
+    pub fn is_unbounded(&self) -> bool {
+        self.variables.iter().any(Variable::is_unbounded)
     }
 
     /// Whether some variable has several initial values.

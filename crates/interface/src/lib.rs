@@ -30,7 +30,7 @@ pub use model::{
     About, Checker, Decided, Defined, Inclusion, Kind, Model, Picture, Property, PropertyId, StateSpace,
     Summary, WithSimulator,
 };
-pub use options::{DEFAULT_MAX_STATES, Options};
+pub use options::{DEFAULT_MAX_STATES, Options, states_per_turn};
 pub use result::{
     Advice, CheckResult, CheckedBy, Detail, EngineRun, Extent, Proof, Reason, Scope, Status, Unknown, Verdict,
 };

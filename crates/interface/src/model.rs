@@ -55,11 +55,16 @@ pub trait Model: Send + Sync {
     /// several instances uses the most balanced instance of the largest size.
     fn simulate(&self, budget: &Budget, with: WithSimulator<'_>) -> Result<(), Failure>;
 
-    /// Returns the model translated to one of [`Info::formats`](crate::Info::formats).
-    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure>;
+    /// Returns the model translated to one of [`Info::formats`](crate::Info::formats), as the contents of a file.
+    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<Vec<u8>, Failure>;
 
     /// Draws one of [`Info::pictures`](crate::Info::pictures), as SVG unless [`About::as_dot`] is set.
     fn draw(&self, picture: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure>;
+
+    /// Returns the number of agents or components of a concrete system. It estimates the cost of one state.
+    fn agents(&self) -> usize {
+        1
+    }
 
     /// Returns the family of instances if the model is parameterized. A model returned by [`Family::select`]
     /// is not parameterized.

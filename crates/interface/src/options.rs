@@ -6,6 +6,12 @@ use crate::host::Host;
 /// The default of [`Options::max_states`].
 pub const DEFAULT_MAX_STATES: usize = 100_000_000;
 
+/// Returns the limit on states for a turn of explicit search that gets `states` in a small system. With more than ten
+/// agents it falls, so that the number of transitions stays about the same.
+pub fn states_per_turn(states: usize, agents: usize) -> usize {
+    (10 * states / agents.max(10)).max(2 * agents)
+}
+
 /// The limits of a search and the resources that it may use. The time limit and the interrupt flag are in
 /// `Budget`.
 #[derive(Clone, Copy, Debug)]
@@ -14,6 +20,8 @@ pub struct Options<'a> {
     pub max_states: Option<usize>,
     /// The limit on the work of a symbolic engine, in units of about one node of a decision diagram.
     pub max_work: Option<u64>,
+    /// The only order of bits that decision diagrams try, by its position in the engine's list. Tests compare them all.
+    pub bit_order: Option<usize>,
     /// The maximum length of the runs to examine, in steps.
     pub max_steps: Option<usize>,
     /// The number of random runs to examine instead of the whole state space.
@@ -47,6 +55,7 @@ impl Default for Options<'_> {
         Options {
             max_states: None,
             max_work: None,
+            bit_order: None,
             max_steps: None,
             simulate: None,
             seed: 0,

@@ -1,18 +1,62 @@
 //! Initial states: every combination of initial values that the assumptions allow.
+//!
+//! They are found by backtracking. If a conjunct of the assumptions fails, the last cell that it has read gets its next
+//! value, so the later cells are not enumerated in vain.
 
+use std::cell::Cell;
+
+use paramcheck_explore::pack::FieldId;
 use paramcheck_explore::system::State;
 use paramcheck_labs::model::Initial;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use crate::Unsupported;
-use crate::code::Code;
+use crate::code::{Cells, Code};
 use crate::machine::Machine;
 use crate::word::{UNDEFINED, fault, is_halt, is_true};
 
 /// The initial value with this number, as a word.
 pub(crate) fn word(values: &Initial, number: u64) -> i64 {
     values.value(number).unwrap_or(UNDEFINED)
+}
+
+/// The values that are tried for a cell.
+#[derive(Clone, Debug)]
+pub(crate) struct Candidates {
+    pub(crate) cell: usize,
+    pub(crate) values: Initial,
+    /// The number of the value that is tried first. The others follow cyclically.
+    pub(crate) first: u64,
+}
+
+impl Candidates {
+    /// All initial values of `cell`, in order.
+    pub(crate) fn new(machine: &Machine<'_>, cell: usize) -> Self {
+        Candidates { cell, values: machine.system.initial[cell].clone(), first: 0 }
+    }
+}
+
+/// Fields that record how many leading cells have been read.
+struct Watched<'a> {
+    fields: &'a [i64],
+    prefix: Cell<usize>,
+}
+
+impl Cells for Watched<'_> {
+    fn cell(&self, at: FieldId) -> i64 {
+        self.prefix.set(self.prefix.get().max(at.index() + 1));
+        self.fields[at.index()]
+    }
+}
+
+/// Returns the conjuncts of some formulas.
+pub(crate) fn conjuncts(codes: &[Code]) -> Vec<&Code> {
+    let split = |code| match code {
+        &Code::And(_) | &Code::Forall(_) => conjuncts(Code::parts(code)),
+        _ => vec![code],
+    };
+    codes.iter().flat_map(split).collect()
 }
 
 /// The fields of the initial state in which every cell has its first value.
@@ -53,7 +97,10 @@ pub(crate) fn states(
     budget: &Budget,
 ) -> Result<(Vec<u64>, bool), Unsupported> {
     let is_kept = |cell: &usize| machine.kept.as_ref().is_none_or(|kept| kept[*cell]);
-    let cells: Vec<usize> = (0..machine.system.initial.len()).filter(is_kept).collect();
+    let cells: Vec<_> = (0..machine.system.initial.len())
+        .filter(is_kept)
+        .map(|cell| Candidates::new(machine, cell))
+        .collect();
     let mut words = Vec::new();
     let is_complete = each(machine, &cells, &machine.assumptions, &mut fields(machine), budget, |fields| {
         words.extend_from_slice(machine.layout.pack_values(fields).ok_or(Unsupported::NoRoom)?.words());
@@ -62,31 +109,40 @@ pub(crate) fn states(
     Ok((words, !is_complete))
 }
 
-/// Calls `each` with every combination of initial values of `cells` that `assumptions` allow, in ascending order, as
-/// long as it returns `true`. Returns whether it always did.
+/// Calls `each` with every combination of initial values of `cells` that `assumptions` allow, as long as it returns
+/// `true`. Returns whether it always did. The cells must be in ascending order, and the last one varies fastest.
 pub(crate) fn each(
     machine: &Machine<'_>,
-    cells: &[usize],
+    cells: &[Candidates],
     assumptions: &[Code],
     fields: &mut [i64],
     budget: &Budget,
     mut each: impl FnMut(&[i64]) -> Result<bool, Unsupported>,
 ) -> Result<bool, Unsupported> {
-    let (initial, mut numbers, mut pace) = (&machine.system.initial, vec![0; cells.len()], budget.pace());
+    let (parts, mut numbers, mut pace) = (conjuncts(assumptions), vec![0; cells.len()], budget.pace());
     loop {
         if machine.is_large {
             budget.check()?
         } else {
             pace()?
         }
-        for (cell, number) in cells.iter().zip(&numbers) {
-            fields[*cell] = word(&initial[*cell], *number);
+        for (Candidates { cell, values, first }, number) in cells.iter().zip(&numbers) {
+            fields[*cell] = word(values, (first + number) % values.count());
         }
-        if is_allowed(machine, assumptions, fields)? && !each(fields)? {
+        let mut relevant = cells.len();
+        if !is_allowed(machine, assumptions, fields)? {
+            let refuting = parts.iter().filter_map(|part| {
+                let watched = Watched { fields, prefix: Cell::new(0) };
+                let word = part.in_store(&watched, machine.width());
+                (!is_true(word) && !is_halt(word)).then(|| watched.prefix.get())
+            });
+            relevant =
+                refuting.min().map_or(relevant, |prefix| cells.partition_point(|own| own.cell < prefix));
+        } else if !each(fields)? {
             return Ok(false);
         }
-        let has_next = |position: &usize| numbers[*position] + 1 < initial[cells[*position]].count();
-        let Some(position) = (0..cells.len()).rfind(has_next) else { return Ok(true) };
+        let has_next = |position: &usize| numbers[*position] + 1 < cells[*position].values.count();
+        let Some(position) = (0..relevant).rfind(has_next) else { return Ok(true) };
         numbers[position] += 1;
         numbers[position + 1..].fill(0);
     }

@@ -6,6 +6,7 @@
 mod checker;
 mod editor;
 mod emit;
+mod explore;
 mod load;
 mod pictures;
 mod semantics;
@@ -13,15 +14,13 @@ mod sliver;
 mod trace;
 
 use std::sync::Arc;
-use std::time::Instant;
 
 use itertools::Itertools;
 use paramcheck_driver::Walk;
-use paramcheck_driver::text::decimal;
 use paramcheck_interface::editor::{Completion, Index};
 use paramcheck_interface::{
-    About, Bug, Checker, Choice, Defined, Detail, Extent, Failure, Info, Kind, Language, Loaded, Model,
-    Options, Property, PropertyId, Schedule, Scope, Settings, StateSpace, Summary, WithSimulator,
+    About, Bug, Checker, Choice, Defined, Extent, Failure, Info, Kind, Language, Loaded, Model, Options,
+    Property, PropertyId, Schedule, Scope, Settings, StateSpace, Summary, WithSimulator,
 };
 use paramcheck_labs::model::{self, System};
 use paramcheck_labs::semantics::step::Rules;
@@ -30,11 +29,11 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
+use paramcheck_verdict::labs as verdict;
 use paramcheck_verdict::labs::verifiers::Translation;
-use paramcheck_verdict::labs::{self as verdict, Explored};
 use paramcheck_verdict::verifiers::{ENGINES, engine_names};
 
-use crate::option;
+use crate::{counting, option};
 use semantics::Reference;
 
 /// The LAbS language.
@@ -146,6 +145,10 @@ impl Model for LabsModel {
         self.define_property(&text.text)
     }
 
+    fn agents(&self) -> usize {
+        self.system.agents.len()
+    }
+
     fn engines(&self) -> Vec<&'static str> {
         engine_names()
     }
@@ -164,33 +167,8 @@ impl Model for LabsModel {
             let message = "`explore` counts the states of all runs";
             return Err(Failure::invalid(message, "omit --max-steps and --simulate"));
         }
-        let begin = Instant::now();
-        let Explored { counts, incomplete } = verdict::count(&self.system, self.rules, options, budget)
-            .map_err(|reason| self.no_start(reason))?;
-        let count = |key, count: u64| Detail::new(key, decimal(&count.to_string())).with_value(count);
-        let details = counts.iter().flat_map(|counts| {
-            let fault = counts.fault.map(|fault| {
-                Detail::new(
-                    "runtime-error",
-                    format!("{}; `check -p fault` shows a trace", trace::fault_name(fault)),
-                )
-            });
-            let stuck = count("stuck-stores", counts.stuck_stores);
-            [count("initial-states", counts.initial), count("stores", counts.stores), stuck]
-                .into_iter()
-                .chain(fault)
-        });
-        each(StateSpace {
-            scope: self.scope(None),
-            states: counts.map_or(0, |counts| counts.states).to_string(),
-            transitions: counts.map(|counts| counts.transitions.to_string()),
-            // The engine does not distinguish deadlock from termination.
-            deadlocks: None,
-            depth: None,
-            incomplete,
-            details: details.collect(),
-            elapsed: begin.elapsed(),
-        });
+        let explicit = |options: &Options<'_>| self.enumerate(options, budget);
+        each(counting::state_space(self.agents(), options, explicit, |options| self.count(options, budget))?);
         Ok(())
     }
 
@@ -203,7 +181,7 @@ impl Model for LabsModel {
         Ok(())
     }
 
-    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<Vec<u8>, Failure> {
         emit::emit(self, format, about, budget)
     }
 

@@ -1,8 +1,8 @@
 //! The modeling languages, as implementations of the traits of `paramcheck-interface`.
 //!
 //! Each language has its own folder, which connects its parser, its engines and `paramcheck-verdict` to the
-//! interface. The folders do not import each other; code that their checkers share is in the module
-//! `concrete`. To add a language, add a folder and an entry in [`ALL`].
+//! interface. The folders do not import each other; code that their checkers share is in the modules
+//! `concrete` and `counting`. To add a language, add a folder and an entry in [`ALL`].
 
 /// The template `$name`, whose text is the file `$file` in the folder `templates`.
 macro_rules! template {
@@ -17,6 +17,7 @@ macro_rules! template {
 }
 
 mod concrete;
+mod counting;
 mod labs;
 mod process;
 mod rcheck;

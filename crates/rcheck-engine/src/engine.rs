@@ -82,6 +82,11 @@ impl<'a> Engine<'a> {
         self.machine.may_fail
     }
 
+    /// Whether an overflow of 64 bits is possible, and no other runtime error is.
+    pub fn may_only_overflow(&self) -> bool {
+        self.machine.may_fail && !self.machine.may_fail_otherwise
+    }
+
     /// The state space. `budget` is checked only in states with very many steps.
     pub fn space<'e>(&'e self, budget: &'e Budget) -> Space<'e> {
         Space { engine: self, quotient: &self.whole, budget }

@@ -8,6 +8,7 @@
 use std::ops::Range;
 
 use fixedbitset::FixedBitSet;
+use paramcheck_emulation::expression::Operator;
 use paramcheck_explore::pack::{FieldId, Layout, ValueSet};
 use paramcheck_rcheck::model::{
     Action, Agent, AgentId, Atom, Command, Expr, InstanceId, LocalId, MessageId, PropertyId, System, Type,
@@ -166,13 +167,15 @@ pub(super) struct Machine {
     pub(super) are_roles_sure: bool,
     /// Whether some step may cause a runtime error.
     pub(super) may_fail: bool,
+    /// Whether some step may cause a runtime error other than an overflow.
+    pub(super) may_fail_otherwise: bool,
     /// The total number of commands of all instances.
     pub(super) commands: usize,
 }
 
 impl Machine {
     pub(super) fn new(system: &System) -> Machine {
-        let mut compiler = Compiler { system, are_roles_sure: true, is_sure: true };
+        let mut compiler = Compiler { system, are_roles_sure: true, is_sure: true, only_overflows: true };
         let kinds = system.agents.enumerate().map(|(id, agent)| compiler.kind(id, agent)).collect();
         let mut units = IndexVec::new();
         let mut bounds = Vec::new();
@@ -203,6 +206,7 @@ impl Machine {
             messages: system.messages.len(),
             are_roles_sure: compiler.are_roles_sure,
             may_fail: !compiler.is_sure,
+            may_fail_otherwise: !compiler.only_overflows,
             commands,
         }
     }
@@ -252,6 +256,15 @@ struct Compiler<'a> {
     system: &'a System,
     are_roles_sure: bool,
     is_sure: bool,
+    only_overflows: bool,
+}
+
+/// Whether `code` has a value in mathematical integers, whatever its atoms are.
+fn is_total(code: &Code<Place>) -> bool {
+    !matches!(
+        code,
+        Code::Nothing | Code::Within(..) | Code::Binary(Operator::Divide | Operator::Remainder, _)
+    ) && code.operands().iter().all(is_total)
 }
 
 /// The effect of an expression on a step.
@@ -318,6 +331,7 @@ impl Compiler<'_> {
     ) -> Code<Place> {
         if code.bounds(&self.bounds(own, other)).is_none() {
             self.is_sure = false;
+            self.only_overflows &= is_total(&code);
             self.are_roles_sure &= purpose != Purpose::Role;
         }
         code

@@ -24,8 +24,8 @@ use super::machine::CommandId;
 use super::{Engine, Space};
 use paramcheck_emulation::evolution::State;
 use paramcheck_emulation::expression::define::Definitions;
-use paramcheck_emulation::expression::terms::{FALSE, and, is, not, variable, within};
-use paramcheck_emulation::expression::{Expression, Variable, VariableId};
+use paramcheck_emulation::expression::terms::{FALSE, TRUE, and, is, not, variable, within};
+use paramcheck_emulation::expression::{Expression, Reference, Variable, VariableId};
 use paramcheck_emulation::query::{Condition, Demand, Query};
 use paramcheck_emulation::replay::Replayed;
 use paramcheck_emulation::triple::{Action, Agent, Counter, Location, OfferId, Structure, Triple, TripleId};
@@ -59,11 +59,20 @@ impl Goal {
     }
 }
 
+/// The integers of the engine that reads a program.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Integers {
+    /// Every variable needs a range, and no expression may overflow.
+    Bounded,
+    /// Mathematical integers. The program does not report the overflow of an `int`.
+    Unbounded,
+}
+
 /// The reason why a system or a property cannot be translated to a program.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotProgrammed {
     /// A local may have infinitely many values.
-    #[error("`{0}` is an unbounded `int`: give it a range, such as `0..9`")]
+    #[error("`{0}` is an unbounded `int`: give it a range, such as `0..9`, or use Z3 for a safety property")]
     Unbounded(String),
     /// The program is too large.
     #[error("the program would be too large")]
@@ -135,6 +144,19 @@ impl Sequential {
     /// # Errors
     /// The system or the property cannot be translated, or the budget is exhausted.
     pub fn new(engine: &Engine<'_>, goal: Goal, budget: &Budget) -> Result<Sequential, NotProgrammed> {
+        Sequential::with_integers(engine, goal, Integers::Bounded, budget)
+    }
+
+    /// Like [`Sequential::new`], for an engine with these `integers`.
+    ///
+    /// # Errors
+    /// As for [`Sequential::new`].
+    pub fn with_integers(
+        engine: &Engine<'_>,
+        goal: Goal,
+        integers: Integers,
+        budget: &Budget,
+    ) -> Built<Sequential> {
         let claim = match goal {
             Goal::Spec(position, fairness) => {
                 let spec: &Spec = &engine.system.specs[position];
@@ -143,7 +165,8 @@ impl Sequential {
             Goal::Deadlock | Goal::Fault => None,
         };
         let mut builder = Builder::new(engine, claim.as_ref(), budget);
-        builder.declare_fields()?;
+        // With infinitely many states, a violation of liveness need not be a lasso.
+        builder.declare_fields(if builder.copies.is_some() { Integers::Bounded } else { integers })?;
         let mut drafts = builder.steps()?;
         let faults = std::mem::take(&mut builder.faults);
         let fault = builder.any("fault", faults)?;
@@ -161,6 +184,15 @@ impl Sequential {
             }
         };
         Ok(builder.finish(goal, bad, may_fail))
+    }
+
+    /// The variables that hold a state of the system.
+    pub fn state_variables(&self) -> Vec<VariableId> {
+        let id = |field: &Expression| match field {
+            Expression::Atom(Reference::Variable(id)) => Some(*id),
+            _ => None,
+        };
+        self.fields.iter().filter_map(id).collect()
     }
 
     /// Maps a run of this program back to a run of the engine; `None` if the engine has no such run.
@@ -322,6 +354,7 @@ impl<'e, 'a> Builder<'e, 'a> {
         let mut structure = self.definitions.finish(used);
         let invariant = |(id, own): (VariableId, &Variable)| match self.values.get(&id) {
             Some(values) => fields::any(values.iter().map(|value| is(id, *value))),
+            None if own.is_unbounded() => TRUE,
             None => within(&variable(id), own.bounds()),
         };
         structure.invariants = structure.variables.enumerate().map(invariant).collect();

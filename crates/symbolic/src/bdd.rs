@@ -7,12 +7,15 @@ mod diagrams;
 mod space;
 mod trace;
 
+use itertools::Itertools;
 use num_bigint::BigUint;
+use paramcheck_emulation::expression::VariableId;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
-use crate::{Circuit, Outcome};
-use diagrams::{Direction, Node, with_diagrams};
+use crate::{Circuit, Outcome, Run};
+use diagrams::{Direction, Node, Relation, with_diagrams};
 use space::Space;
 
 /// The requirement on the condition of a circuit.
@@ -24,6 +27,8 @@ pub enum Goal {
     AlwaysReachable,
     /// It stays reachable until it holds.
     ReachableUntilReached,
+    /// It holds at some point of every maximal run, fair or not.
+    Inevitable,
 }
 
 /// A set of states, as a diagram that does not depend on a library.
@@ -48,7 +53,8 @@ pub struct Test {
     pub children: [u32; 2],
 }
 
-/// Decides `goal`. A run for a goal other than [`Goal::Never`] ends where the condition has become unreachable.
+/// Decides `goal`. A run for [`Goal::Inevitable`] is maximal. For the other goals, it ends where the condition holds or
+/// has become unreachable.
 ///
 /// # Errors
 /// The budget is exhausted, or `work` is ([`Stop::Work`]).
@@ -64,7 +70,13 @@ pub fn decide(
         let mut initial = space.filter(Node::TRUE, circuit.initial)?;
         let reached = space.saturate(initial, Node::TRUE, Direction::Forward)?;
         let (mut bad, mut within) = (space.filter(reached, circuit.condition)?, Node::TRUE);
-        if goal != Goal::Never {
+        if goal == Goal::Inevitable {
+            let within = space.diagrams.without(reached, bad)?;
+            return match space.maximal_run(initial, within)? {
+                Some(run) => Ok(Outcome::Violated(run)),
+                None => space.export(reached).map(Outcome::Holds),
+            };
+        } else if goal != Goal::Never {
             let (good, settled) = (bad, space.filter(reached, circuit.settled)?);
             let recovering = space.saturate(good, reached, Direction::Backward)?;
             bad = space.diagrams.without(settled, recovering)?;
@@ -85,29 +97,75 @@ pub fn decide(
 /// The exact size of a state space.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Counts {
-    /// The number of reachable states that are settled.
-    pub states: BigUint,
-    /// The number of those in which the condition holds.
-    pub matching: BigUint,
+    /// The initial states.
+    pub initial: BigUint,
+    /// The reachable states that are settled.
+    pub states: Count,
+    /// Those of them in which the condition holds.
+    pub matching: Count,
 }
 
-/// Counts the reachable states.
+/// The size of a set of states.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Count {
+    /// The number of states.
+    pub all: BigUint,
+    /// The number of different values that the observed variables have in them.
+    pub observed: BigUint,
+}
+
+/// Counts the reachable states, and their projections to the `observed` variables.
 ///
 /// # Errors
 /// As for [`decide`].
-pub fn count(circuit: &Circuit, order: &[usize], work: u64, budget: &Budget) -> Result<Counts, Stop> {
+pub fn count(
+    circuit: &Circuit,
+    observed: &[VariableId],
+    order: &[usize],
+    work: u64,
+    budget: &Budget,
+) -> Result<Counts, Stop> {
+    let mut is_hidden = vec![true; circuit.bits()];
+    for id in observed {
+        is_hidden[circuit.fields[circuit.variables.start + id.index()].bits.clone()].fill(false);
+    }
+    let hidden = order.iter().filter(|bit| is_hidden[**bit]).collect_vec();
     with_diagrams(circuit.bits(), work, budget, |diagrams| {
         let mut space = Space::new(diagrams, circuit, order)?;
         let initial = space.filter(Node::TRUE, circuit.initial)?;
         let reached = space.saturate(initial, Node::TRUE, Direction::Forward)?;
-        Ok(Counts {
-            states: space.count(reached, circuit.settled)?,
-            matching: space.count(reached, circuit.condition)?,
-        })
+        let written = hidden.iter().try_rfold(Node::TRUE, |below, bit| {
+            space.diagrams.node(space.levels[**bit], [Node::FALSE, below])
+        })?;
+        let mut count = |condition| {
+            let set = space.filter(reached, condition)?;
+            let freed =
+                space.diagrams.image(set, Relation { pairs: Node::TRUE, written }, Direction::Forward)?;
+            Ok::<_, Stop>(Count { all: space.count(set)?, observed: space.count(freed)? >> hidden.len() })
+        };
+        let (states, matching) = (count(circuit.settled)?, count(circuit.condition)?);
+        Ok(Counts { initial: space.count(initial)?, states, matching })
     })
 }
 
 impl<'m, 'id: 'm> Space<'m, 'id> {
+    /// Returns a run from `initial` that stays `within` some states until it is stuck, or forever.
+    fn maximal_run(&mut self, initial: Node, within: Node) -> Result<Option<Run>, Stop> {
+        let initial = self.diagrams.and(initial, within)?;
+        let mut endless = self.saturate(initial, within, Direction::Forward)?;
+        let settled = self.filter(endless, self.circuit.settled)?;
+        let stuck = self.filter(settled, self.circuit.is_stuck)?;
+        if stuck != Node::FALSE {
+            return self.trace(initial, within, stuck).map(Some);
+        }
+        let mut before = Node::FALSE;
+        while endless != before {
+            (before, endless) = (endless, self.neighbors(endless, endless, Direction::Backward)?);
+        }
+        let initial = self.diagrams.and(initial, endless)?;
+        (initial != Node::FALSE).then(|| self.lasso(initial, endless)).transpose()
+    }
+
     /// Appends the new nodes of `set` to `nodes`, and returns the number of its root.
     fn list(
         &mut self,
@@ -132,9 +190,8 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
         Ok((nodes, root))
     }
 
-    /// Returns the number of states of `set` in which `condition` holds.
-    fn count(&mut self, set: Node, condition: crate::graph::Literal) -> Result<BigUint, Stop> {
-        let set = self.filter(set, condition)?;
+    /// Returns the number of states of `set`.
+    fn count(&mut self, set: Node) -> Result<BigUint, Stop> {
         let ((nodes, root), bits) = (self.listed(set)?, self.order.len() as u32);
         // Each node has the position of its bit, and its number of assignments to the bits from there on.
         let mut counts = vec![(bits, BigUint::ZERO), (bits, BigUint::from(1_u8))];
@@ -148,7 +205,8 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
     }
 
     fn export(&mut self, set: Node) -> Result<Diagram, Stop> {
-        let ((nodes, root), states) = (self.listed(set)?, self.count(set, self.circuit.settled)?);
+        let settled = self.filter(set, self.circuit.settled)?;
+        let ((nodes, root), states) = (self.listed(set)?, self.count(settled)?);
         Ok(Diagram { order: self.order.to_vec(), nodes, root, states })
     }
 }

@@ -8,16 +8,17 @@ use std::ops::Range;
 
 use itertools::Itertools;
 use paramcheck_emulation::Structure;
-use paramcheck_emulation::evolution::State;
+use paramcheck_emulation::evolution::{Evolution, State};
 use paramcheck_emulation::expression::{DefinitionId, Expression, Operator, Reference};
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::query::{Condition, Term};
+use paramcheck_emulation::replay::Counterexample;
 use paramcheck_emulation::triple::{CounterId, LocationId, OfferId, Triple, TripleId};
 use paramcheck_reference::{LabelId, Schedule};
 use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::Run;
 use crate::graph::{Gate, Graph, Literal};
@@ -56,12 +57,14 @@ pub struct Circuit {
     pub(crate) variables: Range<usize>,
     /// The sets of labels that the property compares with the last step.
     remembered: Vec<Vec<LabelId>>,
-    /// The initial states, before the start triples.
+    /// The initial states, in which start triples may be enabled.
     pub(crate) initial: Literal,
     /// The value of each bit in every initial state, if its field has only one initial value.
     pub(crate) fixed: Vec<Option<bool>>,
     pub(crate) steps: IndexVec<TripleId, Step>,
     pub(crate) settled: Literal,
+    /// The states in which no step is enabled.
+    pub(crate) is_stuck: Literal,
     /// The settled states in which the condition of the property holds.
     pub(crate) condition: Literal,
 }
@@ -98,7 +101,8 @@ impl Circuit {
         }
         let Circuit { graph, steps, .. } = &mut builder.circuit;
         let settled = !graph.any(steps.iter().filter(|step| !step.is_visible).map(|step| step.guard));
-        builder.is_stuck = !graph.any(steps.iter().filter(|step| step.is_visible).map(|step| step.guard));
+        builder.circuit.is_stuck =
+            !graph.any(steps.iter().filter(|step| step.is_visible).map(|step| step.guard));
         if program.schedule == Schedule::RoundRobin {
             builder.take_turns();
         }
@@ -141,7 +145,8 @@ impl Circuit {
         is_shortest: bool,
     ) -> Run {
         let initial = self.fields[self.variables.clone()].iter().map(|field| field.decode(initial)).collect();
-        Run { initial, steps: triples.filter(|id| self.steps[*id].is_visible).collect(), is_shortest }
+        let steps = triples.filter(|id| self.steps[*id].is_visible).collect();
+        Run { initial, path: Counterexample::finite(steps), is_shortest }
     }
 }
 
@@ -156,9 +161,8 @@ struct Builder<'a> {
     structure: &'a Structure,
     circuit: Circuit,
     definitions: IndexVec<DefinitionId, Value>,
-    /// The locations that offer each id, in ascending order.
+    /// The locations that offer each id and are initial or a target, in ascending order.
     offering: FxHashMap<(CounterId, OfferId), Vec<LocationId>>,
-    is_stuck: Literal,
 }
 
 impl<'a> Builder<'a> {
@@ -168,10 +172,15 @@ impl<'a> Builder<'a> {
         query.demand.condition().each_did(&mut |labels| remembered.push(labels.to_vec()));
         let remembered = remembered.into_iter().unique().collect_vec();
         let turns = if schedule == Schedule::RoundRobin { structure.agents.len().max(1) } else { 1 };
-        let counters = structure
-            .counters
-            .iter()
-            .map(|it| ((0, it.locations.len() as i64 - 1), vec![it.initial.index() as i64]));
+        // Every step must test that no start triple is enabled, which destroys its locality. Without variables, the
+        // first ones can be taken in advance.
+        let started = structure.variables.is_empty().then(|| Evolution::new(structure).start(Vec::new()));
+        let first = match started.flatten() {
+            Some(state) => state.counters,
+            None => structure.counters.iter().map(|counter| counter.initial).collect(),
+        };
+        let counters = (structure.counters.iter().zip(&first))
+            .map(|(counter, at)| ((0, counter.locations.len() as i64 - 1), vec![at.index() as i64]));
         let variables = structure.variables.iter().map(|it| (it.bounds(), it.initial.clone()));
         let others =
             [turns as i64 - 1].into_iter().chain(remembered.iter().map(|_| 1)).map(|it| ((0, it), vec![0]));
@@ -189,18 +198,28 @@ impl<'a> Builder<'a> {
             initial.push(graph.one_of(&word, values.into_iter().map(i128::from)));
             fields.push(field);
         }
-        let offers = structure.counters.enumerate().flat_map(|(counter, own)| {
-            own.locations
-                .enumerate()
-                .flat_map(move |(id, at)| at.offers.iter().map(move |it| ((counter, *it), id)))
+        let targets = structure.triples.iter().flat_map(Triple::targets);
+        let possible: FxHashSet<_> = structure.counters.indices().zip(first).chain(targets).collect();
+        let offers = possible.into_iter().sorted().flat_map(|(counter, at)| {
+            structure.counters[counter].locations[at].offers.iter().map(move |it| ((counter, *it), at))
         });
         let variables = structure.counters.len()..structure.counters.len() + structure.variables.len();
-        let (initial, steps, [settled, condition]) =
-            (graph.all(initial), IndexVec::new(), [Literal::TRUE; 2]);
-        let circuit =
-            Circuit { graph, fields, variables, remembered, initial, fixed, steps, settled, condition };
+        let (initial, steps, [settled, is_stuck, condition]) =
+            (graph.all(initial), IndexVec::new(), [Literal::TRUE; 3]);
+        let circuit = Circuit {
+            graph,
+            fields,
+            variables,
+            remembered,
+            initial,
+            fixed,
+            steps,
+            settled,
+            is_stuck,
+            condition,
+        };
         let offering = offers.into_group_map().into_iter().collect();
-        Builder { structure, circuit, definitions: IndexVec::new(), offering, is_stuck: Literal::FALSE }
+        Builder { structure, circuit, definitions: IndexVec::new(), offering }
     }
 
     fn check(&self, budget: &Budget) -> Result<(), Stop> {
@@ -420,7 +439,7 @@ impl<'a> Builder<'a> {
                     structure.steps().filter(|(_, it)| it.label().is_some_and(|it| labels.contains(&it)));
                 return self.circuit.graph.any(own.map(|(id, _)| self.circuit.steps[id].guard));
             }
-            Condition::Stuck => return self.is_stuck,
+            Condition::Stuck => return self.circuit.is_stuck,
             Condition::Terminated => {
                 let mut parts = structure.termination.iter().map(|it| self.holds(it)).collect_vec();
                 for counter in structure.agents.iter().map(|agent| agent.counter) {

@@ -60,6 +60,15 @@ struct Search<'a> {
     meter: Meter<'a>,
 }
 
+/// The end of a search that has no result.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Unfinished {
+    /// The limit that was reached.
+    pub stop: Stop,
+    /// The number of frames.
+    pub frames: usize,
+}
+
 /// Decides whether a bad state of the machine of `circuit` is reachable. An invariant is the complement of some cubes.
 ///
 /// # Errors
@@ -69,7 +78,7 @@ pub fn decide(
     machine: &Sequential,
     work: u64,
     budget: &Budget,
-) -> Result<Outcome<Vec<Cube>>, Stop> {
+) -> Result<Outcome<Vec<Cube>>, Unfinished> {
     let mut reads_state = Vec::new();
     for gate in &machine.graph.gates {
         reads_state.push(match gate {
@@ -81,19 +90,7 @@ pub fn decide(
     let (frames, uses) = (vec![Frame::default(), Frame::default()], vec![0; machine.next.len()]);
     let mut search =
         Search { machine, latches, reads_state, frames, uses, meter: Meter { left: work, budget } };
-    loop {
-        let last = search.frames.len() - 1;
-        while search.solve(last, &[machine.bad], None)? {
-            let bad = search.justify(last, &[machine.bad], None);
-            if let Some(path) = search.block(bad)? {
-                return Ok(Outcome::Violated(machine.run(circuit, path.iter().map(Vec::as_slice))));
-            }
-        }
-        search.frames.push(Frame::default());
-        if let Some(invariant) = search.propagate()? {
-            return Ok(Outcome::Holds(invariant));
-        }
-    }
+    search.run(circuit).map_err(|stop| Unfinished { stop, frames: search.frames.len() })
 }
 
 /// Whether a cube contains the initial state, in which all latches are 0.
@@ -160,11 +157,31 @@ impl Solver {
 }
 
 impl Search<'_> {
+    fn run(&mut self, circuit: &Circuit) -> Result<Outcome<Vec<Cube>>, Stop> {
+        loop {
+            let (last, machine) = (self.frames.len() - 1, self.machine);
+            while self.solve(last, &[machine.bad], None)? {
+                if let Some(path) = self.block(self.justify(last, &[machine.bad], None))? {
+                    return Ok(Outcome::Violated(machine.run(circuit, path.iter().map(Vec::as_slice))));
+                }
+            }
+            self.frames.push(Frame::default());
+            if let Some(invariant) = self.propagate()? {
+                return Ok(Outcome::Holds(invariant));
+            }
+        }
+    }
+
     fn solver(&self, level: usize) -> Solver {
         let mut solver =
             Solver { sat: BasicSolver::default(), gates: vec![None; self.reads_state.len()], queries: 0 };
         let budget = self.meter.budget.with_work(u64::MAX);
         solver.sat.cb_mut().set_stop(move || budget.check().is_err());
+        // Frame 1 need not learn the model's initial states cube by cube.
+        if level == 1 {
+            let early = solver.load(self.machine, self.machine.early);
+            solver.add([early]);
+        }
         // Frame 0 is the initial state.
         let set =
             (0..self.latches.len()).filter(|_| level == 0).map(|latch| vec![(latch, true)]).collect_vec();
@@ -318,7 +335,8 @@ impl Search<'_> {
                     self.add(level + 1, level + 1, cube);
                 }
             }
-            if self.frames[level].cubes.is_empty() {
+            // Frame 1 has a constraint besides its cubes, so it may differ from the next.
+            if level > 1 && self.frames[level].cubes.is_empty() {
                 return Ok(Some(self.frames.drain(level..).flat_map(|frame| frame.cubes).collect()));
             }
         }

@@ -18,19 +18,19 @@ mod word;
 #[cfg(test)]
 mod tests;
 
-use paramcheck_emulation::triple::TripleId;
+use paramcheck_emulation::replay::Counterexample;
 use paramcheck_text::limits::{Budget, Stop};
 
 pub use circuit::Circuit;
 pub use sequential::Sequential;
 
-/// A finite run of a program, which has not been replayed.
+/// A run of a program, which has not been replayed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Run {
     /// The initial value of each variable.
     pub initial: Vec<i64>,
-    /// The steps, without start and join triples.
-    pub steps: Vec<TripleId>,
+    /// The steps.
+    pub path: Counterexample,
     /// Whether no counterexample has fewer triples.
     pub is_shortest: bool,
 }

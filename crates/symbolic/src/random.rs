@@ -2,7 +2,7 @@
 
 use paramcheck_emulation::evolution::Evolution;
 use paramcheck_emulation::program::Program;
-use paramcheck_emulation::replay::Walk;
+use paramcheck_emulation::replay::{Counterexample, Walk};
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::random::Random;
 
@@ -32,7 +32,8 @@ pub fn search(program: &Program<'_>, seed: u64, work: u64, budget: &Budget) -> R
             }
         }
         if walk.holds() {
-            return Ok(Run { is_shortest: walk.steps.is_empty(), initial: walk.initial, steps: walk.steps });
+            let is_shortest = walk.steps.is_empty();
+            return Ok(Run { initial: walk.initial, path: Counterexample::finite(walk.steps), is_shortest });
         }
     }
 }

@@ -22,6 +22,8 @@ pub struct Sequential {
     /// The condition that each triple is taken.
     taken: IndexVec<TripleId, Literal>,
     is_inverted: Vec<bool>,
+    /// The states that are reachable in at most one step, and some in which the machine has not started.
+    pub(crate) early: Literal,
 }
 
 impl Graph {
@@ -62,7 +64,8 @@ impl Sequential {
 
         let values = circuit.steps.iter().flat_map(|step| step.writes.iter().map(|(_, value)| *value));
         let roots = circuit.steps.iter().flat_map(|step| [step.guard, step.choice]).chain(values);
-        let copy = graph.import(&circuit.graph, roots.chain([circuit.condition]).collect(), &now);
+        let copy =
+            graph.import(&circuit.graph, roots.chain([circuit.condition, circuit.initial]).collect(), &now);
         let bits = (0..width(0, circuit.steps.len() as i128))
             .map(|at| graph.add(Gate::Input(count + at)))
             .collect_vec();
@@ -89,7 +92,8 @@ impl Sequential {
         let mut next = next.collect_vec();
         next.push(graph.or(has_started, is_initial));
         let bad = graph.and(has_started, copy(circuit.condition));
-        Sequential { graph, next, bad, taken, is_inverted }
+        let early = graph.or(!has_started, copy(circuit.initial));
+        Sequential { graph, next, bad, taken, is_inverted, early }
     }
 
     /// Returns the latches for the bits of a state.

@@ -150,10 +150,11 @@ fn the_engines_agree_with_an_enumeration() {
         ];
         let circuit = &Circuit::new(program, budget).unwrap();
         let order = &Order::ALL[seed as usize % 4].bits(structure, circuit);
-        let counts = bdd::count(circuit, order, WORK, budget).unwrap();
+        let observed = all.iter().unique_by(|state| state.values[1]).count();
+        let counts = bdd::count(circuit, &[VariableId::new(1)], order, WORK, budget).unwrap();
         assert_eq!(
-            [counts.states, counts.matching],
-            [all.len(), all.iter().filter(|it| holds(it)).count()].map(Into::into)
+            [counts.states.all, counts.matching.all, counts.states.observed],
+            [all.len(), all.iter().filter(|it| holds(it)).count(), observed].map(Into::into)
         );
         for (goal, is_true) in goals {
             match bdd::decide(circuit, goal, order, WORK, budget).unwrap() {
@@ -168,7 +169,7 @@ fn the_engines_agree_with_an_enumeration() {
                 Outcome::Violated(run) => {
                     let take =
                         |state, id| evolution.successors(&state).into_iter().find(|it| it.0 == id).unwrap().1;
-                    let last = run.steps.into_iter().fold(evolution.start(run.initial).unwrap(), take);
+                    let last = run.path.steps.into_iter().fold(evolution.start(run.initial).unwrap(), take);
                     assert!(
                         !is_true && if goal == Goal::Never { holds(&last) } else { is_lost(&last) },
                         "seed {seed}"
@@ -176,6 +177,24 @@ fn the_engines_agree_with_an_enumeration() {
                 }
             }
         }
+        let mut waiting = reachable(evolution, evolution.initial(), holds);
+        waiting.retain(|state| !holds(state));
+        let is_left = |waiting: &BTreeSet<State>, state: &State| {
+            let next = evolution.successors(state);
+            !next.is_empty() && next.iter().all(|(_, next)| !waiting.contains(next))
+        };
+        while let Some(state) = waiting.iter().find(|state| is_left(&waiting, state)).cloned() {
+            waiting.remove(&state);
+        }
+        match bdd::decide(circuit, Goal::Inevitable, order, WORK, budget).unwrap() {
+            Outcome::Holds(_) => assert!(waiting.is_empty(), "seed {seed}"),
+            Outcome::Violated(run) => {
+                let query =
+                    &Query { demand: Demand::Eventually(Condition::Holds(own.clone())), ..query.clone() };
+                replay_from(&Program { query, ..*program }, run.initial, &run.path, budget).unwrap();
+            }
+        }
+        verdicts.push((Goal::Inevitable, waiting.is_empty()));
         let machine = &Sequential::new(circuit);
         match ic3::decide(circuit, machine, WORK, budget).unwrap() {
             Outcome::Holds(cubes) => {
@@ -185,7 +204,7 @@ fn the_engines_agree_with_an_enumeration() {
                     "seed {seed}"
                 );
             }
-            Outcome::Violated(run) => drop(replay_from(program, run.initial, run.steps, budget).unwrap()),
+            Outcome::Violated(run) => drop(replay_from(program, run.initial, &run.path, budget).unwrap()),
         }
         verdicts.extend(goals);
     }
@@ -197,7 +216,7 @@ fn the_engines_agree_with_an_enumeration() {
             .values()
             .filter(|it| **it > 10)
             .count()
-            == 6
+            == 8
     );
 }
 

@@ -13,6 +13,7 @@ use paramcheck_interface::{About, Bug, Failure, Inclusion, Needs, Output, Proper
 use paramcheck_process::semantics::bisimulation::quotient;
 use paramcheck_process::semantics::lts::Lts;
 use paramcheck_process::semantics::network::Incomplete;
+use paramcheck_symbolic::{Circuit, Sequential};
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 use paramcheck_text::diagnostic::codes::process::calls::TOO_LARGE;
 use paramcheck_text::index::Idx;
@@ -26,6 +27,8 @@ pub const fn format(name: &'static str, extensions: &'static [&'static str], hel
     Output { name, help, extensions, needs: Needs::Instance }
 }
 
+/// A circuit for hardware model checkers.
+pub const AIGER: Output = format("aiger", &["aig"], "A circuit for one safety property, in binary AIGER");
 /// A C program for a verifier.
 pub const C: Output =
     format("c", &["c"], "A C program for one property; --engine esbmc, cbmc, cpachecker or symbiotic");
@@ -56,7 +59,7 @@ pub const LTS_REDUCED_DOT: Output =
 
 /// Whether [`program`] writes this format.
 pub fn is_program(format: &str) -> bool {
-    [C, C_LASSO, C_STANDALONE, CHC, PROMELA, SMV].iter().any(|output| output.name == format)
+    [AIGER, C, C_LASSO, C_STANDALONE, CHC, PROMELA, SMV].iter().any(|output| output.name == format)
 }
 
 /// Whether [`lts`] writes this format.
@@ -98,13 +101,17 @@ pub fn program(
     shape: Shape,
     engine: Option<&str>,
     budget: &Budget,
-) -> Result<String, Failure> {
+) -> Result<Vec<u8>, Failure> {
     let is_eventually = matches!(program.query.demand, Demand::Eventually(_));
     let in_c = |target, liveness| c::c(program, c::Options { target, shape, liveness }, budget);
     if engine.is_some() && format != C.name && format != C_LASSO.name {
         return Err(Failure::invalid(format!("--engine has no effect on `--as {format}`"), "leave it out"));
     }
     let text = match format {
+        "aiger" if matches!(program.query.demand, Demand::Never(_)) => {
+            return Ok(Sequential::new(&Circuit::new(program, budget)?).aiger());
+        }
+        "aiger" => return Err(not_writable("a circuit can express only safety properties")),
         "c" => in_c(c_target(engine)?, Liveness::Termination),
         "c-lasso" if is_eventually => in_c(c_target(engine)?, Liveness::Safety),
         "c-lasso" => {
@@ -119,7 +126,7 @@ pub fn program(
         "smv" => smv::smv(program, budget),
         _ => return Err(Bug::new(format!("`{format}` is not a program format")).into()),
     };
-    text.map_err(|reason| match reason {
+    text.map(Vec::from).map_err(|reason| match reason {
         NotWritable::Stopped(stop) => stop.into(),
         NotWritable::Fairness => {
             let message = "the program cannot be written: termination of a C program ignores fairness";

@@ -2,7 +2,8 @@
 //!
 //! The crate `rcheck-engine` computes the steps, and the crate `explore` searches. A counterexample is replayed on
 //! the reference semantics, and the property is evaluated on it by its definition. A proof is repeated on the
-//! reference semantics if there are few states. Nothing is proved if a runtime error is reachable.
+//! reference semantics if there are few states. Nothing is proved if a runtime error is reachable. The one exception is
+//! the overflow of an `int` that grows without bound: a proof that does not depend on it says so in a remark.
 
 use std::time::Instant;
 
@@ -41,6 +42,11 @@ pub const MAX_RECHECKED_STATES: usize = 500;
 /// The maximum work of rechecking one proof, in checks of the budget: some tenths of a second.
 const MAX_RECHECKING_WORK: u64 = 1 << 13;
 
+/// The least number of states that are searched for an overflow before a proof disregards it.
+const MIN_OVERFLOW_STATES: usize = 200_000;
+/// The remark on a proof that disregards overflow.
+const NO_OVERFLOW: &str = "this assumes that no `int` overflows 64 bits";
+
 /// The result for one [`Goal`]. The state count comes from the largest search of the same call, up to
 /// symmetry. A warning means that the published engine gives, or may give, a different verdict.
 pub type Outcome = Finding<Violation>;
@@ -70,8 +76,20 @@ pub fn decide(
         engine => engine?,
     };
     let (reducer, limits) = (Reducer::new(&engine), limits(options, budget));
-    let mut decider =
-        Decider { system, limits, budget, engine: &engine, reducer, explored: None, space: None };
+    let mut decider = Decider {
+        system,
+        limits,
+        budget,
+        engine: &engine,
+        reducer,
+        explored: None,
+        space: None,
+        is_endless: None,
+    };
+    // Only a user who selects nothing else gets a complete search for an overflow.
+    if matches!(goals, [Goal::Fault]) || options.cluster.is_some() || !engine.may_only_overflow() {
+        decider.is_endless = Some(false);
+    }
     let mut outcomes = match job(system, options) {
         Some(job) => decider.shared_first(job, goals),
         None => {
@@ -85,6 +103,9 @@ pub fn decide(
     let Reducer { states, most_states, .. } = decider.reducer;
     for (goal, outcome) in goals.iter().zip(&mut outcomes) {
         let is_proved = matches!(outcome.status, Ok(Status::Proved(_)));
+        if is_proved && decider.is_endless == Some(true) && matches!(goal, Goal::Spec(..)) {
+            outcome.remarks.push(NO_OVERFLOW.to_owned());
+        }
         outcome.states = if is_proved { states } else { most_states };
         if let Goal::Spec(position, _) = goal
             && is_proved
@@ -194,6 +215,10 @@ fn too_many_receivers() -> Unknown {
     Unknown::new(Reason::Unsupported, "a message can be received in too many ways")
 }
 
+fn open_overflow() -> Unknown {
+    Unknown::new(Reason::Inconclusive, "an `int` may overflow 64 bits")
+}
+
 fn no_value() -> Unknown {
     Unknown::new(Reason::RuntimeError, "a condition or observation in the property causes a runtime error")
 }
@@ -247,6 +272,8 @@ struct Decider<'a> {
     explored: Option<Explored>,
     /// The state space of the reference semantics if it is small, computed on demand.
     space: Option<Option<Space>>,
+    /// The result of [`Decider::is_endless`], computed on demand.
+    is_endless: Option<bool>,
 }
 
 impl<'a> Decider<'a> {
@@ -279,6 +306,16 @@ impl<'a> Decider<'a> {
         self.explored.get_or_insert_with(|| self.reducer.explore(&self.limits))
     }
 
+    /// Whether the only possible runtime error is an overflow, and a search finds neither one nor the last state.
+    fn is_endless(&mut self) -> bool {
+        *self.is_endless.get_or_insert_with(|| {
+            let (states, most) = (self.reducer.states, MIN_OVERFLOW_STATES.max(2 * self.reducer.states));
+            let found = self.reducer.explore(&Limits { max_states: most, ..self.limits });
+            self.reducer.states = states;
+            found.fault.is_none() && found.incomplete == Some(Incomplete::States)
+        })
+    }
+
     /// A proof if all states are known and none has a runtime error.
     fn exhausted(&mut self) -> Status<Proof, Violation, Unknown> {
         match *self.explored() {
@@ -300,6 +337,9 @@ impl<'a> Decider<'a> {
     fn status(&mut self, goal: Goal) -> Rechecked<Violation> {
         let counterexample = match goal {
             Goal::Fault if !self.engine.may_fail() => return Ok(Status::Proved(Proof::Explored)),
+            Goal::Fault if self.is_endless == Some(true) && self.explored.is_none() => {
+                return Ok(Status::Unknown(open_overflow()));
+            }
             Goal::Fault => self.explored().fault.clone(),
             Goal::Deadlock => self.explored().deadlock.clone(),
             Goal::Spec(position, fairness) => {
@@ -327,6 +367,7 @@ impl<'a> Decider<'a> {
     /// if there are few states.
     fn holds(&mut self, spec: &Spec, fairness: Fairness) -> Rechecked<Violation> {
         if self.engine.may_fail()
+            && !self.is_endless()
             && let open @ Status::Unknown(_) = self.exhausted()
         {
             return Ok(open);

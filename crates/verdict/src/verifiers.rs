@@ -21,6 +21,7 @@ use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use crate::{Finding, Proof, Status};
 use symbolic::Symbolic;
+pub use symbolic::{Counts, count};
 
 /// The name of the engine that enumerates the states of a concrete system.
 pub const EXPLICIT: &str = "explicit";
@@ -128,7 +129,7 @@ impl<'a> Verifier<'a> {
             Status::Unknown(why) => Ok(Finding::unknown(why)),
             Status::Violated(run) => {
                 let remark = (!run.is_shortest).then(|| "a shorter counterexample may exist".to_owned());
-                let replayed = replay_from(program, run.initial, run.steps, &budget.for_evidence());
+                let replayed = replay_from(program, run.initial, &run.path, &budget.for_evidence());
                 let violation = confirm(&replayed.map_err(not_replayed)?)?;
                 Ok(Finding { remarks: Vec::from_iter(remark), ..Finding::violated(violation) })
             }
@@ -138,6 +139,11 @@ impl<'a> Verifier<'a> {
             Failure::Bug(bug) => Finding::new(Err(bug)),
             Failure::Input(diagnostic) => Finding::unsupported(diagnostic.message),
         })
+    }
+
+    /// Whether the engine computes with mathematical integers, so that a variable needs no bounds.
+    pub(crate) fn has_integers(&self) -> bool {
+        matches!(&self.0, Kind::External(external) if external.backend.about().name == "z3")
     }
 
     /// The proof that a program has no runtime error because it has no step that could fail.

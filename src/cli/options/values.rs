@@ -12,7 +12,7 @@ use paramcheck_text::nearest::nearest;
 use super::AssumedFairness;
 use crate::cli::command::renamed;
 
-const MAX_SIZE: usize = 1000;
+const MAX_SIZE: usize = 10_000;
 /// The largest value of `--instance`. Finding an instance by its number enumerates all earlier ones.
 const MAX_INSTANCE: usize = 1_000_000;
 const MAX_THREADS: usize = 1024;

@@ -59,7 +59,11 @@ impl Tool {
         let backend = Function(&|program, _| self.result(program));
         let translation = Translation { source: &SourceFile::new("model", ""), system, rules, max_steps };
         translation
-            .run_verifier(&backend.verifier(), &Vec::from_iter(properties), &Budget::unlimited())
+            .run_verifier(
+                &backend.verifier(),
+                &Vec::from_iter(properties.iter().map(Into::into)),
+                &Budget::unlimited(),
+            )
             .unwrap()
     }
 }

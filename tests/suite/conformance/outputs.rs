@@ -48,7 +48,9 @@ fn is_produced(
     let random_runs = Options { simulate: Some(1), max_steps: Some(3), ..Options::default() };
     let about = About { properties: &selected, trace, result: Some(result), ..About::default() };
     [about, About::default(), About { options: random_runs, ..About::default() }].iter().any(|about| {
-        match if is_picture { model.draw(name, about, budget) } else { model.emit(name, about, budget) } {
+        let emit =
+            || model.emit(name, about, budget).map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
+        match if is_picture { model.draw(name, about, budget) } else { emit() } {
             Ok(text) => {
                 let is_valid = !text.is_empty() && (!is_picture || roxmltree::Document::parse(&text).is_ok());
                 assert!(is_valid, "{}: {name}", entry.name());

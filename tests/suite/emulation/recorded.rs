@@ -41,7 +41,9 @@ fn verdicts_on_labs_are_recorded() {
     let (source, rules) = (&SourceFile::new("model", text), <_>::default());
     let translation = labs::verifiers::Translation { source, system, rules, max_steps: None };
     assert_recorded(["P", "Q"], |verifier, budget| {
-        translation.run_verifier(verifier, &Vec::from_iter(&system.properties), budget).unwrap();
+        translation
+            .run_verifier(verifier, &Vec::from_iter(system.properties.iter().map(Into::into)), budget)
+            .unwrap();
     });
 }
 

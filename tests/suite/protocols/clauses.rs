@@ -370,6 +370,7 @@ fn z3_confirms_the_proof_obligations() {
         let properties = named(&*model, property);
         let script = model
             .emit("smt", &About { properties: &properties, ..About::default() }, &Budget::unlimited())
+            .map(|bytes| String::from_utf8(bytes).unwrap())
             .unwrap();
         let answers = |script: &str| {
             let mut session = Session::new();

@@ -160,7 +160,7 @@ fn each_subject(case: &Case, mut each: impl FnMut(&Subject<'_>)) {
 }
 
 fn emit(model: &dyn Model, format: &str) -> String {
-    model.emit(format, &About::default(), &Budget::unlimited()).unwrap()
+    String::from_utf8(model.emit(format, &About::default(), &Budget::unlimited()).unwrap()).unwrap()
 }
 
 #[test]

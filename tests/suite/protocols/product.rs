@@ -421,7 +421,9 @@ fn an_unknown_verdict_names_the_construct_or_the_size() {
 #[test]
 fn exports_go_through_the_product() {
     let model = load(&source(LOCK));
-    let emit = |format| model.emit(format, &About::default(), &Budget::unlimited()).unwrap();
+    let emit = |format| {
+        String::from_utf8(model.emit(format, &About::default(), &Budget::unlimited()).unwrap()).unwrap()
+    };
     let pnml = emit("pnml");
     let document = roxmltree::Document::parse(&pnml).unwrap();
     let count = |tag| document.descendants().filter(|node| node.has_tag_name(tag)).count();

@@ -6,7 +6,9 @@
 use std::time::Instant;
 
 use itertools::Itertools;
-use paramcheck_interface::{Decided, Failure, Inclusion, Model, Options, PropertyId, Reason, Status};
+use paramcheck_interface::{
+    Decided, EngineRun, Failure, Inclusion, Model, Options, PropertyId, Reason, Status,
+};
 
 use crate::select::property;
 
@@ -21,17 +23,20 @@ enum Turn {
 
 const EXPLICIT: &str = "explicit";
 
+/// The least work that diagrams get for each agent. Even a diagram of linear size needs this much.
+const WORK_PER_AGENT: u64 = 4_000;
+
 const TURNS: [Turn; 13] = [
     Turn::Explicit(Some(200_000)),
     Turn::Limited("random", 100_000),
     Turn::Limited("bdd", 1 << 19),
-    Turn::Limited("ic3", 1 << 19),
+    Turn::Limited("ic3", 1 << 21),
     Turn::Explicit(Some(1_000_000)),
     Turn::Limited("bdd", 1 << 22),
-    Turn::Limited("ic3", 1 << 22),
+    Turn::Limited("ic3", 1 << 24),
     Turn::Limited("random", 1_000_000),
     Turn::Limited("bdd", 1 << 25),
-    Turn::Limited("ic3", 1 << 25),
+    Turn::Limited("ic3", 1 << 26),
     Turn::Explicit(None),
     Turn::Limited("bdd", 1 << 27),
     Turn::Limited("ic3", 1 << 28),
@@ -51,7 +56,8 @@ fn reason(decided: &Decided) -> Option<Reason> {
     }
 }
 
-/// Returns one result for each property of `group`. `run` runs one engine on some of them.
+/// Returns one result for each property of `group`. `run` runs one engine on some of them. If a limit is reached, the
+/// result lists how far each engine came.
 pub(super) fn decide(
     model: &dyn Model,
     group: &[PropertyId],
@@ -62,6 +68,8 @@ pub(super) fn decide(
     let mut results: Vec<Option<Decided>> = group.iter().map(|_| None).collect();
     // Whether a symbolic engine supports one of the open properties, or has not been tried yet.
     let mut is_supported = true;
+    // For each property, the latest turn of each engine.
+    let mut attempts: Vec<Vec<EngineRun>> = vec![Vec::new(); group.len()];
     let begin = Instant::now();
     for turn in TURNS {
         let is_open = |at: usize| {
@@ -76,8 +84,14 @@ pub(super) fn decide(
             (0..group.len()).filter(|at| is_open(*at) || is_about_faults(group[*at])).collect_vec();
         let (engine, options) = match turn {
             Turn::Explicit(Some(_)) | Turn::Limited(..) if !is_supported => continue,
-            Turn::Explicit(max_states) => (EXPLICIT, Options { max_states, ..*options }),
-            Turn::Limited(engine, work) => (engine, Options { max_work: Some(work), ..*options }),
+            Turn::Explicit(states) => {
+                let max_states = states.map(|states| states_per_turn(states, model.agents()));
+                (EXPLICIT, Options { max_states, ..*options })
+            }
+            Turn::Limited(engine, work) => {
+                let least = if engine == "bdd" { WORK_PER_AGENT * model.agents() as u64 } else { 0 };
+                (engine, Options { max_work: Some(work.max(least)), ..*options })
+            }
         };
         let earlier = begin.elapsed();
         let found = run(engine, &options, &positions.iter().map(|at| group[*at]).collect_vec())?;
@@ -88,6 +102,13 @@ pub(super) fn decide(
             is_supported = open.any(|reason| reason != Reason::Unsupported);
         }
         for ((at, is_open), mut new) in found {
+            for run in new.iter().flat_map(|result| &result.engines) {
+                let is_late = matches!(reason(&new), Some(Reason::TimeLimit | Reason::Interrupted));
+                if !is_late && reason(&new) != Some(Reason::Unsupported) {
+                    attempts[at].retain(|earlier| earlier.engine != run.engine);
+                    attempts[at].push(run.clone());
+                }
+            }
             let is_final = match reason(&new) {
                 None => is_open || results[at].as_ref().and_then(reason).is_some(),
                 Some(Reason::RuntimeError) => is_open,
@@ -100,5 +121,16 @@ pub(super) fn decide(
             }
         }
     }
-    Ok(results.into_iter().flatten().collect())
+    let finish = |(mut decided, attempts): (Decided, Vec<EngineRun>)| {
+        let is_limited =
+            matches!(reason(&decided), Some(Reason::StateLimit | Reason::MemoryLimit | Reason::TimeLimit));
+        if let Ok(result) = &mut decided
+            && is_limited
+            && attempts.len() > 1
+        {
+            result.engines = attempts;
+        }
+        decided
+    };
+    Ok(results.into_iter().flatten().zip_eq(attempts).map(finish).collect())
 }

@@ -3,7 +3,7 @@
 use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 
-use super::bounds::BOOLEAN;
+use super::bounds::{ANY, BOOLEAN};
 use super::{Definition, DefinitionId, Expression, Reference};
 use crate::triple::Structure;
 
@@ -73,8 +73,11 @@ impl Definitions {
         if self.parts > MAX_PARTS || self.structure.definitions.len() >= MAX_DEFINITIONS {
             return Err(TooLarge);
         }
-        let bounds =
-            if is_condition { BOOLEAN } else { self.structure.estimate(&expression).ok_or(TooLarge)?.extent };
+        let bounds = match is_condition {
+            true => BOOLEAN,
+            false if self.structure.is_unbounded() => ANY,
+            false => self.structure.estimate(&expression).ok_or(TooLarge)?.extent,
+        };
         let definition = Definition { name: name.to_owned(), value: expression.clone(), bounds };
         let id = self.structure.definitions.push(definition);
         self.known.insert(expression, id);

@@ -132,7 +132,9 @@ impl<'a> Writer<'a> {
         if matches!(program.query.demand, Demand::Recoverable { .. }) {
             return Err(NotWritable::Branching);
         }
-        extent(structure, [program.query])?;
+        if !structure.is_unbounded() {
+            extent(structure, [program.query])?;
+        }
         let finite = |name: &str, count: usize| Cell::finite(name, count, encoding);
         let mut places: Vec<Cell> = structure
             .counters

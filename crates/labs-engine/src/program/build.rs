@@ -82,6 +82,7 @@ impl Builder<'_, '_> {
         let mut compiler = Compiler::new(system, width);
         let EncodedGoal { mut demand, assigned } = match goal {
             Goal::Fault => encoder.fault(),
+            Goal::Deadlock => encoder.deadlock(),
             Goal::Property(property) => encoder.property(&mut compiler, property)?,
         };
         // The constraint on initial states cannot use definitions, so they are inlined.
@@ -102,6 +103,7 @@ impl Builder<'_, '_> {
         }
         let name = match goal {
             Goal::Fault => FAULT.to_owned(),
+            Goal::Deadlock => "deadlock".to_owned(),
             Goal::Property(property) => property.name.clone(),
         };
         let mut expressions = Vec::new();

@@ -23,6 +23,8 @@ use paramcheck_emulation::expression::terms::{
 pub enum Goal<'a> {
     /// Whether a property holds.
     Property(&'a Property),
+    /// Whether a deadlock is reachable.
+    Deadlock,
     /// Whether a runtime error is reachable.
     Fault,
 }
@@ -60,9 +62,9 @@ impl Needed {
         let modality = if let Goal::Property(property) = goal { Some(&property.modality) } else { None };
         let is_scope = matches!(modality, Some(Modality::Scope { .. }));
         let most = steps.map(|steps| i64::try_from(steps).unwrap_or(i64::MAX).min(MAX_STEPS));
-        // For an open scope it matters whether the run ends at the bound, which takes one more step to find
-        // out.
-        let most = most.map(|most| if is_scope { most + 1 } else { most });
+        // For an open scope or a deadlock it matters whether the run ends at the bound, which takes one more step
+        // to find out.
+        let most = most.map(|most| if is_scope || matches!(goal, Goal::Deadlock) { most + 1 } else { most });
         let is_seen = steps.is_some() && matches!(modality, Some(Modality::Eventually { is_finally: false }));
         Needed {
             steps: most.map(|most| (add("steps", most.max(1)), most)),
@@ -102,6 +104,13 @@ impl GoalEncoder<'_, '_> {
     /// Encodes the absence of runtime errors.
     pub(super) fn fault(&self) -> EncodedGoal {
         EncodedGoal { demand: Demand::Never(Condition::Holds(self.is_fault.clone())), assigned: Vec::new() }
+    }
+
+    /// Encodes the absence of deadlocks.
+    pub(super) fn deadlock(&self) -> EncodedGoal {
+        let is_state = Condition::Holds(and(self.is_state.clone(), continues(self.needed)));
+        let parts = vec![is_state, Condition::Stuck, Condition::Not(Box::new(Condition::Terminated))];
+        EncodedGoal { demand: Demand::Never(Condition::And(parts)), assigned: Vec::new() }
     }
 
     /// Encodes a property.

@@ -307,9 +307,19 @@ fn parameter(input: Input<'_>) -> ParseResult<'_, Subtree> {
 fn parenthesized(input: Input<'_>, scope: Scope) -> ParseResult<'_, Subtree> {
     let open = input.peek().span;
     let scope = Scope { is_atom: false, ..scope };
-    let (rest, inner) = binary(input.advance(), scope.deeper(input)?, Level::Logic)?;
+    let (at, scope) = (input.advance(), scope.deeper(input)?);
+    let is_count = scope.context == Context::Property && at.at_keyword(Keyword::Count);
+    let (rest, inner) = if is_count { count(at, scope)? } else { binary(at, scope, Level::Logic)? };
     let (rest, ()) = rest.close(open, Symbol::RightParen)?;
     Ok((rest, above(rest.span_from(open), inner, ExprKind::Parenthesized)))
+}
+
+/// Parses `count Kind x, φ` as an operand.
+fn count(input: Input<'_>, scope: Scope) -> ParseResult<'_, Subtree> {
+    let (rest, (kind, variable)) = quantifier::bound(input)?;
+    let (rest, body) = binary(rest, scope, Level::Logic)?;
+    let span = rest.span_from(input.peek().span);
+    Ok((rest, above(span, body, |condition| ExprKind::Count { kind, variable, condition })))
 }
 
 /// Parses `[a..b]`.

@@ -78,9 +78,11 @@ pub(crate) fn misplaced(input: Input<'_>, scope: Scope) -> Diagnostic {
     let found = input.found();
     let diagnostic =
         |message: String, help: &str| input.diagnose(&codes::MALFORMED_QUANTIFIER, message, "").help(help);
-    if input.at_keyword(Keyword::Count) {
+    if input.at_keyword(Keyword::Count) && scope.context == Context::Property {
+        return diagnostic(format!("{found} needs parentheses here"), "write `(count Kind x, …) >= 2`");
+    } else if input.at_keyword(Keyword::Count) {
         return diagnostic(
-            format!("{found} is only allowed after `:=`"),
+            format!("{found} is only allowed after `:=`, in assumptions and in properties"),
             "assign the count to a local first: `{ n := count Kind x, …; … }`",
         );
     }

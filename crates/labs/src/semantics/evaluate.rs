@@ -42,6 +42,8 @@ pub struct Choices {
     made: Vec<(u64, u64)>,
     at: usize,
     open: Option<Open>,
+    /// One more than the last cell that has been read, or 0.
+    pub(super) cells_read: usize,
 }
 
 /// Cells that have a set of possible values instead of one value. Reading such a cell is a choice.
@@ -91,6 +93,7 @@ impl Choices {
 
     /// Reads a cell, choosing its value if it has a set of values.
     fn read(&mut self, cell: usize, cells: &[Value]) -> Value {
+        self.cells_read = self.cells_read.max(cell + 1);
         let Some(open) = &self.open else { return cells[cell] };
         if let Some(known) = open.known.get(&cell) {
             return *known;

@@ -9,6 +9,7 @@ use rustc_hash::FxHashSet;
 use super::evaluate::{Choices, Evaluator, Halt, Value};
 use super::step::{Label, Rules, State, Stepper};
 use super::store::Store;
+use crate::ast::Operator;
 use crate::model::{Expr, System};
 use crate::number::Fault;
 
@@ -77,7 +78,8 @@ pub enum NoSpace {
     Foreign,
 }
 
-/// Returns the initial valuations that satisfy all assumptions. The last cell varies fastest.
+/// Returns the initial valuations that satisfy all assumptions. The last cell varies fastest. If a conjunct fails, the
+/// valuations that agree on all cells up to the last one that it reads are skipped.
 ///
 /// # Errors
 /// There are more than `max`, an assumption cannot be evaluated, or the budget is exhausted.
@@ -102,6 +104,12 @@ pub fn initial_values(
                 return Err(NoSpace::TooMany);
             }
             all.push(cells);
+        } else {
+            let mut evaluator = Evaluator::new(system, &cells, rules.width);
+            let failing =
+                system.assumptions.iter().filter_map(|it| refuting_prefix(&mut evaluator, &it.formula));
+            let skipped = numbers.iter_mut().zip(&system.initial).skip(failing.min().unwrap_or(cells.len()));
+            skipped.for_each(|(number, initial)| *number = initial.count() - 1);
         }
         let mut next = numbers.iter_mut().zip(&system.initial).rev();
         let carried = next.all(|(number, initial)| {
@@ -114,6 +122,29 @@ pub fn initial_values(
         });
         if carried {
             return Ok(all);
+        }
+    }
+}
+
+/// Returns the least number of leading cells that make some conjunct of `formula` false or undefined.
+fn refuting_prefix(evaluator: &mut Evaluator<'_>, formula: &Expr) -> Option<usize> {
+    match formula {
+        Expr::Binary(Operator::And, parts) => {
+            parts.iter().filter_map(|part| refuting_prefix(evaluator, part)).min()
+        }
+        Expr::Quantified { is_universal: true, kind, body } => {
+            let system = evaluator.system;
+            let of_agent = |agent| {
+                evaluator.bound.push(agent);
+                let prefix = refuting_prefix(evaluator, body);
+                evaluator.bound.pop();
+                prefix
+            };
+            system.agents_of(*kind).filter_map(of_agent).min()
+        }
+        _ => {
+            let mut choices = Choices::default();
+            (evaluator.is_true(formula, &mut choices) == Ok(false)).then_some(choices.cells_read)
         }
     }
 }

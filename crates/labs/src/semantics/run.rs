@@ -113,6 +113,17 @@ impl Replayed<'_> {
         self.stepper.step_span(before, label, &Ok(after.clone()))
     }
 
+    /// Whether the run can end in a deadlock. If several paths match it, `states` is set to one that does.
+    pub fn ends_in_deadlock(&mut self) -> bool {
+        let Replayed { layers, stepper, .. } = self;
+        let found = layers.last().into_iter().flatten().position(|Reached { state, .. }| {
+            !state.terms.iter().all(|term| stepper.control().is_done(*term))
+                && stepper.successors(state).is_empty()
+                && !stepper.is_last_cut()
+        });
+        found.inspect(|end| self.states = path_to(&self.layers, *end)).is_some()
+    }
+
     /// Returns the source span of the step `label` that causes `fault` at the end of the run.
     pub fn fault_span(&mut self, label: &Label, fault: Fault) -> Option<Span> {
         self.stepper.step_span(self.states.last()?, label, &Err(fault))

@@ -94,8 +94,8 @@ impl Engine<'_, LabsModel> {
             {
                 Some("this property concerns runs of any length; omit --max-steps")
             }
-            Meaning::Deadlock if self.verifier.is_some() || self.options.simulate.is_some() => {
-                Some("deadlock requires an exhaustive search; omit --engine and --simulate")
+            Meaning::Deadlock if self.options.simulate.is_some() => {
+                Some("deadlock requires an exhaustive search; omit --simulate")
             }
             _ => None,
         }
@@ -152,9 +152,7 @@ impl Engine<'_, LabsModel> {
         verifier: &Verifier<'_>,
         budget: &Budget,
     ) -> Result<Results, NoStart> {
-        let properties: Vec<_> = written(goals).collect();
-        let replies =
-            self.model.translation(self.options.max_steps).run_verifier(verifier, &properties, budget)?;
+        let replies = self.model.translation(self.options.max_steps).run_verifier(verifier, goals, budget)?;
         // The program that checks for runtime errors covers only the steps. The formula of an undecided
         // property may still cause one.
         let is_open = |finding: &Finding<_>| matches!(finding.status, Ok(Status::Unknown(_)));

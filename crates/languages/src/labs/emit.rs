@@ -19,6 +19,7 @@ use super::{INFO, LabsModel, Meaning, sliver};
 const MAX_LTS_STATES: usize = 1_000_000;
 
 pub(super) const FORMATS: &[Output] = &[
+    export::AIGER,
     export::C,
     export::C_LASSO,
     export::C_STANDALONE,
@@ -47,7 +48,7 @@ pub(super) fn emit(
     format: &str,
     about: &About<'_>,
     budget: &Budget,
-) -> Result<String, Failure> {
+) -> Result<Vec<u8>, Failure> {
     let LabsModel { source, system, rules, .. } = model;
     if export::is_program(format) {
         return program(model, format, about, budget);
@@ -55,7 +56,7 @@ pub(super) fn emit(
     if about.options.max_steps.is_some() && format != "sliver-simulation" {
         return Err(Failure::invalid(format!("--max-steps has no effect on `--as {format}`"), "omit it"));
     }
-    match format {
+    let text = match format {
         "triples" => Ok(table(model.texts(), &encode(system, budget).map_err(not_encoded)?, budget)?),
         "triples-dot" => {
             Ok(dot(model.texts(), &encode(system, budget).map_err(not_encoded)?, &source.name, budget)?)
@@ -89,7 +90,8 @@ pub(super) fn emit(
             export::lts(format, &lts, budget)
         }
         _ => Err(INFO.no_such_output(format)),
-    }
+    };
+    text.map(Vec::from)
 }
 
 /// The meaning of the property to export, or `None` if the format needs no property.
@@ -102,12 +104,12 @@ fn meaning<'a>(
     Ok(id.map(|id| model.get(id)).transpose()?.map(|(_, meaning)| meaning))
 }
 
-fn program(model: &LabsModel, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+fn program(model: &LabsModel, format: &str, about: &About<'_>, budget: &Budget) -> Result<Vec<u8>, Failure> {
     let (meaning, max_steps) = (meaning(model, format, about)?, about.options.max_steps);
     let goal = match meaning {
         Some(Meaning::Written(property)) => Goal::Property(property),
         Some(Meaning::Fault) | None => Goal::Fault,
-        Some(Meaning::Deadlock) => return Err(export::not_writable("`deadlock` is not translated")),
+        Some(Meaning::Deadlock) => Goal::Deadlock,
     };
     let translation = model.translation(max_steps);
     let mut program = translation.program(goal, budget).map_err(|unknown| {

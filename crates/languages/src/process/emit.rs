@@ -25,6 +25,7 @@ pub(super) const FORMATS: &[Output] = &[
     export::C_LASSO,
     export::C_STANDALONE,
     export::CHC,
+    export::AIGER,
     export::LTS,
     export::LTS_DOT,
     export::LTS_REDUCED,
@@ -48,10 +49,10 @@ pub(super) fn emit(
     format: &str,
     about: &About<'_>,
     budget: &Budget,
-) -> Result<String, Failure> {
+) -> Result<Vec<u8>, Failure> {
     let (system, name) = (&model.system, &model.source.name);
     let structure = || encode(system, budget).map_err(export::not_encoded);
-    match format {
+    let text = match format {
         "triples" => Ok(table::table(&structure()?, budget)?),
         "triples-dot" => Ok(dot::dot(&structure()?, name, budget)?),
         "triples-paper" => paper::printed(system, budget).map_err(|reason| match reason {
@@ -77,10 +78,11 @@ pub(super) fn emit(
                 })?,
             };
             let program = Program { model: name, structure: &structure()?, query, schedule: model.schedule };
-            export::program(format, &program, Shape::Loop, about.engine, budget)
+            return export::program(format, &program, Shape::Loop, about.engine, budget);
         }
         _ => Err(model.info.no_such_output(format)),
-    }
+    };
+    text.map(Vec::from)
 }
 
 /// Prints the projections, one definition per peer.

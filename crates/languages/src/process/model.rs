@@ -15,6 +15,7 @@ use paramcheck_process::semantics::check::Schedule;
 use paramcheck_process::semantics::explore::with_interpreter;
 use paramcheck_process::semantics::network::Incomplete;
 use paramcheck_process::show;
+use paramcheck_process_engine::encode;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::INVALID_VALUE;
 use paramcheck_text::index::Idx;
@@ -25,6 +26,7 @@ use paramcheck_verdict::{export, verifiers};
 
 use super::semantics::Rules;
 use super::{Processes, emit};
+use crate::counting;
 
 /// A process or choreography under fixed settings.
 pub(super) struct ProcessModel {
@@ -149,6 +151,10 @@ impl Model for ProcessModel {
         }
     }
 
+    fn agents(&self) -> usize {
+        self.agents.len()
+    }
+
     fn engines(&self) -> Vec<&'static str> {
         verifiers::engine_names()
     }
@@ -163,18 +169,26 @@ impl Model for ProcessModel {
         budget: &Budget,
         each: &mut dyn FnMut(StateSpace),
     ) -> Result<(), Failure> {
-        let begin = Instant::now();
-        let found = ProcessChecker::new(self.with_checks(&[]), self.schedule, options, budget).count();
-        each(StateSpace {
-            scope: self.scope(),
-            states: found.states.to_string(),
-            transitions: Some(found.transitions.to_string()),
-            deadlocks: found.deadlocks.map(|count| count.to_string()),
-            depth: None,
-            incomplete: found.incomplete.map(unknown),
-            details: Vec::new(),
-            elapsed: begin.elapsed(),
-        });
+        let explicit = |options: &Options<'_>| {
+            let begin = Instant::now();
+            let found = ProcessChecker::new(self.with_checks(&[]), self.schedule, options, budget).count();
+            Ok(StateSpace {
+                scope: self.scope(),
+                states: found.states.to_string(),
+                transitions: Some(found.transitions.to_string()),
+                deadlocks: found.deadlocks.map(|count| count.to_string()),
+                depth: None,
+                incomplete: found.incomplete.map(unknown),
+                details: Vec::new(),
+                elapsed: begin.elapsed(),
+            })
+        };
+        each(counting::state_space(self.agents(), options, explicit, |options| {
+            if self.schedule == Schedule::RoundRobin {
+                return Err(Failure::unsupported("diagrams do not count turns", "omit --schedule"));
+            }
+            counting::of_triples(&encode(&self.system, budget).map_err(export::not_encoded)?, options, budget)
+        })?);
         Ok(())
     }
 
@@ -186,7 +200,7 @@ impl Model for ProcessModel {
         .map_err(export::incomplete)?
     }
 
-    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<Vec<u8>, Failure> {
         emit::emit(self, format, about, budget)
     }
 

@@ -4,7 +4,7 @@ use paramcheck_emulation::program::Program;
 use paramcheck_emulation::writers::c::Shape;
 use paramcheck_interface::{About, Failure, Output};
 use paramcheck_process::semantics::check::Schedule;
-use paramcheck_rcheck_engine::program::{NotProgrammed, Sequential};
+use paramcheck_rcheck_engine::program::{Integers, NotProgrammed, Sequential};
 use paramcheck_rcheck_engine::{smv::smv, triples};
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::export;
@@ -20,6 +20,7 @@ pub(super) const FORMATS: &[Output] = &[
     export::C,
     export::C_STANDALONE,
     export::CHC,
+    export::AIGER,
     export::TRIPLES,
     export::TRIPLES_DOT,
 ];
@@ -29,9 +30,9 @@ pub(super) fn emit(
     format: &str,
     about: &About<'_>,
     budget: &Budget,
-) -> Result<String, Failure> {
+) -> Result<Vec<u8>, Failure> {
     let (system, source) = (&model.system, &model.source);
-    match format {
+    let text = match format {
         "triples" => Ok(triples::table(system, &source.text, budget)?),
         "triples-dot" => Ok(triples::dot(system, &source.text, &source.name, budget)?),
         "smv" if about.properties.is_empty() => {
@@ -47,24 +48,28 @@ pub(super) fn emit(
             });
             smv(system, &specs.collect::<Result<Vec<_>, _>>()?).map_err(export::not_writable)
         }
-        "smv-sequential" | "promela" | "c" | "c-standalone" | "chc" => {
+        "smv-sequential" | "promela" | "c" | "c-standalone" | "chc" | "aiger" => {
             let goal =
                 export::property(format, about, &model.properties)?.map_or(Goal::Fault, |id| model.goals[id]);
             let engine = started(system, &about.options, budget)?;
-            let Sequential { structure, query, .. } =
-                &Sequential::new(&engine, goal, budget).map_err(|reason| match reason {
-                    NotProgrammed::Stopped(stop) => stop.into(),
-                    reason => export::not_writable(reason),
-                })?;
+            let integers = if format == export::CHC.name { Integers::Unbounded } else { Integers::Bounded };
+            let Sequential { structure, query, .. } = &Sequential::with_integers(
+                &engine, goal, integers, budget,
+            )
+            .map_err(|reason| match reason {
+                NotProgrammed::Stopped(stop) => stop.into(),
+                reason => export::not_writable(reason),
+            })?;
             let program = Program { model: &source.name, structure, query, schedule: Schedule::Any };
-            export::program(
+            return export::program(
                 format.trim_end_matches("-sequential"),
                 &program,
                 Shape::Loop,
                 about.engine,
                 budget,
-            )
+            );
         }
         _ => Err(INFO.no_such_output(format)),
-    }
+    };
+    text.map(Vec::from)
 }

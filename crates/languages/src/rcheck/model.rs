@@ -5,20 +5,25 @@ use std::time::Instant;
 
 use paramcheck_driver::text::plural;
 use paramcheck_driver::{Declaration, Walk};
+use paramcheck_emulation::program::Program;
 use paramcheck_interface::{
     About, Checker, Defined, Detail, Extent, Failure, Inclusion, Kind, Loaded, Model, Options, Property,
     PropertyId, Scope, Settings, StateSpace, Summary, WithSimulator,
 };
 use paramcheck_rcheck::lower::Lowered;
 use paramcheck_rcheck::model::{Spec, System};
+use paramcheck_rcheck_engine::program::Sequential;
+use paramcheck_reference::Schedule;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::{SourceFile, Span};
-use paramcheck_verdict::rcheck::{Counted, Goal, count};
-use paramcheck_verdict::{temporal_fairness, verifiers};
+use paramcheck_verdict::rcheck::{Counted, Goal, count, started};
+use paramcheck_verdict::verifiers::{self, Counts};
+use paramcheck_verdict::{export, temporal_fairness};
 
 use super::semantics::Rules;
 use super::{emit, parser_options};
+use crate::counting;
 
 /// An R-CHECK system under fixed settings.
 pub(super) struct RcheckModel {
@@ -64,6 +69,40 @@ impl RcheckModel {
 
     pub(super) fn scope(&self) -> Scope {
         Scope::new(Extent::System, &self.settings)
+    }
+
+    /// Counts the states by explicit search.
+    fn enumerate(&self, options: &Options<'_>, budget: &Budget) -> Result<StateSpace, Failure> {
+        let begin = Instant::now();
+        let Counted { counts, incomplete } = count(&self.system, options, budget)?;
+        let initial = Detail::new("initial", plural(counts.initial, "state")).with_value(counts.initial);
+        let faults =
+            Detail::new("faults", format!("a runtime error occurs in {}", plural(counts.faults, "state")));
+        Ok(StateSpace {
+            scope: self.scope(),
+            states: counts.states.to_string(),
+            transitions: Some(counts.transitions.to_string()),
+            deadlocks: Some(counts.deadlocks.to_string()),
+            depth: None,
+            incomplete,
+            details: vec![
+                Detail { is_verbose: counts.initial == 1, ..initial },
+                Detail { is_verbose: counts.faults == 0, ..faults.with_value(counts.faults) },
+            ],
+            elapsed: begin.elapsed(),
+        })
+    }
+
+    /// Counts the states by decision diagrams.
+    fn count(&self, options: &Options<'_>, budget: &Budget) -> Result<counting::Counted, Failure> {
+        let engine = started(&self.system, options, budget)?;
+        let made = Sequential::new(&engine, Goal::Deadlock, budget).map_err(export::not_writable)?;
+        let Sequential { structure, query, .. } = &made;
+        let program = Program { model: &self.source.name, structure, query, schedule: Schedule::Any };
+        let Counts { states, matching, .. } =
+            verifiers::count(&program, &made.state_variables(), options, budget)?;
+        let (states, deadlocks) = (states.observed.to_string(), Some(matching.observed.to_string()));
+        Ok(counting::Counted { states, deadlocks, details: Vec::new() })
     }
 }
 
@@ -113,6 +152,10 @@ impl Model for RcheckModel {
         Defined { property, diagnostics: declaration.diagnostics(longer.diagnostics, head.len()) }
     }
 
+    fn agents(&self) -> usize {
+        self.system.instances.len()
+    }
+
     fn engines(&self) -> Vec<&'static str> {
         verifiers::engine_names()
     }
@@ -127,24 +170,8 @@ impl Model for RcheckModel {
         budget: &Budget,
         each: &mut dyn FnMut(StateSpace),
     ) -> Result<(), Failure> {
-        let begin = Instant::now();
-        let Counted { counts, incomplete } = count(&self.system, options, budget)?;
-        let initial = Detail::new("initial", plural(counts.initial, "state")).with_value(counts.initial);
-        let faults =
-            Detail::new("faults", format!("a runtime error occurs in {}", plural(counts.faults, "state")));
-        each(StateSpace {
-            scope: self.scope(),
-            states: counts.states.to_string(),
-            transitions: Some(counts.transitions.to_string()),
-            deadlocks: Some(counts.deadlocks.to_string()),
-            depth: None,
-            incomplete,
-            details: vec![
-                Detail { is_verbose: counts.initial == 1, ..initial },
-                Detail { is_verbose: counts.faults == 0, ..faults.with_value(counts.faults) },
-            ],
-            elapsed: begin.elapsed(),
-        });
+        let explicit = |options: &Options<'_>| self.enumerate(options, budget);
+        each(counting::state_space(self.agents(), options, explicit, |options| self.count(options, budget))?);
         Ok(())
     }
 
@@ -153,7 +180,7 @@ impl Model for RcheckModel {
         Ok(())
     }
 
-    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<Vec<u8>, Failure> {
         emit::emit(self, format, about, budget)
     }
 

@@ -140,6 +140,10 @@ impl Model for InstanceModel {
         defined
     }
 
+    fn agents(&self) -> usize {
+        *self.selected.sizes().end()
+    }
+
     fn engines(&self) -> Vec<&'static str> {
         engine_names()
     }
@@ -155,8 +159,7 @@ impl Model for InstanceModel {
         budget: &Budget,
         each: &mut dyn FnMut(StateSpace),
     ) -> Result<(), Failure> {
-        explore::explore(self, options, budget, each);
-        Ok(())
+        explore::explore(self, options, budget, each)
     }
 
     fn simulate(&self, budget: &Budget, with: WithSimulator<'_>) -> Result<(), Failure> {
@@ -165,7 +168,7 @@ impl Model for InstanceModel {
         Ok(())
     }
 
-    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<Vec<u8>, Failure> {
         emit::emit(&self.core, &*self.one(budget)?, format, about, budget)
     }
 

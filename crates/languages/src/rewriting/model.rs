@@ -76,13 +76,13 @@ impl Model for AllSizes {
         self.typical(budget)?.simulate(budget, with)
     }
 
-    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<Vec<u8>, Failure> {
         if formula::FORMATS.iter().any(|output| output.name == format) {
-            return formula::emit(&self.core, format, about);
+            return formula::emit(&self.core, format, about).map(Vec::from);
         } else if format == super::protocol::SMT.name {
-            return formula::obligations(&self.core, about, budget);
+            return formula::obligations(&self.core, about, budget).map(Vec::from);
         } else if format == expanded::RWS.name {
-            return expanded::emit(&self.core, budget);
+            return expanded::emit(&self.core, budget).map(Vec::from);
         }
         self.typical(budget)?.emit(format, about, budget)
     }

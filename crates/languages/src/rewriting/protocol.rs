@@ -273,6 +273,10 @@ impl Model for ProtocolModel {
         }
     }
 
+    fn agents(&self) -> usize {
+        self.selected.as_ref().map_or(1, |selected| *selected.sizes().end())
+    }
+
     fn engines(&self) -> Vec<&'static str> {
         if self.selected.is_some() {
             return engine_names();
@@ -307,7 +311,7 @@ impl Model for ProtocolModel {
         })
     }
 
-    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<Vec<u8>, Failure> {
         emit::emit(self, format, about, budget)
     }
 

@@ -8,7 +8,7 @@ use paramcheck_rcheck::model::{Atom, InstanceId};
 use paramcheck_rcheck::semantics::initial::{Quota, initial_values};
 use paramcheck_text::index::Idx;
 
-use super::{Builder, Built, NotProgrammed};
+use super::{Builder, Built, Integers, NotProgrammed};
 use crate::code::{Code, compile};
 use crate::machine;
 use crate::values::Values;
@@ -41,18 +41,18 @@ pub(super) fn all(parts: impl IntoIterator<Item = Expression>) -> Expression {
 
 impl Builder<'_, '_> {
     /// Declares the location and the locals of each instance, with their initial values.
-    pub(super) fn declare_fields(&mut self) -> Built<()> {
+    pub(super) fn declare_fields(&mut self, integers: Integers) -> Built<()> {
         let system = self.engine.system;
         let values = Values::new(system);
         let assumptions: Vec<Expression> =
-            system.instances.indices().map(|id| self.declare(id, &values)).try_collect()?;
+            system.instances.indices().map(|id| self.declare(id, &values, integers)).try_collect()?;
         self.definitions.structure.assumption =
             Some(all(assumptions)).filter(|assumption| !assumption.is_true());
         Ok(())
     }
 
     /// Declares the fields of an instance. Returns the joint constraint on its initial values.
-    fn declare(&mut self, id: InstanceId, values: &Values) -> Built<Expression> {
+    fn declare(&mut self, id: InstanceId, values: &Values, integers: Integers) -> Built<Expression> {
         let system = self.engine.system;
         let (instance, agent) = (&system.instances[id], system.agent_of(id));
         let initial = initial_values(system, id, Quota::ALL).map_err(|_| NotProgrammed::TooLarge)?;
@@ -65,7 +65,7 @@ impl Builder<'_, '_> {
             let few: Option<Vec<i64>> = values.of(id, local).map(|few| few.iter().copied().collect());
             let ends = few.as_ref().and_then(|few| Some((*few.first()?, *few.last()?)));
             let bounds = ends.unwrap_or(layout.bounds(unit.local(local)));
-            if bounds == crate::code::ANY {
+            if bounds == crate::code::ANY && integers == Integers::Bounded {
                 return Err(NotProgrammed::Unbounded(name));
             }
             let own: Vec<i64> = initial.iter().map(|values| values[local.index()]).sorted().dedup().collect();
@@ -164,7 +164,10 @@ impl Builder<'_, '_> {
         };
         // An overflow is a runtime error even if the value is unused, so the writers would detect it too
         // late.
-        self.definitions.structure.estimate(&value).ok_or(NotProgrammed::Overflow)?;
+        let structure = &self.definitions.structure;
+        if structure.estimate(&value).is_none() && !structure.is_unbounded() {
+            return Err(NotProgrammed::Overflow);
+        }
         Ok(Value { value, fails })
     }
 }

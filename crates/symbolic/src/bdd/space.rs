@@ -115,6 +115,17 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
         Ok(*memo.entry(key).or_insert(result))
     }
 
+    /// Returns the successors or the predecessors of `set` that lie `within` some states.
+    pub(super) fn neighbors(&mut self, set: Node, within: Node, direction: Direction) -> Result<Node, Stop> {
+        let mut found = Node::FALSE;
+        for relation in self.groups.iter().flat_map(|(_, group)| group) {
+            let image = self.diagrams.image(set, *relation, direction)?;
+            let image = self.diagrams.and(image, within)?;
+            found = self.diagrams.or(found, image)?;
+        }
+        Ok(found)
+    }
+
     /// Returns the states that can be reached from `set`, or that can reach it, by steps that stay `within` a superset.
     pub(super) fn saturate(&mut self, set: Node, within: Node, direction: Direction) -> Result<Node, Stop> {
         self.saturate_from((set, within, 0), direction, &mut Memo::default())

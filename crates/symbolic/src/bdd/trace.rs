@@ -1,7 +1,8 @@
 //! Extracts a run from diagrams.
 //!
 //! Saturation forgets the order of steps, so the states are reached again, and each intermediate set is kept. A
-//! breadth-first search gives a shortest run. If it is too expensive, each relation is applied to all states so far.
+//! breadth-first search gives a shortest run. If it is too expensive, a greedy walk is tried, and then each relation is
+//! applied to all states so far.
 
 use itertools::Itertools;
 use paramcheck_emulation::triple::TripleId;
@@ -10,9 +11,13 @@ use paramcheck_text::limits::Stop;
 use super::diagrams::{Direction, LEAF, Node, Relation};
 use super::space::Space;
 use crate::Run;
+use crate::graph::Literal;
 
 /// The work that the breadth-first search may take.
 const MAX_SHORTEST: u64 = 200_000;
+
+/// The number of gates whose evaluation counts as one unit of work.
+const GATES_PER_UNIT: u64 = 128;
 
 /// An image that has added states.
 struct Firing {
@@ -27,6 +32,12 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
     pub(super) fn trace(&mut self, initial: Node, within: Node, goal: Node) -> Result<Run, Stop> {
         let shortest = self.fire([initial, within, goal], true)?;
         let is_shortest = shortest.is_some();
+        if !is_shortest
+            && within == Node::TRUE
+            && let Some(run) = self.approach(initial, goal)?
+        {
+            return Ok(run);
+        }
         let firings =
             shortest.map_or_else(|| self.fire([initial, within, goal], false), |it| Ok(Some(it)))?;
         let Some(firings) = firings else { unreachable!("only the breadth-first search gives up") };
@@ -42,6 +53,50 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
             state = source;
         }
         Ok(self.circuit.run(&state, triples.into_iter().rev(), is_shortest))
+    }
+
+    /// Walks toward one state of `goal`, as long as some step reduces the number of bits that differ from it.
+    fn approach(&mut self, initial: Node, goal: Node) -> Result<Option<Run>, Stop> {
+        let (first, target, circuit) = (self.pick(initial)?, self.pick(goal)?, self.circuit);
+        let (mut state, mut triples) = (first.clone(), Vec::new());
+        while !self.contains(goal, &state) {
+            self.diagrams.meter.spend(1 + circuit.size() as u64 / GATES_PER_UNIT)?;
+            let gates = circuit.graph.evaluate(&state, |bit| target[bit]);
+            let gain = |&(bit, value): &(usize, Literal)| {
+                i64::from(value.value(&gates) == target[bit]) - i64::from(state[bit] == target[bit])
+            };
+            let Some((id, step)) = circuit.steps.enumerate().find(|(_, step)| {
+                step.guard.value(&gates)
+                    && step.choice.value(&gates)
+                    && step.writes.iter().map(gain).sum::<i64>() > 0
+            }) else {
+                return Ok(None);
+            };
+            step.writes.iter().for_each(|(bit, value)| state[*bit] = value.value(&gates));
+            triples.push(id);
+        }
+        Ok(Some(circuit.run(&first, triples.into_iter(), false)))
+    }
+
+    /// Returns a lasso from `initial` that stays `within` some states, each of which has a successor among them.
+    pub(super) fn lasso(&mut self, initial: Node, within: Node) -> Result<Run, Stop> {
+        let (mut states, mut triples, mut seen) = (vec![self.pick(initial)?], Vec::new(), Node::FALSE);
+        loop {
+            let source = &states[triples.len()];
+            let only = self.singleton(source)?;
+            seen = self.diagrams.or(seen, only)?;
+            let successors = self.neighbors(only, within, Direction::Forward)?;
+            let known = self.diagrams.and(successors, seen)?;
+            let target = self.pick(if known == Node::FALSE { successors } else { known })?;
+            triples.push(self.triple(source, &target));
+            if let Some(start) = states.iter().position(|state| *state == target) {
+                let prefix = triples[..start].iter().filter(|id| self.circuit.steps[**id].is_visible).count();
+                let mut run = self.circuit.run(&states[0], triples.into_iter(), false);
+                run.path.loop_start = Some(prefix);
+                return Ok(run);
+            }
+            states.push(target);
+        }
     }
 
     /// Applies the relations until a state of `goal` is reached. Returns `None` if that takes too long by layers.

@@ -8,17 +8,17 @@ use paramcheck_interface::{Bug, Failure, Reason, Unknown};
 use paramcheck_labs::model::{Modality, Property, System};
 use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::explore::{NoSpace, initial_values};
-use paramcheck_labs::semantics::run::{Ending, Violation as Claimed};
+use paramcheck_labs::semantics::run::{Ending, NoRun, Run, Violation as Claimed, replay_all};
 use paramcheck_labs::semantics::step::{Fairness, Rules};
 use paramcheck_labs_engine::Unsupported;
 use paramcheck_labs_engine::program::{AgentProgram, AgentRun, Goal, program};
 use paramcheck_process::semantics::check::Schedule;
-use paramcheck_text::limits::Budget;
+use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
 
 use super::engine::share;
 use super::recheck::{confirm, unroll_lasso};
-use super::{FaultyRun, NoStart, Violation, within_bound};
+use super::{DEADLOCK, FaultyRun, NoStart, ReplayedRun, Violation, for_replay, within_bound};
 use crate::verifiers::Verifier;
 use crate::{Finding, Status};
 
@@ -40,7 +40,7 @@ pub struct Translation<'a> {
 pub struct Replies {
     /// The result about runtime errors in steps.
     pub fault: Finding<FaultyRun>,
-    /// The result for each property.
+    /// The result for each goal.
     pub properties: Vec<Finding<Violation>>,
 }
 
@@ -72,14 +72,14 @@ impl Translation<'_> {
         Program { model: &self.source.name, structure, query, schedule: Schedule::Any }
     }
 
-    /// Runs a verifier, first on runtime errors and then on each property.
+    /// Runs a verifier, first on runtime errors and then on each goal.
     ///
     /// # Errors
     /// There is no initial state, so that a verifier would prove anything.
     pub fn run_verifier(
         &self,
         verifier: &Verifier<'_>,
-        properties: &[&Property],
+        goals: &[super::Goal<'_>],
         budget: &Budget,
     ) -> Result<Replies, NoStart> {
         match initial_values(self.system, &self.rules, 1, budget) {
@@ -89,13 +89,21 @@ impl Translation<'_> {
             Ok(_) | Err(_) => {}
         }
         let fault = self.run(verifier, Goal::Fault, budget, |run| Ok(self.fault(run, budget)?));
-        let check_property = |(position, property): (usize, &&Property)| {
-            let budget = &share(budget, properties.len() - position);
-            let finding = self
-                .run(verifier, Goal::Property(property), budget, |run| self.violation(property, run, budget));
-            self.bounded(finding.unless_faulty(&fault)).recorded(&property.name, budget)
+        let check = |(position, goal): (usize, &super::Goal<'_>)| {
+            let budget = &share(budget, goals.len() - position);
+            let (name, finding) = match *goal {
+                super::Goal::Property(property) => {
+                    let confirm = |run| self.violation(property, run, budget);
+                    (&*property.name, self.run(verifier, Goal::Property(property), budget, confirm))
+                }
+                super::Goal::Deadlock => (
+                    DEADLOCK,
+                    self.run(verifier, Goal::Deadlock, budget, |run| self.deadlock(&run.run, budget)),
+                ),
+            };
+            self.bounded(finding.unless_faulty(&fault)).recorded(name, budget)
         };
-        let properties = properties.iter().enumerate().map(check_property).collect();
+        let properties = goals.iter().enumerate().map(check).collect();
         Ok(Replies { fault: self.bounded(fault), properties })
     }
 
@@ -133,6 +141,23 @@ impl Translation<'_> {
             .into_iter()
             .find_map(|fault| replay(fault).ok())
             .ok_or_else(|| Bug::new("its last step causes no runtime error"))
+    }
+
+    /// Confirms a run to a deadlock.
+    fn deadlock(&self, run: &Run, budget: &Budget) -> Result<Violation, Failure> {
+        let mut replayed = match replay_all(self.system, self.rules, run, &Ending::Stuck, &for_replay(budget))
+        {
+            Ok(replayed) => replayed,
+            Err(NoRun::Stopped(stop)) => return Err(stop.into()),
+            Err(NoRun::TooMuch) => return Err(Stop::Work.into()),
+            Err(why) => {
+                return Err(Bug::new(format!("the run to a deadlock does not replay: {why:?}")).into());
+            }
+        };
+        if !replayed.ends_in_deadlock() {
+            return Err(Bug::new("every agent has terminated").into());
+        }
+        Ok(Violation { run: ReplayedRun::new(run, replayed, Ending::Stuck), closed: None })
     }
 
     /// Confirms a counterexample.

@@ -11,10 +11,10 @@ use paramcheck_interface::Bug;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_rcheck::model::System;
 use paramcheck_rcheck_engine::Engine;
-use paramcheck_rcheck_engine::program::{Goal, NotProgrammed, Sequential};
+use paramcheck_rcheck_engine::program::{Goal, Integers, NotProgrammed, Sequential};
 use paramcheck_text::limits::Budget;
 
-use super::{End, Violation, confirmed, evidence, truth};
+use super::{End, NO_OVERFLOW, Violation, confirmed, evidence, open_overflow, truth};
 use crate::labs::{for_replay, share};
 use crate::verifiers::Verifier;
 use crate::{Finding, Status};
@@ -40,7 +40,8 @@ impl Foreign<'_> {
         let faults = self.reply(Goal::Fault, &share(self.budget, open.min(1) + 1));
         goals.iter().map(move |&goal| {
             if matches!(goal, Goal::Fault) {
-                return faults.clone();
+                let is_open = faults.is_proved() && !faults.remarks.is_empty();
+                return if is_open { Finding::unknown(open_overflow()) } else { faults.clone() };
             }
             let budget = share(self.budget, open);
             open -= 1;
@@ -51,16 +52,23 @@ impl Foreign<'_> {
     }
 
     fn reply(&self, goal: Goal, budget: &Budget) -> Finding<Violation> {
-        let made = match Sequential::new(&self.engine, goal, budget) {
+        let integers = if self.verifier.has_integers() { Integers::Unbounded } else { Integers::Bounded };
+        let made = match Sequential::with_integers(&self.engine, goal, integers, budget) {
             Err(NotProgrammed::Stopped(stop)) => return Finding::unknown(stop),
             Err(why) => return Finding::unsupported(why),
-            Ok(made) if matches!(goal, Goal::Fault) && !made.may_fail => return self.verifier.proved(),
             Ok(made) => made,
         };
         let Sequential { structure, query, .. } = &made;
         let (verifier, program) =
             (self.verifier, Program { model: self.name, structure, query, schedule: Schedule::Any });
-        verifier.decide(&program, budget, |run| Ok(self.violation(goal, &made, run)?))
+        let mut finding = match goal {
+            Goal::Fault if !made.may_fail => verifier.proved(),
+            _ => verifier.decide(&program, budget, |run| Ok(self.violation(goal, &made, run)?)),
+        };
+        if finding.is_proved() && structure.is_unbounded() {
+            finding.remarks.push(NO_OVERFLOW.to_owned());
+        }
+        finding
     }
 
     /// Confirms a run of a program as a violation.

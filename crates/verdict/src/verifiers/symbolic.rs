@@ -1,12 +1,16 @@
 //! The built-in engines for programs. An invariant is accepted only after [`check`] has verified it.
 
+use paramcheck_emulation::expression::VariableId;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::query::Demand;
 use paramcheck_interface::{Bug, Failure, Options, Reason, Unknown};
+use paramcheck_reference::Schedule;
+pub use paramcheck_symbolic::bdd::Counts;
 use paramcheck_symbolic::bdd::{self, Diagram, Goal};
 use paramcheck_symbolic::check::{self, Rejection};
+use paramcheck_symbolic::ic3::{self, Unfinished};
 use paramcheck_symbolic::order::Order;
-use paramcheck_symbolic::{Circuit, Outcome, Run, Sequential, ic3, random};
+use paramcheck_symbolic::{Circuit, Outcome, Run, Sequential, random};
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use crate::{Proof, Status};
@@ -37,6 +41,7 @@ pub(super) enum Method {
 pub(super) struct Symbolic {
     method: Method,
     work: Option<u64>,
+    order: Option<Order>,
     seed: u64,
 }
 
@@ -51,7 +56,12 @@ impl Symbolic {
             "ic3" => Method::Ic3,
             _ => return None,
         };
-        Some(Symbolic { method, work: options.max_work, seed: options.seed })
+        Some(Symbolic::new(method, options))
+    }
+
+    fn new(method: Method, options: &Options<'_>) -> Symbolic {
+        let order = options.bit_order.map(|position| Order::ALL[position]);
+        Symbolic { method, work: options.max_work, order, seed: options.seed }
     }
 
     /// Returns a checked proof, or a run that has not been replayed.
@@ -61,12 +71,7 @@ impl Symbolic {
             Demand::Never(_) => Goal::Never,
             Demand::Recoverable { is_always: true, .. } => Goal::AlwaysReachable,
             Demand::Recoverable { is_always: false, .. } => Goal::ReachableUntilReached,
-            Demand::Eventually(_) => {
-                return unknown(
-                    Reason::Unsupported,
-                    "this engine does not search for cycles; use `explicit`",
-                );
-            }
+            Demand::Eventually(_) => Goal::Inevitable,
         };
         budget.progress.enter(Phase::Solving);
         match self.method {
@@ -86,47 +91,78 @@ impl Symbolic {
 
     fn by_diagrams(self, program: &Program<'_>, goal: Goal, budget: &Budget) -> Result<Found, Failure> {
         let circuit = Circuit::new(program, budget)?;
-        let set = match self.in_some_order(program, &circuit, |order, work| {
-            bdd::decide(&circuit, goal, order, work, budget)
-        })? {
-            Outcome::Holds(set) => set,
-            Outcome::Violated(run) => return Ok(Status::Violated(run)),
+        let is_fair = matches!(program.schedule, Schedule::WeaklyFair | Schedule::StronglyFair);
+        let search = |order: &[usize], work| bdd::decide(&circuit, goal, order, work, budget);
+        let set = match in_some_order(self, program, &circuit, search) {
+            Ok(Outcome::Holds(set)) => set,
+            Ok(Outcome::Violated(run)) if is_fair && run.path.loop_start.is_some() => {
+                let text = "a cycle violates the property, but it may be unfair; use `explicit`";
+                return Ok(Status::Unknown(Unknown::new(Reason::Unsupported, text)));
+            }
+            Ok(Outcome::Violated(run)) => return Ok(Status::Violated(run)),
+            Err(stop) => return unfinished(stop, format!("with diagrams of {} bits", circuit.bits())),
         };
         check::diagram(program, &circuit, &set, budget).map_err(rejected)?;
         let Diagram { states, .. } = set;
         Ok(Status::Proved(Proof::Diagram { states: states.to_string(), is_rechecked: goal == Goal::Never }))
     }
 
-    /// Returns the first result of `search`, which gets each order in turn, with more work in each round.
-    fn in_some_order<T>(
-        self,
-        program: &Program<'_>,
-        circuit: &Circuit,
-        search: impl Fn(&[usize], u64) -> Result<T, Stop>,
-    ) -> Result<T, Stop> {
-        let candidates = Order::candidates(program.structure);
-        let orders: Vec<_> = candidates.iter().map(|order| order.bits(program.structure, circuit)).collect();
-        // A caller that limits the work has its own rounds.
-        let rounds = std::iter::successors(Some(FIRST_ROUND), |work| Some(work * GROWTH));
-        let rounds: Vec<u64> = match self.work {
-            Some(work) => vec![work / orders.len() as u64],
-            None => rounds.take_while(|work| *work <= MAX_DIAGRAM_WORK).collect(),
-        };
-        let mut results = itertools::iproduct!(rounds, &orders).map(|(work, order)| search(order, work));
-        results.find(|result| !matches!(result, Err(Stop::Work))).unwrap_or(Err(Stop::Work))
-    }
-
     fn by_ic3(self, program: &Program<'_>, budget: &Budget) -> Result<Found, Failure> {
         let circuit = Circuit::new(program, budget)?;
         let machine = Sequential::new(&circuit);
-        match ic3::decide(&circuit, &machine, self.work.unwrap_or(MAX_IC3_WORK), budget)? {
-            Outcome::Violated(run) => Ok(Status::Violated(run)),
-            Outcome::Holds(cubes) => {
+        match ic3::decide(&circuit, &machine, self.work.unwrap_or(MAX_IC3_WORK), budget) {
+            Ok(Outcome::Violated(run)) => Ok(Status::Violated(run)),
+            Ok(Outcome::Holds(cubes)) => {
                 check::cubes(program, &circuit, &machine, &cubes, budget).map_err(rejected)?;
                 Ok(Status::Proved(Proof::Clauses(cubes.len())))
             }
+            Err(Unfinished { stop, frames }) => unfinished(stop, format!("after {frames} frames")),
         }
     }
+}
+
+/// The result of a search that has reached a limit. `progress` says how far it came.
+fn unfinished(stop: Stop, progress: String) -> Result<Found, Failure> {
+    match stop {
+        Stop::Work => Ok(Status::Unknown(Unknown::new(Reason::WorkLimit, format!("{stop} {progress}")))),
+        _ => Err(stop.into()),
+    }
+}
+
+/// Counts the reachable states of `program` by decision diagrams, and their projections to the `observed` variables.
+///
+/// # Errors
+/// The budget is exhausted, or the work of `options` is ([`Stop::Work`]).
+pub fn count(
+    program: &Program<'_>,
+    observed: &[VariableId],
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Result<Counts, Stop> {
+    budget.progress.enter(Phase::Solving);
+    let circuit = Circuit::new(program, budget)?;
+    in_some_order(Symbolic::new(Method::Diagrams, options), program, &circuit, |order, work| {
+        bdd::count(&circuit, observed, order, work, budget)
+    })
+}
+
+/// Returns the first result of `search`, which gets each order in turn, with more work in each round.
+fn in_some_order<T>(
+    Symbolic { work, order, .. }: Symbolic,
+    program: &Program<'_>,
+    circuit: &Circuit,
+    search: impl Fn(&[usize], u64) -> Result<T, Stop>,
+) -> Result<T, Stop> {
+    let candidates = if order.is_some() { order.as_slice() } else { Order::candidates(program.structure) };
+    let orders: Vec<_> = candidates.iter().map(|order| order.bits(program.structure, circuit)).collect();
+    // A caller that limits the work has its own rounds.
+    let rounds = std::iter::successors(Some(FIRST_ROUND), |work| Some(work * GROWTH));
+    let rounds: Vec<u64> = match work {
+        Some(work) => vec![work / orders.len() as u64],
+        None => rounds.take_while(|work| *work <= MAX_DIAGRAM_WORK).collect(),
+    };
+    let mut results = itertools::iproduct!(rounds, &orders).map(|(work, order)| search(order, work));
+    results.find(|result| !matches!(result, Err(Stop::Work))).unwrap_or(Err(Stop::Work))
 }
 
 fn rejected(rejection: Rejection) -> Failure {

@@ -22,7 +22,7 @@ use crate::rewriting::loaded::{Core, Goal};
 const MAX_WRITTEN: usize = 1_000_000;
 
 /// The output formats of an instance.
-pub(in crate::rewriting) const FORMATS: [Output; 13] = [
+pub(in crate::rewriting) const FORMATS: [Output; 14] = [
     export::format("pnml", &["pnml", "xml"], "The Petri net, in PNML"),
     export::format("dot", &["dot", "gv"], "The Petri net, for Graphviz"),
     Output { help: "A model for Spin, with the error conditions", ..export::PROMELA },
@@ -30,6 +30,7 @@ pub(in crate::rewriting) const FORMATS: [Output; 13] = [
     export::C,
     export::C_STANDALONE,
     export::CHC,
+    export::AIGER,
     export::TRIPLES,
     export::TRIPLES_DOT,
     export::LTS,
@@ -45,7 +46,7 @@ pub(in crate::rewriting) fn emit(
     format: &str,
     about: &About<'_>,
     budget: &Budget,
-) -> Result<String, Failure> {
+) -> Result<Vec<u8>, Failure> {
     if FORMATS.iter().all(|output| output.name != format) {
         let message = format!("`--as {format}` does not apply to instances");
         return Err(Failure::unsupported(message, "omit --size and --tree"));
@@ -59,7 +60,7 @@ pub(in crate::rewriting) fn emit(
     let subject = emit::Instance { model, system, tree, net, errors };
     let explain = |reason| not_emitted(&subject, reason);
     let structure = || encode(system, net).map_err(export::not_encoded);
-    match format {
+    let text = match format {
         "pnml" => emit::pnml(&subject).map_err(explain),
         "dot" => emit::dot(&subject).map_err(explain),
         "promela" => emit::promela(&subject).map_err(explain),
@@ -75,10 +76,11 @@ pub(in crate::rewriting) fn emit(
                 }
             };
             let program = Program { model, structure: &structure()?, query: &query, schedule: Schedule::Any };
-            export::program(format, &program, Shape::Loop, about.engine, budget)
+            return export::program(format, &program, Shape::Loop, about.engine, budget);
         }
         _ => export::structure(format, model, &structure()?, about, budget),
-    }
+    };
+    text.map(Vec::from)
 }
 
 /// The selected error conditions, or all of them if no property is selected.

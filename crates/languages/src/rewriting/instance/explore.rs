@@ -7,16 +7,19 @@ use itertools::Itertools;
 use paramcheck_explore::breadth_first::End;
 use paramcheck_explore::cluster::Job;
 use paramcheck_explore::result::Limits;
-use paramcheck_interface::{Choice, Detail, Options, Reason, Scope, StateSpace, Unknown};
+use paramcheck_interface::{Choice, Detail, Failure, Options, Reason, Scope, StateSpace, Unknown};
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::structure::Signature;
 use paramcheck_nets::instance::unfold::NotUnfolded;
 use paramcheck_nets::system::search::{NetExploration, Reduction, Until, explore_net};
 use paramcheck_nets::system::symmetry::Family;
+use paramcheck_nets_export::instance::encode;
 use paramcheck_text::limits::{Budget, Phase};
+use paramcheck_verdict::export;
 
 use super::select::not_enumerated;
 use super::{Instance, InstanceModel};
+use crate::counting;
 use crate::rewriting::sizes;
 
 /// The values of `--reduction`.
@@ -33,38 +36,51 @@ pub(super) fn explore(
     options: &Options<'_>,
     budget: &Budget,
     each: &mut dyn FnMut(StateSpace),
-) {
+) -> Result<(), Failure> {
     let (core, system) = (&model.core, &model.core.system);
     let mut instances = model.selected.all(system, Signature::default());
     loop {
         let start = Instant::now();
         let instance = match instances.next(budget) {
             Ok(Some(instance)) => instance,
-            Ok(None) => return,
+            Ok(None) => return Ok(()),
             Err(limit) => {
                 withdraw(options, &limit, budget);
                 let extent = sizes::extent(system, instances.size..=instances.size);
-                return each(StateSpace {
+                each(StateSpace {
                     elapsed: start.elapsed(),
                     ..unexplored(Scope::new(extent, &core.settings), limit)
                 });
+                return Ok(());
             }
         };
-        budget.progress.enter(Phase::Exploring);
-        let limits = search_limits(options, &instance, budget);
-        let found = explore_net(system, &instance.net, &[], reduction(options), &limits, Until::Exhausted);
-        each(StateSpace {
-            scope: instance.scope(core),
-            states: found.states.to_string(),
-            transitions: Some(found.transitions.to_string()),
-            deadlocks: Some(found.dead.saturating_sub(found.terminated).to_string()),
-            depth: Some(found.depth),
-            incomplete: limit(found.end, limits.max_states),
-            details: details(&instance.net, &found),
-            elapsed: start.elapsed(),
-        });
-        if found.end != End::Exhausted {
-            return;
+        let explicit = |options: &Options<'_>| {
+            budget.progress.enter(Phase::Exploring);
+            let limits = search_limits(options, &instance, budget);
+            let found =
+                explore_net(system, &instance.net, &[], reduction(options), &limits, Until::Exhausted);
+            Ok(StateSpace {
+                scope: instance.scope(core),
+                states: found.states.to_string(),
+                transitions: Some(found.transitions.to_string()),
+                deadlocks: Some(found.dead.saturating_sub(found.terminated).to_string()),
+                depth: Some(found.depth),
+                incomplete: limit(found.end, limits.max_states),
+                details: details(&instance.net, &found),
+                elapsed: Duration::ZERO,
+            })
+        };
+        let space = counting::state_space(instance.tree.size(), options, explicit, |options| {
+            counting::of_triples(
+                &encode(system, &instance.net).map_err(export::not_encoded)?,
+                options,
+                budget,
+            )
+        })?;
+        let is_incomplete = space.incomplete.is_some();
+        each(StateSpace { elapsed: start.elapsed(), ..space });
+        if is_incomplete {
+            return Ok(());
         }
     }
 }

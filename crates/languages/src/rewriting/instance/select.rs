@@ -23,8 +23,10 @@ use super::{Recorder, extent};
 use crate::rewriting::loaded::Core;
 use crate::rewriting::sizes;
 
-/// The largest size that can be selected. A larger instance can be selected by its tree.
+/// The largest size that is considered unless the user selects it.
 pub(in crate::rewriting) const MAX_SIZE: usize = 1_000;
+/// The largest size that can be selected. A larger instance can be selected by its tree.
+const MAX_SELECTED: usize = 10_000;
 /// The smallest size at which a ring or a tree has a recognizable shape.
 const TYPICAL_SIZE: usize = 5;
 /// The maximum distance between a requested size and a suggested alternative.
@@ -225,8 +227,8 @@ fn typical_size(system: &System, budget: &Budget) -> Result<usize, Failure> {
 /// The largest of `sizes` for which an instance exists.
 fn largest_size(system: &System, sizes: &RangeInclusive<usize>, budget: &Budget) -> Result<usize, Failure> {
     let last = *sizes.end();
-    if last > MAX_SIZE {
-        let message = format!("sizes above {MAX_SIZE} cannot be selected");
+    if last > MAX_SELECTED {
+        let message = format!("sizes above {MAX_SELECTED} cannot be selected");
         return Err(Failure::invalid(message, "select a larger instance with --tree"));
     }
     let smaller = nearest_sizes(system, last + 1, last, budget)?.0;

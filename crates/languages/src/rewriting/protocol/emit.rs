@@ -11,15 +11,15 @@ pub(super) fn emit(
     format: &str,
     about: &About<'_>,
     budget: &Budget,
-) -> Result<String, Failure> {
+) -> Result<Vec<u8>, Failure> {
     if programs::writes(format) {
         return programs::emit(model, format, about, budget);
     } else if format == clauses::SMT.name {
-        return clauses::emit(model, about, budget);
+        return clauses::emit(model, about, budget).map(Vec::from);
     } else if format == expanded::RWS.name {
         return match model.dialect.is_imported {
-            true => cubicle::translation(&model.core.source),
-            false => expanded::emit(&model.core, budget),
+            true => cubicle::translation(&model.core.source).map(Vec::from),
+            false => expanded::emit(&model.core, budget).map(Vec::from),
         };
     }
     product::emit(model, format, about, budget)

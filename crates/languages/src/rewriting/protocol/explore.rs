@@ -6,7 +6,9 @@ use paramcheck_explore::result::Limits;
 use paramcheck_interface::{Detail, Failure, Options, Scope, StateSpace, Unknown};
 use paramcheck_protocol::instance::Instance;
 use paramcheck_protocol::semantics::{Halt, Interpreter};
+use paramcheck_protocol_engine::ground;
 use paramcheck_protocol_engine::system::ProtocolSystem;
+use paramcheck_protocol_engine::triples::Triples;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::protocol::NO_INITIAL_STATE;
 use paramcheck_text::limits::{Budget, Phase};
@@ -14,6 +16,7 @@ use paramcheck_text::source::Span;
 use paramcheck_verdict::protocol::{no_system, not_built, search};
 
 use super::ProtocolModel;
+use crate::counting;
 use crate::rewriting::instance::{self, Selected, reduction, search_limits, symmetry_detail, withdraw};
 use crate::rewriting::sizes;
 
@@ -94,11 +97,19 @@ pub(super) fn explore(
         budget.progress.enter(Phase::Exploring);
         let space = match next {
             Ok(unfolded) => {
-                let limits = search_limits(options, &unfolded, budget);
-                match model.prepare(&unfolded, &limits)? {
-                    Ok(prepared) => state_space(&prepared, unfolded.scope(core), options, &limits),
-                    Err(limit) => unexplored(unfolded.scope(core), limit, options, budget),
-                }
+                let explicit = |options: &Options<'_>| {
+                    let limits = search_limits(options, &unfolded, budget);
+                    Ok(match model.prepare(&unfolded, &limits)? {
+                        Ok(prepared) => state_space(&prepared, unfolded.scope(core), options, &limits),
+                        Err(limit) => unexplored(unfolded.scope(core), limit, options, budget),
+                    })
+                };
+                counting::state_space(unfolded.tree.size(), options, explicit, |options| {
+                    let instance = &model.instance(&unfolded.net, budget).map_err(super::not_built)?;
+                    let triples = ground::commands(instance, budget)
+                        .and_then(|commands| Triples::new(instance, &commands, budget));
+                    counting::of_triples(&triples.map_err(super::not_built)?.structure, options, budget)
+                })?
             }
             Err(limit) => {
                 let extent = sizes::extent(&core.system, instances.size..=instances.size);

@@ -219,7 +219,7 @@ pub(super) fn emit(
     format: &str,
     about: &About<'_>,
     budget: &Budget,
-) -> Result<String, Failure> {
+) -> Result<Vec<u8>, Failure> {
     let failure = |reason| match reason {
         NoProduct::Stopped(stop) => Failure::from(stop),
         _ => {
@@ -244,7 +244,8 @@ pub(super) fn emit(
             &Core { properties, goals, ..core(system) },
             format,
             &About { properties: &[], ..*about },
-        );
+        )
+        .map(Vec::from);
     }
     let mut product = Product::new(&model.protocol, &[], Variables::All, budget).map_err(failure)?;
     defer_initial_choices(&mut product.system);

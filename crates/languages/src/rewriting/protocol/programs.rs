@@ -37,7 +37,7 @@ pub(super) fn emit(
     format: &str,
     about: &About<'_>,
     budget: &Budget,
-) -> Result<String, Failure> {
+) -> Result<Vec<u8>, Failure> {
     export::reject_properties(format, about)?;
     let (system, name, selected) = (&model.core.system, &model.core.source.name, model.selection(budget)?);
     let unfolded = selected.one(system, budget)?;
@@ -64,6 +64,7 @@ pub(super) fn emit(
         let queries: Vec<_> = ids.iter().copied().map(query).try_collect()?;
         let write = if format == "smv" { smv::with_legend } else { promela::with_legend };
         write(structure, &queries, &legend(model, instance, &commands, &triples, &ids))
+            .map(Vec::from)
             .map_err(export::not_writable)
     } else if export::is_program(format) {
         let selected = export::property(format, about, &model.properties)?;
@@ -74,7 +75,7 @@ pub(super) fn emit(
         if export::is_lts(format) {
             triples.check_enumerable().map_err(not_built)?;
         }
-        export::structure(format, name, structure, about, budget)
+        export::structure(format, name, structure, about, budget).map(Vec::from)
     }
 }
 

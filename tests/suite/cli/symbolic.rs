@@ -1,0 +1,143 @@
+//! Systems that are too large to enumerate, or that have too many initial values to filter.
+
+use std::fs;
+
+use serde_json::Value;
+
+use super::super::support::tools;
+use super::{file, folder, run};
+
+const FOUND: &str = "tests/cases/found-3";
+
+/// The workloads whose results take at most a second or two without optimization.
+const QUICK: [&str; 6] = [
+    "philosophers-46",
+    "two-phase-31",
+    "scheduler-24",
+    "flock-bounded-4-near",
+    "mirror-count",
+    "mirror-full",
+];
+
+fn json(arguments: &[&str]) -> Value {
+    serde_json::from_str(&run(&[arguments, &["--json"]].concat()).output).unwrap()
+}
+
+/// Checks the verdict and the counts of each selected row of `tests/workloads/expected.json`.
+fn check_workloads(is_selected: impl Fn(&str) -> bool) {
+    let rows: Vec<Value> = serde_json::from_str(include_str!("../../workloads/expected.json")).unwrap();
+    for row in rows.iter().filter(|row| is_selected(row["id"].as_str().unwrap())) {
+        let model: Vec<&str> = row["model"].as_array().unwrap().iter().filter_map(Value::as_str).collect();
+        let checked = json(&[&model[..], &["-p", row["property"].as_str().unwrap()]].concat());
+        assert_eq!(checked["results"][0]["verdict"], row["verdict"], "{}", row["id"]);
+        if row["states"].is_null() && row["stores"].is_null() {
+            continue;
+        }
+        let mut space = json(&[&["explore"], &model[..]].concat())["state_spaces"][0].take();
+        for detail in space["details"].take().as_array().unwrap() {
+            space[detail["key"].as_str().unwrap()] = detail["text"].as_str().unwrap().replace(',', "").into();
+        }
+        for key in ["states", "deadlocks", "stores", "initial-states"] {
+            assert!(row[key].is_null() || space[key] == row[key], "{}, {key}: {}", row["id"], space[key]);
+        }
+    }
+}
+
+#[test]
+fn small_workloads_have_exact_results() {
+    check_workloads(|id| QUICK.contains(&id));
+}
+
+#[test]
+#[ignore = "takes minutes"]
+fn slow_workloads_have_exact_results() {
+    check_workloads(|id| !QUICK.contains(&id));
+}
+
+#[test]
+fn initial_states_are_solved() {
+    for (name, options, steps) in [("pinned-start", &[][..], 3), ("many-starts", &["--max-steps", "1"], 1)] {
+        let document = json(&[&[&*format!("{FOUND}/outside-{name}.labs")], options].concat());
+        assert_eq!(document["results"][0]["trace"]["steps"].as_array().map(Vec::len), Some(steps), "{name}");
+    }
+    let simulate = |model: &str| run(&[model, "--simulate", "10", "--max-steps", "20"]).output;
+    assert!(simulate(&format!("{FOUND}/outside-simulate-centre.labs")).contains("held in 10 of 10 runs"));
+    // Rejection sampling would need a million attempts for each pair.
+    let tied = "system { spawn = A: 3 }
+        agent A { interface = x: 0..1000; y: 0..1000 Behavior = Skip }
+        assume { Tied = forall A a, forall A b, (x of a) = (x of b) and (y of a) + (x of b) = 999 }
+        check { P = always (y of 0) = (y of 2) }";
+    assert!(simulate(&file(&folder("tied"), "tied.labs", tied)).contains("held in 10 of 10 runs"));
+}
+
+#[test]
+fn the_birds_of_the_papers_can_be_simulated() {
+    let parameters = ["birds=10", "grid=1024", "omega=14", "delta=32"];
+    for (name, count) in [("s1", 2), ("s3", 3), ("s4", 4)] {
+        let model = format!("tests/cases/labs/examples/birds-{name}.labs");
+        let random = ["--simulate", "2", "--max-steps", "5", "--int-bits", "32", "-p", "P = always true"];
+        let run = run(&[&[&*model], &parameters[..count], &random[..]].concat());
+        assert!(run.output.contains("held in 2 of 2 runs"), "{name}: {run:?}");
+    }
+}
+
+#[test]
+fn properties_count_agents() {
+    let text = "system { spawn = A: 3 } agent A { interface = x: 0 Behavior = x <- 1 }";
+    let model = file(&folder("count"), "count.labs", text);
+    let expected = [
+        ("always (count A a, x of a = 1) <= 3", 0),
+        ("always (count A a, x of a = 1) < 3", 1),
+        ("always forall A a, (count A b, (x of b) = (x of a)) >= 1", 0),
+        ("always forall A a, (count A b, (x of b) = (x of a)) >= 2", 1),
+        ("finally (count A a, x of a = 0) = 0", 0),
+    ];
+    for ((formula, code), engine) in itertools::iproduct!(expected, ["explicit", "bdd"]) {
+        assert_eq!(run(&[&*model, "-p", formula, "--engine", engine]).code, code, "{formula}, {engine}");
+    }
+    assert_eq!(run(&[&*model, "-p", "ltl F G (count A a, x of a = 1) = 3"]).code, 0);
+    assert!(run(&[&*model, "-p", "always count A a, x of a = 1"]).errors_of(2).contains("needs parentheses"));
+}
+
+#[test]
+fn a_property_that_is_settled_early_is_proved_for_an_unbounded_int() {
+    let model = format!("{FOUND}/outside-counter.rcp");
+    assert!(run(&[&*model, "-p", "1"]).output_of(0).contains("assumes that no `int` overflows"));
+    let doubling = fs::read_to_string(&model).unwrap().replace("total + 1", "total + total + 3");
+    let output = run(&[&*file(&folder("doubling"), "doubling.rcp", doubling), "-p", "1"]).output;
+    assert!(output.contains("runtime error") && !output.contains("proved"), "{output}");
+}
+
+#[test]
+#[ignore = "runs Z3"]
+fn z3_decides_invariants_of_an_unbounded_int() {
+    let model = format!("{FOUND}/outside-counter.rcp");
+    let code = |property| run(&[&*model, "-p", property, "--engine", "z3"]).code;
+    // The only run of the last one has no cycle, so a search for a lasso would prove it.
+    assert_eq!(["2", "G m-total < 5", "F m-total < 0"].map(code), [0, 1, 3]);
+}
+
+#[test]
+#[ignore = "runs ABC"]
+fn abc_agrees_on_circuits() {
+    let circuit = folder("aiger").join("model.aig").display().to_string();
+    let models = [
+        "examples/philosophers/alt-philo-sym.rws --size 10 -p deadlock",
+        "examples/philosophers/alt-philo-asym.rws --size 10 -p deadlock",
+        "examples/ccs/milner-scheduler.ccs -p one_at_a_time",
+        "tests/cases/labs/examples/philosophers.labs n=4 -p P1",
+        "tests/cases/labs/examples/philosophers.labs n=4 -p deadlock",
+        "tests/workloads/mirror.rcp -p 1",
+        "tests/workloads/mirror.rcp -p 2",
+        "tests/workloads/allocation-11.rcp -p 4",
+    ];
+    for model in models {
+        let model: Vec<&str> = model.split(' ').collect();
+        assert_eq!(run(&[&["emit"], &model[..], &["--as", "aiger", "-o", &circuit]].concat()).code, 0);
+        let output =
+            tools::output(tools::program("berkeley-abc").args(["-c", &format!("read {circuit}; pdr")]));
+        let expected = ["Property proved", "was asserted"].iter().position(|text| output.contains(text));
+        let code = run(&[&model[..], &["--engine", "ic3"]].concat()).code;
+        assert_eq!(usize::try_from(code).ok(), expected, "{model:?}: {output}");
+    }
+}
