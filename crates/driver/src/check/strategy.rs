@@ -7,7 +7,7 @@ use std::time::Instant;
 
 use itertools::Itertools;
 use paramcheck_interface::{
-    Decided, EngineRun, Failure, Inclusion, Model, Options, PropertyId, Reason, Status,
+    Decided, EngineRun, Failure, Inclusion, Model, Options, PropertyId, Reason, Status, states_per_turn,
 };
 
 use crate::select::property;
