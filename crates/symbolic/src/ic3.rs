@@ -121,7 +121,8 @@ impl Solver {
                         open.extend(operands);
                         continue;
                     };
-                    let own = self.fresh();
+                    // The operands determine a gate, so the solver never branches on it.
+                    let own = Lit::new(self.sat.new_var(lbool::UNDEF, false), true);
                     self.gates[top.gate()] = Some(own);
                     self.add([!own, first]);
                     self.add([!own, second]);

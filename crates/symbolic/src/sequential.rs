@@ -1,14 +1,13 @@
 //! A circuit as one sequential machine, the input of hardware model checkers.
 //!
-//! All latches begin at 0, and a first step chooses an initial state. In each later step, the inputs select a triple by
-//! its number, which is taken if it is enabled.
+//! All latches begin at 0, and a first step chooses an initial state. In each later step, every triple has an input,
+//! and the first one that is selected and enabled is taken.
 
 use itertools::Itertools;
 use paramcheck_emulation::triple::TripleId;
 use paramcheck_text::index::IndexVec;
 
 use crate::graph::{Gate, Graph, Literal};
-use crate::word::{Word, width};
 use crate::{Circuit, Run};
 
 /// A machine with one output, which is true in the states that satisfy the circuit's condition.
@@ -66,15 +65,14 @@ impl Sequential {
         let roots = circuit.steps.iter().flat_map(|step| [step.guard, step.choice]).chain(values);
         let copy =
             graph.import(&circuit.graph, roots.chain([circuit.condition, circuit.initial]).collect(), &now);
-        let bits = (0..width(0, circuit.steps.len() as i128))
-            .map(|at| graph.add(Gate::Input(count + at)))
-            .collect_vec();
-        let selector = Word { least: 0, greatest: (1 << bits.len()) - 1, bits };
         // For each bit, the conditions under which it is set and cleared.
         let (mut changes, mut taken) = (vec![[Vec::new(), Vec::new()]; count], IndexVec::new());
-        for (number, step) in (0_i64..).zip(circuit.steps.iter()) {
-            let is_selected = graph.equal(&selector, &Word::constant(number));
-            let is_taken = graph.all([is_selected, has_started, copy(step.guard), copy(step.choice)]);
+        let mut is_open = has_started;
+        for (input, step) in (count..).zip(circuit.steps.iter()) {
+            let is_selected = graph.add(Gate::Input(input));
+            let is_possible = graph.all([is_selected, copy(step.guard), copy(step.choice)]);
+            let is_taken = graph.and(is_open, is_possible);
+            is_open = graph.and(is_open, !is_possible);
             for &(bit, value) in &step.writes {
                 changes[bit][0].push(graph.and(is_taken, copy(value)));
                 changes[bit][1].push(graph.and(is_taken, !copy(value)));
