@@ -58,7 +58,10 @@ fn searches_end_at_the_limits_on_memory_and_time() {
         assert!(stopped.code == 3 && stopped.output.contains(limit), "{arguments:?}: {stopped:?}");
     };
     let large = [PHILOSOPHERS, "--size", "60"];
-    for command in [&["explore"][..], &["check", "--error", "forbidden", "--engine", "explicit"]] {
+    for command in [
+        &["explore", "--max-states", "100000000"][..],
+        &["check", "--error", "forbidden", "--engine", "explicit"],
+    ] {
         ends(&[command, &large, &["--memory-limit", "40"]].concat(), "", "memory limit");
         let call = |limit: &str| run(&[command, &large, &["--time-limit", limit]].concat());
         let late = with_enough_time(call, |run| !run.output.is_empty());

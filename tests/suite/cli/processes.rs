@@ -23,7 +23,10 @@ fn a_time_limit_gives_unknown() {
     let text = "system a.0 ^ 60; check c = always !terminated;";
     // With 0, not even the first state is known.
     for limit in ["0.2", "0"] {
-        let late = run_with(&["-", "--language", "ccs", "--time-limit", limit, "--json"], text);
+        let late = run_with(
+            &["-", "--language", "ccs", "--engine", "explicit", "--time-limit", limit, "--json"],
+            text,
+        );
         assert_eq!(late.code, 3, "{late:?}");
         assert!(late.output.contains("time-limit"), "{late:?}");
     }

@@ -82,6 +82,37 @@ fn the_birds_of_the_papers_can_be_simulated() {
 }
 
 #[test]
+fn no_engine_overlooks_a_runtime_error_in_a_formula_or_an_assumption() {
+    let system =
+        "system { environment = e: 0..2; a[2]: 0 spawn = A: 1 } agent A { Behavior = e <-- 1; e <-- 2 }";
+    let model = file(&folder("faulty-formula"), "model.labs", system);
+    let formulas = [
+        "always 2 / e >= 0",
+        "always (a[e] = 0) or (e = 2)",
+        "finally 2 / e = 1",
+        "fairly 2 / e = 1",
+        "between (2 / e = 7) and (e = 9), always e = 5",
+    ];
+    for (formula, engine) in itertools::iproduct!(formulas, ["explicit", "bdd", "ic3", "random"]) {
+        let run = run(&[&*model, "-p", formula, "--engine", engine]);
+        assert!(run.code == 1 && run.output.contains("violated  fault"), "{formula}, {engine}: {run:?}");
+    }
+    let model =
+        file(&folder("faulty-start"), "model.labs", format!("{system} assume {{ S = 1 / (1 - e) = 1 }}"));
+    for engine in ["explicit", "bdd", "ic3"] {
+        assert_eq!(run(&[&*model, "-p", "always e < 3", "--engine", engine]).code, 2, "{engine}");
+    }
+}
+
+#[test]
+fn a_counterexample_ends_after_the_messages_of_a_synchronous_step() {
+    let text = "system { environment = e: 0 spawn = A: 2 } stigmergy S { link = true s: 0 }
+        agent A { stigmergies = S Behavior = (s = 0 -> e <-- 1) ++ (e = 0 -> e <-- 0; Behavior) }
+        check { P = fairly_inf e = 0 }";
+    assert_eq!(run(&[&*file(&folder("sync"), "sync.labs", text), "--sync", "--engine", "bdd"]).code, 1);
+}
+
+#[test]
 fn properties_count_agents() {
     let text = "system { spawn = A: 3 } agent A { interface = x: 0 Behavior = x <- 1 }";
     let model = file(&folder("count"), "count.labs", text);

@@ -82,14 +82,17 @@ impl Builder<'_, '_> {
         let mut compiler = Compiler::new(system, width);
         let EncodedGoal { mut demand, assigned } = match goal {
             Goal::Fault => encoder.fault(),
+            Goal::Formulas(property) => encoder.formulas(&mut compiler, property)?,
             Goal::Deadlock => encoder.deadlock(),
             Goal::Property(property) => encoder.property(&mut compiler, property)?,
         };
         // The constraint on initial states cannot use definitions, so they are inlined.
         let mut inlined = Definitions::inlined();
-        let mut assumption = TRUE;
+        let (mut assumption, mut may_fault_initially) = (TRUE, false);
         for own in &machine.assumptions {
-            assumption = and(assumption, act::of_store(own, &self.cells, width, &mut inlined)?.is_true());
+            let value = act::of_store(own, &self.cells, width, &mut inlined)?;
+            may_fault_initially |= value.fault != FALSE;
+            assumption = and(assumption, value.is_true());
         }
         self.definitions.structure.assumption = (assumption != TRUE).then_some(assumption);
         let mut meanings = IndexVec::new();
@@ -102,7 +105,7 @@ impl Builder<'_, '_> {
             meanings.push(None);
         }
         let name = match goal {
-            Goal::Fault => FAULT.to_owned(),
+            Goal::Fault | Goal::Formulas(_) => FAULT.to_owned(),
             Goal::Deadlock => "deadlock".to_owned(),
             Goal::Property(property) => property.name.clone(),
         };
@@ -115,6 +118,7 @@ impl Builder<'_, '_> {
             structure,
             query,
             may_fault,
+            may_fault_initially,
             meanings,
             cells,
             shared,

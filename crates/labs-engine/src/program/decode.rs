@@ -7,9 +7,9 @@ use paramcheck_labs::semantics::store::Store;
 use paramcheck_text::index::{Idx, IndexVec};
 
 use paramcheck_emulation::Structure;
-use paramcheck_emulation::evolution::State;
+use paramcheck_emulation::evolution::{Evolution, State};
 use paramcheck_emulation::expression::VariableId;
-use paramcheck_emulation::query::Query;
+use paramcheck_emulation::query::{Demand, Query};
 use paramcheck_emulation::replay::Replayed;
 use paramcheck_emulation::triple::TripleId;
 
@@ -32,6 +32,8 @@ pub struct AgentProgram {
     pub query: Query,
     /// Whether a fault may be reachable, according to static analysis.
     pub may_fault: bool,
+    /// Whether an assumption may cause a runtime error. The program omits such initial values.
+    pub may_fault_initially: bool,
     pub(super) meanings: IndexVec<TripleId, Option<Meaning>>,
     pub(super) cells: Cells,
     pub(super) shared: Shared,
@@ -52,8 +54,28 @@ pub struct AgentRun {
 }
 
 impl AgentProgram {
+    /// Extends a run that ends among the messages of a synchronous step to the end of that step.
+    fn completed(&self, system: &System, mut replayed: Replayed) -> Option<Replayed> {
+        let evolution = Evolution::new(&self.structure);
+        loop {
+            let last = replayed.states.last()?;
+            let store = self.store(system, last);
+            if !system.agents.indices().any(|agent| store.is_pending(system, agent)) {
+                return Some(replayed);
+            }
+            let (step, next) = evolution.successors(last).into_iter().next()?;
+            replayed.steps.push(step);
+            replayed.states.push(next);
+        }
+    }
+
     /// Maps a run of this program back to a run of `system`.
     pub fn run(&self, system: &System, replayed: &Replayed) -> Option<AgentRun> {
+        // The goal may become unreachable before a step is complete.
+        let replayed = match self.query.demand {
+            Demand::Recoverable { .. } if self.is_sync => &self.completed(system, replayed.clone())?,
+            _ => replayed,
+        };
         let first = replayed.states.first()?;
         let mut run = Run { initial: self.cells.decode(&first.values), steps: Vec::new() };
         let mut fault = None;

@@ -15,7 +15,7 @@ use super::shared::is_set;
 use crate::Unsupported;
 use paramcheck_emulation::expression::define::Definitions;
 use paramcheck_emulation::expression::terms::{
-    TRUE, all, and, at_most, choose, equal, known, less, not, number, or, variable,
+    FALSE, TRUE, all, and, at_most, choose, equal, known, less, not, number, or, variable,
 };
 
 /// The goal that a program decides.
@@ -23,6 +23,8 @@ use paramcheck_emulation::expression::terms::{
 pub enum Goal<'a> {
     /// Whether a property holds.
     Property(&'a Property),
+    /// Whether a formula of a property causes a runtime error in some reachable state.
+    Formulas(&'a Property),
     /// Whether a deadlock is reachable.
     Deadlock,
     /// Whether a runtime error is reachable.
@@ -104,6 +106,25 @@ impl GoalEncoder<'_, '_> {
     /// Encodes the absence of runtime errors.
     pub(super) fn fault(&self) -> EncodedGoal {
         EncodedGoal { demand: Demand::Never(Condition::Holds(self.is_fault.clone())), assigned: Vec::new() }
+    }
+
+    /// Encodes the absence of runtime errors in the formulas of a property.
+    pub(super) fn formulas(
+        &mut self,
+        compiler: &mut Compiler<'_>,
+        property: &Property,
+    ) -> Result<EncodedGoal, Unsupported> {
+        if matches!(property.modality, Modality::Ltl(_)) {
+            return Err(Unsupported::Temporal);
+        }
+        let mut fails = FALSE;
+        for formula in property.formulas() {
+            let code = compiler.formula(formula);
+            compiler.check(Unsupported::Formula)?;
+            fails = or(fails, of_store(&code, self.cells, self.machine.width(), self.definitions)?.fault);
+        }
+        let demand = Demand::Never(Condition::Holds(and(self.is_state.clone(), fails)));
+        Ok(EncodedGoal { demand, assigned: Vec::new() })
     }
 
     /// Encodes the absence of deadlocks.

@@ -153,8 +153,7 @@ impl Engine<'_, LabsModel> {
         budget: &Budget,
     ) -> Result<Results, NoStart> {
         let replies = self.model.translation(self.options.max_steps).run_verifier(verifier, goals, budget)?;
-        // The program that checks for runtime errors covers only the steps. The formula of an undecided
-        // property may still cause one.
+        // The formula of an undecided property may still cause a runtime error.
         let is_open = |finding: &Finding<_>| matches!(finding.status, Ok(Status::Unknown(_)));
         let is_partial = replies.fault.is_proved() && replies.properties.iter().any(is_open);
         Ok((replies.properties, (!is_partial).then_some(replies.fault)))

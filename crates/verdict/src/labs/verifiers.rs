@@ -3,11 +3,14 @@
 //! A counterexample is accepted only after a replay with the reference semantics has confirmed the violation.
 //! A proof is accepted only if the verifier has also excluded runtime errors.
 
+use paramcheck_emulation::expression::terms::FALSE;
 use paramcheck_emulation::program::Program;
+use paramcheck_emulation::query::Condition;
 use paramcheck_interface::{Bug, Failure, Reason, Unknown};
 use paramcheck_labs::model::{Modality, Property, System};
 use paramcheck_labs::number::Fault;
-use paramcheck_labs::semantics::explore::{NoSpace, initial_values};
+use paramcheck_labs::semantics::evaluate::Halt;
+use paramcheck_labs::semantics::explore::{NoSpace, holds_in, initial_values};
 use paramcheck_labs::semantics::run::{Ending, NoRun, Run, Violation as Claimed, replay_all};
 use paramcheck_labs::semantics::step::{Fairness, Rules};
 use paramcheck_labs_engine::Unsupported;
@@ -18,9 +21,12 @@ use paramcheck_text::source::SourceFile;
 
 use super::engine::share;
 use super::recheck::{confirm, unroll_lasso};
-use super::{DEADLOCK, FaultyRun, NoStart, ReplayedRun, Violation, for_replay, within_bound};
+use super::{DEADLOCK, FaultyRun, NoStart, ReplayedRun, Violation, for_replay, runtime_error, within_bound};
 use crate::verifiers::Verifier;
 use crate::{Finding, Status};
+
+/// The maximum number of initial states that are listed to rule out a runtime error in an assumption.
+const MAX_TESTED: usize = 100_000;
 
 /// A system that is translated to programs.
 #[derive(Clone, Copy, Debug)]
@@ -38,7 +44,7 @@ pub struct Translation<'a> {
 /// The results of one verifier.
 #[derive(Clone, Debug)]
 pub struct Replies {
-    /// The result about runtime errors in steps.
+    /// The result about runtime errors.
     pub fault: Finding<FaultyRun>,
     /// The result for each goal.
     pub properties: Vec<Finding<Violation>>,
@@ -88,10 +94,24 @@ impl Translation<'_> {
             // Either an initial state exists, or the budget is exhausted and the verifier will report that.
             Ok(_) | Err(_) => {}
         }
-        let fault = self.run(verifier, Goal::Fault, budget, |run| Ok(self.fault(run, budget)?));
+        let mut fault = self.run(verifier, Goal::Fault, budget, |run| Ok(self.fault(run, budget)?));
+        if fault.is_proved() && !self.has_safe_assumptions(budget)? {
+            let text =
+                "an assumption may cause a runtime error, and there are too many initial states to test";
+            fault = Finding::unknown(Unknown::new(Reason::Inconclusive, text));
+        }
+        let formulas: Vec<_> = goals.iter().map(|goal| self.formula_fault(verifier, *goal, budget)).collect();
+        if fault.violation().is_none()
+            && let Some(found) = formulas.iter().find(|finding| finding.violation().is_some())
+        {
+            fault = found.clone();
+        }
         let check = |(position, goal): (usize, &super::Goal<'_>)| {
             let budget = &share(budget, goals.len() - position);
             let (name, finding) = match *goal {
+                super::Goal::Property(property) if formulas[position].violation().is_some() => {
+                    (&*property.name, Finding::unknown(runtime_error()))
+                }
                 super::Goal::Property(property) => {
                     let confirm = |run| self.violation(property, run, budget);
                     (&*property.name, self.run(verifier, Goal::Property(property), budget, confirm))
@@ -101,10 +121,42 @@ impl Translation<'_> {
                     self.run(verifier, Goal::Deadlock, budget, |run| self.deadlock(&run.run, budget)),
                 ),
             };
-            self.bounded(finding.unless_faulty(&fault)).recorded(name, budget)
+            self.bounded(finding.unless_faulty(&fault).unless_faulty(&formulas[position]))
+                .recorded(name, budget)
         };
         let properties = goals.iter().enumerate().map(check).collect();
         Ok(Replies { fault: self.bounded(fault), properties })
+    }
+
+    /// Whether no assumption causes a runtime error. A program omits the initial values for which one does.
+    fn has_safe_assumptions(&self, budget: &Budget) -> Result<bool, NoStart> {
+        let is_safe = |program: AgentProgram| !program.may_fault_initially;
+        if self.system.assumptions.is_empty() || self.program(Goal::Fault, budget).is_ok_and(is_safe) {
+            return Ok(true);
+        }
+        match initial_values(self.system, &self.rules, MAX_TESTED, budget) {
+            Err(NoSpace::Fault(fault)) => Err(NoStart::Assumption(fault)),
+            listed => Ok(listed.is_ok()),
+        }
+    }
+
+    /// Searches for a state in which a formula of `goal` causes a runtime error.
+    fn formula_fault(
+        &self,
+        verifier: &Verifier<'_>,
+        goal: super::Goal<'_>,
+        budget: &Budget,
+    ) -> Finding<FaultyRun> {
+        let super::Goal::Property(property) = goal else { return verifier.proved() };
+        self.run(verifier, Goal::Formulas(property), budget, |AgentRun { run, .. }| {
+            let last = run.steps.last().map_or(&run.initial, |(_, store)| &store.cells);
+            let halt = property.formulas().find_map(|it| holds_in(self.system, it, last, &self.rules).err());
+            let Some(Halt::Fault(fault)) = halt else {
+                return Err(Bug::new("no formula causes a runtime error in its last state").into());
+            };
+            let found = FaultyRun::of_formula(self.system, self.rules, &run, property, fault, budget);
+            Ok(found.ok_or_else(|| Bug::new("the run to a runtime error does not replay"))?)
+        })
     }
 
     fn run<V>(
@@ -114,9 +166,13 @@ impl Translation<'_> {
         budget: &Budget,
         confirm: impl FnOnce(AgentRun) -> Result<V, Failure>,
     ) -> Finding<V> {
-        let is_about_faults = matches!(goal, Goal::Fault);
+        let is_trivial = |program: &AgentProgram| match goal {
+            Goal::Fault => !program.may_fault,
+            Goal::Formulas(_) => *program.query.demand.condition() == Condition::Holds(FALSE),
+            Goal::Property(_) | Goal::Deadlock => false,
+        };
         let program = match self.program(goal, budget) {
-            Ok(program) if is_about_faults && !program.may_fault => return verifier.proved(),
+            Ok(program) if is_trivial(&program) => return verifier.proved(),
             Ok(program) => program,
             Err(why) => return Finding::unknown(why),
         };
@@ -170,6 +226,15 @@ impl Translation<'_> {
         let Translation { system, rules, max_steps, .. } = *self;
         if claimed.fault.is_some() {
             return Err(Bug::new("it ends in a runtime error").into());
+        }
+        // The search for runtime errors in the formulas may have ended without a result.
+        let fails =
+            |cells: &Vec<_>| property.formulas().any(|it| holds_in(system, it, cells, &rules).is_err());
+        if fails(&claimed.run.initial) || claimed.run.steps.iter().any(|(_, store)| fails(&store.cells)) {
+            return Err(Failure::unsupported(
+                "a formula of the property causes a runtime error",
+                "use `--engine explicit`",
+            ));
         }
         let ending_in = |(run, ending)| {
             confirm(
