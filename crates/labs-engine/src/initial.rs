@@ -1,7 +1,7 @@
 //! Initial states: every combination of initial values that the assumptions allow.
 //!
 //! They are found by backtracking. If a conjunct of the assumptions fails, the last cell that it has read gets its next
-//! value, so the later cells are not enumerated in vain.
+//! value, which skips all values of the later cells.
 
 use std::cell::Cell;
 
