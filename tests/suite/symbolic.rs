@@ -100,7 +100,7 @@ impl Confirmed {
     /// Compares the engines on random texts, of which some are checked under round-robin scheduling.
     fn on_random(name: &str, has_schedules: bool, text: impl Fn(u64) -> String) {
         let mut confirmed = Confirmed::default();
-        for seed in seeds(20, 10_000) {
+        for seed in seeds(25, 1_000) {
             let schedule = if has_schedules && seed % 3 == 0 { Schedule::RoundRobin } else { Schedule::Any };
             let settings = Settings { schedule, ..Settings::default() };
             confirmed.compare(SourceFile::new(name, text(seed)), &settings, 2 + seed as usize % 3);
