@@ -1,12 +1,15 @@
 //! The symbolic engines agree with explicit search in every language, and decide systems that are too large for it.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_driver::{Plan, check_all, language_of, load, select};
 use paramcheck_interface::{
-    CheckResult, Model, Options, PropertyId, Schedule, Selection, Settings, Status, Verdict,
+    CheckResult, Fairness, Inclusion, Model, Options, PropertyId, Schedule, Selection, Settings, Status,
+    Verdict,
 };
+use paramcheck_labs::semantics::explore::initial_values;
 use paramcheck_languages::ALL;
 use paramcheck_symbolic::order::Order;
 use paramcheck_text::index::Idx;
@@ -41,6 +44,8 @@ struct Confirmed {
     proofs: usize,
     counterexamples: usize,
     counts: usize,
+    /// If present, only the property at this position is compared, counted cyclically.
+    only: Option<usize>,
 }
 
 /// Returns the exact numbers of states, deadlocks, stores and initial states, as far as the language counts them.
@@ -60,7 +65,13 @@ impl Confirmed {
         let Some(mut model) = model(source, settings, size) else { return };
         let (ids, context) = (select(&mut *model, &[]).properties, format!("{settings:?}:\n{}", source.text));
         let deadlock = model.properties().iter().position(|it| it.name == "deadlock").map(PropertyId::new);
-        let ids = ids.into_iter().chain(deadlock).unique().collect_vec();
+        let ids = ids.into_iter().chain(deadlock).unique();
+        let (faults, mut ids): (Vec<_>, Vec<_>) =
+            ids.partition(|id| model.properties()[id.index()].inclusion == Inclusion::IfViolated);
+        if let Some(position) = self.only {
+            ids = ids.into_iter().cycle().skip(position).take(1).collect();
+        }
+        let ids = [faults, ids].concat();
         let results = |engine, options: &Options<'_>| {
             let plan = Plan { engines: &[engine], ..Plan::default() };
             let results = check_all(&*model, &ids, &plan, options, &Budget::unlimited()).ok()?;
@@ -97,12 +108,18 @@ impl Confirmed {
         }
     }
 
-    /// Compares the engines on random texts, of which some are checked under round-robin scheduling.
-    fn on_random(name: &str, has_schedules: bool, text: impl Fn(u64) -> String) {
+    /// Compares the engines on random texts, of which some are checked under round-robin or weak fairness. A long
+    /// run compares one property of each system.
+    fn on_random(name: &str, has_schedules: bool, seeds: Range<u64>, text: impl Fn(u64) -> String) {
         let mut confirmed = Confirmed::default();
-        for seed in seeds(25, 1_000) {
-            let schedule = if has_schedules && seed % 3 == 0 { Schedule::RoundRobin } else { Schedule::Any };
-            let settings = Settings { schedule, ..Settings::default() };
+        for seed in seeds {
+            confirmed.only = scale::is_long().then_some(seed as usize / 3 % 60);
+            let mut settings = Settings::default();
+            match seed % 3 {
+                0 if has_schedules => settings.schedule = Schedule::RoundRobin,
+                1 if has_schedules => settings.fairness = Some(Fairness::Weak),
+                _ => {}
+            }
             confirmed.compare(SourceFile::new(name, text(seed)), &settings, 2 + seed as usize % 3);
         }
         assert_enough!(
@@ -114,30 +131,40 @@ impl Confirmed {
 
 #[test]
 fn the_engines_agree_on_random_instances() {
-    Confirmed::on_random("random.rws", false, |seed| random::structure::system(seed).0);
+    Confirmed::on_random("random.rws", false, seeds(25, 10_000), |seed| random::structure::system(seed).0);
 }
 
 #[test]
 fn the_engines_agree_on_random_protocols() {
-    Confirmed::on_random("random.rws", false, |seed| protocol::text(seed, Fragment::Finite));
+    Confirmed::on_random("random.rws", false, seeds(25, 2_000), |seed| {
+        protocol::text(seed, Fragment::Finite)
+    });
 }
 
 #[test]
 fn the_engines_agree_on_random_processes() {
-    Confirmed::on_random("random.ccs", true, |seed| {
+    Confirmed::on_random("random.ccs", true, seeds(25, 10_000), |seed| {
         let system = super::processes::triples::random(4 * seed).1;
         system + "check deadlock; check safe = always !(did tau & can 'b); check live = eventually did a;"
     });
 }
 
 #[test]
+fn the_engines_agree_on_random_choreographies() {
+    Confirmed::on_random("random.chor", true, seeds(25, 10_000), |seed| {
+        let system = super::processes::triples::random(4 * seed + 3).1;
+        system + "check deadlock; check safe = always !did a; check live = eventually did a;"
+    });
+}
+
+#[test]
 fn the_engines_agree_on_random_labs_systems() {
-    Confirmed::on_random("random.labs", true, super::labs::random::system);
+    Confirmed::on_random("random.labs", true, seeds(25, 10_000), super::labs::random::system);
 }
 
 #[test]
 fn the_engines_agree_on_random_rcheck_systems() {
-    Confirmed::on_random("random.rcp", false, |seed| Systems::new(seed).text(3));
+    Confirmed::on_random("random.rcp", false, seeds(25, 10_000), |seed| Systems::new(seed).text(3));
 }
 
 #[test]
@@ -196,5 +223,25 @@ fn each_engine_finds_the_deadlock_of_many_philosophers() {
         replay(source, trace);
         let may_be_longer = result.remarks.iter().any(|remark| remark.contains("shorter"));
         assert!(trace.steps.len() == 15 || may_be_longer, "{engine}");
+    }
+}
+
+/// With 40 agents, no engine can test all 2⁴⁰ valuations.
+#[test]
+fn initial_states_are_solved_for_a_count() {
+    let expected =
+        [("COUNT = 1", 40), ("2 > COUNT", 41), ("COUNT >= 39", 41), ("COUNT = 2 and COUNT != 3", 780)];
+    for (assumption, states) in expected {
+        let text = format!(
+            "system {{ spawn = A: 40 }} agent A {{ interface = x: 0..2 Behavior = x = 2 -> Skip }}
+             assume {{ Some = {} }}",
+            assumption.replace("COUNT", "(count A a, x of a = 1)")
+        );
+        let system = paramcheck_labs::load(&text, &Default::default()).system.unwrap();
+        let listed = initial_values(&system, &Default::default(), usize::MAX, &Budget::unlimited());
+        assert_eq!(listed.unwrap().len(), states, "{assumption}");
+        let model = model(&Arc::new(SourceFile::new("count.labs", text)), &Settings::default(), 0).unwrap();
+        let [.., initial] = counts(&*model, &Options::default()).unwrap();
+        assert_eq!(initial, Some(states.to_string()), "{assumption}");
     }
 }

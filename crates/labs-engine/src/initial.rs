@@ -8,6 +8,7 @@ use std::cell::Cell;
 use paramcheck_explore::pack::FieldId;
 use paramcheck_explore::system::State;
 use paramcheck_labs::model::Initial;
+use paramcheck_labs::semantics::explore::{Summand, deciding_prefix};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
@@ -48,6 +49,30 @@ impl Cells for Watched<'_> {
         self.prefix.set(self.prefix.get().max(at.index() + 1));
         self.fields[at.index()]
     }
+}
+
+/// Returns the number of leading cells that make `conjunct` false or undefined, if it is.
+fn refuting_prefix(machine: &Machine<'_>, conjunct: &Code, fields: &[i64]) -> Option<usize> {
+    let watch = |code: &Code| {
+        let watched = Watched { fields, prefix: Cell::new(0) };
+        (code.in_store(&watched, machine.width()), watched.prefix.get())
+    };
+    let fails = |word| !is_true(word) && !is_halt(word);
+    let (_, prefix) = Some(watch(conjunct)).filter(|(word, _)| fails(*word))?;
+    let Code::Both(operator, operands) = conjunct else { return Some(prefix) };
+    let (parts, constant, side) = match &**operands {
+        [Code::Count(parts), Code::Word(constant)] => (parts, *constant, 0),
+        [Code::Word(constant), Code::Count(parts)] => (parts, *constant, 1),
+        _ => return Some(prefix),
+    };
+    let summands =
+        parts.iter().map(watch).map(|(word, prefix)| Summand { prefix, is_counted: is_true(word) });
+    let shorter = deciding_prefix(summands.collect(), |count| {
+        let mut operands = [constant; 2];
+        operands[side] = count;
+        !fails(watch(&Code::Both(*operator, Box::new(operands.map(Code::Word)))).0)
+    });
+    shorter.or(Some(prefix))
 }
 
 /// Returns the conjuncts of some formulas.
@@ -131,11 +156,7 @@ pub(crate) fn each(
         }
         let mut relevant = cells.len();
         if !is_allowed(machine, assumptions, fields)? {
-            let refuting = parts.iter().filter_map(|part| {
-                let watched = Watched { fields, prefix: Cell::new(0) };
-                let word = part.in_store(&watched, machine.width());
-                (!is_true(word) && !is_halt(word)).then(|| watched.prefix.get())
-            });
+            let refuting = parts.iter().filter_map(|part| refuting_prefix(machine, part, fields));
             relevant =
                 refuting.min().map_or(relevant, |prefix| cells.partition_point(|own| own.cell < prefix));
         } else if !each(fields)? {

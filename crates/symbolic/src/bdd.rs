@@ -1,8 +1,9 @@
 //! The engine that represents sets of states by binary decision diagrams.
 //!
 //! The input is a circuit and an order of its bits. `space` computes the reachable states, on the operations of
-//! `diagrams`. The output is these states as a plain list of nodes, or a run from `trace`.
+//! `diagrams`. The output is these states as a plain list of nodes, or a run from `trace` or `cycles`.
 
+mod cycles;
 mod diagrams;
 mod space;
 mod trace;
@@ -14,7 +15,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
-use crate::{Circuit, Outcome, Run};
+use crate::{Circuit, Outcome};
 use diagrams::{Direction, Node, Relation, with_diagrams};
 use space::Space;
 
@@ -29,6 +30,8 @@ pub enum Goal {
     ReachableUntilReached,
     /// It holds at some point of every maximal run, fair or not.
     Inevitable,
+    /// It holds at some point of every maximal run that is weakly fair to each agent.
+    FairlyInevitable,
 }
 
 /// A set of states, as a diagram that does not depend on a library.
@@ -53,7 +56,7 @@ pub struct Test {
     pub children: [u32; 2],
 }
 
-/// Decides `goal`. A run for [`Goal::Inevitable`] is maximal. For the other goals, it ends where the condition holds or
+/// Decides `goal`. A run for an inevitable goal is maximal. For the other goals, it ends where the condition holds or
 /// has become unreachable.
 ///
 /// # Errors
@@ -70,9 +73,10 @@ pub fn decide(
         let mut initial = space.filter(Node::TRUE, circuit.initial)?;
         let reached = space.saturate(initial, Node::TRUE, Direction::Forward)?;
         let (mut bad, mut within) = (space.filter(reached, circuit.condition)?, Node::TRUE);
-        if goal == Goal::Inevitable {
+        if let Goal::Inevitable | Goal::FairlyInevitable = goal {
             let within = space.diagrams.without(reached, bad)?;
-            return match space.maximal_run(initial, within)? {
+            let agents = if goal == Goal::FairlyInevitable { space.agents()? } else { Vec::new() };
+            return match space.maximal_run(initial, within, &agents)? {
                 Some(run) => Ok(Outcome::Violated(run)),
                 None => space.export(reached).map(Outcome::Holds),
             };
@@ -89,7 +93,7 @@ pub fn decide(
         }
         match bad {
             Node::FALSE => space.export(reached).map(Outcome::Holds),
-            _ => space.trace(initial, within, bad).map(Outcome::Violated),
+            _ => Ok(Outcome::Violated(space.trace(initial, within, bad)?.run(circuit))),
         }
     })
 }
@@ -149,23 +153,6 @@ pub fn count(
 }
 
 impl<'m, 'id: 'm> Space<'m, 'id> {
-    /// Returns a run from `initial` that stays `within` some states until it is stuck, or forever.
-    fn maximal_run(&mut self, initial: Node, within: Node) -> Result<Option<Run>, Stop> {
-        let initial = self.diagrams.and(initial, within)?;
-        let mut endless = self.saturate(initial, within, Direction::Forward)?;
-        let settled = self.filter(endless, self.circuit.settled)?;
-        let stuck = self.filter(settled, self.circuit.is_stuck)?;
-        if stuck != Node::FALSE {
-            return self.trace(initial, within, stuck).map(Some);
-        }
-        let mut before = Node::FALSE;
-        while endless != before {
-            (before, endless) = (endless, self.neighbors(endless, endless, Direction::Backward)?);
-        }
-        let initial = self.diagrams.and(initial, endless)?;
-        (initial != Node::FALSE).then(|| self.lasso(initial, endless)).transpose()
-    }
-
     /// Appends the new nodes of `set` to `nodes`, and returns the number of its root.
     fn list(
         &mut self,

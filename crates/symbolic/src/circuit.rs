@@ -45,6 +45,8 @@ pub(crate) struct Step {
     /// The condition on the inputs that choose its outcome. Input `i` is the new value of bit `i`.
     pub(crate) choice: Literal,
     pub(crate) writes: Vec<(usize, Literal)>,
+    /// The agents that take part in a step of the program.
+    pub(crate) agents: Vec<u32>,
 }
 
 /// A program as Boolean functions.
@@ -281,7 +283,9 @@ impl<'a> Builder<'a> {
             writes.push((flag.bits.start, Literal::constant(labels.contains(&label))));
         }
         let [guard, choice] = [guard, choice].map(|parts| self.circuit.graph.all(parts));
-        Step { is_visible: triple.label().is_some(), guard, choice, writes }
+        let is_visible = triple.label().is_some();
+        let agents = if is_visible { triple.agents.to_vec() } else { Vec::new() };
+        Step { is_visible, guard, choice, writes, agents }
     }
 
     /// Restricts the steps to those of the first enabled agent from the turn on, and passes the turn to the next.

@@ -144,9 +144,58 @@ fn refuting_prefix(evaluator: &mut Evaluator<'_>, formula: &Expr) -> Option<usiz
         }
         _ => {
             let mut choices = Choices::default();
-            (evaluator.is_true(formula, &mut choices) == Ok(false)).then_some(choices.cells_read)
+            (evaluator.is_true(formula, &mut choices) == Ok(false))
+                .then(|| count_prefix(evaluator, formula).unwrap_or(choices.cells_read))
         }
     }
+}
+
+/// Like [`refuting_prefix`], for a formula that compares a count with a number.
+fn count_prefix(evaluator: &mut Evaluator<'_>, formula: &Expr) -> Option<usize> {
+    let Expr::Binary(operator, operands) = formula else { return None };
+    let (side, kind, body) = match &**operands {
+        [Expr::Count { kind, body }, Expr::Number(_)] => (0, kind, body),
+        [Expr::Number(_), Expr::Count { kind, body }] => (1, kind, body),
+        _ => return None,
+    };
+    let system = evaluator.system;
+    let of_agent = |agent| {
+        let mut choices = Choices::default();
+        evaluator.bound.push(agent);
+        let is_counted = evaluator.is_true(body, &mut choices) == Ok(true);
+        evaluator.bound.pop();
+        Summand { prefix: choices.cells_read, is_counted }
+    };
+    deciding_prefix(system.agents_of(*kind).map(of_agent).collect(), |count| {
+        let mut operands = operands.clone();
+        operands[side] = Expr::Number(count);
+        evaluator.is_true(&Expr::Binary(*operator, operands), &mut Choices::default()) != Ok(false)
+    })
+}
+
+/// The contribution of one agent to a count.
+#[derive(Clone, Copy, Debug)]
+pub struct Summand {
+    /// The number of leading cells that determine it.
+    pub prefix: usize,
+    /// Whether the agent satisfies the condition.
+    pub is_counted: bool,
+}
+
+/// Returns the least number of leading cells that leave no allowed value for a count, if there is one.
+pub fn deciding_prefix(mut summands: Vec<Summand>, mut is_allowed: impl FnMut(i64) -> bool) -> Option<usize> {
+    summands.sort_by_key(|summand| summand.prefix);
+    let allowed: Vec<_> = (0..=summands.len()).filter(|count| is_allowed(*count as i64)).collect();
+    let (mut least, mut greatest) = (0, summands.len());
+    let last = summands.iter().find(|summand| {
+        if summand.is_counted {
+            least += 1
+        } else {
+            greatest -= 1
+        }
+        allowed.get(allowed.partition_point(|count| *count < least)).is_none_or(|count| *count > greatest)
+    });
+    last.map(|summand| summand.prefix)
 }
 
 fn no_space(halt: Halt) -> NoSpace {

@@ -57,7 +57,7 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
     }
 
     /// Returns the diagram of a literal. An input is the next value of its bit.
-    fn of(&mut self, literal: Literal) -> Result<Node, Stop> {
+    pub(super) fn of(&mut self, literal: Literal) -> Result<Node, Stop> {
         let node = match (self.gates[literal.gate()], self.circuit.graph.gates[literal.gate()]) {
             (Some(known), _) => known,
             (_, Gate::False) => Node::FALSE,
@@ -73,7 +73,7 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
         if literal.is_negated() { self.diagrams.without(Node::TRUE, node) } else { Ok(node) }
     }
 
-    fn relation(&mut self, step: &Step) -> Result<Relation, Stop> {
+    pub(super) fn relation(&mut self, step: &Step) -> Result<Relation, Stop> {
         let (guard, choice) = (self.of(step.guard)?, self.of(step.choice)?);
         let mut relation = Relation { pairs: self.diagrams.and(guard, choice)?, written: Node::TRUE };
         let writes = step.writes.iter().map(|(bit, value)| (self.levels[*bit], *value)).sorted();
@@ -115,10 +115,21 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
         Ok(*memo.entry(key).or_insert(result))
     }
 
-    /// Returns the successors or the predecessors of `set` that lie `within` some states.
-    pub(super) fn neighbors(&mut self, set: Node, within: Node, direction: Direction) -> Result<Node, Stop> {
+    /// Returns the relations of all steps.
+    pub(super) fn relations(&self) -> Vec<Relation> {
+        self.groups.iter().flat_map(|(_, group)| group).copied().collect()
+    }
+
+    /// Returns the successors or the predecessors of `set` under some relations that lie `within` some states.
+    pub(super) fn neighbors(
+        &mut self,
+        set: Node,
+        relations: &[Relation],
+        within: Node,
+        direction: Direction,
+    ) -> Result<Node, Stop> {
         let mut found = Node::FALSE;
-        for relation in self.groups.iter().flat_map(|(_, group)| group) {
+        for relation in relations {
             let image = self.diagrams.image(set, *relation, direction)?;
             let image = self.diagrams.and(image, within)?;
             found = self.diagrams.or(found, image)?;

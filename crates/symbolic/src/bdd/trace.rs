@@ -4,14 +4,14 @@
 //! breadth-first search gives a shortest run. If it is too expensive, a greedy walk is tried, and then each relation is
 //! applied to all states so far.
 
-use itertools::Itertools;
 use paramcheck_emulation::triple::TripleId;
 use paramcheck_text::limits::Stop;
 
 use super::diagrams::{Direction, LEAF, Node, Relation};
 use super::space::Space;
-use crate::Run;
+use crate::circuit::Step;
 use crate::graph::Literal;
+use crate::{Circuit, Run};
 
 /// The work that the breadth-first search may take.
 const MAX_SHORTEST: u64 = 200_000;
@@ -27,36 +27,52 @@ struct Firing {
     reached: Node,
 }
 
+/// A sequence of triples between two states.
+pub(super) struct Path {
+    pub(super) first: Vec<bool>,
+    pub(super) triples: Vec<TripleId>,
+    pub(super) last: Vec<bool>,
+    pub(super) is_shortest: bool,
+}
+
+impl Path {
+    pub(super) fn run(self, circuit: &Circuit) -> Run {
+        circuit.run(&self.first, self.triples.into_iter(), self.is_shortest)
+    }
+}
+
 impl<'m, 'id: 'm> Space<'m, 'id> {
-    /// Returns a run from `initial` to `goal` that stays `within` some states. There must be one.
-    pub(super) fn trace(&mut self, initial: Node, within: Node, goal: Node) -> Result<Run, Stop> {
+    /// Returns a path from `initial` to `goal` that stays `within` some states. There must be one.
+    pub(super) fn trace(&mut self, initial: Node, within: Node, goal: Node) -> Result<Path, Stop> {
         let shortest = self.fire([initial, within, goal], true)?;
         let is_shortest = shortest.is_some();
         if !is_shortest
             && within == Node::TRUE
-            && let Some(run) = self.approach(initial, goal)?
+            && let Some(path) = self.approach(initial, goal)?
         {
-            return Ok(run);
+            return Ok(path);
         }
         let firings =
             shortest.map_or_else(|| self.fire([initial, within, goal], false), |it| Ok(Some(it)))?;
         let Some(firings) = firings else { unreachable!("only the breadth-first search gives up") };
         let last = self.diagrams.and(firings.last().map_or(initial, |it| it.reached), goal)?;
-        let (mut state, mut triples) = (self.pick(last)?, Vec::new());
+        let last = self.pick(last)?;
+        let (mut state, mut triples) = (last.clone(), Vec::new());
         while !self.contains(initial, &state) {
             let first = firings.partition_point(|firing| !self.contains(firing.reached, &state));
             let target = self.singleton(&state)?;
             let sources = self.diagrams.image(target, firings[first].relation, Direction::Backward)?;
             let sources = self.diagrams.and(sources, firings[first].source)?;
             let source = self.pick(sources)?;
-            triples.push(self.triple(&source, &state));
+            triples.push(self.triple(&source, &state, |_| true));
             state = source;
         }
-        Ok(self.circuit.run(&state, triples.into_iter().rev(), is_shortest))
+        triples.reverse();
+        Ok(Path { first: state, triples, last, is_shortest })
     }
 
     /// Walks toward one state of `goal`, as long as some step reduces the number of bits that differ from it.
-    fn approach(&mut self, initial: Node, goal: Node) -> Result<Option<Run>, Stop> {
+    fn approach(&mut self, initial: Node, goal: Node) -> Result<Option<Path>, Stop> {
         let (first, target, circuit) = (self.pick(initial)?, self.pick(goal)?, self.circuit);
         let (mut state, mut triples) = (first.clone(), Vec::new());
         while !self.contains(goal, &state) {
@@ -75,28 +91,7 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
             step.writes.iter().for_each(|(bit, value)| state[*bit] = value.value(&gates));
             triples.push(id);
         }
-        Ok(Some(circuit.run(&first, triples.into_iter(), false)))
-    }
-
-    /// Returns a lasso from `initial` that stays `within` some states, each of which has a successor among them.
-    pub(super) fn lasso(&mut self, initial: Node, within: Node) -> Result<Run, Stop> {
-        let (mut states, mut triples, mut seen) = (vec![self.pick(initial)?], Vec::new(), Node::FALSE);
-        loop {
-            let source = &states[triples.len()];
-            let only = self.singleton(source)?;
-            seen = self.diagrams.or(seen, only)?;
-            let successors = self.neighbors(only, within, Direction::Forward)?;
-            let known = self.diagrams.and(successors, seen)?;
-            let target = self.pick(if known == Node::FALSE { successors } else { known })?;
-            triples.push(self.triple(source, &target));
-            if let Some(start) = states.iter().position(|state| *state == target) {
-                let prefix = triples[..start].iter().filter(|id| self.circuit.steps[**id].is_visible).count();
-                let mut run = self.circuit.run(&states[0], triples.into_iter(), false);
-                run.path.loop_start = Some(prefix);
-                return Ok(run);
-            }
-            states.push(target);
-        }
+        Ok(Some(Path { first, triples, last: state, is_shortest: false }))
     }
 
     /// Applies the relations until a state of `goal` is reached. Returns `None` if that takes too long by layers.
@@ -105,7 +100,7 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
         [initial, within, goal]: [Node; 3],
         by_layers: bool,
     ) -> Result<Option<Vec<Firing>>, Stop> {
-        let mut relations = self.groups.iter().flat_map(|(_, group)| group).copied().collect_vec();
+        let mut relations = self.relations();
         let (mut firings, mut reached, start) = (Vec::new(), initial, self.diagrams.meter.left);
         while self.diagrams.and(reached, goal)? == Node::FALSE {
             let layer = reached;
@@ -127,7 +122,7 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
     }
 
     /// Returns a state of a set that is not empty.
-    fn pick(&mut self, mut set: Node) -> Result<Vec<bool>, Stop> {
+    pub(super) fn pick(&mut self, mut set: Node) -> Result<Vec<bool>, Stop> {
         let mut state = vec![false; self.order.len()];
         while let level @ ..LEAF = self.diagrams.level(set) {
             let [low, high] = self.diagrams.split(set, level)?;
@@ -142,7 +137,7 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
         self.diagrams.evaluate(set, |level| state[self.order[level as usize / 2]])
     }
 
-    fn singleton(&mut self, state: &[bool]) -> Result<Node, Stop> {
+    pub(super) fn singleton(&mut self, state: &[bool]) -> Result<Node, Stop> {
         self.diagrams.meter.spend(1 + state.len() as u64 / 8)?;
         self.order.iter().try_rfold(Node::TRUE, |below, bit| {
             self.diagrams.node(
@@ -152,12 +147,18 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
         })
     }
 
-    /// Returns a triple that leads from one state to another.
-    fn triple(&self, source: &[bool], target: &[bool]) -> TripleId {
+    /// Returns an allowed triple that leads from one state to another.
+    pub(super) fn triple(
+        &self,
+        source: &[bool],
+        target: &[bool],
+        is_allowed: impl Fn(&Step) -> bool,
+    ) -> TripleId {
         let gates = self.circuit.graph.evaluate(source, |bit| target[bit]);
         let changed = source.iter().zip(target).filter(|(old, new)| old != new).count();
         let found = self.circuit.steps.enumerate().find(|(_, step)| {
-            step.guard.value(&gates)
+            is_allowed(step)
+                && step.guard.value(&gates)
                 && step.choice.value(&gates)
                 && step.writes.iter().all(|(bit, value)| value.value(&gates) == target[*bit])
                 && step.writes.iter().filter(|(bit, _)| source[*bit] != target[*bit]).count() == changed

@@ -112,7 +112,8 @@ impl<'a> Checker<'a> {
         require(!is_safety || self.excludes(root, self.circuit.condition)?, "the set contains an error")?;
 
         // A step that touches no bit above some position preserves the set if it preserves all that can remain there.
-        let steps: Vec<_> = self.circuit.steps.iter().map(|step| self.relation(step)).try_collect()?;
+        let possible = self.circuit.steps.iter().filter(|step| step.guard != Literal::FALSE);
+        let steps: Vec<_> = possible.map(|step| self.relation(step)).try_collect()?;
         let (mut waiting, mut remaining) =
             ((1..nodes.len()).sorted_by_key(|it| first[*it]).peekable(), Vec::new());
         let steps = steps.into_iter().map(|(top, pairs, written)| ((top, written), pairs));

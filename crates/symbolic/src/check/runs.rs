@@ -7,6 +7,7 @@ use paramcheck_emulation::replay::Walk;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::random::Random;
+use rustc_hash::FxHashSet;
 
 use super::{Rejection, require};
 use crate::Circuit;
@@ -15,6 +16,9 @@ use crate::circuit::Step;
 /// The maximum number of runs, and of steps in each.
 const RUNS: usize = 100;
 const LENGTH: usize = 50;
+
+/// The number of consecutive steps to known states after which the system counts as covered.
+const MAX_REPEATED: usize = 200;
 
 /// The number of operations that the comparison may take, unless that gives fewer than [`MIN_STATES`] states.
 const MAX_OPERATIONS: usize = 10_000_000;
@@ -32,14 +36,17 @@ pub(super) fn compare(
     let mut left = (MAX_OPERATIONS / Walk::cost(program).saturating_add(circuit.size())).max(MIN_STATES);
     let mut uses: IndexVec<_, usize> = circuit.steps.iter().map(|_| 0).collect();
     let bits = |walk: &Walk<'_>| circuit.encode(walk.state(), walk.turn(), walk.last());
+    let (mut seen, mut repeated) = (FxHashSet::default(), 0);
     for _ in 0..RUNS {
-        let Some(mut walk) = (left > 0).then(|| Walk::new(program, evolution, random)).flatten() else {
+        let continues = left > 0 && repeated < MAX_REPEATED;
+        let Some(mut walk) = continues.then(|| Walk::new(program, evolution, random)).flatten() else {
             break;
         };
         for _ in 0..LENGTH.min(left) {
             budget.check()?;
             left -= 1;
             let (state, enabled) = (bits(&walk), walk.enabled());
+            repeated = if seen.insert(state.clone()) { 0 } else { repeated + 1 };
             let gates = circuit.graph.evaluate(&state, |_| false);
             require(is_invariant(&state), "a reachable state is missing")?;
             require(circuit.condition.value(&gates) == walk.holds(), "the circuit has another condition")?;

@@ -64,8 +64,10 @@ impl Translation<'_> {
     /// # Errors
     /// The system or the goal cannot be translated, or a limit is reached.
     pub fn program(&self, goal: Goal<'_>, budget: &Budget) -> Result<AgentProgram, Unknown> {
-        if self.rules.fairness != Fairness::None {
-            let text = "programs for other verifiers have no fairness; omit --fairness";
+        let is_about_runs = matches!(goal, Goal::Property(property)
+            if matches!(property.modality, Modality::Eventually { .. } | Modality::Ltl(_) | Modality::Scope { .. }));
+        if is_about_runs && self.rules.fairness != Fairness::None {
+            let text = "only `explicit` checks this property under --fairness";
             return Err(Unknown::new(Reason::Unsupported, text));
         }
         program(self.system, &self.source.text, self.rules, goal, self.max_steps, budget).map_err(no_program)

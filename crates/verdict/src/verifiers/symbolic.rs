@@ -71,7 +71,11 @@ impl Symbolic {
             Demand::Never(_) => Goal::Never,
             Demand::Recoverable { is_always: true, .. } => Goal::AlwaysReachable,
             Demand::Recoverable { is_always: false, .. } => Goal::ReachableUntilReached,
-            Demand::Eventually(_) => Goal::Inevitable,
+            Demand::Eventually(_) => match program.schedule {
+                Schedule::Any | Schedule::RoundRobin => Goal::Inevitable,
+                // Every strongly fair run is weakly fair, so a proof carries over.
+                Schedule::WeaklyFair | Schedule::StronglyFair => Goal::FairlyInevitable,
+            },
         };
         budget.progress.enter(Phase::Solving);
         match self.method {
@@ -91,12 +95,12 @@ impl Symbolic {
 
     fn by_diagrams(self, program: &Program<'_>, goal: Goal, budget: &Budget) -> Result<Found, Failure> {
         let circuit = Circuit::new(program, budget)?;
-        let is_fair = matches!(program.schedule, Schedule::WeaklyFair | Schedule::StronglyFair);
+        let is_strong = program.schedule == Schedule::StronglyFair;
         let search = |order: &[usize], work| bdd::decide(&circuit, goal, order, work, budget);
         let set = match in_some_order(self, program, &circuit, search) {
             Ok(Outcome::Holds(set)) => set,
-            Ok(Outcome::Violated(run)) if is_fair && run.path.loop_start.is_some() => {
-                let text = "a cycle violates the property, but it may be unfair; use `explicit`";
+            Ok(Outcome::Violated(run)) if is_strong && run.path.loop_start.is_some() => {
+                let text = "a cycle violates the property, but it may not be strongly fair; use `explicit`";
                 return Ok(Status::Unknown(Unknown::new(Reason::Unsupported, text)));
             }
             Ok(Outcome::Violated(run)) => return Ok(Status::Violated(run)),
