@@ -11,6 +11,7 @@ mod certify;
 mod check;
 mod cluster;
 mod command;
+mod compare;
 mod completions;
 mod console;
 mod crosscheck;
@@ -68,6 +69,7 @@ pub type Languages = &'static [&'static dyn Language];
 const COMMANDS: &[Command] = &[
     check::COMMAND,
     explore::COMMAND,
+    compare::COMMAND,
     crosscheck::COMMAND,
     instances::COMMAND,
     certify::COMMAND,

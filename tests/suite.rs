@@ -22,6 +22,7 @@ mod suite {
     mod emulation;
     #[cfg(feature = "mona")]
     mod engines;
+    mod equivalence;
     mod evaluate;
     mod examples;
     mod explanation;

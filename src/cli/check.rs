@@ -247,6 +247,7 @@ fn list(session: &Session, subject: &Subject) -> Result<(), Error> {
             Kind::Invariant => "invariant",
             Kind::Liveness => "liveness",
             Kind::Ltl => "ltl",
+            Kind::Equivalence => "equivalence",
         };
         let note = match property.inclusion {
             Inclusion::Default => "",

@@ -11,7 +11,7 @@ use super::error::Error;
 use super::instances::table;
 use super::model::{Input, Subject};
 use super::options::{
-    Destination, EngineOptions, Limits, ModelOptions, PropertyOptions, RandomRuns, ScopeOptions,
+    Destination, EngineOptions, Limits, ModelOptions, Modulo, PropertyOptions, RandomRuns, ScopeOptions,
     SearchOptions, TraceFile,
 };
 use super::outputs::{self, Format};
@@ -25,7 +25,7 @@ pub(super) const COMMAND: Command =
 #[derive(Args)]
 #[command(
     after_help = "Without --as, lists the formats for the model's language. --engine names the verifier \
-that will read the output.
+that will read the output. --modulo minimizes a transition system, and `paramcheck compare` relates two.
 
 Examples:
   paramcheck emit ring.rs
@@ -50,6 +50,11 @@ struct Arguments {
     destination: Destination,
     #[command(flatten)]
     trace: TraceFile,
+    /// In a transition system, turn these actions into tau
+    #[arg(long, value_name = "LIST")]
+    hide: Vec<String>,
+    #[command(flatten)]
+    modulo: Modulo,
 }
 
 impl Run for Arguments {
@@ -75,6 +80,11 @@ impl Run for Arguments {
         self.trace.trace.iter().for_each(|path| outputs::protect(path));
         let Output { name, extensions, needs, .. } = *format;
         Format { name, extensions }.check_option("--output", output.as_deref(), session.languages)?;
+        if !name.starts_with("lts") && (self.modulo.modulo.is_some() || !self.hide.is_empty()) {
+            return Err(Error::usage(format!(
+                "--hide and --modulo have no effect on `--as {name}`; use `--as lts`"
+            )));
+        }
         let engine =
             self.engines.engine.iter().at_most_one().map_err(|_| Error::usage("give one --engine"))?;
         let (mut properties, mut trace) = (Vec::new(), None);
@@ -113,6 +123,8 @@ impl Run for Arguments {
             trace: trace.as_ref(),
             result: result.as_ref(),
             engine: engine.map(String::as_str),
+            hidden: &self.hide,
+            modulo: self.modulo.modulo.as_deref(),
             options,
             ..About::default()
         };

@@ -234,6 +234,14 @@ impl ScopeOptions {
     }
 }
 
+/// `--modulo`.
+#[derive(Args)]
+pub(super) struct Modulo {
+    /// The relation on transition systems, such as strong, divbranching, branching or weak bisimilarity
+    #[arg(long, value_name = "RELATION")]
+    pub modulo: Option<String>,
+}
+
 /// `--max-size`.
 #[derive(Args)]
 pub(super) struct MaxSize {

@@ -15,7 +15,8 @@ use serde::{Deserialize, Serialize};
 
 use paramcheck_driver::{self as driver, CheckEvent, Order, Plan, text};
 use paramcheck_interface::{
-    CheckResult, CheckedBy, Explanation, Failure, Options, PropertyId, Selection, Settings, Status, Verdict,
+    CheckResult, CheckedBy, Explanation, Failure, Kind, Options, PropertyId, Selection, Settings, Status,
+    Verdict,
 };
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Progress, Stop};
@@ -318,6 +319,7 @@ impl Subject {
             evidence.remarks.push(describe(proof.checked_by).to_owned());
         }
         let shown = match (result.trace(), self.model.family()) {
+            (Some(_), _) if result.property.kind == Kind::Equivalence => Ok(()),
             (Some(trace), _) => {
                 self.counterexample(trace, budget).map(|run| evidence.run = run.map(Box::new))
             }
@@ -349,6 +351,9 @@ fn describe(checked_by: CheckedBy) -> &'static str {
         }
         CheckedBy::InductiveInvariant => {
             "the invariant was rechecked by code that shares nothing with the search"
+        }
+        CheckedBy::Bisimulation => {
+            "each bisimulation or simulation in the proof was rechecked by separate code"
         }
         CheckedBy::None => "the proof was not rechecked by an independent method",
         CheckedBy::OtherVerifier => "this result comes from an external verifier and was not rechecked",

@@ -43,6 +43,7 @@ fn result(ReportedResult { outcome, evidence, .. }: &ReportedResult) -> Vec<Stri
         Kind::Invariant => "Invariant",
         Kind::Liveness => "Liveness property",
         Kind::Ltl => "LTL property",
+        Kind::Equivalence => "Comparison",
     };
     let mut blocks = vec![
         format!("### {}: {}", plain(&property.name), result.verdict().name()),

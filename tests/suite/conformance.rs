@@ -186,7 +186,7 @@ macro_rules! languages {
         fn every_language_is_covered() {
             let names: Vec<_> = ALL.iter().map(|language| language.info().name).collect();
             // Cubicle has no formatter, and its outputs are those of rewriting systems.
-            assert_eq!(names, [$(stringify!($language),)* "cubicle"]);
+            assert_eq!(names, [$(stringify!($language),)* "cubicle", "aut"]);
         }
     };
 }

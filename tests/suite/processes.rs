@@ -13,8 +13,8 @@ pub(super) mod triples;
 use std::path::Path;
 
 use paramcheck::cli::expected::{Case, Expectation};
+use paramcheck_equivalence::compare::minimize_with_termination;
 use paramcheck_process::model::{Check, Goal, System};
-use paramcheck_process::semantics::bisimulation::classes;
 use paramcheck_process::semantics::check::{Outcome, Schedule, decide, replay};
 use paramcheck_process::semantics::explore::{explore, explore_with, with_interpreter};
 use paramcheck_process::semantics::lts::Lts;
@@ -65,7 +65,7 @@ fn the_corpus_has_the_right_sizes() {
         let lts = &space.lts;
         assert_eq!(results["agents"], lts.agents.len(), "{name}");
         assert_eq!(lts.incomplete, None);
-        let classes = classes(lts, &Budget::unlimited()).unwrap();
+        let classes = minimize_with_termination(lts, &Budget::unlimited()).unwrap().blocks;
         let found = [
             lts.states(),
             lts.transition_count(),

@@ -22,14 +22,14 @@ use super::support::random::protocol::{self, Fragment};
 use super::support::scale::{self, assert_enough, seeds};
 use super::support::{corpus, random};
 
-const ENGINES: [&str; 3] = ["bdd", "ic3", "random"];
+const ENGINES: [&str; 4] = ["bdd", "ic3", "random", "compositional"];
 
 /// The limits of explicit search and of the symbolic engines in a comparison.
 const MAX_STATES: usize = 5_000;
 const MAX_WORK: u64 = 1 << 16;
 
 /// Loads a model. Of a parameterized one, it selects the first instance with `size` components.
-fn model(source: &Arc<SourceFile>, settings: &Settings, size: usize) -> Option<Box<dyn Model>> {
+pub(super) fn model(source: &Arc<SourceFile>, settings: &Settings, size: usize) -> Option<Box<dyn Model>> {
     let (language, budget) = (language_of(ALL, &source.name, None).unwrap(), &Budget::unlimited());
     let model = load(ALL, language, Arc::clone(source), settings, budget).model?;
     match model.family() {
@@ -44,6 +44,8 @@ struct Confirmed {
     proofs: usize,
     counterexamples: usize,
     counts: usize,
+    /// Those among the proofs and counterexamples that the compositional engine has found.
+    composed: usize,
     /// If present, only the property at this position is compared, counted cyclically.
     only: Option<usize>,
 }
@@ -92,7 +94,11 @@ impl Confirmed {
                 self.counts += 1;
             }
         }
-        let others = [("ic3", limited(MAX_WORK, None)), ("random", limited(MAX_WORK / 32, None))];
+        let others = [
+            ("ic3", limited(MAX_WORK, None)),
+            ("random", limited(MAX_WORK / 32, None)),
+            ("compositional", limited(MAX_WORK, None)),
+        ];
         for (engine, options) in orders.into_iter().map(|options| ("bdd", options)).chain(others) {
             for found in results(engine, &options).into_iter().flatten() {
                 let name = &found.property.name;
@@ -103,6 +109,7 @@ impl Confirmed {
                     continue;
                 };
                 assert_eq!(found.verdict(), known, "{engine}, {options:?}, {name}, {context}");
+                self.composed += usize::from(engine == "compositional");
                 *if known == Verdict::Proved { &mut self.proofs } else { &mut self.counterexamples } += 1;
             }
         }
@@ -123,7 +130,10 @@ impl Confirmed {
             confirmed.compare(SourceFile::new(name, text(seed)), &settings, 2 + seed as usize % 3);
         }
         assert_enough!(
-            confirmed.proofs >= 3 && confirmed.counterexamples >= 3 && confirmed.counts >= 3,
+            confirmed.proofs >= 3
+                && confirmed.counterexamples >= 3
+                && confirmed.counts >= 3
+                && confirmed.composed >= 3,
             "{confirmed:?}"
         );
     }
@@ -179,14 +189,14 @@ fn the_engines_agree_on_the_examples() {
 }
 
 /// Returns the result of the default strategy, or of one engine, for `deadlock`.
-fn deadlock(source: &Arc<SourceFile>, size: usize, engines: &[&str]) -> CheckResult {
+pub(super) fn deadlock(source: &Arc<SourceFile>, size: usize, engines: &[&str]) -> CheckResult {
     let mut model = model(source, &Settings::default(), size).unwrap();
     let request = paramcheck::Request { text: "deadlock".to_owned(), kind: None };
     let (ids, plan) = (select(&mut *model, &[request]).properties, Plan { engines, ..Plan::default() });
     check_all(&*model, &ids, &plan, &Options::default(), &Budget::unlimited()).unwrap().remove(0).unwrap()
 }
 
-fn method(result: &CheckResult) -> &str {
+pub(super) fn method(result: &CheckResult) -> &str {
     let Status::Proved { proof } = &result.status else { panic!("{result:?}") };
     &proof.method
 }
@@ -195,18 +205,7 @@ fn method(result: &CheckResult) -> &str {
 #[test]
 fn diagrams_take_over_when_explicit_search_does_not_finish() {
     let scheduler = |count: usize| {
-        let cell = |at| {
-            format!(
-                "{}[a{at}/a, b{at}/b, g{at}/g, g{}/c]",
-                if at == 0 { "START" } else { "CELL" },
-                (at + 1) % count
-            )
-        };
-        let (cells, hidden) =
-            ((0..count).map(cell).join(" | "), (0..count).map(|at| format!("g{at}")).join(", "));
-        let text = format!(
-            "CELL = g.START; START = a.(b.'c.CELL + 'c.b.CELL); system ({cells}) \\ {{{hidden}}}; check deadlock;"
-        );
+        let text = super::equivalence::models::scheduler(count);
         deadlock(&Arc::new(SourceFile::new("scheduler.ccs", text)), 0, &[])
     };
     assert_eq!(method(&scheduler(3)), "36 states");

@@ -161,7 +161,7 @@ export type Card = {
   topic: string;
   verdicts: Array<{
     /** The kind of a property. */
-    kind: "error" | "invariant" | "liveness" | "ltl";
+    kind: "error" | "invariant" | "liveness" | "ltl" | "equivalence";
     property: string;
     verdict: Verdict;
   }>;
@@ -187,7 +187,7 @@ export type CheckResult = ({
   /** The formula in the model's syntax, with parentheses where they are needed. */
   formula: string;
   /** The kind of property. */
-  kind: "error" | "invariant" | "liveness" | "ltl";
+  kind: "error" | "invariant" | "liveness" | "ltl" | "equivalence";
   /** The name, unique within the model. */
   property: string;
   /** Remarks that help to interpret the verdict, one sentence per entry. */
@@ -200,7 +200,7 @@ export type CheckResult = ({
   /** The proof method, and the way in which the proof was rechecked. */
   proof: {
     /** The independent check that the proof has passed. */
-    checked_by: "certificate" | "reference-semantics" | "inductive-invariant" | "none" | "other-verifier";
+    checked_by: "certificate" | "reference-semantics" | "inductive-invariant" | "bisimulation" | "none" | "other-verifier";
     /** The kinds of invariants that the proof uses, as accepted by `--invariants`. */
     invariants: Array<string>;
     /** The method, as a noun phrase: `trap invariant`, `cycle analysis`, `45 states`. */
@@ -438,7 +438,7 @@ export type Document = {
     /** The formula in the model's syntax, with parentheses where they are needed. */
     formula: string;
     /** The kind of property. */
-    kind: "error" | "invariant" | "liveness" | "ltl";
+    kind: "error" | "invariant" | "liveness" | "ltl" | "equivalence";
     /** The name, unique within the model. */
     property: string;
     /** Remarks that help to interpret the verdict, one sentence per entry. */
@@ -451,7 +451,7 @@ export type Document = {
     /** The proof method, and the way in which the proof was rechecked. */
     proof: {
       /** The independent check that the proof has passed. */
-      checked_by: "certificate" | "reference-semantics" | "inductive-invariant" | "none" | "other-verifier";
+      checked_by: "certificate" | "reference-semantics" | "inductive-invariant" | "bisimulation" | "none" | "other-verifier";
       /** The kinds of invariants that the proof uses, as accepted by `--invariants`. */
       invariants: Array<string>;
       /** The method, as a noun phrase: `trap invariant`, `cycle analysis`, `45 states`. */
@@ -694,7 +694,7 @@ export type Property = {
   /** The formula in the model's syntax, with parentheses where they are needed. */
   formula: string;
   /** The kind of property. */
-  kind: "error" | "invariant" | "liveness" | "ltl";
+  kind: "error" | "invariant" | "liveness" | "ltl" | "equivalence";
   /** The name, unique within the model. */
   property: string;
 };

@@ -31,7 +31,8 @@
 //! 14. [`cases`]: proofs by cases.
 //! 15. [`clauses`]: proofs by clauses. It uses [`check`] for initial states.
 //! 16. [`lemmas`]: facts that have certificates of their own.
-//! 17. [`live`]: liveness properties. It also uses [`check`], the function in this file that puts the others together.
+//! 17. [`network`]: network invariants. It uses only `premises` and `rejection`.
+//! 18. [`live`]: liveness properties. It also uses [`check`], the function in this file that puts the others together.
 
 mod base;
 mod cases;
@@ -42,6 +43,7 @@ mod formula;
 mod kind;
 pub mod lemmas;
 pub mod live;
+pub mod network;
 mod premises;
 mod quantified_interaction;
 mod query;
@@ -85,6 +87,9 @@ pub fn check(
 ) -> Result<(), Rejection> {
     check_header(system, error, certificate)?;
     let (system, error) = &lemmas::check(system, error, &certificate.lemmas, budget)?;
+    if !certificate.network.is_empty() {
+        return network::check(system, &error.formula, &certificate.network, budget);
+    }
     let whole = certificate.cases.is_empty().then(|| Formula::new(&error.formula)).transpose()?;
     premises::check(system)?;
     let names = Names::of(system);
@@ -99,6 +104,25 @@ pub fn check(
     match whole {
         Some(formula) => checker.check(Section::Main, formula, None, &dropped, &certificate.proof),
         None => checker.check_cases(error, certificate, &dropped),
+    }
+}
+
+impl Certificate {
+    /// Returns a certificate for `error` that has only its header.
+    pub fn empty(system: &System, error: &NamedError) -> Self {
+        let (lemmas, dropped, proof, cases, network) = Default::default();
+        Certificate {
+            format: FORMAT.to_owned(),
+            version: data::VERSION,
+            system: system.name().to_owned(),
+            error: error.name.clone(),
+            formula: print_formula(system, &error.formula),
+            lemmas,
+            dropped,
+            proof,
+            cases,
+            network,
+        }
     }
 }
 

@@ -79,7 +79,12 @@ pub fn result(result: &CheckResult, style: &Style, format_command: &dyn Fn(&[Str
                 &labeled(&run.engine, &format!("{}{reason}  ({})", run.verdict.name(), time(run.elapsed)));
         }
     }
-    text.extend(result.trace().map(|found| trace(found, style, INDENT)));
+    text.extend(
+        result
+            .trace()
+            .filter(|_| result.property.kind != Kind::Equivalence)
+            .map(|found| trace(found, style, INDENT)),
+    );
     text.extend(result.remarks.iter().map(|remark| labeled("note", remark)));
     text += &details(&result.details, style);
     let mut commands = 0;
@@ -120,7 +125,10 @@ fn wrapped_verdict(result: &CheckResult, style: &Style) -> String {
 fn method(result: &CheckResult) -> String {
     match &result.status {
         Status::Proved { proof }
-            if matches!(proof.checked_by, CheckedBy::ReferenceSemantics | CheckedBy::InductiveInvariant) =>
+            if matches!(
+                proof.checked_by,
+                CheckedBy::ReferenceSemantics | CheckedBy::InductiveInvariant | CheckedBy::Bisimulation
+            ) =>
         {
             format!("{}, rechecked, ", proof.method)
         }
@@ -148,7 +156,10 @@ pub fn claim(result: &CheckResult) -> String {
     let mut shown = result.scope.clone();
     shown.settings.fairness = fairness;
     let scope = scope(&shown);
+    let is_comparison = result.property.kind == Kind::Equivalence;
     match &result.status {
+        Status::Proved { .. } if is_comparison => format!("{name} holds: {}", result.property.formula),
+        Status::Violated { .. } if is_comparison => format!("{name} fails: {}", result.property.formula),
         Status::Proved { .. } if is_error => format!("{name} is unreachable, {scope}"),
         Status::Proved { .. } => format!("{name} holds, {scope}"),
         Status::Violated { trace } if is_error => format!("{name} is reachable {scope}, {}", length(trace)),

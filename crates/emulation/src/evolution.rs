@@ -8,7 +8,7 @@ use std::ops::ControlFlow;
 use itertools::Itertools;
 
 use paramcheck_reference::graph::{Cut, Graph};
-use paramcheck_reference::lts::Transition;
+use paramcheck_reference::lts::{TAU, Transition};
 use paramcheck_reference::{Incomplete, LabelId, Lts};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Phase};
@@ -218,6 +218,9 @@ impl<'a> Evolution<'a> {
             structure.labels.clone(),
             structure.agents.iter().map(|agent| agent.name.clone()).collect(),
         );
+        let known = lts.labels.iter().position(|label| label == "tau").map(LabelId::new);
+        let is_needed = graph.states.first() == Some(&None);
+        let silent = known.or_else(|| is_needed.then(|| lts.labels.push("tau".to_owned()))).unwrap_or(TAU);
         let mut taken = FxHashSet::default();
         for (number, (state, steps)) in graph.states.iter().zip(graph.transitions).enumerate() {
             lts.add_state(state.as_ref().is_some_and(|state| structure.is_terminated(state)));
@@ -225,7 +228,7 @@ impl<'a> Evolution<'a> {
                 taken.extend(id);
                 let triple = id.map(|id| &structure.triples[id]);
                 Some(Transition {
-                    label: triple.map_or(Some(LabelId::new(0)), Triple::label)?,
+                    label: triple.map_or(Some(silent), Triple::label)?,
                     target: target as u32,
                     agents: lts.agent_set(triple.map_or(&[], |triple| &triple.agents)),
                 })

@@ -91,6 +91,17 @@ pub struct Structure {
     pub order: Option<String>,
     /// All triples.
     pub triples: IndexVec<TripleId, Triple>,
+    /// Guidance for compositional verification. It does not affect the meaning.
+    pub architecture: Architecture,
+}
+
+/// The parts of a system, and the order in which they are best composed.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Architecture {
+    /// Groups of agents, innermost first. A group joins the subsystems that its agents belong to, from left to right.
+    pub groups: Vec<Vec<u32>>,
+    /// Variables that form processes of their own, by the name of the process.
+    pub processes: BTreeMap<&'static str, Vec<VariableId>>,
 }
 
 /// An agent: the unit of synchronization, scheduling and fairness.
@@ -334,7 +345,7 @@ impl Structure {
     }
 
     /// The locations of `counter` where its agent has terminated, ascending.
-    pub(crate) fn finals(&self, counter: CounterId) -> impl Iterator<Item = LocationId> + '_ {
+    pub fn finals(&self, counter: CounterId) -> impl Iterator<Item = LocationId> + '_ {
         let locations = self.counters.get(counter).map(|counter| &counter.locations);
         let all = locations.into_iter().flat_map(|locations| locations.enumerate());
         all.filter(|(_, location)| location.is_final).map(|(id, _)| id)

@@ -31,6 +31,12 @@ pub trait Language: Sync {
         Vec::new()
     }
 
+    /// Returns a model whose only property is that two transition systems, in the format `lts`, are related by the
+    /// relation `modulo`. It is absent unless this is the language of that format.
+    fn comparison(&self, _sides: [&SourceFile; 2], _modulo: &str) -> Option<Result<Box<dyn Model>, Failure>> {
+        None
+    }
+
     /// Builds the symbol index of a source text, which may contain errors.
     fn index(&self, _source: &SourceFile) -> Index {
         Index::default()

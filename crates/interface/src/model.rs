@@ -157,6 +157,9 @@ pub enum Kind {
     Liveness,
     /// A formula of linear temporal logic (LTL).
     Ltl,
+    /// A behavioral equivalence or preorder between two systems. Its counterexample is a formula or a trace among the
+    /// details of the result, and the run has no steps.
+    Equivalence,
 }
 
 /// The policy for checking a property that the user has not selected.
@@ -210,6 +213,10 @@ pub struct About<'a> {
     pub set: Option<&'a str>,
     /// The verifier that will read the output.
     pub engine: Option<&'a str>,
+    /// The actions that are hidden in a transition system.
+    pub hidden: &'a [String],
+    /// The bisimilarity modulo which a transition system is minimized.
+    pub modulo: Option<&'a str>,
     /// The search limits and the kinds of invariants to use.
     pub options: Options<'a>,
     /// Whether the repetitive parts of a picture are drawn in full.

@@ -231,6 +231,8 @@ pub enum CheckedBy {
     ReferenceSemantics,
     /// Separate code has checked that the invariant is inductive and implies the property.
     InductiveInvariant,
+    /// Separate code has checked each bisimulation or simulation that the proof uses.
+    Bisimulation,
     /// The proof comes from a built-in engine and was not rechecked.
     None,
     /// The proof comes from an external verifier and was not rechecked.

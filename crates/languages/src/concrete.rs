@@ -1,10 +1,10 @@
 //! Shared code for checking concrete systems and instances, with the built-in search or with another
 //! verifier.
 
-use paramcheck_driver::text::plural;
+use paramcheck_driver::text::{grouped, plural};
 use paramcheck_interface::{
     Bug, CheckResult, CheckedBy, Checker, Decided, Detail, Failure, Kind, Options, Proof, Property, Scope,
-    Trace,
+    Trace, Truth,
 };
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::{SourceFile, Span};
@@ -28,8 +28,24 @@ pub(crate) fn checker<'a, M>(
 where
     Engine<'a, M>: Checker,
 {
-    let verifier = (engine != EXPLICIT).then(|| Verifier::new(engine, options)).transpose()?;
-    Ok(Box::new(Engine { model, options: *options, verifier }))
+    Ok(Box::new(Engine::new(model, engine, options)?))
+}
+
+impl<'a, M> Engine<'a, M> {
+    pub(crate) fn new(model: &'a M, name: &str, options: &Options<'a>) -> Result<Self, Failure> {
+        let verifier = (name != EXPLICIT).then(|| Verifier::new(name, options)).transpose()?;
+        Ok(Engine { model, options: *options, verifier })
+    }
+}
+
+/// Judges the trace of a comparison by its `finding`, since no run of one system refutes it.
+pub(crate) fn truth(finding: Finding<()>) -> Truth {
+    match finding.status {
+        Ok(Status::Violated(())) => Truth::Violated,
+        Ok(Status::Proved(_)) => Truth::NotViolated("the two systems are related".to_owned()),
+        Ok(Status::Unknown(why)) => Truth::Undecided(why.text),
+        Err(bug) => Truth::Undecided(bug.message),
+    }
 }
 
 /// Removes the settings that cannot affect `property` from `scope`. Fairness excludes no finite run, so it is
@@ -52,7 +68,7 @@ pub(crate) fn to_result<V>(
         finding;
     let search = plural(states, "state") + if by_symmetry { " up to symmetry" } else { "" };
     let status = match status.inspect(|status| status.record(&property.name, budget))? {
-        Status::Proved(found) => proof(found, search).into(),
+        Status::Proved(found) => proof(found, search, &mut details).into(),
         Status::Violated(violation) => trace(violation)?.into(),
         Status::Unknown(unknown) => unknown.into(),
     };
@@ -75,7 +91,10 @@ fn rounded_states(digits: &str) -> String {
     }
 }
 
-fn proof(found: verdict::Proof, search: String) -> Proof {
+/// The maximum number of components whose sizes are listed.
+const MAX_LISTED: usize = 12;
+
+fn proof(found: verdict::Proof, search: String, details: &mut Vec<Detail>) -> Proof {
     match found {
         verdict::Proof::Rechecked => Proof::new(search, CheckedBy::ReferenceSemantics),
         verdict::Proof::StatesRechecked => {
@@ -92,6 +111,29 @@ fn proof(found: verdict::Proof, search: String) -> Proof {
             format!("inductive invariant of {}", plural(count, "clause")),
             CheckedBy::InductiveInvariant,
         ),
+        verdict::Proof::Compositional(sizes) => {
+            let listed = sizes.iter().skip(sizes.len().saturating_sub(MAX_LISTED + 1));
+            let lines = listed.map(|(name, size)| {
+                format!(
+                    "\n{name}: {}, {}",
+                    plural(size.states, "state"),
+                    plural(size.transitions, "transition")
+                )
+            });
+            details.push(Detail::verbose("minimized-components", lines.collect::<String>()));
+            let states = plural(sizes.last().map_or(0, |(_, size)| size.states), "state");
+            Proof::new(
+                format!("composition of {}, {states}", plural(sizes.len() - 1, "component")),
+                CheckedBy::Bisimulation,
+            )
+        }
+        verdict::Proof::Bisimulation(classes) => {
+            let noun = if classes == 1 { "class" } else { "classes" };
+            Proof::new(format!("bisimulation of {} {noun}", grouped(classes)), CheckedBy::Bisimulation)
+        }
+        verdict::Proof::Simulation(pairs) => {
+            Proof::new(format!("simulation of {}", plural(pairs, "pair")), CheckedBy::Bisimulation)
+        }
         verdict::Proof::NoFailingStep => Proof::new("no step can fail", CheckedBy::None),
         verdict::Proof::Verifier(title, is_tested) => {
             let untested = if is_tested { "" } else { ", untested" };

@@ -16,6 +16,7 @@ macro_rules! template {
     };
 }
 
+mod aut;
 mod concrete;
 mod counting;
 mod labs;
@@ -50,4 +51,5 @@ pub static ALL: &[&dyn Language] = &[
     &labs::Labs,
     &rcheck::Rcheck,
     &rewriting::Cubicle,
+    &aut::Aldebaran,
 ];

@@ -8,6 +8,7 @@ use paramcheck_emulation::triple::{
     Action, Agent, Counter, CounterId, Location, LocationId, NotEncoded, OfferId, Structure, Triple,
 };
 use paramcheck_model::component::StateId;
+use paramcheck_model::rule::Atom;
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::net::{ComponentId, Marking, Net, NetTransitionId};
 use paramcheck_nets::system::trace::Trace;
@@ -69,7 +70,24 @@ pub fn encode(system: &System, net: &Net) -> Result<Structure, NotEncoded> {
         });
     }
     quantified_interaction::add(system, net, &mut structure, OfferId(offers))?;
+    structure.architecture.groups = groups(system, net);
     Ok(structure)
+}
+
+/// Returns one group for each node of the rewriting tree, from the leaves to the root, with a component of each atom.
+fn groups(system: &System, net: &Net) -> Vec<Vec<u32>> {
+    let nodes = &net.tree().nodes;
+    let mut groups: Vec<Vec<u32>> = vec![Vec::new(); nodes.len()];
+    for (position, node) in nodes.iter().enumerate().rev() {
+        let (mut own, mut children) =
+            ((0..).map(|atom| net.component_at(position, atom)), node.children.iter());
+        let members = system.rules[node.rule].atoms.iter().filter_map(|atom| match atom {
+            Atom::Instance(_) => own.next()?.map(|id| id.index() as u32),
+            Atom::Predicate(_) => groups[*children.next()?].first().copied(),
+        });
+        groups[position] = members.collect();
+    }
+    groups.into_iter().rev().collect()
 }
 
 /// Creates a step without participants.

@@ -95,6 +95,24 @@ pub(crate) fn combined<X: Clone, E: From<NotEncoded>>(
     Ok(done.pop().unwrap_or_else(|| unreachable!("a system has an agent")))
 }
 
+/// Returns one group for each parallel composition above the agents, innermost first, with an agent of each operand.
+pub(crate) fn groups(system: &System, work: &mut Work<'_>) -> Result<Vec<Vec<u32>>, NotEncoded> {
+    let (mut todo, mut done, mut groups, mut agents) =
+        (vec![Todo::Enter(system.root)], Vec::new(), Vec::new(), 0..);
+    while let Some(next) = todo.pop() {
+        match next {
+            Todo::Enter(term) => enter(system, term, &mut todo, work)?,
+            Todo::Agent(_) => done.extend(agents.next()),
+            Todo::Leave(_, count, _) => {
+                let group = done.split_off(done.len().saturating_sub(count));
+                done.extend(group.first());
+                groups.push(group);
+            }
+        }
+    }
+    Ok(groups)
+}
+
 /// Searches for a parallel composition. A term without one is an agent.
 fn enter(system: &System, term: TermId, todo: &mut Vec<Todo>, work: &mut Work<'_>) -> Result<(), NotEncoded> {
     let mut above = Vec::new();

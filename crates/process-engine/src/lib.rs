@@ -60,5 +60,6 @@ pub fn encode(system: &System, budget: &Budget) -> Result<Structure, NotEncoded>
     let drafts = agents::triples(system, &mut positions, &mut work)?;
     let mut structure = Structure { labels: show::labels(system), ..Structure::default() };
     location::finish(system, positions, drafts, &mut structure, &mut work)?;
+    structure.architecture.groups = agents::groups(system, &mut Work::new(budget))?;
     Ok(structure)
 }

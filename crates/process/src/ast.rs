@@ -4,6 +4,7 @@
 //! choices, parallel compositions, prefixes and postfix operators are stored as lists. The nesting of
 //! parentheses therefore bounds the depth of the tree, and the recursion depth of every traversal.
 
+use paramcheck_reference::relation::Relation;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
@@ -78,6 +79,8 @@ pub(crate) enum Goal {
     Eventually(Formula),
     /// `ltl φ`
     Ltl(Formula),
+    /// `P ~ Q`, or another relation. An absent process stands for `system`.
+    Comparison(Relation, [Option<Process>; 2]),
 }
 
 /// An atom of a temporal formula.

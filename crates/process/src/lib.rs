@@ -4,7 +4,7 @@
 //! resolved [`System`](model::System) or diagnostics. [`load`] does both. [`print`](mod@print) and
 //! [`format`](mod@format) turn a tree back into text. Both languages are lowered to the same terms: a
 //! choreography becomes the parallel composition of its peers, each obtained by natural projection.
-//! [`semantics`] is the reference semantics: it builds labeled transition systems, decides bisimilarity, and
+//! [`semantics`] is the reference semantics: it builds labeled transition systems, and
 //! checks properties under a scheduler.
 //!
 //! Transition triples and programs for other verifiers belong to the crate `emulation`, and the recheck of

@@ -9,11 +9,12 @@
 //! Every pass takes nearly linear time in the size of its input and output. Passes recurse only over the
 //! syntax tree, whose depth is bounded by the parser.
 
-use crate::Language;
-use crate::ast::Model;
-use crate::model::System;
+use crate::ast::{Goal, Model, Process};
+use crate::model::{Comparison, System};
+use crate::{Language, print};
 use paramcheck_text::diagnostic::Diagnostic;
-use report::Report;
+use reach::Reach;
+use report::{Report, compared};
 
 mod arena;
 mod projection;
@@ -46,7 +47,9 @@ pub(crate) fn lower(model: &Model, language: Language) -> Lowered {
 
 fn system(model: &Model, language: Language, report: &mut Report) -> Option<System> {
     let scope = reach::Scope::new(model, report);
-    let all = terms::lower(&scope, &scope.all_positions(), &[], language, report);
+    let compared = compared(model).filter(|side| scope.system.is_none_or(|system| system.span != side.span));
+    let roots: Vec<_> = scope.system.into_iter().chain(compared).collect();
+    let all = terms::lower(&scope, &roots, &scope.all_positions(), &[], language, report);
     recursion::check(&all, language, report);
     property::names(model, report);
     let reach = reach::from_system(&scope, report)?;
@@ -54,11 +57,33 @@ fn system(model: &Model, language: Language, report: &mut Report) -> Option<Syst
         return None;
     }
     // These definitions were checked above, so this pass discards its diagnostics.
-    let used = terms::lower(&scope, &reach.definitions, &reach.peers, language, &mut Report::default());
-    let lowered = projection::project(used, &reach, language, report)?;
-    let system = property::with_checks(lowered, model, report);
+    let terms = |root: &Process, reach: &Reach<'_>| {
+        terms::lower(&scope, &[root], &reach.definitions, &reach.peers, language, &mut Report::default())
+    };
+    let lowered = projection::project(terms(roots[0], &reach), &reach, language, report)?;
+    let (mut comparisons, mut used) = (Vec::new(), reach.definitions.clone());
+    for check in property::checks(model) {
+        let Goal::Comparison(relation, sides) = &check.goal else { continue };
+        let [left, right] = sides.each_ref().map(|side| {
+            let Some(process) = side else { return Some(lowered.clone()) };
+            let reach = reach::from(&scope, process);
+            used.extend(&reach.definitions);
+            projection::project(terms(process, &reach), &reach, Language::Ccs, report)
+        });
+        let texts = sides.each_ref().map(|side| side.as_ref().map_or("system".to_owned(), print::process));
+        let (name, span) = property::name_of(check);
+        comparisons.push(Comparison {
+            name: name.to_owned(),
+            span,
+            relation: *relation,
+            texts,
+            sides: [left?, right?],
+        });
+    }
+    let system = property::with_checks(System { comparisons, ..lowered }, model, report);
     if !report.has_errors() {
-        unused::warn(model, &scope, &reach, &system, report);
+        used.sort_unstable();
+        unused::warn(model, &scope, &reach, &used, &system, report);
         vacuous::warn(model, &system, report);
     }
     Some(system)

@@ -63,6 +63,23 @@ pub struct System {
     pub root: TermId,
     /// The properties, in source order.
     pub checks: Vec<Check>,
+    /// The properties that compare two processes, in source order.
+    pub comparisons: Vec<Comparison>,
+}
+
+/// A property that relates two processes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Comparison {
+    /// The name, which is unique among all properties.
+    pub name: String,
+    /// The span of the name.
+    pub span: Span,
+    /// The required relation.
+    pub relation: paramcheck_reference::relation::Relation,
+    /// The two processes in source syntax.
+    pub texts: [String; 2],
+    /// The two processes. A choreography stands for its own behavior, and only `system` for that of the peers.
+    pub sides: [System; 2],
 }
 
 /// The label of a step.

@@ -12,6 +12,7 @@ use crate::ast::Model;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::{self, Comment};
 
+mod comparison;
 mod expression;
 mod input;
 mod item;

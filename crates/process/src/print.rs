@@ -55,6 +55,13 @@ pub(crate) fn item(item: &Item) -> String {
     writer.finish()
 }
 
+/// Returns the text of a process, on one line.
+pub(crate) fn process(process: &Process) -> String {
+    let mut writer = Writer::default();
+    writer.process(process, Level::Parallel);
+    itertools::join(writer.finish().split_whitespace(), " ")
+}
+
 /// Returns the text of an action.
 pub(crate) fn action(action: &Action) -> String {
     match &action.kind {
@@ -222,6 +229,18 @@ impl Writer {
                 self.formula(formula, 0);
             }
             Goal::Ltl(formula) => self.text(&format!("ltl {formula}")),
+            Goal::Comparison(relation, sides) => {
+                for (position, side) in sides.iter().enumerate() {
+                    if position > 0 {
+                        self.blank();
+                        self.text(&format!("{relation} "));
+                    }
+                    match side {
+                        Some(process) => self.process(process, Level::Parallel),
+                        None => self.text("system"),
+                    }
+                }
+            }
         }
     }
 

@@ -3,9 +3,8 @@
 //!
 //! [`behavior`] implements the rules: Tables 1 and 2 of Di Stefano, De Nicola and Inverso (TOSEM 2022), and
 //! `;` and choreographies as described in `docs/reference/processes.md`. [`network`] composes agents, and
-//! [`inner`] decomposes a single agent. [`explore`] builds the [`Lts`](lts::Lts), and [`bisimulation`]
-//! compares and minimizes transition systems. [`check`] decides properties under a scheduler and replays
-//! counterexamples.
+//! [`inner`] decomposes a single agent. [`explore`] builds the [`Lts`](lts::Lts). [`check`] decides
+//! properties under a scheduler and replays counterexamples.
 //!
 //! This is the reference semantics. Other implementations are compared with it up to strong bisimilarity, so
 //! it shares only the resolved model with them.
@@ -17,4 +16,4 @@ pub mod explore;
 pub mod inner;
 pub mod network;
 
-pub use paramcheck_reference::{bisimulation, lts};
+pub use paramcheck_reference::lts;

@@ -42,7 +42,6 @@ impl Vocabulary for Language {
             }
             '→' | '⇒' => ARROW,
             '-' => "`-` is not allowed here; names may contain `_`",
-            '~' => "the co-action of `a` is written `'a`, and negation in properties is written `!`",
             '¬' => "negation is written `!`",
             '%' | '#' => "comments begin with `//`",
             _ => return None,
@@ -89,6 +88,9 @@ define_spellings! {
     pub enum Symbol {
         DoubleArrow = "<->",
         Arrow = "->",
+        DoubleTilde = "~~" | "≈",
+        Tilde = "~",
+        AtMost = "<=",
         LeftAngles = "<<",
         RightAngles = ">>",
         DoubleBar = "||",

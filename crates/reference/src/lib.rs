@@ -6,7 +6,8 @@
 //! - [`graph`], [`tree`]: breadth-first search, shortest paths and closed sets.
 //! - [`alphabet`], [`kripke`]: atoms, and graphs that are labeled with them.
 //! - [`ltl`]: LTL model checking under weak and strong fairness.
-//! - [`lts`], [`bisimulation`]: labeled transition systems and their equivalence.
+//! - [`lts`], [`relation`]: labeled transition systems, and the relations between them.
+//! - [`bisimulation`], [`traces`], [`modal`]: the evidence that such a relation holds or fails.
 //!
 //! # Example
 //!
@@ -39,8 +40,11 @@ mod incomplete;
 pub mod kripke;
 pub mod ltl;
 pub mod lts;
+pub mod modal;
+pub mod relation;
 mod schedule;
 mod tableau;
+pub mod traces;
 pub mod tree;
 
 pub use incomplete::{Incomplete, MAX_PROCESSES, Meter};

@@ -1,14 +1,15 @@
 //! Labeled transition systems with termination.
 //!
 //! An LTS is plain data, independent of any input language. States are numbers, and state 0 is initial. Each
-//! transition has a label and a set of participating agents. Termination is observable: a terminated state is
-//! not bisimilar to one that is not terminated.
+//! transition has a label and a set of participating agents. A state may be marked as terminated.
 
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
+use crate::graph::Numbering;
 use crate::incomplete::Incomplete;
 use paramcheck_text::dot::Graph;
+use paramcheck_text::graph::{Lists, components};
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -18,6 +19,9 @@ paramcheck_text::define_index! {
     /// A set of agents.
     pub struct AgentSetId;
 }
+
+/// The label of invisible steps.
+pub const TAU: LabelId = LabelId(0);
 
 /// A labeled transition system.
 #[derive(Clone, Debug, Default)]
@@ -50,6 +54,19 @@ pub struct Transition {
     pub agents: AgentSetId,
 }
 
+impl Transition {
+    /// Creates a transition of a system that has no agents.
+    #[inline]
+    pub fn new(label: LabelId, target: u32) -> Self {
+        Transition { label, target, agents: AgentSetId(0) }
+    }
+}
+
+/// A condition on a transition, given its source.
+pub trait Filter: Fn(u32, &Transition) -> bool + Copy {}
+
+impl<F: Fn(u32, &Transition) -> bool + Copy> Filter for F {}
+
 impl Lts {
     /// Creates an LTS without states.
     pub fn new(labels: IndexVec<LabelId, String>, agents: Vec<String>) -> Self {
@@ -60,6 +77,28 @@ impl Lts {
     pub fn add_state(&mut self, is_terminated: bool) -> u32 {
         self.is_terminated.push(is_terminated);
         self.is_terminated.len() as u32 - 1
+    }
+
+    /// Adds a state with its transitions. All earlier states must be expanded.
+    pub fn push(&mut self, is_terminated: bool, transitions: impl IntoIterator<Item = Transition>) -> u32 {
+        self.expand(transitions.into_iter().collect());
+        self.add_state(is_terminated)
+    }
+
+    /// Adds a copy of a complete system, without its agents, and returns the number of its initial state. Each label
+    /// is replaced by the one whose text `rename` returns.
+    pub fn append<'a>(&mut self, other: &'a Lts, rename: impl Fn(&'a str) -> &'a str) -> u32 {
+        let mut names: Numbering<&str> =
+            ["tau"].into_iter().chain(self.labels.iter().map(String::as_str)).collect();
+        let labels: IndexVec<LabelId, _> =
+            other.labels.iter().map(|text| LabelId(names.insert_full(rename(text)).0 as u32)).collect();
+        self.labels = names.into_iter().map(str::to_owned).collect();
+        let offset = self.states() as u32;
+        for state in 0..other.states() as u32 {
+            let moved = |step: &Transition| Transition::new(labels[step.label], step.target + offset);
+            self.push(other.is_terminated(state), other.transitions(state).iter().map(moved));
+        }
+        offset
     }
 
     /// Interns a set of agents, which must be in ascending order.
@@ -108,6 +147,7 @@ impl Lts {
     }
 
     /// Returns the range of a state's transitions, which is empty if none are known.
+    #[inline]
     fn range(&self, state: u32) -> std::ops::Range<usize> {
         let state = state as usize;
         let end = self.ends.get(state).copied();
@@ -119,6 +159,7 @@ impl Lts {
     }
 
     /// The transitions of a state, by label and target.
+    #[inline]
     pub fn transitions(&self, state: u32) -> &[Transition] {
         &self.transitions[self.range(state)]
     }
@@ -126,6 +167,38 @@ impl Lts {
     /// Returns all transitions, ordered by source state.
     pub fn all_transitions(&self) -> &[Transition] {
         &self.transitions
+    }
+
+    /// Iterates over the transitions that satisfy a condition, each with its source.
+    pub fn edges(&self, along: impl Filter) -> impl Iterator<Item = (u32, &Transition)> + Clone {
+        let own = |state| self.transitions(state).iter().map(move |step| (state, step));
+        (0..self.states() as u32).flat_map(own).filter(move |(state, step)| along(*state, step))
+    }
+
+    /// Returns the strongly connected component of each state, `along` some transitions. Successors come first.
+    pub fn components(&self, along: impl Filter) -> Vec<u32> {
+        let targets = Lists::new(self.states(), self.edges(along).map(|(state, step)| (state, step.target)));
+        components(self.states(), |state| targets.of(state as u32))
+    }
+
+    /// Extends a set of states by those that can reach it `along` some transitions.
+    pub fn reaching(&self, mut set: Vec<bool>, along: impl Filter) -> Vec<bool> {
+        let sources = Lists::new(self.states(), self.edges(along).map(|(state, step)| (step.target, state)));
+        let mut open = set.iter().positions(|is_in| *is_in).collect_vec();
+        while let Some(state) = open.pop() {
+            let new = sources.of(state as u32).iter().map(|source| *source as usize);
+            open.extend(new.filter(|source| !std::mem::replace(&mut set[*source], true)));
+        }
+        set
+    }
+
+    /// Returns the set of states that have an infinite path `along` some transitions.
+    pub fn endless(&self, along: impl Filter) -> Vec<bool> {
+        let (components, mut is_on_cycle) = (self.components(along), vec![false; self.states()]);
+        for (state, step) in self.edges(along) {
+            is_on_cycle[state as usize] |= components[state as usize] == components[step.target as usize];
+        }
+        self.reaching(is_on_cycle, along)
     }
 
     /// Returns the number of distinct transitions, ignoring participants.

@@ -24,6 +24,33 @@ pub fn reachable<N: Copy + Eq + Hash, S: IntoIterator<Item = N>>(
     found
 }
 
+/// One list for each number in a range, all stored in one vector. It usually holds the edges of a graph.
+#[derive(Clone, Debug)]
+pub struct Lists<T> {
+    starts: Vec<usize>,
+    items: Vec<T>,
+}
+
+impl<T: Copy + Default> Lists<T> {
+    /// Sorts items into `count` lists. Each item comes with the number of its list.
+    pub fn new(count: usize, items: impl Iterator<Item = (u32, T)> + Clone) -> Self {
+        let mut starts = vec![0; count + 2];
+        items.clone().for_each(|(list, _)| starts[list as usize + 2] += 1);
+        (2..count + 2).for_each(|list| starts[list] += starts[list - 1]);
+        let mut sorted = vec![T::default(); starts[count + 1]];
+        items.for_each(|(list, item)| {
+            sorted[starts[list as usize + 1]] = item;
+            starts[list as usize + 1] += 1;
+        });
+        Lists { starts, items: sorted }
+    }
+
+    /// Returns the items of one list, in their original order.
+    pub fn of(&self, list: u32) -> &[T] {
+        &self.items[self.starts[list as usize]..self.starts[list as usize + 1]]
+    }
+}
+
 /// Returns the number of the strongly connected component of each node in `0..count`.
 ///
 /// Components are numbered in reverse topological order: every edge leads to the same component or to one

@@ -9,8 +9,9 @@ use paramcheck_emulation::triple::NotEncoded;
 use paramcheck_emulation::writers::c::{self, Liveness, Shape, Target, Verifier};
 use paramcheck_emulation::writers::{NotWritable, chc, promela, smv};
 use paramcheck_emulation::{Structure, dot, table};
+use paramcheck_equivalence::Error;
+use paramcheck_equivalence::compare::reduce;
 use paramcheck_interface::{About, Bug, Failure, Inclusion, Needs, Output, Property, PropertyId};
-use paramcheck_process::semantics::bisimulation::quotient;
 use paramcheck_process::semantics::lts::Lts;
 use paramcheck_process::semantics::network::Incomplete;
 use paramcheck_symbolic::{Circuit, Sequential};
@@ -18,6 +19,9 @@ use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 use paramcheck_text::diagnostic::codes::process::calls::TOO_LARGE;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
+use paramcheck_text::nearest::nearest;
+
+use crate::comparison;
 
 /// The default state limit for an exported transition system.
 const DEFAULT_LTS_STATES: usize = 1_000_000;
@@ -52,10 +56,11 @@ pub const LTS: Output = format("lts", &["aut"], "The labeled transition system, 
 /// The state space as a graph.
 pub const LTS_DOT: Output = format("lts-dot", &["dot", "gv"], "The labeled transition system, for Graphviz");
 /// The minimized state space.
-pub const LTS_REDUCED: Output = format("lts-reduced", &["aut"], "Like lts, modulo strong bisimilarity");
+pub const LTS_REDUCED: Output =
+    format("lts-reduced", &["aut"], "Like lts, modulo strong bisimilarity or --modulo");
 /// The minimized state space as a graph.
 pub const LTS_REDUCED_DOT: Output =
-    format("lts-reduced-dot", &["dot", "gv"], "Like lts-dot, modulo strong bisimilarity");
+    format("lts-reduced-dot", &["dot", "gv"], "Like lts-dot, modulo strong bisimilarity or --modulo");
 
 /// Whether [`program`] writes this format.
 pub fn is_program(format: &str) -> bool {
@@ -173,7 +178,7 @@ pub fn structure(
 ) -> Result<String, Failure> {
     if is_lts(format) {
         let max_states = about.options.max_states.unwrap_or(DEFAULT_LTS_STATES);
-        return lts(format, &Evolution::new(structure).lts(max_states, budget).0, budget);
+        return lts(format, &Evolution::new(structure).lts(max_states, budget).0, about, budget);
     }
     Ok(if format == TRIPLES.name {
         table::table(structure, budget)?
@@ -182,16 +187,51 @@ pub fn structure(
     })
 }
 
-/// Writes a transition system in a format for which [`is_lts`] holds.
+/// Writes a transition system in a format for which [`is_lts`] holds, after hiding and minimization.
 ///
 /// # Errors
-/// It is incomplete, or a limit is reached.
-pub fn lts(format: &str, lts: &Lts, budget: &Budget) -> Result<String, Failure> {
+/// It is incomplete, an option does not apply, or a limit is reached.
+pub fn lts(format: &str, lts: &Lts, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
     if let Some(why) = lts.incomplete {
         return Err(incomplete(why));
     }
-    let reduced = format.starts_with(LTS_REDUCED.name).then(|| quotient(lts, budget)).transpose()?;
-    let lts = reduced.as_ref().unwrap_or(lts);
+    // An action is named by its whole label, or by consecutive words in it.
+    let words = |letter: char| !letter.is_alphanumeric() && letter != '_';
+    let is_named = |label: &str, name: &str| {
+        let is_word = |letter| !words(letter);
+        let is_delimited =
+            |(at, _)| !label[..at].ends_with(is_word) && !label[at + name.len()..].starts_with(is_word);
+        !name.is_empty() && label.match_indices(name).any(is_delimited)
+    };
+    let occurs = |name: &str| lts.labels.iter().any(|label| is_named(label, name));
+    // A label may contain commas itself.
+    let hidden: Vec<_> = about
+        .hidden
+        .iter()
+        .flat_map(|list| list.splitn(if occurs(list) { 1 } else { usize::MAX }, ','))
+        .collect();
+    if let Some(unknown) = hidden.iter().find(|name| !occurs(name)) {
+        let known = lts.labels.iter().flat_map(|label| label.split(words));
+        let help = nearest(unknown, known)
+            .map_or("`--as lts` shows the actions".to_owned(), |near| format!("did you mean `{near}`?"));
+        return Err(Failure::invalid(format!("there is no action `{unknown}` to hide"), help));
+    }
+    let (mut result, is_reduced) =
+        (Lts::default(), about.modulo.is_some() || format.starts_with(LTS_REDUCED.name));
+    let is_plain = about.hidden.is_empty() && !is_reduced;
+    if !is_plain {
+        result
+            .append(lts, |label| if hidden.iter().any(|name| is_named(label, name)) { "tau" } else { label });
+    }
+    if is_reduced {
+        let modulo = comparison::equivalence(about.modulo.unwrap_or("strong"), |own| !own.is_linear())?;
+        result = reduce(&result, modulo, &comparison::meter(about.options.max_states, None, budget))
+            .map_err(|error| match error {
+                Error::Stopped(stop) => Failure::from(stop),
+                other => Bug::new(format!("the minimization has failed: {other:?}")).into(),
+            })?;
+    }
+    let lts = if is_plain { lts } else { &result };
     Ok(if format.ends_with("-dot") { lts.to_dot(budget)? } else { lts.to_aut(budget)? })
 }
 

@@ -56,6 +56,13 @@ pub enum Proof {
     },
     /// A checked inductive invariant with this many clauses.
     Clauses(usize),
+    /// A search of a smaller system, to which checked minimizations lead. These are the sizes of the minimized
+    /// components, and last that of the whole system.
+    Compositional(Vec<(String, paramcheck_equivalence::Size)>),
+    /// A checked bisimulation with this many classes.
+    Bisimulation(usize),
+    /// Checked simulations with this many pairs.
+    Simulation(usize),
     /// No step of the program can cause a runtime error.
     NoFailingStep,
     /// The unchecked claim of the verifier with this title. The flag is whether its back end is tested.

@@ -38,6 +38,7 @@
 pub mod advice;
 mod bounded_exploration;
 mod clauses;
+pub mod comparison;
 pub mod crosscheck;
 pub mod export;
 mod finding;
@@ -70,6 +71,7 @@ pub use tuning::{EngineChoice, INVARIANTS, Tuning, parse_invariants};
 pub use vacuity::{UpTo, Vacuous};
 
 use paramcheck_certificate::data::Certificate;
+use paramcheck_certificate::data::network::Behaviors;
 use paramcheck_interface::{Reason, Unknown};
 use paramcheck_invariants::firing::InteractionFiring;
 use paramcheck_invariants::kind::InvariantKind;
@@ -151,6 +153,11 @@ impl Proved {
     /// Whether the proof needs clauses or lemmas.
     pub fn uses_clauses(&self) -> bool {
         self.clauses.is_some() || self.certificate.as_ref().is_some_and(|own| !own.lemmas.is_empty())
+    }
+
+    /// Returns the network invariant, which is empty unless it is the proof.
+    pub fn network(&self) -> &[Behaviors] {
+        self.certificate.as_ref().map_or(&[], |own| &own.network)
     }
 }
 

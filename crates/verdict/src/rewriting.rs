@@ -8,6 +8,7 @@ use std::time::Instant;
 use paramcheck_certificate::check::{self};
 use paramcheck_certificate::data::Certificate;
 use paramcheck_clauses::Depth;
+use paramcheck_equivalence::{Error, invariant};
 use paramcheck_interface::{Bug, Reason, Unknown};
 use paramcheck_invariants::direct::Direct;
 use paramcheck_invariants::kind::InvariantKind;
@@ -129,17 +130,28 @@ impl Query<'_, '_> {
             Outcome::PotentialCounterexample { tree, .. } => tree.size() <= MAX_CANDIDATE,
             outcome => matches!(outcome, Outcome::Unsettled { .. }),
         };
-        if is_open
+        let mut tries_clauses = is_open
             && options.invariants.clauses
             && explorer.reached.is_none()
-            && !explorer.finds(SHALLOW_STATES)
-            && !explorer.proves(Depth::Quick)
+            && !explorer.finds(SHALLOW_STATES);
+        let is_quickly_proved = tries_clauses && explorer.proves(Depth::Quick);
+        tries_clauses &= !is_quickly_proved;
+        if tries_clauses
+            && let Some(certificate) = with_lemmas(system, error, &options.invariants, &budget)?
+            && let Ok(Some(certificate)) = self.certify(certificate)?
         {
-            if let Some(certificate) = with_lemmas(system, error, &options.invariants, &budget)?
-                && let Ok(Some(certificate)) = self.certify(certificate)?
-            {
-                return Ok(Status::Proved(Proved::by_sets(certificate)));
-            }
+            return Ok(Status::Proved(Proved::by_sets(certificate)));
+        }
+        // The search for a network invariant is brief, so it precedes the long search for clauses.
+        let is_decided =
+            is_quickly_proved || explorer.reached.is_some() || matches!(outcome, Outcome::Proved { .. });
+        if !is_decided
+            && matches!(explorer.by_clauses, Ok(None))
+            && let Some(certificate) = self.by_network(&budget)?
+        {
+            return Ok(Status::Proved(Proved::by_sets(certificate)));
+        }
+        if tries_clauses {
             explorer.proves(Depth::Full);
         }
         if let Some(proof) = std::mem::replace(&mut explorer.by_clauses, Ok(None))? {
@@ -153,6 +165,17 @@ impl Query<'_, '_> {
             }));
         }
         self.settle(outcome, explorer, |certificate| self.certify(*certificate))
+    }
+
+    /// Returns the accepted certificate of a network invariant, if one is allowed and found.
+    fn by_network(&self, budget: &Budget) -> Result<Option<Certificate>, Bug> {
+        let Query { system, error, options, .. } = *self;
+        let network = match options.network.then(|| invariant::search(system, &error.formula, budget)) {
+            Some(Ok(Some(network))) => network,
+            Some(Err(Error::Rejected(what))) => return Err(Bug::new(format!("{what} was rejected"))),
+            _ => return Ok(None),
+        };
+        Ok(self.certify(Certificate { network, ..Certificate::empty(system, error) })?.ok().flatten())
     }
 
     /// Returns a certificate once it is accepted, or the limit that stopped the checker.
@@ -199,7 +222,8 @@ impl Query<'_, '_> {
             },
             // Either exploration reached the error (handled below), or no invariants were allowed.
             Outcome::Unsettled { dropped } => {
-                let why = unsupported("no invariants were chosen");
+                let why =
+                    if options.network { not_proved(true) } else { unsupported("no invariants were chosen") };
                 Status::Unknown(Unresolved { dropped, ..Unresolved::because(why) })
             }
             Outcome::Unsupported(what) => Status::Unknown(Unresolved::because(match options.engine {

@@ -27,6 +27,7 @@ pub const INVARIANTS: &[Choice] = &[
     Choice { name: "linear:B", help: "A weighted sum never grows; partial sums are tracked up to B" },
     Choice { name: "modulo:M", help: "A weighted sum is constant modulo M" },
     Choice { name: "clauses", help: "A few components are never in certain states together" },
+    Choice { name: "network", help: "Finitely many automata describe the behavior of all subtrees" },
     Choice { name: "dead", help: "Drop interactions that provably never fire" },
 ];
 
@@ -59,6 +60,8 @@ pub struct Tuning {
     pub engine: EngineChoice,
     /// The invariants that it may use.
     pub invariants: InvariantChoice,
+    /// Whether a network invariant is sought if the sets leave a safety property open.
+    pub network: bool,
     /// The maximum number of states visited in the instance of a potential counterexample.
     pub max_states: usize,
     /// The maximum number of states visited in the smallest instances, and for each further potential
@@ -80,6 +83,7 @@ impl Tuning {
     pub fn new(options: &Options<'_>) -> Result<Self, Failure> {
         Ok(Tuning {
             invariants: options.invariants.map(parse_invariants).transpose()?.unwrap_or_default(),
+            network: options.invariants.is_none_or(names_network),
             max_states: options.max_states.unwrap_or(MAX_STATES),
             threads: options.threads,
             ..Tuning::default()
@@ -96,6 +100,7 @@ impl Default for Tuning {
         Tuning {
             engine: EngineChoice::default(),
             invariants: InvariantChoice::default(),
+            network: false,
             max_states: MAX_STATES,
             sweep_states: None,
             max_size: None,
@@ -119,6 +124,7 @@ pub fn parse_invariants(text: &str) -> Result<InvariantChoice, Failure> {
             None if name.is_empty() => return Err(invalid("a name is missing in the list".to_owned())),
             None if name == "dead" => dead_interactions = true,
             None if name == "clauses" => clauses = true,
+            None if name == "network" => {}
             None if name == "all" => kinds.extend(InvariantKind::all_up_to(2)),
             Some(("all", bound)) => match bound.parse() {
                 Ok(bound @ 1..=InvariantKind::MAX_BOUND) => kinds.extend(InvariantKind::all_up_to(bound)),
@@ -132,10 +138,14 @@ pub fn parse_invariants(text: &str) -> Result<InvariantChoice, Failure> {
             _ => kinds.push(name.parse().map_err(|reason| invalid(with_suggestion(name, reason)))?),
         }
     }
-    if kinds.is_empty() && !clauses {
+    if kinds.is_empty() && !clauses && !names_network(text) {
         return Err(invalid("`dead` needs another kind, as in trap,mutex,dead".to_owned()));
     }
     Ok(InvariantChoice { dead_interactions, clauses, ..InvariantChoice::only(kinds) })
+}
+
+fn names_network(invariants: &str) -> bool {
+    invariants.split(',').any(|name| name.trim() == "network")
 }
 
 fn with_suggestion(text: &str, reason: String) -> String {

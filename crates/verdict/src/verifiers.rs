@@ -26,12 +26,19 @@ pub use symbolic::{Counts, count};
 /// The name of the engine that enumerates the states of a concrete system.
 pub const EXPLICIT: &str = "explicit";
 
+/// The name of the engine that minimizes components before it composes them.
+pub const COMPOSITIONAL: &str = "compositional";
+
 /// The engines for concrete systems: the built-in ones, then the other verifiers.
-pub const ENGINES: [Choice; 11] = [
+pub const ENGINES: [Choice; 12] = [
     Choice { name: EXPLICIT, help: "Built-in explicit-state search" },
     Choice { name: "bdd", help: "Built-in binary decision diagrams with saturation" },
     Choice { name: "ic3", help: "Built-in search for an inductive invariant by SAT solving" },
     Choice { name: "random", help: "Built-in random runs, which can only refute" },
+    Choice {
+        name: COMPOSITIONAL,
+        help: "Built-in composition of components that are minimized modulo bisimilarity",
+    },
     Choice { name: "spin", help: "Spin: explicit-state model checking" },
     Choice { name: "nusmv", help: "NuSMV: symbolic model checking with BDDs" },
     Choice { name: "esbmc", help: "ESBMC: k-induction by SMT solving" },
@@ -292,6 +299,6 @@ mod tests {
     #[test]
     fn every_back_end_is_an_engine() {
         let backends: Vec<_> = super::backend::ALL.iter().map(|backend| backend.about().name).collect();
-        assert_eq!(super::engine_names()[4..], backends);
+        assert_eq!(super::engine_names()[5..], backends);
     }
 }

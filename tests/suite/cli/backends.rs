@@ -282,9 +282,9 @@ fn a_missing_engine_is_reported() {
     assert!(errors.contains("needs spin: Debian package spin"), "{errors}");
     let all = with(&["check", TWO_PHASE, "-p", "done", "--engine", "all", "--json"]);
     let document = document_of("check", &all, 0);
-    assert_eq!(document["results"][0]["engines"].as_array().unwrap().len(), 4);
+    assert_eq!(document["results"][0]["engines"].as_array().unwrap().len(), 5);
     let errors = with(&["check", TWO_PHASE, "--engine", "spinn", "-q"]).errors_of(2);
-    assert!(errors.contains("explicit, bdd, ic3, random, spin"), "{errors}");
+    assert!(errors.contains("explicit, bdd, ic3, random, compositional, spin"), "{errors}");
 }
 
 /// Runs the program with the real verifiers.

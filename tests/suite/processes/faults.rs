@@ -2,7 +2,7 @@
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::triple::{Action, TripleId};
-use paramcheck_process::semantics::bisimulation::are_bisimilar;
+use paramcheck_equivalence::compare::are_bisimilar;
 use paramcheck_process::semantics::explore::explore;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;

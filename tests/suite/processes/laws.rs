@@ -3,10 +3,10 @@
 
 use std::collections::BTreeMap;
 
+use paramcheck_equivalence::compare::{are_bisimilar, minimize_with_termination};
 use paramcheck_process::Language::{Ccs, Chor};
 use paramcheck_process::format::format;
 use paramcheck_process::print::print;
-use paramcheck_process::semantics::bisimulation::{are_bisimilar, classes, quotient};
 use paramcheck_process::semantics::explore::explore;
 use paramcheck_process::semantics::lts::Lts;
 use paramcheck_process::{Language, load, parser};
@@ -121,12 +121,15 @@ fn refinement_agrees_with_a_naive_one() {
             _ => (Generator::new(seed).file(), Ccs),
         };
         let lts = lts(&text, language);
-        let found = classes(&lts, &Budget::unlimited()).unwrap();
+        let found = minimize_with_termination(&lts, &Budget::unlimited()).unwrap().blocks;
         assert_eq!(found, naive_classes(&lts), "{text}");
-        let quotient = quotient(&lts, &Budget::unlimited()).unwrap();
+        let quotient = minimize_with_termination(&lts, &Budget::unlimited()).unwrap().lts;
         assert_eq!(quotient.states(), found.iter().max().map_or(0, |last| *last as usize + 1));
         assert!(are_bisimilar(&lts, &quotient, &Budget::unlimited()).unwrap(), "{text}");
-        assert_eq!(classes(&quotient, &Budget::unlimited()).unwrap().len(), quotient.states());
+        assert_eq!(
+            minimize_with_termination(&quotient, &Budget::unlimited()).unwrap().lts.states(),
+            quotient.states()
+        );
     }
 }
 

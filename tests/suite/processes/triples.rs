@@ -9,10 +9,10 @@ use paramcheck_emulation::evolution::Evolution;
 use paramcheck_emulation::packed::PackedTriples;
 use paramcheck_emulation::triple::NotEncoded;
 use paramcheck_emulation::triple::{Action, Triple, TripleId};
+use paramcheck_equivalence::compare::{are_bisimilar, minimize_with_termination};
 use paramcheck_explore::system::{Packed, TransitionSystem};
 use paramcheck_interface::{Options, Unknown};
 use paramcheck_process::model::{Check, Goal, LabelId, System, Term, TermId};
-use paramcheck_process::semantics::bisimulation::{are_bisimilar, classes};
 use paramcheck_process::semantics::check::{Execution, Finding, Schedule, find};
 use paramcheck_process::semantics::explore::explore;
 use paramcheck_process::semantics::lts::{Lts, Transition};
@@ -176,7 +176,7 @@ fn triples_of_the_corpus_are_bisimilar_and_of_the_right_size() {
         let system = super::system(&name);
         assert!(agree(&system, 20_000, &name), "{name}");
         let (own, _) = both(&system, 20_000, &name).unwrap();
-        let classes = classes(&own, &Budget::unlimited()).unwrap();
+        let classes = minimize_with_termination(&own, &Budget::unlimited()).unwrap().blocks;
         let found =
             [classes.iter().max().map_or(0, |class| *class as usize + 1), class_transitions(&own, &classes)];
         let right = ["classes", "class-transitions"].map(|key| results[key].as_u64().unwrap() as usize);

@@ -64,6 +64,7 @@ pub(crate) fn repair(
         dropped,
         lemmas: Vec::new(),
         proof: start.clone(),
+        network: Vec::new(),
         cases: Vec::new(),
     };
     for dropped in &mut certificate.dropped {

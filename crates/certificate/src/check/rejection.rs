@@ -76,6 +76,9 @@ pub enum Rejection {
     /// A proof by clauses is malformed or fails.
     #[error("{0}")]
     Clauses(String),
+    /// A network invariant is malformed or fails.
+    #[error("network invariant: {0}")]
+    Network(String),
     /// A liveness proof assumes more fairness for a net transition than is granted.
     #[error("the certificate assumes more fairness than is granted, for {transition} in rule {rule}")]
     Fairness {

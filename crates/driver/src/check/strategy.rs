@@ -7,7 +7,7 @@ use std::time::Instant;
 
 use itertools::Itertools;
 use paramcheck_interface::{
-    Decided, EngineRun, Failure, Inclusion, Model, Options, PropertyId, Reason, Status, states_per_turn,
+    Decided, EngineRun, Failure, Inclusion, Kind, Model, Options, PropertyId, Reason, Status, states_per_turn,
 };
 
 use crate::select::property;
@@ -42,6 +42,15 @@ const TURNS: [Turn; 13] = [
     Turn::Limited("ic3", 1 << 28),
 ];
 
+/// The turns for a comparison of two systems, which the symbolic engines do not support.
+const COMPARISON_TURNS: [Turn; 5] = [
+    Turn::Explicit(Some(10_000)),
+    Turn::Limited("compositional", 1 << 22),
+    Turn::Explicit(Some(1_000_000)),
+    Turn::Limited("compositional", 1 << 26),
+    Turn::Explicit(None),
+];
+
 /// Whether the strategy applies. An option of explicit search selects that engine.
 pub(super) fn applies(model: &dyn Model, options: &Options<'_>) -> bool {
     let Options { max_states, simulate, reduction, cluster, .. } = options;
@@ -71,7 +80,9 @@ pub(super) fn decide(
     // For each property, the latest turn of each engine.
     let mut attempts: Vec<Vec<EngineRun>> = vec![Vec::new(); group.len()];
     let begin = Instant::now();
-    for turn in TURNS {
+    let is_comparison =
+        group.iter().any(|id| property(model, *id).is_ok_and(|own| own.kind == Kind::Equivalence));
+    for &turn in if is_comparison { &COMPARISON_TURNS[..] } else { &TURNS } {
         let is_open = |at: usize| {
             (results[at].as_ref())
                 .is_none_or(|own| matches!(reason(own), Some(Reason::StateLimit | Reason::MemoryLimit)))

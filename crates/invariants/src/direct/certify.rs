@@ -3,13 +3,12 @@
 use std::collections::BTreeSet;
 
 use crate::firing::InteractionFiring;
-use paramcheck_certificate::check::FORMAT;
 use paramcheck_certificate::data::{
     Certificate, Configuration, DroppedChoice, DroppedInteraction, Move, ParameterSet, Part, Place,
-    PredicateSet, Proof, Refuting, UNOBSERVED, VERSION,
+    PredicateSet, Proof, Refuting, UNOBSERVED,
 };
 use paramcheck_model::component::{TransitionId, TypeId};
-use paramcheck_model::error::{NamedError, print::print_formula};
+use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
@@ -30,17 +29,7 @@ pub(crate) fn certificate(
     proof: Proof,
 ) -> Certificate {
     let dropped = dropped.iter().map(|(firing, proof)| firing.dropped(system, proof.clone())).collect();
-    Certificate {
-        format: FORMAT.to_owned(),
-        version: VERSION,
-        system: system.name().to_owned(),
-        error: error.name.clone(),
-        formula: print_formula(system, &error.formula),
-        lemmas: Vec::new(),
-        dropped,
-        proof,
-        cases: Vec::new(),
-    }
+    Certificate { dropped, proof, ..Certificate::empty(system, error) }
 }
 
 impl InteractionFiring {

@@ -89,6 +89,9 @@ impl Shared {
         let has_turns = machine.rules.schedule != Schedule::Free && agents > 1;
         let turn = Variable::shared("turn".to_owned(), (0, agents - 1), vec![0]);
         let turn = has_turns.then(|| structure.variables.push(turn));
+        let ranks = copies.iter().flatten().filter_map(|copy: &Copy| copy.rank).collect();
+        let processes = [("timestamps", ranks), ("scheduler", Vec::from_iter(turn))];
+        structure.architecture.processes.extend(processes.into_iter().filter(|(_, own)| !own.is_empty()));
         Shared { copies, turn }
     }
 

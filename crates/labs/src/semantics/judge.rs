@@ -85,7 +85,13 @@ pub fn judge(
             false => Judgment::Nothing("the run satisfies the formula, or may do so if it continues"),
         },
         Modality::Scope { is_open, opens, closes, within } => {
-            let first = within.first().map(&truths).transpose()?;
+            // A scope may open late in a cycle and extend into its next round, so two more rounds are added.
+            let truths = |formula: &Expr| {
+                let values = truths(formula)?;
+                let round = if let Ending::BackTo(step) = ending { &values[step + 1..] } else { &[] };
+                Ok::<_, Halt>([&values, round, round].concat())
+            };
+            let (first, holds) = (within.first().map(&truths).transpose()?, truths(&property.formula)?);
             let scopes = Scopes {
                 opens: truths(opens)?,
                 closes: truths(closes)?,
@@ -123,7 +129,7 @@ impl Scopes {
                 None => {
                     let is_forever = match ending {
                         Ending::Stuck => true,
-                        Ending::BackTo(step) => begin <= *step,
+                        Ending::BackTo(step) => !self.closes[*step..].contains(&true),
                         Ending::Open | Ending::Fault(..) => false,
                     };
                     // A violation of `always` or `precedes` is final, however the run continues.

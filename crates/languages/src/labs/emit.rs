@@ -87,7 +87,7 @@ pub(super) fn emit(
                 Unsupported::Stopped(stop) => stop.into(),
                 _ => export::incomplete(Incomplete::States(limit)),
             })?;
-            export::lts(format, &lts, budget)
+            export::lts(format, &lts, about, budget)
         }
         _ => Err(INFO.no_such_output(format)),
     };

@@ -2,32 +2,61 @@
 
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
-use paramcheck_interface::{Checker, Decided, Detail, Failure, PropertyId};
-use paramcheck_process::model::{Check, System};
+use paramcheck_interface::{Checker, Decided, Detail, Extent, Failure, Options, PropertyId, Scope, Settings};
+use paramcheck_process::model::System;
 use paramcheck_process::semantics::check::Execution;
 use paramcheck_process::show;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::Finding;
 use paramcheck_verdict::process::{Findings, ProcessChecker};
+use paramcheck_verdict::{Finding, comparison};
 
-use super::model::ProcessModel;
-use super::semantics::trace;
+use super::model::{ProcessModel, Requirement};
+use super::semantics::{empty_trace, trace};
 use crate::concrete::{Engine, relevant_scope, to_result};
 
 /// The maximum number of actions that one remark lists.
 const MAX_NAMED: usize = 4;
 
-impl Checker for Engine<'_, ProcessModel> {
+/// An engine with its name, which comparisons need.
+struct Named<'a> {
+    name: String,
+    engine: Engine<'a, ProcessModel>,
+}
+
+pub(super) fn checker<'a>(
+    model: &'a ProcessModel,
+    name: &str,
+    options: &Options<'a>,
+) -> Result<Box<dyn Checker + 'a>, Failure> {
+    Ok(Box::new(Named { name: name.to_owned(), engine: Engine::new(model, name, options)? }))
+}
+
+impl Checker for Named<'_> {
     fn decide(&mut self, ids: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
-        let model = self.model;
-        let checks: Vec<Check> = ids.iter().map(|id| model.system.checks[id.index()].clone()).collect();
+        let (Engine { model, options, verifier }, mut checks) = (&self.engine, Vec::new());
+        for id in ids {
+            match &model.requirements[*id] {
+                Requirement::Check(check) => checks.push(check.clone()),
+                // A comparison is alone in its group.
+                Requirement::Comparison(own) => {
+                    let (finding, property) = (
+                        comparison::of_processes(own, &self.name, options, budget),
+                        &model.properties[id.index()],
+                    );
+                    let scope = Scope::new(Extent::System, &Settings::default());
+                    return Ok(vec![to_result(finding, property, scope, budget, |()| {
+                        Ok(empty_trace(model, property, budget))
+                    })]);
+                }
+            }
+        }
         let process = model.with_checks(&checks);
-        let findings = match &self.verifier {
+        let findings = match verifier {
             Some(verifier) => process.run_verifier(verifier, model.schedule, budget).collect(),
             None => annotated(
                 &model.system,
-                ProcessChecker::new(process, model.schedule, &self.options, budget).decide(),
+                ProcessChecker::new(process, model.schedule, options, budget).decide(),
             ),
         };
         let results =

@@ -11,11 +11,10 @@ use paramcheck_process_engine::query::query_of_check;
 use paramcheck_process_engine::{encode, paper};
 use paramcheck_text::columns;
 use paramcheck_text::diagnostic::codes::process::calls::{NOT_IN_THE_PAPER, TOO_LARGE};
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::export;
 
-use super::model::ProcessModel;
+use super::model::{ProcessModel, Requirement};
 
 /// The formats of choreographies. CCS supports all except the last.
 pub(super) const FORMATS: &[Output] = &[
@@ -68,14 +67,19 @@ pub(super) fn emit(
         }),
         "peers" if system.language == Language::Chor => peers(system, budget),
         _ if export::is_lts(format) => {
-            export::lts(format, &explore(system, about.options.state_limit(), budget).lts, budget)
+            export::lts(format, &explore(system, about.options.state_limit(), budget).lts, about, budget)
         }
         _ if export::is_program(format) => {
             let query = &match export::property(format, about, &model.properties)? {
                 None => export::no_query(),
-                Some(id) => query_of_check(&system.checks[id.index()]).ok_or_else(|| {
-                    export::not_writable("LTL properties cannot be exported to other verifiers")
-                })?,
+                Some(id) => match &model.requirements[id] {
+                    Requirement::Check(check) => query_of_check(check).ok_or_else(|| {
+                        export::not_writable("LTL properties cannot be exported to other verifiers")
+                    })?,
+                    Requirement::Comparison(_) => {
+                        return Err(export::not_writable("a comparison has two systems"));
+                    }
+                },
             };
             let program = Program { model: name, structure: &structure()?, query, schedule: model.schedule };
             return export::program(format, &program, Shape::Loop, about.engine, budget);

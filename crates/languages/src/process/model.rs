@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use itertools::Itertools;
 use paramcheck_driver::text::plural;
 use paramcheck_driver::{Declaration, Walk};
 use paramcheck_interface::{
@@ -10,7 +11,7 @@ use paramcheck_interface::{
     Property, PropertyId, Scope, Settings, StateSpace, Summary, WithSimulator,
 };
 use paramcheck_process::lower::Lowered;
-use paramcheck_process::model::{Check, Goal, System};
+use paramcheck_process::model::{Check, Comparison, Goal, System};
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_process::semantics::explore::with_interpreter;
 use paramcheck_process::semantics::network::Incomplete;
@@ -18,7 +19,7 @@ use paramcheck_process::show;
 use paramcheck_process_engine::encode;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::INVALID_VALUE;
-use paramcheck_text::index::Idx;
+use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::{SourceFile, Span};
 use paramcheck_verdict::process::{ProcessChecker, ProcessChecks, schedule, unknown};
@@ -32,13 +33,30 @@ use crate::counting;
 pub(super) struct ProcessModel {
     pub(super) info: &'static Info,
     pub(super) source: Arc<SourceFile>,
-    /// The system. Its `checks` correspond one-to-one to `properties`.
+    /// The system, without its properties.
     pub(super) system: System,
     pub(super) settings: Settings,
     pub(super) schedule: Schedule,
     /// The names of the agents. Empty if there are too many agents to explore.
     pub(super) agents: Vec<String>,
     pub(super) properties: Vec<Property>,
+    pub(super) requirements: IndexVec<PropertyId, Requirement>,
+}
+
+/// The meaning of a property.
+pub(super) enum Requirement {
+    Check(Check),
+    Comparison(Box<Comparison>),
+}
+
+/// Removes the properties from `system`, and returns them with their names and spans, in source order.
+fn take_properties(system: &mut System) -> impl Iterator<Item = (String, Span, Requirement)> + use<> {
+    let checks = std::mem::take(&mut system.checks)
+        .into_iter()
+        .map(|it| (it.name.clone(), it.span, Requirement::Check(it)));
+    let comparisons = std::mem::take(&mut system.comparisons).into_iter();
+    let comparisons = comparisons.map(|it| (it.name.clone(), it.span, Requirement::Comparison(Box::new(it))));
+    checks.merge_by(comparisons, |(_, one, _), (_, other, _)| one.start < other.start)
 }
 
 pub(super) fn load(
@@ -61,7 +79,7 @@ pub(super) fn load(
             Err(Incomplete::Stopped(_)) => return None,
             Err(_) => Vec::new(),
         };
-        let (checks, settings) = (std::mem::take(&mut system.checks), settings.clone());
+        let (checks, settings) = (take_properties(&mut system), settings.clone());
         let mut model = ProcessModel {
             info: language.info,
             source,
@@ -70,13 +88,14 @@ pub(super) fn load(
             schedule,
             agents,
             properties: Vec::new(),
+            requirements: IndexVec::new(),
         };
-        for check in checks {
-            model.add(Some(check.span), Inclusion::Default, check);
+        for (name, span, requirement) in checks {
+            model.add(name, Some(span), requirement);
         }
-        if model.system.check_named("deadlock").is_none() {
+        if !model.has_property("deadlock") {
             let check = Check { name: "deadlock".to_owned(), goal: Goal::NoDeadlock, span: Span::new(0, 0) };
-            model.add(None, Inclusion::OnRequest, check);
+            model.add(check.name.clone(), None, Requirement::Check(check));
         }
         Some(Box::new(model) as Box<dyn Model>)
     });
@@ -84,17 +103,30 @@ pub(super) fn load(
 }
 
 impl ProcessModel {
-    fn add(&mut self, span: Option<Span>, inclusion: Inclusion, check: Check) -> PropertyId {
-        let kind = match check.goal {
-            Goal::NoDeadlock => Kind::Error,
-            Goal::Always(_) => Kind::Invariant,
-            Goal::Eventually(_) => Kind::Liveness,
-            Goal::Ltl(_) => Kind::Ltl,
+    /// Adds a property. Without a `span`, it is checked only on request.
+    fn add(&mut self, name: String, span: Option<Span>, mut requirement: Requirement) -> PropertyId {
+        let (kind, formula, group) = match &mut requirement {
+            Requirement::Check(check) => {
+                check.name.clone_from(&name);
+                let kind = match check.goal {
+                    Goal::NoDeadlock => Kind::Error,
+                    Goal::Always(_) => Kind::Invariant,
+                    Goal::Eventually(_) => Kind::Liveness,
+                    Goal::Ltl(_) => Kind::Ltl,
+                };
+                (kind, show::goal(&self.system, &check.goal), 0)
+            }
+            Requirement::Comparison(own) => {
+                (Kind::Equivalence, own.texts.join(&format!(" {} ", own.relation)), self.properties.len() + 1)
+            }
         };
-        let formula = show::goal(&self.system, &check.goal);
-        self.properties.push(Property { name: check.name.clone(), kind, formula, span, group: 0, inclusion });
-        self.system.checks.push(check);
-        PropertyId::new(self.properties.len() - 1)
+        let inclusion = if span.is_some() { Inclusion::Default } else { Inclusion::OnRequest };
+        self.properties.push(Property { name, kind, formula, span, group, inclusion });
+        self.requirements.push(requirement)
+    }
+
+    fn has_property(&self, name: &str) -> bool {
+        self.properties.iter().any(|property| property.name == name)
     }
 
     pub(super) fn scope(&self) -> Scope {
@@ -126,14 +158,16 @@ impl Model for ProcessModel {
         }
         let first_word = declaration.formula.split(|letter: char| !letter.is_alphanumeric()).next();
         let (before, after) = match (first_word, kind) {
-            (Some("always" | "eventually" | "ltl" | "deadlock"), _) | (_, None) => ("", ""),
+            (Some("always" | "eventually" | "ltl" | "deadlock"), _) | (_, None | Some(Kind::Equivalence)) => {
+                ("", "")
+            }
             (_, Some(Kind::Error)) => ("always !(", ")"),
             (_, Some(Kind::Liveness)) => ("eventually ", ""),
             (_, Some(Kind::Ltl)) => ("ltl ", ""),
             (_, Some(Kind::Invariant)) => ("always ", ""),
         };
         let mut unused = format!("property{}", self.properties.len() + 1);
-        while self.system.check_named(&unused).is_some() {
+        while self.has_property(&unused) {
             unused.push('_');
         }
         let head = format!("{}\ncheck {unused} = {before}", self.source.text);
@@ -143,10 +177,11 @@ impl Model for ProcessModel {
         );
         // The formula refers to labels by id, so the extended text must have the same labels.
         let system = longer.system.filter(|longer| longer.labels == self.system.labels);
-        let check = system.and_then(|system| system.check_named(&unused).cloned());
+        let found =
+            system.and_then(|mut system| take_properties(&mut system).find(|(name, ..)| *name == unused));
         let name = declaration.name.map_or(unused, str::to_owned);
         Defined {
-            property: check.map(|check| self.add(None, Inclusion::OnRequest, Check { name, ..check })),
+            property: found.map(|(.., requirement)| self.add(name, None, requirement)),
             diagnostics: declaration.diagnostics(longer.diagnostics, head.len()),
         }
     }
@@ -160,7 +195,7 @@ impl Model for ProcessModel {
     }
 
     fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
-        crate::concrete::checker(self, engine, options)
+        super::check::checker(self, engine, options)
     }
 
     fn explore(

@@ -7,23 +7,25 @@ use std::ops::Range;
 
 use itertools::Itertools;
 use paramcheck_interface::{
-    Change, Enabled, End, Event, Form, Halt, Participant, Property, PropertyId, Run, Semantics, Start, Step,
-    Trace, Truth, Value, Variable,
+    Change, Enabled, End, Event, Form, Halt, Options, Participant, Property, PropertyId, Run, Semantics,
+    Start, Step, Trace, Truth, Value, Variable,
 };
 use paramcheck_process::model::{Goal, LabelId};
 use paramcheck_process::semantics::behavior::BehaviorId;
 use paramcheck_process::semantics::check::holds;
 use paramcheck_process::semantics::check::{Execution, RunEnd, Schedule};
-use paramcheck_process::semantics::explore::{after, take_turn};
+use paramcheck_process::semantics::explore::{after, take_turn, with_interpreter};
 use paramcheck_process::semantics::network::{self, Interpreter};
 use paramcheck_process::show;
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
+use paramcheck_verdict::comparison;
+use paramcheck_verdict::verifiers::COMPOSITIONAL;
 
 use super::judge;
-use super::model::ProcessModel;
+use super::model::{ProcessModel, Requirement};
 use super::pictures::Atlas;
 use super::positions::Positions;
+use crate::concrete::truth;
 
 /// The approximate length in bytes at which the text of a process is truncated. [`Execution`] uses the same
 /// limit.
@@ -161,7 +163,8 @@ impl Semantics for Rules<'_, '_> {
     }
 
     fn violates(&mut self, property: PropertyId, state: &State) -> Result<bool, Halt> {
-        Ok(match &self.model.system.checks[property.index()].goal {
+        let Requirement::Check(check) = &self.model.requirements[property] else { return Ok(false) };
+        Ok(match &check.goal {
             Goal::NoDeadlock => self.moves(state)?.is_empty() && !self.is_terminated(state),
             Goal::Always(formula) => {
                 let moves = self.moves(state)?;
@@ -179,7 +182,12 @@ impl Semantics for Rules<'_, '_> {
         run: &Run<State, Move>,
         budget: &Budget,
     ) -> Result<Truth, Halt> {
-        judge::judge(self, &self.model.system.checks[property.index()].goal, run, budget)
+        match &self.model.requirements[property] {
+            Requirement::Check(check) => judge::judge(self, &check.goal, run, budget),
+            Requirement::Comparison(own) => {
+                Ok(truth(comparison::of_processes(own, COMPOSITIONAL, &Options::default(), budget)))
+            }
+        }
     }
 }
 
@@ -210,6 +218,22 @@ fn event(
         participants,
         ..Event::default()
     }
+}
+
+/// The trace of a failed comparison, which has no steps.
+pub(super) fn empty_trace(model: &ProcessModel, property: &Property, budget: &Budget) -> Trace {
+    let initial = with_interpreter(&model.system, &budget.for_evidence(), |interpreter| {
+        interpreter.initial().into_iter().map(|behavior| interpreter.show(behavior, MAX_SHOWN)).collect()
+    });
+    // The system may be too large to start, although the compared processes are not.
+    let run = Execution {
+        initial: initial.unwrap_or_default(),
+        steps: Vec::new(),
+        loop_start: None,
+        end: None,
+        end_turn: None,
+    };
+    trace(model, property, &run)
 }
 
 /// The trace of a counterexample that `paramcheck-verdict` has already replayed.

@@ -23,6 +23,10 @@ pub(super) const FORMATS: &[Output] = &[
     export::AIGER,
     export::TRIPLES,
     export::TRIPLES_DOT,
+    export::LTS,
+    export::LTS_DOT,
+    export::LTS_REDUCED,
+    export::LTS_REDUCED_DOT,
 ];
 
 pub(super) fn emit(
@@ -53,13 +57,8 @@ pub(super) fn emit(
                 export::property(format, about, &model.properties)?.map_or(Goal::Fault, |id| model.goals[id]);
             let engine = started(system, &about.options, budget)?;
             let integers = if format == export::CHC.name { Integers::Unbounded } else { Integers::Bounded };
-            let Sequential { structure, query, .. } = &Sequential::with_integers(
-                &engine, goal, integers, budget,
-            )
-            .map_err(|reason| match reason {
-                NotProgrammed::Stopped(stop) => stop.into(),
-                reason => export::not_writable(reason),
-            })?;
+            let Sequential { structure, query, .. } =
+                &Sequential::with_integers(&engine, goal, integers, budget).map_err(not_programmed)?;
             let program = Program { model: &source.name, structure, query, schedule: Schedule::Any };
             return export::program(
                 format.trim_end_matches("-sequential"),
@@ -69,7 +68,24 @@ pub(super) fn emit(
                 budget,
             );
         }
+        _ if export::is_lts(format) => {
+            let program = Sequential::new(&started(system, &about.options, budget)?, Goal::Deadlock, budget);
+            export::structure(
+                format,
+                &source.name,
+                &program.map_err(not_programmed)?.structure,
+                about,
+                budget,
+            )
+        }
         _ => Err(INFO.no_such_output(format)),
     };
     text.map(Vec::from)
+}
+
+fn not_programmed(reason: NotProgrammed) -> Failure {
+    match reason {
+        NotProgrammed::Stopped(stop) => stop.into(),
+        reason => export::not_writable(reason),
+    }
 }

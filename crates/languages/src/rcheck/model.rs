@@ -127,7 +127,7 @@ impl Model for RcheckModel {
         let (before, after) = match kind {
             Some(Kind::Error) => ("G !(", ")"),
             Some(Kind::Invariant) => ("G (", ")"),
-            Some(Kind::Liveness | Kind::Ltl) | None => ("", ""),
+            Some(Kind::Liveness | Kind::Ltl | Kind::Equivalence) | None => ("", ""),
         };
         let head = format!("{}\nSPEC {before}", self.source.text);
         let longer = paramcheck_rcheck::load(

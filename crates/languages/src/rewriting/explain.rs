@@ -51,6 +51,7 @@ pub(super) fn explain(
             Status::Proved(Proved { clauses: Some(proof), .. }) => {
                 Ok(Explanation { remarks: proof.invariant.clone(), ..Explanation::default() })
             }
+            Status::Proved(proved) if !proved.network().is_empty() => Ok(network(proved)),
             Status::Proved(_) => explainer.safety_proof(verdict, chosen),
             Status::Unknown(unresolved) => Ok(explainer.potential_counterexample(verdict, unresolved)),
             Status::Violated(_) => Ok(Explanation::default()),
@@ -58,6 +59,22 @@ pub(super) fn explain(
         Some(Evidence::Liveness(verdict)) => explainer.liveness(verdict, chosen),
         None => Ok(Explanation::default()),
     }
+}
+
+/// Describes a network invariant by the sizes of its automata.
+fn network(proved: &Proved) -> Explanation {
+    let sizes = proved.network().iter().filter(|own| !own.classes.is_empty()).map(|own| {
+        let (count, largest) =
+            (plural(own.classes.len(), "behavior"), own.classes.iter().map(Vec::len).fold(0, usize::max));
+        format!(
+            "every subtree of `{}` has one of {count}, with at most {}",
+            own.predicate,
+            plural(largest, "state")
+        )
+    });
+    let argument =
+        "every rule composes these behaviors to one of them, and none of the root allows the error";
+    Explanation { remarks: sizes.chain([argument.to_owned()]).collect(), ..Explanation::default() }
 }
 
 struct Explainer<'a> {

@@ -180,8 +180,10 @@ impl Core {
                     Err(vec![error.help("add it to the model, or use states, as in `waits ~> holds`")])
                 }
             },
-            Kind::Ltl => lower::lower_property(system, &well_formed(parser::parse_property(text))?)
-                .map(|(ltl, warnings)| (Goal::Ltl(ltl), warnings)),
+            Kind::Ltl | Kind::Equivalence => {
+                lower::lower_property(system, &well_formed(parser::parse_property(text))?)
+                    .map(|(ltl, warnings)| (Goal::Ltl(ltl), warnings))
+            }
         })
     }
 

@@ -166,7 +166,7 @@ impl ProtocolModel {
                     _ => unreachable!("the item is a liveness property"),
                 })
             }
-            Kind::Ltl => {
+            Kind::Ltl | Kind::Equivalence => {
                 let lowered = lower_ltl(&self.protocol, &well_formed(parser::parse_property(text))?);
                 Ok(lowered.map(|ltl| (ltl_property(ltl), Vec::new())).map_err(|error| vec![error]))
             }

@@ -75,7 +75,8 @@ pub(super) fn kind_names(kinds: &[InvariantKind], has_clauses: bool) -> Vec<Stri
 }
 
 pub(super) fn proof(proved: &Proved) -> Proof {
-    let invariants = kind_names(&proved.invariants, proved.uses_clauses());
+    let mut invariants = kind_names(&proved.invariants, proved.uses_clauses());
+    invariants.extend((!proved.network().is_empty()).then(|| "network".to_owned()));
     let method = invariants_phrase(&invariants).unwrap_or_else(|| "no invariant needed".to_owned());
     match proved.certificate.is_some() || proved.clauses.is_some() {
         true => Proof { method, invariants, checked_by: CheckedBy::Certificate },
@@ -91,7 +92,8 @@ pub(super) fn proof_details(proved: &Proved) -> Vec<Detail> {
     details.extend(
         lemmas.chain(clauses).map(|(key, count)| Detail::verbose(key, grouped(count)).with_value(count)),
     );
-    details.extend(proved.certificate.iter().map(|certificate| certificate_size([certificate], 0, 0)));
+    let by_sets = proved.certificate.iter().filter(|certificate| certificate.network.is_empty());
+    details.extend(by_sets.map(|certificate| certificate_size([certificate], 0, 0)));
     details
 }
 

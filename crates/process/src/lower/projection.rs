@@ -22,7 +22,7 @@ use paramcheck_text::index::{Idx, IndexVec};
 const MAX_PEERS: usize = 500;
 
 /// Returns the system without its properties. Reports an error and returns `None` if a choreography has no
-/// peers or too many.
+/// peers or too many. With [`Language::Ccs`], a choreography is not projected.
 pub(crate) fn project(
     terms: Terms,
     reach: &Reach<'_>,
@@ -60,6 +60,8 @@ pub(crate) fn project(
         let rendezvous = intern(&mut arena.synchronizations, Synchronization::Rendezvous);
         let operands = peers.iter().map(|peer: &Peer| peer.projection).collect();
         system_root = arena.term(Term::Parallel(rendezvous, operands));
+    } else {
+        peers = reach.peers.iter().map(|name| Peer { name: name.text.clone(), projection: root }).collect();
     }
     Some(System {
         language,
@@ -72,6 +74,7 @@ pub(crate) fn project(
         relabelings: arena.relabelings.into_iter().collect(),
         root: system_root,
         checks: Vec::new(),
+        comparisons: Vec::new(),
     })
 }
 

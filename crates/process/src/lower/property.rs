@@ -23,7 +23,7 @@ pub(crate) fn checks(model: &Model) -> impl Iterator<Item = &CheckItem> {
 }
 
 /// Returns the name of a property and the span of that name.
-fn name_of(check: &CheckItem) -> (&str, Span) {
+pub(crate) fn name_of(check: &CheckItem) -> (&str, Span) {
     check.name.as_ref().map_or(("deadlock", check.span), |name| (&name.text, name.span))
 }
 
@@ -65,10 +65,11 @@ pub(crate) fn with_checks(mut system: System, model: &Model, report: &mut Report
             ast::Goal::Always(formula) => Goal::Always(resolution.formula(formula, report)),
             ast::Goal::Eventually(formula) => Goal::Eventually(resolution.formula(formula, report)),
             ast::Goal::Ltl(formula) => Goal::Ltl(resolution.formula(formula, report)),
+            ast::Goal::Comparison(..) => continue,
         };
         resolved.push(Check { name: name.to_owned(), goal, span });
     }
-    if resolved.is_empty() {
+    if resolved.is_empty() && system.comparisons.is_empty() {
         let span = systems(model).next().map_or(end(model), |system| system.span);
         resolved.push(Check { name: "deadlock".to_owned(), goal: Goal::NoDeadlock, span });
     }

@@ -3,7 +3,7 @@
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
-use super::report::{Report, end, systems};
+use super::report::{Report, compared, end, systems};
 use crate::ast::{ActionKind, Definition, Item, Model, Place, Process, ProcessKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::process::meaning as codes;
@@ -16,7 +16,7 @@ pub(crate) struct Scope<'a> {
     pub(crate) definitions: Vec<&'a Definition>,
     /// The position of each name in `definitions`.
     by_name: FxHashMap<&'a str, usize>,
-    /// The body of the first `system` item.
+    /// The body of the first `system` item, or else the first process that a property compares.
     pub(crate) system: Option<&'a Process>,
     /// The span at which a missing system is reported.
     end: Span,
@@ -38,7 +38,7 @@ impl<'a> Scope<'a> {
         let mut scope = Scope {
             definitions: Vec::new(),
             by_name: FxHashMap::default(),
-            system: systems(model).next().map(|system| &system.body),
+            system: systems(model).map(|system| &system.body).chain(compared(model)).next(),
             end: end(model),
         };
         for item in &model.items {
@@ -96,6 +96,11 @@ pub(crate) fn from_system<'a>(scope: &Scope<'a>, report: &mut Report) -> Option<
         report.push(diagnostic.help(help));
         return None;
     };
+    Some(from(scope, system))
+}
+
+/// Finds everything that is reachable from a process.
+pub(crate) fn from<'a>(scope: &Scope<'a>, system: &'a Process) -> Reach<'a> {
     let mut is_reached = vec![false; scope.definitions.len()];
     let mut peers: Vec<&Ident> = Vec::new();
     let mut stack = vec![system];
@@ -127,5 +132,5 @@ pub(crate) fn from_system<'a>(scope: &Scope<'a>, report: &mut Report) -> Option<
     }
     let definitions = (0..is_reached.len()).filter(|position| is_reached[*position]).collect();
     let peers = peers.into_iter().unique_by(|peer| peer.text.clone()).collect();
-    Some(Reach { definitions, peers, system: system.span })
+    Reach { definitions, peers, system: system.span }
 }

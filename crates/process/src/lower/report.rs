@@ -1,6 +1,6 @@
 //! The diagnostics of lowering, and source locations that several passes refer to.
 
-use crate::ast::{Item, Model, SystemItem};
+use crate::ast::{CheckItem, Goal, Item, Model, Process, SystemItem};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::MAX_DIAGNOSTICS;
 use paramcheck_text::source::Span;
@@ -35,6 +35,15 @@ pub(super) fn systems(model: &Model) -> impl Iterator<Item = &SystemItem> {
         Item::System(system) => Some(system),
         _ => None,
     })
+}
+
+/// Returns the processes that properties compare, in source order.
+pub(super) fn compared(model: &Model) -> impl Iterator<Item = &Process> {
+    let lists = model.items.iter().filter_map(|item| match item {
+        Item::Check(CheckItem { goal: Goal::Comparison(_, sides), .. }) => Some(sides),
+        _ => None,
+    });
+    lists.flatten().flatten()
 }
 
 /// Returns the empty span at the end of the last item.

@@ -82,10 +82,11 @@ const MAX_COPIES: usize = 1 << 20;
 /// The maximum number of constants for which spelling suggestions are computed.
 const MAX_NAMES: usize = 10_000;
 
-/// Lowers the system and the definitions at `positions`, which must be ascending. `peers` get the first peer
+/// Lowers `roots`, of which the first is the system, and the definitions at `positions`, which must be ascending. `peers` get the first peer
 /// ids. Errors are reported, and an unknown constant is lowered to [`Term::Nil`].
 pub(crate) fn lower(
     scope: &Scope<'_>,
+    roots: &[&Process],
     positions: &[usize],
     peers: &[&Ident],
     language: Language,
@@ -115,8 +116,8 @@ pub(crate) fn lower(
     for peer in peers {
         lowering.terms.peers.insert(peer.text.clone());
     }
-    if let Some(system) = scope.system {
-        lowering.terms.root = lowering.process(system, Context::default());
+    for root in roots.iter().rev() {
+        lowering.terms.root = lowering.process(root, Context::default());
     }
     for (id, position) in positions.iter().enumerate() {
         let definition = scope.definitions[*position];

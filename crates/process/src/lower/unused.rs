@@ -12,16 +12,17 @@ use paramcheck_text::diagnostic::codes::process::meaning as codes;
 use paramcheck_text::index::Idx;
 use paramcheck_text::source::Span;
 
-/// Warns about constants that are unreachable from the system, and about operators that name an action that
+/// Warns about constants that are not `used`, and about operators that name an action that
 /// does not occur in it.
 pub(crate) fn warn(
     model: &Model,
     scope: &Scope<'_>,
     reach: &Reach<'_>,
+    used: &[usize],
     system: &System,
     report: &mut Report,
 ) {
-    for unused in (0..scope.definitions.len()).filter(|at| reach.definitions.binary_search(at).is_err()) {
+    for unused in (0..scope.definitions.len()).filter(|at| used.binary_search(at).is_err()) {
         let name = &scope.definitions[unused].name;
         let message = format!("the process `{}` is never used", name.text);
         let label = "not reachable from the system";

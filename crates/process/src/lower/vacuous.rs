@@ -19,7 +19,9 @@ const MAX_PARTS: usize = 200;
 /// Warns about the vacuous properties of `system`.
 pub(crate) fn warn(model: &Model, system: &System, report: &mut Report) {
     let restricted = restricted(system);
-    for (item, check) in checks(model).zip(&system.checks) {
+    for (item, check) in
+        checks(model).filter(|item| !matches!(item.goal, ast::Goal::Comparison(..))).zip(&system.checks)
+    {
         let (ast::Goal::Always(written) | ast::Goal::Eventually(written) | ast::Goal::Ltl(written)) =
             &item.goal
         else {

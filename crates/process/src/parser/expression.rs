@@ -132,6 +132,9 @@ fn start<'a>(
             let diagnostic = inside.diagnose(&codes::UNEXPECTED, message, "expected `(`");
             inside.fail(diagnostic.help("a loop is written `*(P)`"))
         }
+        TokenKind::Symbol(Symbol::Tilde) => input.fail(
+            input.mismatch(&codes::UNEXPECTED, "a process").help("the co-action of `a` is written `'a`"),
+        ),
         TokenKind::Symbol(Symbol::Star) => foreign("CCS has no loop", "use recursion instead: `P = a.P;`"),
         TokenKind::Symbol(Symbol::LeftParen) => open(input, |inner| inner.kind),
         _ if input.is_chor() => input.expected("an action, a choreography or `(`"),

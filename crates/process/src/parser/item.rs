@@ -2,7 +2,7 @@
 
 use super::expression::process;
 use super::input::{Input, ParseResult, ProcessInput};
-use super::property;
+use super::{comparison, property};
 use crate::ast::{CheckItem, Definition, Goal, Item, SystemItem};
 use crate::vocabulary::{ARROW, Keyword, Symbol, TokenKind};
 use paramcheck_temporal::formula::parser;
@@ -126,6 +126,14 @@ fn check(input: Input<'_>) -> ParseResult<'_, CheckItem> {
             }
             (input, goal)
         }
+        _ if comparison::is_next(input) => {
+            let unnamed = input.diagnose(
+                &codes::MALFORMED_CHECK,
+                "this property needs a name",
+                "expected a name and `=`",
+            );
+            return input.fail(unnamed.help("write, for example, `check same = P ~ Q;`"));
+        }
         TokenKind::Name => {
             let after = input.advance();
             return after.fail(
@@ -177,11 +185,12 @@ fn goal(input: Input<'_>) -> ParseResult<'_, Goal> {
             let (input, formula) = parser::formula::<property::Temporal>(input.advance())?;
             Ok((input, Goal::Ltl(formula)))
         }
+        _ if comparison::is_next(input) => comparison::comparison(input),
         _ => {
             let help = if input.word() == "never" {
                 "`never φ` is written `always !φ`"
             } else {
-                "write `always φ` for an invariant, `eventually φ` if every run must reach φ, or `ltl φ` for a formula with `X F G U R W`"
+                "write `always φ` for an invariant, `eventually φ` if every run must reach φ, `ltl φ` for a formula with `X F G U R W`, or `P ~ Q` to compare processes"
             };
             input.fail(
                 input

@@ -85,7 +85,7 @@ fn atom<'a>(input: Input<'a>, expected: &'static str) -> ParseResult<'a, Atom> {
                     "`always`, `eventually`, `ltl` and `deadlock` may appear only at the start of a property",
                 ),
             ),
-        TokenKind::Name if ["not", "never"].contains(&input.word()) => input.fail(Diagnostic::new(
+        _ if ["not", "never", "~"].contains(&input.word()) => input.fail(Diagnostic::new(
             &codes::WRONG_OPERATOR,
             "negation is written `!`",
             span,

@@ -25,9 +25,9 @@ use paramcheck_emulation::evolution::Evolution;
 use paramcheck_emulation::triple::{
     Action, Agent, Counter, CounterId, LocationId, OfferId, Triple, TripleId,
 };
+use paramcheck_equivalence::{self as equivalence, compare::are_bisimilar};
 use paramcheck_process::model::{LabelId, tau};
 use paramcheck_process::semantics::behavior::BehaviorId;
-use paramcheck_process::semantics::bisimulation::are_bisimilar;
 use paramcheck_process::semantics::lts::{Lts, Transition};
 use paramcheck_process::semantics::network::{Incomplete, Interpreter};
 use paramcheck_text::index::{Idx, IndexVec};
@@ -53,8 +53,10 @@ pub(super) fn is_faithful(
         return Ok(false);
     };
     for (one, other) in by_triples.iter().zip(&by_rules) {
-        if !are_bisimilar(one, other, budget)? {
-            return Ok(false);
+        match are_bisimilar(one, other, budget) {
+            Ok(true) => {}
+            Err(equivalence::Error::Stopped(stop)) => return Err(stop),
+            _ => return Ok(false),
         }
     }
     parts.are_all_combinations(interpreter, budget)

@@ -7,17 +7,21 @@
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::replay::Replayed;
 use paramcheck_explore::random::random_run;
-use paramcheck_interface::Bug;
+use paramcheck_interface::{Bug, Failure};
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_rcheck::model::System;
 use paramcheck_rcheck_engine::Engine;
 use paramcheck_rcheck_engine::program::{Goal, Integers, NotProgrammed, Sequential};
+use paramcheck_temporal::system::Run;
 use paramcheck_text::limits::Budget;
 
-use super::{End, NO_OVERFLOW, Violation, confirmed, evidence, open_overflow, truth};
+use super::{End, NO_OVERFLOW, Violation, confirmed, evidence, open_overflow, starved, truth};
 use crate::labs::{for_replay, share};
 use crate::verifiers::Verifier;
 use crate::{Finding, Status};
+
+/// The number of random runs among which a fair continuation of a bad prefix is sought.
+const MAX_COMPLETIONS: u64 = 100;
 
 /// Another verifier, applied to one system.
 pub struct Foreign<'a> {
@@ -63,7 +67,7 @@ impl Foreign<'_> {
             (self.verifier, Program { model: self.name, structure, query, schedule: Schedule::Any });
         let mut finding = match goal {
             Goal::Fault if !made.may_fail => verifier.proved(),
-            _ => verifier.decide(&program, budget, |run| Ok(self.violation(goal, &made, run)?)),
+            _ => verifier.decide(&program, budget, |run| self.violation(goal, &made, run)),
         };
         if finding.is_proved() && structure.is_unbounded() {
             finding.remarks.push(NO_OVERFLOW.to_owned());
@@ -72,29 +76,40 @@ impl Foreign<'_> {
     }
 
     /// Confirms a run of a program as a violation.
-    fn violation(&self, goal: Goal, made: &Sequential, replayed: &Replayed) -> Result<Violation, Bug> {
+    fn violation(&self, goal: Goal, made: &Sequential, replayed: &Replayed) -> Result<Violation, Failure> {
         let (system, budget) = (self.system, &for_replay(self.budget));
         let space = self.engine.space(budget);
         let mut run = made.run(space, replayed).ok_or_else(|| Bug::new("the system has no such steps"))?;
         // The automaton may recognize a bad prefix earlier than the definition, which then needs a complete
         // run.
-        if let (Goal::Spec(position, _), End::Open) = (goal, run.end)
+        if let (Goal::Spec(position, fairness), End::Open) = (goal, run.end)
             && let Ok(trace) = space.trace(&run)
             && truth(system, &system.specs[position], &evidence::replayed(system, &trace)?.run) == Ok(None)
             && let Some((last, _)) = run.positions.pop()
         {
-            let rest = random_run(&space, last, 1, budget)
-                .ok_or_else(|| Bug::new("the run could not be completed"))?;
-            run.end = if let End::Loop(begin) = rest.end {
-                End::Loop(run.positions.len() + begin)
-            } else {
-                rest.end
+            let is_fair = |whole: &Run<_, _>| {
+                let found = space.trace(whole).ok().and_then(|trace| evidence::replayed(system, &trace).ok());
+                found.is_none_or(|found| starved(system, fairness, &found.run).is_none())
             };
-            run.positions.extend(rest.positions);
+            let mut completed = (1..=MAX_COMPLETIONS).filter_map(|seed| {
+                let rest = random_run(&space, last.clone(), seed, budget)?;
+                let end = if let End::Loop(begin) = rest.end {
+                    End::Loop(run.positions.len() + begin)
+                } else {
+                    rest.end
+                };
+                Some(Run { positions: [&run.positions[..], &rest.positions].concat(), end })
+            });
+            run = completed.find(is_fair).ok_or_else(|| {
+                Failure::unsupported(
+                    "a violation was found, but no fair run that continues it",
+                    "use `--engine explicit`",
+                )
+            })?;
         }
         match confirmed(system, &self.engine, goal, &run, self.budget)? {
             Status::Violated(found) => Ok(found),
-            Status::Unknown(why) => Err(Bug::new(why.text)),
+            Status::Unknown(why) => Err(Bug::new(why.text).into()),
             Status::Proved(_) => unreachable!("a replay proves nothing"),
         }
     }

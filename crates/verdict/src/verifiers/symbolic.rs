@@ -3,6 +3,7 @@
 use paramcheck_emulation::expression::VariableId;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::query::Demand;
+use paramcheck_equivalence::compositional;
 use paramcheck_interface::{Bug, Failure, Options, Reason, Unknown};
 use paramcheck_reference::Schedule;
 pub use paramcheck_symbolic::bdd::Counts;
@@ -13,7 +14,7 @@ use paramcheck_symbolic::order::Order;
 use paramcheck_symbolic::{Circuit, Outcome, Run, Sequential, random};
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
-use crate::{Proof, Status};
+use crate::{Proof, Status, comparison};
 
 /// The work that each order of a diagram gets at first. Each round multiplies it by [`GROWTH`].
 const FIRST_ROUND: u64 = 1 << 17;
@@ -34,6 +35,7 @@ pub(super) enum Method {
     Random,
     Diagrams,
     Ic3,
+    Compositional,
 }
 
 /// A method with its limits.
@@ -41,6 +43,7 @@ pub(super) enum Method {
 pub(super) struct Symbolic {
     method: Method,
     work: Option<u64>,
+    max_states: Option<usize>,
     order: Option<Order>,
     seed: u64,
 }
@@ -54,6 +57,7 @@ impl Symbolic {
             "random" => Method::Random,
             "bdd" => Method::Diagrams,
             "ic3" => Method::Ic3,
+            super::COMPOSITIONAL => Method::Compositional,
             _ => return None,
         };
         Some(Symbolic::new(method, options))
@@ -61,7 +65,7 @@ impl Symbolic {
 
     fn new(method: Method, options: &Options<'_>) -> Symbolic {
         let order = options.bit_order.map(|position| Order::ALL[position]);
-        Symbolic { method, work: options.max_work, order, seed: options.seed }
+        Symbolic { method, work: options.max_work, max_states: options.max_states, order, seed: options.seed }
     }
 
     /// Returns a checked proof, or a run that has not been replayed.
@@ -80,6 +84,7 @@ impl Symbolic {
         budget.progress.enter(Phase::Solving);
         match self.method {
             Method::Diagrams => self.by_diagrams(program, goal, budget),
+            Method::Compositional => self.by_composition(program, budget),
             _ if goal != Goal::Never => {
                 unknown(Reason::Unsupported, "this engine checks only safety properties; use `bdd`")
             }
@@ -109,6 +114,25 @@ impl Symbolic {
         check::diagram(program, &circuit, &set, budget).map_err(rejected)?;
         let Diagram { states, .. } = set;
         Ok(Status::Proved(Proof::Diagram { states: states.to_string(), is_rechecked: goal == Goal::Never }))
+    }
+
+    fn by_composition(self, program: &Program<'_>, budget: &Budget) -> Result<Found, Failure> {
+        let meter = &mut comparison::meter(self.max_states, self.work, budget);
+        Ok(match compositional::decide(program, meter) {
+            Ok(compositional::Outcome::Holds(sizes)) => Status::Proved(Proof::Compositional(sizes)),
+            Ok(compositional::Outcome::Violated { path, .. })
+                if path.loop_start.is_some() && program.schedule != Schedule::Any =>
+            {
+                Status::Unknown(Unknown::new(
+                    Reason::Unsupported,
+                    "a cycle violates the property, but it may be unfair; use `explicit`",
+                ))
+            }
+            Ok(compositional::Outcome::Violated { initial, path }) => {
+                Status::Violated(Run { initial, is_shortest: path.steps.is_empty(), path })
+            }
+            Err(error) => Status::Unknown(comparison::unknown(error, meter)?),
+        })
     }
 
     fn by_ic3(self, program: &Program<'_>, budget: &Budget) -> Result<Found, Failure> {

@@ -59,6 +59,7 @@ impl Prover {
             is_bounded: tuning.engine == EngineChoice::Direct && options.invariants.is_none(),
             tuning: Tuning {
                 invariants: InvariantChoice { clauses: false, ..tuning.invariants },
+                network: false,
                 max_states: MAX_STATES,
                 threads: 1,
                 ..tuning

@@ -1,0 +1,241 @@
+//! On random graphs, each relation agrees with its definition and with MERC.
+
+use std::collections::BTreeSet;
+
+use itertools::{Itertools, iproduct};
+use merc_lts::LTS;
+use paramcheck_equivalence::Meter;
+use paramcheck_equivalence::compare::{Outcome, compare, reduce};
+use paramcheck_equivalence::refine::classes;
+use paramcheck_reference::bisimulation::{Bisimulation, quotient};
+use paramcheck_reference::lts::{LabelId, Lts, TAU, Transition};
+use paramcheck_reference::relation::{Equivalence, Relation};
+use paramcheck_reference::traces::Simulation;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::random::Random;
+
+use crate::suite::support::scale::{assert_enough, seeds};
+
+/// The source, the label and the target of each transition. The label 0 is `tau`.
+type Edges = Vec<[usize; 3]>;
+
+fn lts(count: usize, edges: &Edges) -> Lts {
+    let mut lts = Lts::new(["tau", "a", "b"].map(str::to_owned).into_iter().collect(), Vec::new());
+    let by_source = edges.iter().into_group_map_by(|edge| edge[0]);
+    for state in 0..count {
+        let own = by_source.get(&state).into_iter().flatten();
+        lts.push(false, own.map(|edge| Transition::new(LabelId::new(edge[1]), edge[2] as u32)));
+    }
+    lts
+}
+
+/// Returns a graph, and a variant of it with one more state that is often related.
+fn pair(random: &mut Random, max_states: u64) -> [Lts; 2] {
+    let mut below = |count: usize| random.below(count as u64) as usize;
+    let count = 1 + below(max_states as usize);
+    let first: Edges =
+        (0..1 + below(2 * count + 1)).map(|_| [below(count), below(5) / 2, below(count)]).collect();
+    let (mut second, at) = (first.clone(), below(first.len()));
+    second[at][2] = count;
+    match below(3) {
+        0 => second.push([count, 0, first[at][2]]),
+        _ => second.extend(
+            first.iter().filter(|edge| edge[0] == first[at][2]).map(|edge| [count, edge[1], edge[2]]),
+        ),
+    }
+    second.extend((0..below(3)).map(|_| [below(count + 1), below(5) / 2, below(count + 1)]));
+    [lts(count, &first), lts(count + 1, &second)]
+}
+
+type States = BTreeSet<u32>;
+
+struct Naive<'a>(&'a Lts);
+
+impl Naive<'_> {
+    fn post(&self, states: &States, label: LabelId) -> States {
+        states
+            .iter()
+            .flat_map(|it| self.0.transitions(*it))
+            .filter(|it| it.label == label)
+            .map(|it| it.target)
+            .collect()
+    }
+
+    /// Adds the states that `tau` steps through `allowed` ones lead to.
+    fn silent(&self, states: States, allowed: &dyn Fn(u32) -> bool) -> States {
+        (0..self.0.states()).fold(states, |set, _| {
+            &set | &self.post(&set, TAU).into_iter().filter(|it| allowed(*it)).collect()
+        })
+    }
+
+    fn weak(&self, states: &States, label: LabelId) -> States {
+        let before = self.silent(states.clone(), &|_| true);
+        if label == TAU { before } else { self.silent(self.post(&before, label), &|_| true) }
+    }
+
+    /// Whether `other` can match every step of `one`.
+    fn matches(&self, one: u32, other: u32, kind: Equivalence, related: &dyn Fn(u32, u32) -> bool) -> bool {
+        let (start, diverges) = (States::from([other]), |state: u32| {
+            let inside =
+                |set: States| self.post(&set, TAU).into_iter().filter(|it| related(state, *it)).collect();
+            !(0..self.0.states()).fold(States::from([state]), |set, _| inside(set)).is_empty()
+        });
+        let is_matched = |step: &Transition| {
+            let answers = match kind {
+                Equivalence::Strong => self.post(&start, step.label),
+                Equivalence::Weak => self.weak(&start, step.label),
+                _ if step.label == TAU && related(step.target, other) => return true,
+                _ => self.post(&self.silent(start.clone(), &|it| related(one, it)), step.label),
+            };
+            answers.into_iter().any(|answer| related(step.target, answer))
+        };
+        self.0.transitions(one).iter().all(is_matched)
+            && (kind != Equivalence::Divbranching || !diverges(one) || diverges(other))
+    }
+
+    /// Computes the greatest fixpoint.
+    fn are_bisimilar(&self, [one, other]: [u32; 2], kind: Equivalence) -> bool {
+        let states = 0..self.0.states() as u32;
+        let mut pairs: BTreeSet<_> = iproduct!(states.clone(), states).collect();
+        loop {
+            let related = &|left, right| pairs.contains(&(left, right));
+            let holds = |&(left, right): &(u32, u32)| {
+                self.matches(left, right, kind, related) && self.matches(right, left, kind, related)
+            };
+            let next: BTreeSet<_> = pairs.iter().copied().filter(holds).collect();
+            if next == std::mem::replace(&mut pairs, next.clone()) {
+                return pairs.contains(&(one, other));
+            }
+        }
+    }
+
+    /// Follows all traces in both systems at once.
+    fn is_included(&self, initial: [u32; 2], is_weak: bool) -> bool {
+        let (mut seen, mut open) = (BTreeSet::new(), vec![initial.map(|it| States::from([it]))]);
+        while let Some(sets) = open.pop() {
+            for label in self.0.labels.indices().filter(|_| !seen.contains(&sets)) {
+                open.push(
+                    sets.each_ref()
+                        .map(|set| if is_weak { self.weak(set, label) } else { self.post(set, label) }),
+                );
+            }
+            seen.insert(sets);
+        }
+        seen.iter().all(|[own, other]| own.is_empty() || !other.is_empty())
+    }
+}
+
+fn relations() -> impl Iterator<Item = Relation> {
+    let all = iproduct!(Equivalence::ALL, [false, true])
+        .map(|(equivalence, is_inclusion)| Relation { equivalence, is_inclusion });
+    all.filter(|relation| !relation.is_inclusion || relation.equivalence.is_linear())
+}
+
+fn are_related(sides: [&Lts; 2], relation: Relation) -> bool {
+    let outcome = compare(sides, relation, &mut Meter::new(usize::MAX, &Budget::unlimited()));
+    match outcome.unwrap_or_else(|error| panic!("{relation}: {error:?} {sides:?}")) {
+        Outcome::Bisimilar(_) | Outcome::Simulated(_) => true,
+        other => {
+            assert_eq!(matches!(other, Outcome::Trace { .. }), relation.equivalence.is_linear());
+            false
+        }
+    }
+}
+
+#[test]
+fn every_relation_agrees_with_its_definition() {
+    let mut outcomes = Vec::new();
+    for seed in seeds(400, 10_000) {
+        let (mut sides, mut both) = (pair(&mut Random::new(seed), 5), Lts::default());
+        // The variant has all weak traces of the original, so the order must vary.
+        sides.rotate_left(seed as usize % 2);
+        let [one, other] = sides.each_ref().map(|side| both.append(side, |label| label));
+        for relation @ Relation { equivalence, is_inclusion } in relations() {
+            let includes = |states| Naive(&both).is_included(states, equivalence == Equivalence::WeakTrace);
+            let expected = match equivalence.is_linear() {
+                true => includes([one, other]) && (is_inclusion || includes([other, one])),
+                false => Naive(&both).are_bisimilar([one, other], equivalence),
+            };
+            assert_eq!(are_related(sides.each_ref(), relation), expected, "seed {seed}, {relation}");
+            outcomes.push((relation, expected));
+        }
+    }
+    let counts = outcomes.into_iter().counts();
+    assert_enough!(counts.len() == 16 && counts.values().all(|count| *count >= 10), "{counts:?}");
+}
+
+#[test]
+fn merc_agrees_on_larger_graphs() {
+    use merc_reduction::Equivalence as Peer;
+    use merc_refinement::{ExplorationStrategy, RefinementType, refines};
+    let (budget, timing) = (&Budget::unlimited(), &mut merc_utilities::Timing::new());
+    let read = |lts: &Lts| merc_lts::read_mcrl2_aut(lts.to_aut(budget).unwrap().as_bytes()).unwrap();
+    for seed in seeds(100, 3_000) {
+        let [one, other] = &pair(&mut Random::new(seed), 40);
+        for relation @ Relation { equivalence, is_inclusion } in relations() {
+            let mut included = |kind| {
+                refines(read(one), read(other), kind, ExplorationStrategy::BFS, false, false, timing).0
+            };
+            let peer = match equivalence {
+                Equivalence::Strong => Err(Peer::StrongBisim),
+                Equivalence::Divbranching => Err(Peer::BranchingBisimDivergencePreserving),
+                Equivalence::Branching => Err(Peer::BranchingBisim),
+                Equivalence::Weak => Err(Peer::WeakBisim),
+                _ if !is_inclusion => continue,
+                Equivalence::Trace => Ok(included(RefinementType::Trace)),
+                Equivalence::WeakTrace => Ok(included(RefinementType::Weaktrace)),
+            };
+            let expected = peer.unwrap_or_else(|peer| {
+                let reduced = reduce(one, equivalence, &Meter::new(usize::MAX, budget)).unwrap();
+                assert!(are_related([one, &reduced], relation), "seed {seed}, {relation}");
+                let states = merc_reduction::reduce_lts(read(one), peer, false, timing).num_of_states();
+                assert_eq!(reduced.states(), states, "seed {seed}, {relation}");
+                merc_reduction::compare_lts(peer, read(one), read(other), false, timing)
+            });
+            assert_eq!(are_related([one, other], relation), expected, "seed {seed}, {relation}");
+        }
+    }
+}
+
+#[test]
+fn the_checker_rejects_every_coarser_partition() {
+    let (budget, kinds) =
+        (&Budget::unlimited(), [Bisimulation::Strong, Bisimulation::Branching, Bisimulation::Divbranching]);
+    for (seed, kind) in iproduct!(seeds(200, 2_000), kinds) {
+        let [_, lts] = &pair(&mut Random::new(seed), 8);
+        let blocks = classes(lts, &vec![0; lts.states()], kind, budget).unwrap();
+        let last = *blocks.iter().max().unwrap();
+        for other in 0..=last {
+            let merged = blocks.iter().map(|block| if *block == last { other } else { *block }).collect_vec();
+            assert_eq!(
+                quotient(lts, &merged, kind, budget).unwrap().is_some(),
+                other == last,
+                "seed {seed}, {kind:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn the_checker_rejects_a_simulation_without_one_of_its_pairs() {
+    let graph = &lts(4, &vec![[0, 1, 1], [2, 1, 3]]);
+    let proves = |pairs: &[(u32, usize)], states| {
+        let (sets, pairs) = ([vec![2], vec![3]].into_iter().collect(), pairs.iter().copied().collect());
+        Simulation { sets, pairs }.proves(graph, states, false, &Budget::unlimited()).unwrap()
+    };
+    assert!(proves(&[(0, 0), (1, 1)], [0, 2]));
+    assert!(!proves(&[(0, 0)], [0, 2]) && !proves(&[(1, 1)], [0, 2]) && !proves(&[(0, 1), (1, 1)], [0, 3]));
+}
+
+#[test]
+fn a_long_chain_is_minimized_in_linear_time_and_can_be_interrupted() {
+    let (count, budget) = (200_000, Budget::unlimited());
+    let (chain, colors) = (lts(count, &(1..count).map(|at| [at - 1, at % 2, at]).collect()), vec![0; count]);
+    for (kind, expected) in [(Bisimulation::Strong, count), (Bisimulation::Branching, count / 2 + 1)] {
+        assert_eq!(classes(&chain, &colors, kind, &budget).unwrap().into_iter().unique().count(), expected);
+    }
+    assert_eq!(classes(&Lts::default(), &[], Bisimulation::Strong, &budget), Ok(Vec::new()));
+    budget.switch.stop(Stop::Interrupted);
+    assert_eq!(classes(&chain, &colors, Bisimulation::Strong, &budget), Err(Stop::Interrupted));
+}
