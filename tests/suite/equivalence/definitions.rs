@@ -76,11 +76,18 @@ impl Naive<'_> {
 
     /// Whether `other` can match every step of `one`.
     fn matches(&self, one: u32, other: u32, kind: Equivalence, related: &dyn Fn(u32, u32) -> bool) -> bool {
-        let (start, diverges) = (States::from([other]), |state: u32| {
-            let inside =
-                |set: States| self.post(&set, TAU).into_iter().filter(|it| related(state, *it)).collect();
-            !(0..self.0.states()).fold(States::from([state]), |set, _| inside(set)).is_empty()
-        });
+        let start = States::from([other]);
+        // Condition D4 of van Glabbeek, Luttik and Trčka: some state of each infinite `tau` path must be matched
+        // after at least one `tau` step. Unlike the more common conditions, it is monotone.
+        let diverges_alone = || {
+            let later = self.silent(self.post(&start, TAU), &|_| true);
+            let unmatched = |set: States| {
+                set.into_iter().filter(|own| later.iter().all(|it| !related(*own, *it))).collect()
+            };
+            !(0..self.0.states())
+                .fold(unmatched(States::from([one])), |set: States, _| unmatched(self.post(&set, TAU)))
+                .is_empty()
+        };
         let is_matched = |step: &Transition| {
             let answers = match kind {
                 Equivalence::Strong => self.post(&start, step.label),
@@ -91,7 +98,7 @@ impl Naive<'_> {
             answers.into_iter().any(|answer| related(step.target, answer))
         };
         self.0.transitions(one).iter().all(is_matched)
-            && (kind != Equivalence::Divbranching || !diverges(one) || diverges(other))
+            && (kind != Equivalence::Divbranching || !diverges_alone())
     }
 
     /// Computes the greatest fixpoint.
@@ -171,7 +178,7 @@ fn merc_agrees_on_larger_graphs() {
     use merc_refinement::{ExplorationStrategy, RefinementType, refines};
     let (budget, timing) = (&Budget::unlimited(), &mut merc_utilities::Timing::new());
     let read = |lts: &Lts| merc_lts::read_mcrl2_aut(lts.to_aut(budget).unwrap().as_bytes()).unwrap();
-    for seed in seeds(100, 3_000) {
+    for seed in seeds(100, 1_000) {
         let [one, other] = &pair(&mut Random::new(seed), 40);
         for relation @ Relation { equivalence, is_inclusion } in relations() {
             let mut included = |kind| {

@@ -20,8 +20,8 @@ use crate::labs::{for_replay, share};
 use crate::verifiers::Verifier;
 use crate::{Finding, Status};
 
-/// The number of random runs among which a fair continuation of a bad prefix is sought.
-const MAX_COMPLETIONS: u64 = 100;
+/// The maximum number of random runs that are joined to a fair continuation of a bad prefix.
+const MAX_ROUNDS: u64 = 100;
 
 /// Another verifier, applied to one system.
 pub struct Foreign<'a> {
@@ -91,21 +91,28 @@ impl Foreign<'_> {
                 let found = space.trace(whole).ok().and_then(|trace| evidence::replayed(system, &trace).ok());
                 found.is_none_or(|found| starved(system, fairness, &found.run).is_none())
             };
-            let mut completed = (1..=MAX_COMPLETIONS).filter_map(|seed| {
-                let rest = random_run(&space, last.clone(), seed, budget)?;
-                let end = if let End::Loop(begin) = rest.end {
-                    End::Loop(run.positions.len() + begin)
-                } else {
-                    rest.end
-                };
-                Some(Run { positions: [&run.positions[..], &rest.positions].concat(), end })
-            });
-            run = completed.find(is_fair).ok_or_else(|| {
-                Failure::unsupported(
-                    "a violation was found, but no fair run that continues it",
-                    "use `--engine explicit`",
-                )
-            })?;
+            // Each round continues the walk, so its cycle grows until every instance has had its turn.
+            let (prefix, mut state) = (run.positions.len(), last);
+            for seed in 1.. {
+                let rest = random_run(&space, state.clone(), seed, budget)
+                    .filter(|_| seed <= MAX_ROUNDS)
+                    .ok_or_else(|| {
+                        Failure::unsupported(
+                            "a violation was found, but no fair run that continues it",
+                            "use `--engine explicit`",
+                        )
+                    })?;
+                run.end = rest.end;
+                run.positions.extend_from_slice(&rest.positions);
+                let End::Loop(begin) = rest.end else { break };
+                state = rest.positions[begin].0.clone();
+                run.end = End::Loop(
+                    prefix + run.positions[prefix..].iter().take_while(|(own, _)| *own != state).count(),
+                );
+                if is_fair(&run) {
+                    break;
+                }
+            }
         }
         match confirmed(system, &self.engine, goal, &run, self.budget)? {
             Status::Violated(found) => Ok(found),
