@@ -11,7 +11,7 @@ mod certify;
 mod check;
 mod cluster;
 mod command;
-mod compare;
+mod comparison;
 mod completions;
 mod console;
 mod crosscheck;
@@ -69,7 +69,6 @@ pub type Languages = &'static [&'static dyn Language];
 const COMMANDS: &[Command] = &[
     check::COMMAND,
     explore::COMMAND,
-    compare::COMMAND,
     crosscheck::COMMAND,
     instances::COMMAND,
     certify::COMMAND,

@@ -9,8 +9,9 @@ use paramcheck_driver::text;
 use paramcheck_files::Mode;
 use paramcheck_interface::cluster::Cluster;
 use paramcheck_interface::{
-    Advice, CheckResult, Explanation, Failure, Inclusion, Kind, Options, Selection, Verdict,
+    Advice, CheckResult, Explanation, Failure, Inclusion, Kind, Options, PropertyId, Selection, Verdict,
 };
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::{columns, printable};
 
@@ -20,19 +21,21 @@ use super::error::Error;
 use super::exit::Exit;
 use super::model::{Input, Subject};
 use super::options::{
-    self, EngineOptions, Full, Limits, ModelOptions, Presentation, PropertyOptions, RandomRuns, ScopeOptions,
-    SearchOptions, TraceFile,
+    self, EngineOptions, Full, Limits, ModelOptions, Modulo, Presentation, PropertyOptions, RandomRuns,
+    ScopeOptions, SearchOptions, TraceFile,
 };
 use super::outputs::Format;
 use super::results::Task;
 use super::session::Session;
-use super::{files, trace, watch};
+use super::{comparison, files, supervisor, trace, watch};
 use crate::shell;
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("check", "Check the properties of models (the default command)");
 
 #[derive(Args)]
+#[command(group = clap::ArgGroup::new("comparison").arg("modulo")
+    .conflicts_with_all(["properties", "errors", "list", "engine", "why", "trace", "certificate", "simulate"]))]
 struct Arguments {
     #[command(flatten)]
     models: ModelOptions,
@@ -41,6 +44,8 @@ struct Arguments {
     /// List the properties instead of checking them
     #[arg(long, conflicts_with_all = ["certificate", "trace", "why"], help_heading = options::PROPERTIES)]
     list: bool,
+    #[command(flatten)]
+    modulo: Modulo,
     #[command(flatten)]
     scope: ScopeOptions,
     #[command(flatten)]
@@ -75,6 +80,7 @@ impl Run for Arguments {
         self.cluster.exclude("--watch", self.watch)?;
         self.cluster.exclude("--list", self.list)?;
         self.cluster.exclude("--simulate", self.random.is_given())?;
+        self.cluster.exclude("--modulo", self.modulo.modulo.is_some())?;
         // Only the default engine is distributed, and the message rounds of two engines would interfere.
         self.cluster.exclude("--engine", !self.engines.engine.is_empty())?;
         if self.why && self.scope.is_given() {
@@ -95,6 +101,12 @@ impl Arguments {
     fn run_once(&self, session: &mut Session) -> Result<(), Error> {
         session.present(self.presentation);
         let inputs = self.models.inputs(session.languages)?;
+        if let Some(relation) = &self.modulo.modulo {
+            supervisor::enforce(self.limits)?;
+            let subject =
+                comparison::load(session, &inputs, relation, &self.scope, self.search.options(None))?;
+            return self.decide(session, &inputs[0], &subject, &[PropertyId::new(0)], None, &mut None);
+        }
         for (option, path) in [("--trace", &self.trace.trace), ("--certificate", &self.certificate)] {
             if path.as_deref().is_some_and(files::is_stdin) {
                 return Err(Error::usage(format!("{option} writes a file: give its name")));
@@ -151,13 +163,25 @@ impl Arguments {
             session
                 .note("the model declares no property; select one with --property, or try --error deadlock");
         }
+        self.decide(session, input, &subject, &properties, cluster, trace_path)
+    }
+
+    fn decide(
+        &self,
+        session: &mut Session,
+        input: &Input,
+        subject: &Subject,
+        properties: &[PropertyId],
+        cluster: Option<&dyn Cluster>,
+        trace_path: &mut Option<&Path>,
+    ) -> Result<(), Error> {
         let options = Options { cluster, ..self.random.added_to(self.search.options(Some(&self.engines))) };
         // A cluster uses no time slices, because each process would end a slice at a different point of the
         // search.
         let later_inputs = if cluster.is_some() { 0 } else { session.later_inputs() };
         let task = Task {
-            subject: &subject,
-            properties: &properties,
+            subject,
+            properties,
             engines: &self.engines.engine,
             options,
             with_advice: !self.presentation.quiet || self.presentation.json,
@@ -167,15 +191,20 @@ impl Arguments {
         task.run(session, &mut |session, mut result, budget| {
             session.raise(result.verdict().into());
             result.warnings.iter().for_each(|warning| session.diagnostic(warning, Some(&subject.source)));
-            let written = self.write_certificate(session, &subject, &result);
+            let written = self.write_certificate(session, subject, &result);
             session.recover(written)?;
             if result.verdict() == Verdict::Violated
                 && let Some(path) = trace_path.take()
             {
-                let written = write_trace(path, &mut result);
-                session.recover(written)?;
+                if result.property.kind == Kind::Equivalence {
+                    session
+                        .note(&format!("no trace written to {}: a comparison has no run", files::name(path)));
+                } else {
+                    let written = write_trace(path, &mut result);
+                    session.recover(written)?;
+                }
             }
-            let explanation = self.explain(session, &subject, &result, budget)?;
+            let explanation = self.explain(session, subject, &result, budget)?;
             let style = session.style(self.full.full);
             let mut lines = text::result(&result, &style, &|command| input.format_command(command));
             lines.extend(explanation.iter().map(|explanation| text::explanation(explanation, &style)));

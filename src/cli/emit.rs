@@ -25,7 +25,7 @@ pub(super) const COMMAND: Command =
 #[derive(Args)]
 #[command(
     after_help = "Without --as, lists the formats for the model's language. --engine names the verifier \
-that will read the output. --modulo minimizes a transition system, and `paramcheck compare` relates two.
+that will read the output. --modulo minimizes a transition system.
 
 Examples:
   paramcheck emit ring.rs

@@ -237,8 +237,10 @@ impl ScopeOptions {
 /// `--modulo`.
 #[derive(Args)]
 pub(super) struct Modulo {
-    /// The relation on transition systems, such as strong, divbranching, branching or weak bisimilarity
-    #[arg(long, value_name = "RELATION")]
+    /// Compare two systems, or minimize one, modulo strong, divbranching, branching or weak bisimilarity
+    ///
+    /// Comparisons also take trace, weak_trace, trace_inclusion and weak_trace_inclusion.
+    #[arg(long, value_name = "RELATION", help_heading = PROPERTIES)]
     pub modulo: Option<String>,
 }
 

@@ -5,8 +5,9 @@
 //! rules ([`closure`]). `docs/internals/certificates.md` explains why an accepted certificate is a proof.
 //!
 //! Invariant: no code is shared with the engine. The checker imports only the model, its translations, the limits and
-//! the certificate format. The table of invariant kinds, the evaluation of errors and the semantics of interactions are deliberately
-//! implemented a second time.
+//! the certificate format. The table of invariant kinds, the evaluation of errors and the semantics of interactions are
+//! deliberately implemented a second time. The one exception is the meaning of an observation in a [`network`]
+//! invariant, which the checker defines and the search imports.
 //!
 //! # Reading order
 //!

@@ -4,7 +4,7 @@
 //! [`compositional`] takes the triples of a concrete system in any language, and builds a small equivalent system from
 //! its minimized parts. [`invariant`] does the same for all rewriting trees at once.
 //!
-//! Every partition, formula, trace and simulation is checked by the crate `reference` before it is used. Runs and
+//! Every partition, product, formula, trace and simulation is checked by the crate `reference` before it is used. Runs and
 //! network invariants go to the caller, which replays and certifies them. `docs/internals/equivalences.md` describes
 //! the methods.
 

@@ -3,6 +3,8 @@
 use itertools::Itertools;
 use paramcheck_reference::graph::Numbering;
 use paramcheck_reference::lts::{TAU, Transition};
+use paramcheck_reference::product::has_steps;
+pub(crate) use paramcheck_reference::product::{Part, Vector};
 use paramcheck_reference::{LabelId, Lts};
 use paramcheck_text::index::Idx;
 
@@ -15,20 +17,6 @@ pub(crate) struct Component {
     pub(crate) initial: Vec<u32>,
     /// For each state, the number of what a property can observe in it.
     pub(crate) colors: Vec<u32>,
-}
-
-/// The step of one component in a vector.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(crate) struct Part {
-    pub(crate) component: u32,
-    pub(crate) label: LabelId,
-}
-
-/// Steps of distinct components that are taken together, and the label of the joint step.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct Vector {
-    pub(crate) parts: Vec<Part>,
-    pub(crate) result: LabelId,
 }
 
 /// A part with the target of its step.
@@ -94,6 +82,24 @@ impl Product {
         Ok(product)
     }
 
+    /// Like [`Product::new`], and compares the result with the definition. With more than two components, the
+    /// definition is too slow for more than a sample of the states.
+    pub(crate) fn checked(
+        components: &[&Component],
+        vectors: Vec<Vector>,
+        meter: &mut Meter<'_>,
+    ) -> Result<Self, Error> {
+        const SAMPLE: usize = 200;
+        let product = Product::new(components, vectors.clone(), meter)?;
+        let (all, count) =
+            (vectors.into_iter().chain(silent(components)).collect_vec(), product.lts.states());
+        let states = (0..count as u32).step_by(if components.len() > 2 { 1 + count / SAMPLE } else { 1 });
+        let operands = components.iter().map(|component| &component.lts).collect_vec();
+        let is_right =
+            has_steps(&product.lts, states, &|state| product.tuple(state), &operands, &all, meter.budget)?;
+        if is_right { Ok(product) } else { Err(Error::Rejected("a product")) }
+    }
+
     /// Returns the state of each component.
     pub(crate) fn tuple(&self, state: u32) -> Vec<u32> {
         self.digits
@@ -156,6 +162,12 @@ impl Product {
     }
 }
 
+/// Returns a vector for the `tau` steps of each component.
+fn silent(components: &[&Component]) -> impl Iterator<Item = Vector> + use<> {
+    (0..components.len() as u32)
+        .map(|component| Vector { parts: vec![Part { component, label: TAU }], result: TAU })
+}
+
 /// Arranges the vectors by their prefixes. The part that is enabled most rarely comes first.
 fn tree(components: &[&Component], mut vectors: Vec<Vector>) -> Vec<Prefix> {
     let frequencies = components
@@ -166,9 +178,7 @@ fn tree(components: &[&Component], mut vectors: Vec<Vector>) -> Vec<Prefix> {
         let count = frequencies[component as usize].get(&label.index()).copied().unwrap_or(0);
         (count << 20) / components[component as usize].lts.states().max(1)
     };
-    let silent = (0..components.len() as u32)
-        .map(|component| Vector { parts: vec![Part { component, label: TAU }], result: TAU });
-    vectors.extend(silent);
+    vectors.extend(silent(components));
     vectors.iter_mut().for_each(|vector| vector.parts.sort_by_key(rarity));
     vectors.sort_unstable_by(|one, other| one.parts.cmp(&other.parts));
     let mut prefixes = vec![Prefix::default()];

@@ -134,7 +134,7 @@ impl Model for GraphModel {
         );
         Defined {
             property: None,
-            diagnostics: vec![error.help("`paramcheck compare` relates it to another system")],
+            diagnostics: vec![error.help("to compare it with another system, give both files and --modulo")],
         }
     }
 

@@ -158,15 +158,10 @@ impl<S, L> Graph<S, L> {
 
     /// For each state, whether it can reach a goal. The other states are the largest closed set without a goal.
     pub fn can_reach(&self, is_goal: &[bool]) -> Vec<bool> {
-        let mut sources = vec![Vec::new(); is_goal.len()];
-        for (source, transitions) in self.transitions.iter().enumerate() {
-            for (_, target) in transitions {
-                sources[*target].push(((), source));
-            }
-        }
-        let goals = (0..is_goal.len()).filter(|state| is_goal[*state]);
-        let backward = Graph::of(goals, |state| sources[*state].clone());
-        (0..is_goal.len()).map(|state| backward.states.contains(&state)).collect()
+        let edges = (0..)
+            .zip(&self.transitions)
+            .flat_map(|(source, own)| own.iter().map(move |(_, to)| (source, *to as u32)));
+        paramcheck_text::graph::reaching(is_goal.to_vec(), edges)
     }
 
     /// Returns the states and labels of a run given by state numbers and transition indices, or `None` if it

@@ -8,6 +8,7 @@
 //! - [`ltl`]: LTL model checking under weak and strong fairness.
 //! - [`lts`], [`relation`]: labeled transition systems, and the relations between them.
 //! - [`bisimulation`], [`traces`], [`modal`]: the evidence that such a relation holds or fails.
+//! - [`product`]: the definition of parallel composition.
 //!
 //! # Example
 //!
@@ -41,6 +42,7 @@ pub mod kripke;
 pub mod ltl;
 pub mod lts;
 pub mod modal;
+pub mod product;
 pub mod relation;
 mod schedule;
 mod tableau;

@@ -9,7 +9,7 @@ use rustc_hash::FxHashMap;
 use crate::graph::Numbering;
 use crate::incomplete::Incomplete;
 use paramcheck_text::dot::Graph;
-use paramcheck_text::graph::{Lists, components};
+use paramcheck_text::graph::{Lists, components, reaching};
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -182,14 +182,8 @@ impl Lts {
     }
 
     /// Extends a set of states by those that can reach it `along` some transitions.
-    pub fn reaching(&self, mut set: Vec<bool>, along: impl Filter) -> Vec<bool> {
-        let sources = Lists::new(self.states(), self.edges(along).map(|(state, step)| (step.target, state)));
-        let mut open = set.iter().positions(|is_in| *is_in).collect_vec();
-        while let Some(state) = open.pop() {
-            let new = sources.of(state as u32).iter().map(|source| *source as usize);
-            open.extend(new.filter(|source| !std::mem::replace(&mut set[*source], true)));
-        }
-        set
+    pub fn reaching(&self, set: Vec<bool>, along: impl Filter) -> Vec<bool> {
+        reaching(set, self.edges(along).map(|(state, step)| (state, step.target)))
     }
 
     /// Returns the set of states that have an infinite path `along` some transitions.

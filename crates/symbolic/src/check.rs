@@ -2,7 +2,7 @@
 //!
 //! A proof has two parts. `diagram` or `clauses` verifies that the invariant is inductive in the circuit and excludes the
 //! error. `runs` tests that the circuit means the same as the program, and that the invariant contains the states that
-//! the program reaches.
+//! the program reaches. It makes 100 random runs, or fewer if the search had a very low limit on its `work`.
 
 mod clauses;
 mod diagram;
@@ -43,10 +43,11 @@ pub fn diagram(
     program: &Program<'_>,
     circuit: &Circuit,
     set: &Diagram,
+    work: u64,
     budget: &Budget,
 ) -> Result<(), Rejection> {
     diagram::check(circuit, set, matches!(program.query.demand, Demand::Never(_)), budget)?;
-    runs::compare(program, circuit, &|state| diagram::contains(set, state), budget)
+    runs::compare(program, circuit, &|state| diagram::contains(set, state), work, budget)
 }
 
 /// Checks that the complement of some cubes contains all reachable states of `program`, and no error.
@@ -58,6 +59,7 @@ pub fn cubes(
     circuit: &Circuit,
     machine: &Sequential,
     cubes: &[Cube],
+    work: u64,
     budget: &Budget,
 ) -> Result<(), Rejection> {
     clauses::check(machine, cubes, budget)?;
@@ -65,5 +67,5 @@ pub fn cubes(
         let latches = machine.latches(state);
         cubes.iter().all(|cube| cube.iter().any(|&(latch, value)| latches[latch] != value))
     };
-    runs::compare(program, circuit, &contains, budget)
+    runs::compare(program, circuit, &contains, work, budget)
 }

@@ -160,7 +160,7 @@ fn the_engines_agree_with_an_enumeration() {
             match bdd::decide(circuit, goal, order, WORK, budget).unwrap() {
                 Outcome::Holds(set) if goal == Goal::Never => {
                     assert_eq!(
-                        (is_true, check::diagram(program, circuit, &set, budget)),
+                        (is_true, check::diagram(program, circuit, &set, WORK, budget)),
                         (true, Ok(())),
                         "seed {seed}"
                     );
@@ -199,7 +199,7 @@ fn the_engines_agree_with_an_enumeration() {
         match ic3::decide(circuit, machine, WORK, budget).unwrap() {
             Outcome::Holds(cubes) => {
                 assert_eq!(
-                    (goals[0].1, check::cubes(program, circuit, machine, &cubes, budget)),
+                    (goals[0].1, check::cubes(program, circuit, machine, &cubes, WORK, budget)),
                     (true, Ok(())),
                     "seed {seed}"
                 );
@@ -249,7 +249,7 @@ fn a_changed_diagram_is_accepted_only_if_it_is_an_invariant() {
             layer = (nodes.len() + 2 - layer.len() / 2..nodes.len() + 2).map(|node| node as u32).collect();
         }
         let set = bdd::Diagram { order: vec![3, 2, 1, 0], nodes, root: layer[0], states: 0_u8.into() };
-        assert_eq!(check::diagram(program, circuit, &set, budget).is_ok(), is_invariant, "{set:?}");
+        assert_eq!(check::diagram(program, circuit, &set, WORK, budget).is_ok(), is_invariant, "{set:?}");
         accepted += usize::from(is_invariant);
     }
     assert!(accepted > 0);
@@ -261,7 +261,7 @@ fn changed_clauses_are_rejected() {
     let program = &program(structure, query);
     let circuit = &Circuit::new(program, budget).unwrap();
     let accepts = |cubes: &[ic3::Cube]| {
-        check::cubes(program, circuit, &Sequential::new(circuit), cubes, budget).is_ok()
+        check::cubes(program, circuit, &Sequential::new(circuit), cubes, WORK, budget).is_ok()
     };
     assert!(accepts(&[vec![(0, true)]]));
     let wrong = [
@@ -285,6 +285,7 @@ fn the_circuit_of_another_program_is_rejected() {
         circuit,
         &Sequential::new(circuit),
         &[vec![(0, true)]],
+        WORK,
         budget,
     );
     assert_eq!(result, Err(check::Rejection::Invalid("the circuit has another condition".to_owned())));

@@ -24,6 +24,18 @@ pub fn reachable<N: Copy + Eq + Hash, S: IntoIterator<Item = N>>(
     found
 }
 
+/// Extends a set of nodes, which has one entry for each node, by those that can reach it along some `edges`.
+pub fn reaching(mut set: Vec<bool>, edges: impl Iterator<Item = (u32, u32)> + Clone) -> Vec<bool> {
+    let sources = Lists::new(set.len(), edges.map(|(source, target)| (target, source)));
+    let mut open: Vec<u32> = (0..set.len() as u32).filter(|node| set[*node as usize]).collect();
+    while let Some(node) = open.pop() {
+        open.extend(
+            sources.of(node).iter().filter(|source| !std::mem::replace(&mut set[**source as usize], true)),
+        );
+    }
+    set
+}
+
 /// One list for each number in a range, all stored in one vector. It usually holds the edges of a graph.
 #[derive(Clone, Debug)]
 pub struct Lists<T> {

@@ -185,7 +185,7 @@ impl<'a> Hierarchy<'a> {
     ) -> Result<Subsystem, Error> {
         let (components, mut tuples, mut pace) =
             (self.behaviors(&operands), Numbering::default(), meter.budget.pace());
-        let product = Product::new(&components, vectors, meter)?;
+        let product = Product::checked(&components, vectors, meter)?;
         let mut colors = Vec::with_capacity(product.lts.states());
         for state in 0..product.lts.states() as u32 {
             pace()?;

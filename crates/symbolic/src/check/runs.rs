@@ -14,11 +14,11 @@ use crate::Circuit;
 use crate::circuit::Step;
 
 /// The maximum number of runs, and of steps in each.
-const RUNS: usize = 100;
+const RUNS: u64 = 100;
 const LENGTH: usize = 50;
 
-/// The number of consecutive steps to known states after which the system counts as covered.
-const MAX_REPEATED: usize = 200;
+/// The limit on the work of a search that pays for one run. Only tests set a limit that pays for fewer than [`RUNS`].
+const WORK_PER_RUN: u64 = 5_000;
 
 /// The number of operations that the comparison may take, unless that gives fewer than [`MIN_STATES`] states.
 const MAX_OPERATIONS: usize = 10_000_000;
@@ -30,38 +30,44 @@ pub(super) fn compare(
     program: &Program<'_>,
     circuit: &Circuit,
     is_invariant: &dyn Fn(&[bool]) -> bool,
+    work: u64,
     budget: &Budget,
 ) -> Result<(), Rejection> {
     let (evolution, random) = (&Evolution::new(program.structure), &mut Random::new(0));
     let mut left = (MAX_OPERATIONS / Walk::cost(program).saturating_add(circuit.size())).max(MIN_STATES);
     let mut uses: IndexVec<_, usize> = circuit.steps.iter().map(|_| 0).collect();
     let bits = |walk: &Walk<'_>| circuit.encode(walk.state(), walk.turn(), walk.last());
-    let (mut seen, mut repeated) = (FxHashSet::default(), 0);
-    for _ in 0..RUNS {
-        let continues = left > 0 && repeated < MAX_REPEATED;
-        let Some(mut walk) = continues.then(|| Walk::new(program, evolution, random)).flatten() else {
+    let (mut compared, mut taken) = (FxHashSet::default(), FxHashSet::default());
+    for _ in 0..work.div_ceil(WORK_PER_RUN).min(RUNS) {
+        let Some(mut walk) = (left > 0).then(|| Walk::new(program, evolution, random)).flatten() else {
             break;
         };
         for _ in 0..LENGTH.min(left) {
             budget.check()?;
             left -= 1;
             let (state, enabled) = (bits(&walk), walk.enabled());
-            repeated = if seen.insert(state.clone()) { 0 } else { repeated + 1 };
-            let gates = circuit.graph.evaluate(&state, |_| false);
-            require(is_invariant(&state), "a reachable state is missing")?;
-            require(circuit.condition.value(&gates) == walk.holds(), "the circuit has another condition")?;
-            let own =
-                circuit.steps.enumerate().filter(|(_, step)| step.guard.value(&gates)).map(|(id, _)| id);
-            require(own.eq(enabled.iter().copied()), "the circuit enables other steps")?;
+            if compared.insert(state.clone()) {
+                let gates = circuit.graph.evaluate(&state, |_| false);
+                require(is_invariant(&state), "a reachable state is missing")?;
+                require(
+                    circuit.condition.value(&gates) == walk.holds(),
+                    "the circuit has another condition",
+                )?;
+                let own =
+                    circuit.steps.enumerate().filter(|(_, step)| step.guard.value(&gates)).map(|(id, _)| id);
+                require(own.eq(enabled.iter().copied()), "the circuit enables other steps")?;
+            }
             // Steps that have been tested less often are preferred.
             let Some(&&id) = random.choose(&enabled.iter().min_set_by_key(|id| uses[**id])) else { break };
             uses[id] += 1;
             require(walk.take(id, random).is_some(), "an enabled step cannot be taken")?;
             let (step, target) = (&circuit.steps[id], bits(&walk));
-            require(
-                after(circuit, step, state, &target) == Some(target),
-                "a step of the circuit has another effect",
-            )?;
+            if taken.insert((state.clone(), id, target.clone())) {
+                require(
+                    after(circuit, step, state, &target) == Some(target),
+                    "a step of the circuit has another effect",
+                )?;
+            }
         }
     }
     Ok(())

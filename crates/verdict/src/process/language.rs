@@ -44,7 +44,7 @@ impl ProcessChecks<'_> {
                 Err(why) => return Finding::unknown(not_encoded(*why)),
             };
             let Some(query) = &query_of_check(check) else {
-                return Finding::unsupported("LTL properties cannot be translated for other verifiers");
+                return Finding::unsupported("this engine does not check LTL properties; use `explicit`");
             };
             let program = Program { model: self.name, structure, query, schedule };
             let finding = verifier.decide(&program, budget, |run| {

@@ -111,7 +111,8 @@ impl Symbolic {
             Ok(Outcome::Violated(run)) => return Ok(Status::Violated(run)),
             Err(stop) => return unfinished(stop, format!("with diagrams of {} bits", circuit.bits())),
         };
-        check::diagram(program, &circuit, &set, budget).map_err(rejected)?;
+        check::diagram(program, &circuit, &set, self.work.unwrap_or(MAX_DIAGRAM_WORK), budget)
+            .map_err(rejected)?;
         let Diagram { states, .. } = set;
         Ok(Status::Proved(Proof::Diagram { states: states.to_string(), is_rechecked: goal == Goal::Never }))
     }
@@ -137,11 +138,11 @@ impl Symbolic {
 
     fn by_ic3(self, program: &Program<'_>, budget: &Budget) -> Result<Found, Failure> {
         let circuit = Circuit::new(program, budget)?;
-        let machine = Sequential::new(&circuit);
-        match ic3::decide(&circuit, &machine, self.work.unwrap_or(MAX_IC3_WORK), budget) {
+        let (machine, work) = (Sequential::new(&circuit), self.work.unwrap_or(MAX_IC3_WORK));
+        match ic3::decide(&circuit, &machine, work, budget) {
             Ok(Outcome::Violated(run)) => Ok(Status::Violated(run)),
             Ok(Outcome::Holds(cubes)) => {
-                check::cubes(program, &circuit, &machine, &cubes, budget).map_err(rejected)?;
+                check::cubes(program, &circuit, &machine, &cubes, work, budget).map_err(rejected)?;
                 Ok(Status::Proved(Proof::Clauses(cubes.len())))
             }
             Err(Unfinished { stop, frames }) => unfinished(stop, format!("after {frames} frames")),

@@ -1,0 +1,45 @@
+//! `paramcheck FIRST SECOND --modulo RELATION`: turns two concrete systems, in any languages, into one model whose
+//! property is that they are related.
+
+use std::sync::Arc;
+
+use paramcheck_driver as driver;
+use paramcheck_interface::{About, Options};
+use paramcheck_text::source::SourceFile;
+
+use super::error::Error;
+use super::model::{Input, Subject};
+use super::options::ScopeOptions;
+use super::session::Session;
+use super::supervisor;
+
+/// Returns the model that compares the transition systems of two inputs.
+pub(super) fn load(
+    session: &mut Session,
+    inputs: &[Input],
+    relation: &str,
+    scope: &ScopeOptions,
+    options: Options<'_>,
+) -> Result<Subject, Error> {
+    let [first, second] = inputs else {
+        return Err(Error::usage(
+            "--modulo compares two models: give two files, and one value per parameter",
+        ));
+    };
+    let mut graph = |input: &Input| {
+        session.begin(input);
+        let mut subject = Subject::load(session, input)?;
+        if subject.model.family().is_some() {
+            subject = subject.narrow(scope)?;
+        }
+        driver::validate(session.languages, subject.info, &options)?;
+        let bytes =
+            subject.model.emit("lts", &About { options, ..About::default() }, &supervisor::budget())?;
+        Ok::<_, Error>(SourceFile::new(&subject.source.name, String::from_utf8_lossy(&bytes)))
+    };
+    let [first, second] = [graph(first)?, graph(second)?];
+    let mut models = (session.languages.iter())
+        .filter_map(|language| Some((language.info(), language.comparison([&first, &second], relation)?)));
+    let (info, model) = models.next().ok_or_else(|| Error::usage("this program cannot compare systems"))?;
+    Ok(Subject { info, source: Arc::new(first), model: model? })
+}
