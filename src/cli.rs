@@ -5,6 +5,7 @@
 //! which prints either text or one JSON [`Document`](document::Document). The `supervisor` enforces limits
 //! and handles signals for every command.
 
+mod annotation;
 mod api;
 mod bug;
 mod certify;
@@ -35,6 +36,7 @@ mod model;
 mod new;
 mod options;
 mod outputs;
+mod png;
 mod replay;
 mod report;
 mod results;

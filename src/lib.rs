@@ -29,6 +29,7 @@
 //! }
 //! ```
 
+#[cfg(not(target_family = "wasm"))]
 pub mod cli;
 pub mod diagnostic;
 pub mod page;

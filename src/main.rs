@@ -1,8 +1,7 @@
-//! The executable: the command line with all built-in languages.
+//! The executable: the command line with all built-in languages. In WebAssembly, it is the checker of the playground.
 
-use std::process::ExitCode;
-
-fn main() -> ExitCode {
+#[cfg(not(target_family = "wasm"))]
+fn main() -> std::process::ExitCode {
     let arguments: Vec<_> = std::env::args_os().collect();
     // MONA runs in a child process of this same program.
     #[cfg(feature = "mona")]
@@ -10,4 +9,38 @@ fn main() -> ExitCode {
         return exit;
     }
     paramcheck::cli::run(paramcheck_languages::ALL, arguments).into()
+}
+
+#[cfg(target_family = "wasm")]
+use playground::main;
+
+/// The functions that `web/src/worker.ts` calls.
+#[cfg(target_family = "wasm")]
+mod playground {
+    use paramcheck::page::{Rejection, api};
+    use paramcheck::{Budget, Bug, Failure};
+    use wasm_bindgen::prelude::wasm_bindgen;
+
+    #[wasm_bindgen]
+    extern "C" {
+        #[wasm_bindgen(js_name = postMessage)]
+        fn post(line: &str);
+    }
+
+    fn reject(failure: Failure) {
+        post(&api::line(&Rejection::from(failure)));
+    }
+
+    pub(super) fn main() {
+        std::panic::set_hook(Box::new(|panic| reject(Bug::new(panic).into())));
+    }
+
+    /// Handles one call of the API, and posts each line of its response to the page.
+    #[wasm_bindgen]
+    #[allow(unreachable_pub, reason = "JavaScript reaches it")]
+    pub fn respond(call: &str, request: &str) {
+        let budget = &Budget::for_duration(api::TIME_LIMIT);
+        let respond = |call| api::respond(paramcheck_languages::ALL, call, request, budget, &post);
+        api::parse(&api::line(&call)).and_then(respond).unwrap_or_else(reject);
+    }
 }

@@ -4,10 +4,12 @@
 //! [`ModelText`]. `docs/json.schema.json` and `web/src/api.ts` are generated from these types. The HTTP
 //! server is in `paramcheck-web-server`.
 
+pub mod api;
 mod check;
 mod crosscheck;
 mod family;
 mod gallery;
+pub mod html;
 mod markdown;
 mod report;
 mod run;
@@ -23,7 +25,7 @@ pub use crosscheck::{CrosscheckRequest, crosscheck};
 pub use family::{
     Certification, CertifyRequest, ExplainRequest, GrowRequest, GrowResponse, certify, explain, grow,
 };
-pub use gallery::{Example, Gallery};
+pub use gallery::{Example, Gallery, SaveRequest, Saved};
 pub use markdown::markdown;
 pub use report::{Card, Report, ReportFile, Reported, ReportedResult};
 pub use run::{Frame, Move, PaintedBox, RandomSteps, Run, StepRequest, StepResponse, step};
@@ -53,6 +55,9 @@ impl From<Failure> for Rejection {
         let message = failure.to_string();
         let help = match failure {
             Failure::Input(diagnostic) => diagnostic.help,
+            Failure::Stopped(_) if cfg!(target_family = "wasm") => {
+                Some("the command line has higher limits".to_owned())
+            }
             Failure::Stopped(_) => Some(
                 "`paramcheck serve` accepts --time-limit and --memory-limit to raise the limits".to_owned(),
             ),

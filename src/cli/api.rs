@@ -6,26 +6,22 @@
 use std::io::{self, BufRead, Read, Write};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
 
-use clap::{Args, ValueEnum, ValueHint};
-use paramcheck_interface::{Bug, CheckResult, Extent, Failure, Property, Scope, Unknown};
-use paramcheck_text::limits::{Budget, Stop};
+use clap::{Args, ValueHint};
+use paramcheck_interface::{CheckResult, Extent, Failure, Property, Scope, Unknown};
+use paramcheck_text::limits::Stop;
 use paramcheck_text::printable;
 use serde::Serialize;
-use serde::de::DeserializeOwned;
 
 use super::command::{Command, Run};
 use super::error::Error;
 use super::exit::Exit;
 use super::options::Limits;
-use super::report::html;
 use super::session::Session;
 use super::supervisor::{self, lock};
 use super::{Languages, files, gallery};
-use crate::page::{
-    self, CheckRequest, Example, ModelRequest, Outcome, Rejection, Report, ReportFile, Reported, StreamEvent,
-};
+use crate::page::api::{Call, TIME_LIMIT, parse};
+use crate::page::{self, CheckRequest, Outcome, Rejection, StreamEvent};
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("api", "Handle one call of the web API").hidden();
@@ -34,7 +30,6 @@ pub(super) const COMMAND: Command =
 /// server is gone.
 pub(super) const ATTACHED: &str = "PARAMCHECK_ATTACHED";
 
-const DEFAULT_TIME_LIMIT: Duration = Duration::from_secs(20);
 const DEFAULT_MEBIBYTES: u64 = 1024;
 
 #[derive(Args)]
@@ -50,26 +45,11 @@ struct Arguments {
     limits: Limits,
 }
 
-/// The calls of the API.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(super) enum Call {
-    Gallery,
-    Model,
-    Check,
-    Explain,
-    Certify,
-    Draw,
-    Step,
-    Grow,
-    Crosscheck,
-    Report,
-}
-
 impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
         supervisor::on_overrun(|stop| Ok(reject(stop.into())));
         supervisor::enforce(Limits {
-            time_limit: self.limits.time_limit.or(Some(DEFAULT_TIME_LIMIT)),
+            time_limit: self.limits.time_limit.or(Some(TIME_LIMIT)),
             memory_limit: self.limits.memory_limit.or(Some(DEFAULT_MEBIBYTES)),
         })?;
         let result = read().and_then(|request| {
@@ -88,24 +68,17 @@ impl Run for Arguments {
 
 impl Arguments {
     fn respond(&self, languages: Languages, request: &str) -> Result<(), Failure> {
-        match self.call {
-            Call::Model => once(page::model, languages, request),
-            Call::Explain => once(page::explain, languages, request),
-            Call::Certify => once(page::certify, languages, request),
-            Call::Draw => once(page::draw, languages, request),
-            Call::Step => once(page::step, languages, request),
-            Call::Grow => once(page::grow, languages, request),
-            Call::Crosscheck => once(page::crosscheck, languages, request),
-            Call::Report => once(report, languages, request),
-            Call::Check => check(languages, parse(request)?),
-            Call::Gallery => {
-                print_last(
-                    &gallery::load(languages, self.root.as_deref())
-                        .map_err(|rejected| rejected.diagnostic)?,
-                );
-                Ok(())
+        match (self.call, &self.root) {
+            (Call::Check, _) => return check(languages, parse(request)?),
+            (Call::Gallery, Some(root)) => {
+                print_last(&gallery::load(languages, Some(root)).map_err(|it| it.diagnostic)?)
+            }
+            (Call::Save, Some(root)) => print_last(&gallery::save(languages, root, &parse(request)?)?),
+            (call, _) => {
+                return page::api::respond(languages, call, request, &supervisor::budget(), &print_last_line);
             }
         }
+        Ok(())
     }
 }
 
@@ -126,33 +99,6 @@ pub(super) fn end_with_input() {
         let _ = io::copy(&mut io::stdin(), &mut io::sink());
         end(Exit::Interrupted)
     });
-}
-
-fn parse<R: DeserializeOwned>(request: &str) -> Result<R, Failure> {
-    let invalid = |error| {
-        Failure::invalid(format!("invalid request: {error}"), "docs/guides/web.md describes the calls")
-    };
-    serde_json::from_str(request).map_err(invalid)
-}
-
-/// Runs a call that has a single response.
-fn once<R: DeserializeOwned, A: Serialize>(
-    call: fn(page::Languages<'_>, &R, &Budget) -> Result<A, Failure>,
-    languages: Languages,
-    request: &str,
-) -> Result<(), Failure> {
-    call(languages, &parse(request)?, &supervisor::budget()).map(|response| print_last(&response))
-}
-
-fn report(
-    languages: page::Languages<'_>,
-    request: &ModelRequest,
-    budget: &Budget,
-) -> Result<ReportFile, Failure> {
-    let example = Example::of(request.model.clone());
-    let reported = Reported::new(languages, example, true, Duration::MAX, budget, &|_| ())?;
-    let html = html::render(&Report::new(request.model.name.clone(), vec![reported])).map_err(Bug::new)?;
-    Ok(ReportFile { html })
 }
 
 /// The properties of a `check` call that have no verdict yet.
@@ -208,16 +154,23 @@ fn reject(failure: Failure) -> Exit {
 
 /// Prints a single-line response and marks the output as complete, so that no rejection can follow.
 pub(super) fn print_last(value: &impl Serialize) {
+    print_last_line(&page::api::line(value));
+}
+
+fn print_last_line(line: &str) {
     let _atomically = io::stdout().lock();
-    print(value);
+    print_line(line);
     supervisor::finished(Exit::Success);
 }
 
 /// Prints one line of JSON. Exits the process if standard output is closed.
 pub(super) fn print(value: &impl Serialize) {
-    let Ok(line) = serde_json::to_string(value) else { end(Exit::Bug) };
+    print_line(&page::api::line(value));
+}
+
+fn print_line(line: &str) {
     let mut output = io::stdout().lock();
-    if writeln!(output, "{}", printable::filter(&line, printable::Color::Off))
+    if writeln!(output, "{}", printable::filter(line, printable::Color::Off))
         .and_then(|()| output.flush())
         .is_err()
     {

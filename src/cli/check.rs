@@ -11,10 +11,12 @@ use paramcheck_interface::cluster::Cluster;
 use paramcheck_interface::{
     Advice, CheckResult, Explanation, Failure, Inclusion, Kind, Options, PropertyId, Selection, Verdict,
 };
+use paramcheck_text::diagnostic::Severity;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::{columns, printable};
 
+use super::annotation::Annotation;
 use super::cluster::ClusterOptions;
 use super::command::{Command, Run};
 use super::error::Error;
@@ -203,6 +205,19 @@ impl Arguments {
                     let written = write_trace(path, &mut result);
                     session.recover(written)?;
                 }
+            }
+            if result.verdict() != Verdict::Proved {
+                session.annotate(&Annotation {
+                    severity: if result.verdict() == Verdict::Violated {
+                        Severity::Error
+                    } else {
+                        Severity::Warning
+                    },
+                    file: &subject.source.name,
+                    line: result.property.span.map(|span| subject.source.line_column(span.start).0),
+                    title: result.verdict().name(),
+                    message: &text::claim(&result),
+                });
             }
             let explanation = self.explain(session, subject, &result, budget)?;
             let style = session.style(self.full.full);

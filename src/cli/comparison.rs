@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use paramcheck_driver as driver;
-use paramcheck_interface::{About, Options};
+use paramcheck_interface::{About, Extent, Options};
 use paramcheck_text::source::SourceFile;
 
 use super::error::Error;
@@ -31,6 +31,12 @@ pub(super) fn load(
         let mut subject = Subject::load(session, input)?;
         if subject.model.family().is_some() {
             subject = subject.narrow(scope)?;
+        }
+        // The graph of one instance says nothing about the others.
+        if !matches!(subject.model.summary().scope.extent, Extent::System | Extent::Instance { .. }) {
+            return Err(Error::usage(
+                "--modulo compares one instance: give --size N --instance K, or --tree",
+            ));
         }
         driver::validate(session.languages, subject.info, &options)?;
         let bytes =

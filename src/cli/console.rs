@@ -51,10 +51,8 @@ impl Console {
     /// Returns the width at which results are wrapped: the terminal's current width, or [`DEFAULT_WIDTH`] if
     /// standard output is not a terminal or reports no width.
     pub(super) fn width(&self) -> usize {
-        match rustix::termios::tcgetwinsize(io::stdout()) {
-            Ok(size) if size.ws_col > 0 => usize::from(size.ws_col).max(MIN_WIDTH),
-            _ => DEFAULT_WIDTH,
-        }
+        terminal_size::terminal_size_of(io::stdout())
+            .map_or(DEFAULT_WIDTH, |(width, _)| usize::from(width.0).max(MIN_WIDTH))
     }
 
     /// Prints `text` to standard output with control characters escaped, and flushes.

@@ -15,8 +15,8 @@ use super::options::{
 };
 use super::outputs::{self, Format};
 use super::session::Session;
-use super::supervisor;
 use super::trace::Traced;
+use super::{png, supervisor};
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("draw", "Draw a model, an instance, a proof or a trace");
@@ -26,11 +26,12 @@ pub(super) const TRACE: Output =
     Output::new("trace", Needs::Trace, "the steps of a trace, as a sequence chart");
 
 const SVG: Format = Format { name: "svg", extensions: &["svg"] };
+const PNG: Format = Format { name: "png", extensions: &["png"] };
 const DOT: Format = Format { name: "dot", extensions: &["dot", "gv"] };
 
 #[derive(Args)]
 #[command(
-    after_help = "The formats are svg (the default) and dot, for Graphviz. --error highlights the components \
+    after_help = "The formats are svg (the default), png (for an output that ends in .png) and dot, for Graphviz. --error highlights the components \
 that make an error condition true.
 
 Examples:
@@ -72,9 +73,12 @@ impl Run for Arguments {
         supervisor::enforce(self.limits)?;
         let input = self.model.single(session)?;
         let Destination { format, output } = &self.destination;
-        let name = format.as_deref().unwrap_or(SVG.name);
-        let Some(format) = [SVG, DOT].into_iter().find(|format| format.name == name) else {
-            return Err(Error::usage(format!("there is no format `{name}` for pictures: use svg or dot")));
+        let default = if output.as_deref().is_some_and(|path| PNG.matches(path)) { PNG } else { SVG };
+        let name = format.as_deref().unwrap_or(default.name);
+        let Some(format) = [SVG, PNG, DOT].into_iter().find(|format| format.name == name) else {
+            return Err(Error::usage(format!(
+                "there is no format `{name}` for pictures: use svg, png or dot"
+            )));
         };
         self.trace.trace.iter().for_each(|path| outputs::protect(path));
         format.check_option("--output", output.as_deref(), session.languages)?;
@@ -94,6 +98,9 @@ impl Run for Arguments {
             }
             None => self.draw_model(session, &input, picture, about)?,
         };
+        if format.name == PNG.name {
+            return outputs::deliver_bytes(session, output.as_deref(), &png::render(&text)?);
+        }
         outputs::deliver(session, output.as_deref(), &text)
     }
 }

@@ -2,21 +2,15 @@
 
 use std::path::Path;
 
-use include_dir::{Dir, include_dir};
-
-use paramcheck_driver::parse_parameter;
-use paramcheck_interface::Template;
+use paramcheck_files::Mode;
+use paramcheck_interface::Failure;
 use paramcheck_text::diagnostic::codes::input as codes;
+use paramcheck_text::line;
 
 use super::error::Rejected;
-use super::new::instantiate;
 use super::{Languages, files, folders};
-use crate::page::{Example, Gallery, ModelText};
+use crate::page::{Gallery, ModelText, SaveRequest, Saved};
 
-static EXAMPLES: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/examples");
-
-/// The index file that groups the models of a folder by topic.
-const INDEX: &str = "README.md";
 /// The maximum total size of the models in a folder, in bytes.
 const MAX_BYTES: usize = 64 << 20;
 
@@ -26,7 +20,7 @@ const MAX_BYTES: usize = 64 << 20;
 /// `root` cannot be read, or is too large.
 pub(super) fn load(languages: Languages, root: Option<&Path>) -> Result<Gallery, Box<Rejected>> {
     let gallery = match root {
-        None => examples(languages),
+        None => return Ok(Gallery::of_examples(languages)),
         Some(folder) if folder.is_dir() => load_folder(languages, folder)?,
         Some(file) => {
             let text = files::read(file, files::MODEL_BYTES)?.text;
@@ -34,30 +28,30 @@ pub(super) fn load(languages: Languages, root: Option<&Path>) -> Result<Gallery,
             Gallery { open: Some(name.clone()), ..Gallery::new(&name, vec![ModelText::new(&name, text)], "") }
         }
     };
-    let templates = languages.iter().map(|language| language.info()).flat_map(|info| {
-        info.templates.iter().map(|template| example_of(template, info.extensions.first().unwrap_or(&"txt")))
-    });
-    Ok(Gallery { templates: templates.collect(), ..gallery })
+    Ok(Gallery { is_writable: true, ..gallery.with_templates(languages) })
 }
 
-fn example_of(template: &Template, extension: &str) -> Example {
-    let file = format!("{}.{extension}", template.name);
-    let mut model = ModelText::new(&file, instantiate(template, template.name, &file));
-    let parameters = template.parameters.iter().filter_map(|text| parse_parameter(text));
-    model.settings.parameters.extend(parameters.map(|(name, values)| (name, *values.start())));
-    Example { description: template.help.to_owned(), ..Example::of(model) }
-}
-
-fn examples(languages: Languages) -> Gallery {
-    let (mut models, mut open) = (Vec::new(), vec![&EXAMPLES]);
-    while let Some(folder) = open.pop() {
-        open.extend(folder.dirs());
-        for file in folder.files().filter(|file| folders::is_model(languages, file.path())) {
-            models.extend(file.contents_utf8().map(|text| ModelText::new(files::name(file.path()), text)));
-        }
+/// Replaces the text of one of the models at `root`.
+///
+/// # Errors
+/// There is no such model, its file has changed since the page read it, or it cannot be written.
+pub(super) fn save(languages: Languages, root: &Path, request: &SaveRequest) -> Result<Saved, Failure> {
+    let SaveRequest { path, before, text } = request;
+    let models = load(languages, Some(root)).map_err(|rejected| rejected.diagnostic)?.models;
+    let Some(current) = models.iter().find(|example| example.path == *path) else {
+        return Err(Failure::invalid(
+            format!("`{path}` is not one of the served models"),
+            "download the model",
+        ));
+    };
+    if current.model.text != *before {
+        let help = "download your version, and reload the page";
+        return Err(Failure::invalid(format!("`{path}` has been changed by another program"), help));
     }
-    let index = EXAMPLES.get_file(INDEX).and_then(|file| file.contents_utf8());
-    Gallery::new("Examples", models, index.unwrap_or_default())
+    let text = line::with_ending(text, if before.contains("\r\n") { "\r\n" } else { "\n" }).to_string();
+    let file = if root.is_dir() { root.join(path) } else { root.to_owned() };
+    files::save(&file, Mode::RewriteInput, "", &text)?;
+    Ok(Saved { text })
 }
 
 fn load_folder(languages: Languages, top: &Path) -> Result<Gallery, Box<Rejected>> {
@@ -86,7 +80,7 @@ fn load_folder(languages: Languages, top: &Path) -> Result<Gallery, Box<Rejected
             }
         }
     }
-    let index = files::read_within(top, &top.join(INDEX), files::MODEL_BYTES).ok();
+    let index = files::read_within(top, &top.join(Gallery::INDEX), files::MODEL_BYTES).ok();
     // Reports are shared with other people, so the title is the folder's name and not its full path.
     let whole = top.canonicalize().unwrap_or_default();
     let title = files::name(whole.file_name().map_or(top, Path::new));

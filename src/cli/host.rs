@@ -3,7 +3,7 @@
 
 mod child;
 
-use std::os::unix::fs::PermissionsExt;
+use std::env::consts::EXE_SUFFIX;
 use std::path::{Path, PathBuf};
 
 use paramcheck_files::Mode;
@@ -24,7 +24,9 @@ impl Host for Machine {
         // Skip empty entries: they denote the current folder, which will be the scratch folder when the
         // verifier runs.
         let folders = || lists.iter().flat_map(std::env::split_paths).filter(|path| path != Path::new(""));
-        let mut paths = names.iter().flat_map(|name| folders().map(move |folder| folder.join(name)));
+        let mut paths = names
+            .iter()
+            .flat_map(|name| folders().map(move |folder| folder.join(format!("{name}{EXE_SUFFIX}"))));
         let found = paths.find(|path| is_program(path))?;
         Some(std::path::absolute(&found).unwrap_or(found))
     }
@@ -39,7 +41,11 @@ impl Host for Machine {
 }
 
 fn is_program(path: &Path) -> bool {
-    std::fs::metadata(path).is_ok_and(|found| found.is_file() && found.permissions().mode() & 0o111 != 0)
+    #[cfg(unix)]
+    let may_run = |found: std::fs::Metadata| std::os::unix::fs::MetadataExt::mode(&found) & 0o111 != 0;
+    #[cfg(not(unix))]
+    let may_run = |_| true;
+    std::fs::metadata(path).is_ok_and(|found| found.is_file() && may_run(found))
 }
 
 struct Folder {

@@ -38,11 +38,11 @@ impl Run for Arguments {
                 .info();
         let template = self.template(info)?;
         if files::is_stdin(&self.name) {
-            return session.print(&instantiate(template, "A model", "FILE"));
+            return session.print(&template.instantiate("A model", "FILE"));
         }
         let path = self.path(session.languages, info)?;
         let (file, stem) = (files::name(&path), files::name(Path::new(path.file_stem().unwrap_or_default())));
-        files::write(&path, Mode::Create, &instantiate(template, &stem, &file)).map_err(|error| {
+        files::write(&path, Mode::Create, &template.instantiate(&stem, &file)).map_err(|error| {
             let diagnostic = files::unwritable("", &path, &error);
             match error.kind() {
                 io::ErrorKind::AlreadyExists => {
@@ -91,10 +91,4 @@ impl Arguments {
         };
         Err(Error::usage(format!("`{}` {problem}", files::name(path))))
     }
-}
-
-/// Fills in the placeholders of a template. `NAME` precedes every `FILE` in a template, so the values may
-/// safely contain either word.
-pub(super) fn instantiate(template: &Template, name: &str, file: &str) -> String {
-    template.text.replace("FILE", file).replacen("NAME", name, 1)
 }

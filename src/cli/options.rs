@@ -360,7 +360,7 @@ impl Limits {
     }
 }
 
-/// `--json`, `--quiet` and `--verbose`. A command passes them to `Session::present`.
+/// `--json`, `--quiet`, `--verbose` and `--annotations`. A command passes them to `Session::present`.
 #[derive(Clone, Copy, Default, Args)]
 pub(super) struct Presentation {
     /// Print one JSON document
@@ -372,6 +372,9 @@ pub(super) struct Presentation {
     /// Also print formulas and statistics
     #[arg(long, short, help_heading = OUTPUT)]
     pub verbose: bool,
+    /// Also print diagnostics and failures as annotations for GitHub Actions
+    #[arg(long, conflicts_with = "json", help_heading = OUTPUT)]
+    pub annotations: bool,
 }
 
 /// `--full`.

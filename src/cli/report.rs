@@ -2,8 +2,6 @@
 //!
 //! Nothing is written until the whole report is ready, so a limit or a signal leaves no partial report.
 
-pub(super) mod html;
-
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
@@ -28,7 +26,7 @@ use super::outputs::Format;
 use super::session::Session;
 use super::supervisor::{self, lock};
 use super::{files, gallery};
-use crate::page::{self, Example, Report, Reported, StreamEvent};
+use crate::page::{self, Example, Report, Reported, StreamEvent, html};
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("report", "Write results and their evidence as HTML or Markdown");

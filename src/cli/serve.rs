@@ -9,13 +9,14 @@ use clap::{Args, ValueEnum, ValueHint};
 use paramcheck_interface::Failure;
 use paramcheck_web_server::{Asset, Handler, Server};
 
-use super::api::{ATTACHED, Call};
+use super::api::ATTACHED;
 use super::command::{Command, Run};
 use super::error::Error;
 use super::options::Limits;
-use super::report::html::LICENSES;
 use super::session::Session;
 use super::{files, gallery};
+use crate::page::api::Call;
+use crate::page::html::LICENSES;
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("serve", "Edit, check and simulate models in a browser");
@@ -42,8 +43,8 @@ static ASSETS: [Asset; 5] = [
 
 #[derive(Clone, Args)]
 #[command(after_help = "\
-Prints an address to open in a browser. The server accepts only local connections and never changes a \
-file. The limits apply to each request; the defaults are 20 seconds and 1024 MiB.
+Prints an address to open in a browser. The server accepts only local connections, and changes a file only \
+when you press Save. The limits apply to each request; the defaults are 20 seconds and 1024 MiB.
 
 Examples:
   paramcheck serve                 the examples, by topic

@@ -14,6 +14,7 @@ use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
 
 use self::record::Record;
+use super::annotation::Annotation;
 use super::console::Console;
 use super::document::{Acceptance, Checked, Document, FileReport, InFile, Judgment};
 use super::error::Error;
@@ -170,6 +171,13 @@ impl Session {
             self.console.print(text)?;
         }
         Ok(())
+    }
+
+    /// Prints an annotation if `--annotations` is given. It only repeats other output, so a failure is ignored.
+    pub(super) fn annotate(&self, annotation: &Annotation<'_>) {
+        if self.presentation.annotations {
+            _ = self.console.print(&annotation.to_string());
+        }
     }
 
     /// Prints a line to standard error, except with `--json`.
@@ -343,6 +351,17 @@ impl Session {
             self.describe(|file| file.diagnostics.push(report));
         } else {
             self.console.diagnostic(diagnostic, severity, source);
+            let DiagnosticReport { code, message, help, source, position, .. } =
+                DiagnosticReport::new(diagnostic, severity, source);
+            let file = &source.unwrap_or_else(|| self.record().file());
+            let message = &[message].into_iter().chain(help).collect::<Vec<_>>().join("\n");
+            self.annotate(&Annotation {
+                severity,
+                file,
+                line: position.map(|it| it.line),
+                title: code,
+                message,
+            });
         }
     }
 

@@ -24,7 +24,7 @@ use std::sync::{Arc, LazyLock, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
+use signal_hook::consts::{SIGINT, SIGTERM};
 
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::process::calls::TOO_LARGE;
@@ -129,17 +129,24 @@ fn catch_signals() -> io::Result<()> {
     let Signals { any, ctrl_c, terminate } = &*SIGNALS;
     // With a handler installed, exceeding `ulimit -f` is an ordinary write error and leaves no temporary
     // file.
+    #[cfg(unix)]
     signal_hook::flag::register(signal_hook::consts::SIGXFSZ, Arc::default())?;
-    for (signal, flag) in [(SIGINT, ctrl_c), (SIGHUP, terminate), (SIGTERM, terminate)] {
-        if signal != SIGHUP || !is_ignored(SIGHUP) {
-            signal_hook::flag::register(signal, Arc::clone(flag))?;
-            signal_hook::flag::register(signal, Arc::clone(any))?;
-        }
+    let catch = |signal, flag| {
+        [flag, any]
+            .into_iter()
+            .try_for_each(|it| signal_hook::flag::register(signal, Arc::clone(it)).map(drop))
+    };
+    #[cfg(unix)]
+    if !is_ignored(signal_hook::consts::SIGHUP) {
+        catch(signal_hook::consts::SIGHUP, terminate)?;
     }
+    catch(SIGINT, ctrl_c)?;
+    catch(SIGTERM, terminate)?;
     Ok(())
 }
 
 /// Whether this process was started with `signal` ignored, as by `nohup`.
+#[cfg(unix)]
 fn is_ignored(signal: i32) -> bool {
     let Ok(status) = std::fs::read_to_string("/proc/self/status") else { return false };
     let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));

@@ -1,6 +1,7 @@
 //! `paramcheck test`: checks the models in a folder and compares the results with the folder's
 //! `expected.toml`.
 
+mod junit;
 mod update;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,20 +17,23 @@ use paramcheck_files::Mode;
 use paramcheck_interface::{
     Bug, CheckResult, Failure, Inclusion, Info, Model, Options, Property, PropertyId, StateSpace,
 };
-use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::UNREADABLE;
+use paramcheck_text::diagnostic::{Diagnostic, Severity};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::printable;
 use paramcheck_text::source::SourceFile;
 use toml_edit::DocumentMut;
 
+use self::junit::{TestCase, TestOutcome};
+use super::annotation::Annotation;
 use super::command::{Command, Run};
 use super::document::{Checked, Difference};
 use super::error::Error;
 use super::exit::Exit;
 use super::expected::{self, Case, DIAGNOSTICS, Expectation, FILE_NAME, Outcome};
 use super::options::{Limits, Presentation};
+use super::outputs::Format;
 use super::session::Session;
 use super::{Languages, files, folders, supervisor};
 
@@ -47,6 +51,9 @@ struct Arguments {
     /// Write the current results to each expected.toml, and create it where it is missing
     #[arg(long)]
     update: bool,
+    /// Also write the results to this file, as JUnit XML
+    #[arg(long, value_name = "PATH", value_hint = ValueHint::FilePath, conflicts_with = "update")]
+    junit: Option<PathBuf>,
     #[command(flatten)]
     limits: Limits,
     #[command(flatten)]
@@ -57,6 +64,11 @@ impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
         supervisor::enforce(self.limits)?;
         session.present(self.presentation);
+        Format { name: "JUnit XML", extensions: &["xml"] }.check_option(
+            "--junit",
+            self.junit.as_deref(),
+            session.languages,
+        )?;
         let (begin, has_file) = (Instant::now(), |folder: &PathBuf| exists(&folder.join(FILE_NAME)));
         let mut all = folders::descendants(&self.folder)?;
         all.retain(|folder| has_file(folder) || !folders::models(session.languages, folder).is_empty());
@@ -69,11 +81,23 @@ impl Run for Arguments {
         let mut tally = Tally::default();
         for folder in all.iter().take_while(|_| !supervisor::is_interrupted()) {
             let result = self.test(session, folder, &mut tally);
+            result
+                .is_err()
+                .then(|| tally.add(&files::name(&folder.join(FILE_NAME)), "file", TestOutcome::Untested));
             session.recover(result)?;
+        }
+        if let Some(path) = self.junit.as_deref().filter(|_| !supervisor::is_interrupted()) {
+            files::save(path, Mode::Replace, "", &junit::xml(&tally.cases))?;
         }
         let count = |count, word| if count > 0 { format!(", {count} {word}") } else { String::new() };
         let others = count(tally.written, "updated") + &count(tally.differences - tally.written, "not");
-        let (matches, folders) = (plural(tally.matches, "result"), plural(all.len(), "folder"));
+        let (matches, folders) = (
+            plural(
+                tally.cases.iter().filter(|case| matches!(case.outcome, TestOutcome::Passed)).count(),
+                "result",
+            ),
+            plural(all.len(), "folder"),
+        );
         let line =
             format!("{matches} as expected{others}, in {folders}  ({})\n", text::time(begin.elapsed()));
         if self.presentation.quiet { Ok(()) } else { session.print(&line) }
@@ -85,13 +109,19 @@ fn exists(path: &Path) -> bool {
     path.symlink_metadata().is_ok()
 }
 
-/// The counts of matching and differing results.
+/// The results so far.
 #[derive(Default)]
 struct Tally {
-    matches: usize,
+    cases: Vec<TestCase>,
     differences: usize,
     /// The number of differences that `--update` has resolved.
     written: usize,
+}
+
+impl Tally {
+    fn add(&mut self, file: &str, name: &str, outcome: TestOutcome) {
+        self.cases.push(TestCase { file: file.to_owned(), name: name.to_owned(), outcome });
+    }
 }
 
 /// The state of testing one folder.
@@ -127,6 +157,9 @@ impl Arguments {
         let mut tester = Tester { is_update: self.update, tally, source, document, changes: 0 };
         for case in cases.iter().take_while(|_| !supervisor::is_interrupted()) {
             let result = tester.test(session, &folder.join(&case.file), case);
+            result.is_err().then(|| {
+                tester.tally.add(&files::name(&folder.join(&case.file)), "file", TestOutcome::Untested)
+            });
             session.recover(result)?;
         }
         if tester.changes > 0 && !supervisor::is_interrupted() {
@@ -160,7 +193,7 @@ impl Tester<'_> {
         for (key, expected) in &case.configuration.facts {
             let (expected, found) = (Some(expected.clone()), facts.get(key).cloned());
             if expected == found {
-                self.tally.matches += 1;
+                self.tally.add(&name, key, TestOutcome::Passed);
             } else {
                 session.raise(Exit::Violated);
                 self.report(
@@ -173,6 +206,7 @@ impl Tester<'_> {
         }
         // A model with errors has no results, and `--update` must not remove its expectations.
         if is_unexpected && diagnostics.iter().any(Diagnostic::is_error) {
+            self.tally.add(&name, "file", TestOutcome::Untested);
             return Ok(());
         }
         self.compare(session, &name, case, &results)?;
@@ -198,7 +232,7 @@ impl Tester<'_> {
             let (expectation, result) = (listed.get(property).copied(), found.get(property).copied());
             let (expected, outcome) = (expectation.map(|result| &result.outcome), result.map(Outcome::of));
             if expected.zip(outcome.as_ref()).is_some_and(|(expected, outcome)| expected.admits(outcome)) {
-                self.tally.matches += 1;
+                self.tally.add(name, property, TestOutcome::Passed);
                 continue;
             }
             let outcome = outcome.map(|outcome| outcome.replacing(expected));
@@ -245,6 +279,14 @@ impl Tester<'_> {
         let absent = if entry.line.is_some() { "no such property" } else { "no exact count" };
         let found = entry.found.as_deref().unwrap_or(absent);
         let text = printable::escape(&format!("{}: {expected}, found {found}{suffix}", entry.property));
+        self.tally.add(name, &entry.property, TestOutcome::Failed(text.to_string()));
+        session.annotate(&Annotation {
+            severity: Severity::Error,
+            file,
+            line: entry.line,
+            title: name,
+            message: &text,
+        });
         session.add(|document| &mut document.differences, entry);
         session.print(&format!("{name}: {text}\n"))
     }

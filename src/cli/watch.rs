@@ -4,7 +4,6 @@
 //! counts as changed. Polling a few files is cheap and, unlike notifications, works on network drives.
 
 use std::fs;
-use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -86,7 +85,11 @@ fn stamps(paths: &[PathBuf]) -> Vec<Stamp> {
 
 fn stamp(path: &Path) -> Stamp {
     let found = fs::metadata(path).ok()?;
-    Some((found.modified().unwrap_or(UNIX_EPOCH), found.len(), found.ino()))
+    #[cfg(unix)]
+    let identity = std::os::unix::fs::MetadataExt::ino(&found);
+    #[cfg(not(unix))]
+    let identity = 0;
+    Some((found.modified().unwrap_or(UNIX_EPOCH), found.len(), identity))
 }
 
 /// Returns the time of day in UTC.

@@ -19,7 +19,7 @@ use paramcheck_interface::{
     Verdict,
 };
 use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Progress, Stop};
+use paramcheck_text::limits::{Budget, Progress};
 
 use super::subject::{LoadResult, Subject};
 use super::{Languages, ModelText, Overview, Run};
@@ -187,27 +187,30 @@ impl CheckJob<'_> {
         let waiting = &Mutex::new(waiting);
         thread::scope(|scope| {
             let builder = || thread::Builder::new().stack_size(STACK_BYTES);
-            let (decided, started, mut workers) = (decided, started, Vec::new());
-            builder()
-                .spawn_scoped(scope, move || self.report_progress(&current))
-                .map_err(|_| Stop::Memory)?;
-            for _ in 0..EVIDENCE_THREADS {
-                let worker = builder().spawn_scoped(scope, || self.prepare_evidence(waiting));
-                workers.push(worker.map_err(|_| Stop::Memory)?);
-            }
-            let checked = self.check(properties, decided, started);
+            // A browser has no threads. Progress is then not reported, and each verdict waits for the evidence before it.
+            _ = builder().spawn_scoped(scope, move || self.report_progress(&current));
+            let workers: Vec<_> = (0..EVIDENCE_THREADS)
+                .flat_map(|_| builder().spawn_scoped(scope, || self.prepare_evidence(waiting)))
+                .collect();
+            let mut prepared = Ok(());
+            let checked = self.check(properties, started, &mut |result| match workers.is_empty() {
+                true => prepared = prepared.clone().and(self.emit_evidence(result)),
+                false => _ = decided.send(result),
+            });
+            drop(decided);
+            let checked = checked.and(prepared);
             workers.into_iter().fold(checked, |others, worker| {
                 others.and(worker.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
             })
         })
     }
 
-    /// Checks the properties. Dropping the senders on return stops the other threads.
+    /// Checks the properties. Dropping `started` on return ends the reports of progress.
     fn check(
         &self,
         properties: &[PropertyId],
-        decided: mpsc::Sender<CheckResult>,
         started: mpsc::Sender<Option<PropertyId>>,
+        decided: &mut dyn FnMut(CheckResult),
     ) -> Result<(), Failure> {
         let Subject { model, source, settings, .. } = self.subject;
         let outcome = |result| Outcome::new(result, &source.name, settings);
@@ -221,7 +224,7 @@ impl CheckJob<'_> {
                 _ = started.send(None);
                 (self.emit)(StreamEvent::Verdict { outcome: outcome(result.clone()) });
                 if self.with_evidence {
-                    _ = decided.send(result.clone());
+                    decided(result.clone());
                 }
             }
         };
@@ -291,11 +294,13 @@ impl CheckJob<'_> {
 
     fn prepare_evidence(&self, waiting: &Mutex<Receiver<CheckResult>>) -> Result<(), Failure> {
         let next = || waiting.lock().unwrap_or_else(PoisonError::into_inner).recv().ok();
-        while let Some(result) = next() {
-            let budget = Budget { progress: Progress::default(), ..self.budget.within(self.time) };
-            let evidence = self.subject.evidence(&result, &budget)?;
-            (self.emit)(StreamEvent::Evidence { property: result.property.name, evidence });
-        }
+        std::iter::from_fn(next).try_for_each(|result| self.emit_evidence(result))
+    }
+
+    fn emit_evidence(&self, result: CheckResult) -> Result<(), Failure> {
+        let budget = Budget { progress: Progress::default(), ..self.budget.within(self.time) };
+        let evidence = self.subject.evidence(&result, &budget)?;
+        (self.emit)(StreamEvent::Evidence { property: result.property.name, evidence });
         Ok(())
     }
 }

@@ -5,13 +5,18 @@
 //! folder as topic, and the first sentence of its opening comment as description. If that comment has a `Source:`
 //! line, as in the examples, then its first line is the title and the description follows.
 
+use include_dir::{Dir, include_dir};
 use itertools::Itertools;
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
+use paramcheck_driver::{matches_extension, parse_parameter};
+use paramcheck_interface::Template;
 use paramcheck_text::line;
 
-use super::ModelText;
+use super::{Languages, ModelText};
+
+static EXAMPLES: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/examples");
 
 /// The maximum length of a description that is taken from a comment, in characters.
 const MAX_DESCRIPTION: usize = 200;
@@ -44,6 +49,28 @@ pub struct Gallery {
     pub templates: Vec<Example>,
     /// The files that could not be read, each with the reason.
     pub skipped: Vec<String>,
+    /// Whether the models are files, which the call `save` can change.
+    pub is_writable: bool,
+}
+
+/// The request of the call `save`.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SaveRequest {
+    /// The path of a model in the gallery.
+    pub path: String,
+    /// The text that the file must still have, so that no other change is lost.
+    pub before: String,
+    /// The new text.
+    pub text: String,
+}
+
+/// The response to the call `save`.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct Saved {
+    /// The text of the file, which keeps its line endings.
+    pub text: String,
 }
 
 impl Example {
@@ -55,9 +82,49 @@ impl Example {
         let (title, description) = title_and_description(&model.text);
         Example { topic, title, description, model: ModelText { name, ..model }, path }
     }
+
+    fn of_template(template: &Template, extension: &str) -> Self {
+        let file = format!("{}.{extension}", template.name);
+        let mut model = ModelText::new(&file, template.instantiate(template.name, &file));
+        let parameters = template.parameters.iter().filter_map(|text| parse_parameter(text));
+        model.settings.parameters.extend(parameters.map(|(name, values)| (name, *values.start())));
+        Example { description: template.help.to_owned(), ..Example::of(model) }
+    }
 }
 
 impl Gallery {
+    /// The name of the index in a folder of models.
+    pub const INDEX: &str = "README.md";
+
+    /// Returns the built-in examples and templates.
+    pub fn of_examples(languages: Languages<'_>) -> Self {
+        let (mut models, mut open) = (Vec::new(), vec![&EXAMPLES]);
+        while let Some(folder) = open.pop() {
+            open.extend(folder.dirs());
+            for file in folder
+                .files()
+                .filter(|file| languages.iter().any(|it| matches_extension(it.info(), file.path())))
+            {
+                models.extend(
+                    file.contents_utf8().map(|text| ModelText::new(file.path().to_string_lossy(), text)),
+                );
+            }
+        }
+        let index = EXAMPLES.get_file(Self::INDEX).and_then(|file| file.contents_utf8());
+        Gallery::new("Examples", models, index.unwrap_or_default()).with_templates(languages)
+    }
+
+    /// Adds the templates of all languages.
+    #[must_use]
+    pub fn with_templates(self, languages: Languages<'_>) -> Self {
+        let templates = languages.iter().map(|language| language.info()).flat_map(|info| {
+            info.templates
+                .iter()
+                .map(|template| Example::of_template(template, info.extensions.first().unwrap_or(&"txt")))
+        });
+        Gallery { templates: templates.collect(), ..self }
+    }
+
     /// Orders `models` according to `index`. Each model's name must be its path.
     pub fn new(title: &str, models: Vec<ModelText>, index: &str) -> Self {
         let mut others: Vec<Example> = models.into_iter().map(Example::of).collect();

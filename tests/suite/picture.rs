@@ -242,7 +242,9 @@ fn architectures_are_complete() {
                 system.types[component_type].transitions[one.transition].port.unwrap()
             }) {
                 let port = system.ports[port].as_str();
-                assert!(words.iter().any(|word| names_port(word, port)), "{name}: {port}");
+                let link = &system.rules[transition.rule].interactions[transition.interaction.unwrap()].link;
+                let is_link = |word: &str| link.as_ref().is_some_and(|link| link.name == word);
+                assert!(words.iter().any(|word| is_link(word) || names_port(word, port)), "{name}: {port}");
             }
         }
         // Boxes do not overlap.

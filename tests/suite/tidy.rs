@@ -110,7 +110,9 @@ fn short(name: &str) -> String {
 /// The project's crates that a manifest lists as regular dependencies.
 fn dependencies(manifest: &Path) -> BTreeSet<String> {
     let manifest: toml::Table = fs::read_to_string(manifest).unwrap().parse().unwrap();
-    let all = manifest["dependencies"].as_table().unwrap().keys();
+    let targets = manifest.get("target").into_iter().flat_map(|all| all.as_table().unwrap().values());
+    let tables = targets.filter_map(|target| target.get("dependencies")).chain([&manifest["dependencies"]]);
+    let all = tables.flat_map(|table| table.as_table().unwrap().keys());
     all.filter(|name| name.starts_with("paramcheck") || *name == "mona-sys").map(|name| short(name)).collect()
 }
 

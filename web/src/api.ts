@@ -126,6 +126,22 @@ export type Calls = {
       html: string;
     };
   };
+  save: {
+    /** The request of the call `save`. */
+    request: {
+      /** The text that the file must still have, so that no other change is lost. */
+      before: string;
+      /** The path of a model in the gallery. */
+      path: string;
+      /** The new text. */
+      text: string;
+    };
+    /** The response to the call `save`. */
+    response: {
+      /** The text of the file, which keeps its line endings. */
+      text: string;
+    };
+  };
   step: {
     /** The request of the call `step`. The simulator replays `trace`, then takes `choices`, then takes `random` steps. */
     request: {
@@ -566,6 +582,8 @@ export type Fairness = "none" | "weak" | "strong";
 
 /** The models that are served: the built-in examples, a folder, or one file. */
 export type Gallery = {
+  /** Whether the models are files, which the call `save` can change. */
+  is_writable: boolean;
   /** The models, grouped by topic. */
   models: Array<Example>;
   /** The path of the model to open initially. */

@@ -1,5 +1,7 @@
 /** Editing, stopping, reloading, large models, and losing the server. */
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import {
   append,
   audit,
@@ -15,7 +17,7 @@ import {
   upload,
 } from "./support/actions";
 import { ENDLESS, WITH_PARAMETER } from "./support/models";
-import { read, serve } from "./support/program";
+import { SCRATCH, read, serve } from "./support/program";
 import { scenario, server, visit } from "./support/session";
 
 scenario("a diagnostic is fixed by typing", async (page) => {
@@ -111,6 +113,9 @@ scenario("the chosen theme survives a reload", async (page) => {
 scenario("parameters and the schedule change verdicts", async (page) => {
   await page.goto(server.address);
   await upload(page, "Open a file", "adders.labs", WITH_PARAMETER);
+  await see(page, ".notice", "Enter a value for n");
+  await see(page, "input[aria-invalid=true]");
+  await shoot(page, "missing-parameter");
   await page.getByLabel("Parameter n").fill("1");
   await property(page, "Few", "proved").waitFor();
   await page.getByLabel("Parameter n").fill("2");
@@ -145,4 +150,44 @@ scenario("a served file opens at once; losing the server is reported", async (pa
   await append(page, " ");
   await see(page, "[role=alert]", "The server is not responding");
   assert.equal(await count(page, ".proved"), 0);
+});
+
+scenario("a served file is saved, unless another program has changed it", async (page) => {
+  const path = join(SCRATCH, "saved.rws");
+  writeFileSync(path, read("examples/ring.rs"));
+  const single = await serve(path);
+  try {
+    await page.goto(single.address);
+    for (const remark of ["// one", ", two"]) {
+      await append(page, remark);
+      await button(page, "Save").click();
+      await see(page, "button[aria-disabled=true]", "Save");
+      assert.ok(read(path).endsWith(remark));
+    }
+    writeFileSync(path, "// another program");
+    await append(page, ", three");
+    await button(page, "Save").click();
+    await see(page, "[role=alert]", "changed by another program");
+    assert.equal(read(path), "// another program");
+  } finally {
+    await single.stop();
+  }
+});
+
+scenario("a comparison shows its formula, and no text of a picture is below 10 px", async (page) => {
+  await visit(page, "ccs/coffee.ccs");
+  await property(page, "alike", "violated").click();
+  await see(page, ".evidence", "distinguishing formula");
+  await shoot(page, "comparison");
+  await visit(page, "variables/ticket-race.rws");
+  await property(page, "critical", "violated").click();
+  await see(page, ".evidence figure");
+  assert.match((await page.locator(".evidence figure").first().getAttribute("class")) ?? "", /of-chart/);
+  await page.setViewportSize({ width: 360, height: 800 });
+  const sizes = await page
+    .locator(".paper text:visible")
+    .evaluateAll((texts: SVGTextElement[]) =>
+      texts.map((text) => Number(text.getAttribute("font-size")) * text.getScreenCTM()!.a),
+    );
+  assert.ok(sizes.length > 0 && Math.min(...sizes) > 9.9, `${Math.min(...sizes)} px`);
 });

@@ -16,6 +16,7 @@ import {
   show,
   slider,
   upload,
+  until,
 } from "./support/actions";
 import { read, run } from "./support/program";
 import { scenario, server, visit } from "./support/session";
@@ -23,7 +24,10 @@ import { scenario, server, visit } from "./support/session";
 scenario("the gallery fills the visible cards and links to a model", async (page) => {
   await page.goto(server.address);
   await see(page, ".card:has(img):has(.proved, .violated, .unknown)");
-  assert.ok((await count(page, ".card")) > 100);
+  assert.equal(await count(page, ".card"), 12);
+  await shoot(page, "first-dozen");
+  await page.getByRole("button", { name: /^All \d+/ }).click();
+  await until(async () => (await count(page, ".card")) > 100);
   assert.equal(await page.locator(".card").last().locator("img").count(), 0);
   await shoot(page, "gallery");
   await page.getByRole("searchbox").fill("alt-philo");

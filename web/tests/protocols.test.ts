@@ -72,7 +72,7 @@ scenario("a Cubicle file can be simulated, and a report shows the variables of a
   const report = join(SCRATCH, "mcs.html");
   run("report", ...LONG_TIME_LIMIT, "tests/cases/data/mcs-no-wait.rws", "--output", report);
   await page.goto(pathToFileURL(report).href);
-  await open(page, "fault", "violated");
+  await see(page, ".evidence .of-chart");
   await slider(page, "Step").press("End");
   await see(page, ".violation", "Runtime error");
   assert.deepEqual(await arrows(page), ["tail", "Thread#2.before"]);

@@ -29,6 +29,13 @@ scenario("a report has all steps of a run in each language", async (page) => {
     MODELS.map(({ path }) => path),
     "all.html",
   );
+  for (const { violated } of MODELS) {
+    // The first violation of each model is open from the start.
+    const article = page.locator("article", { has: property(page, violated, "violated") }).first();
+    assert.equal(await article.locator("h2 button[aria-expanded=true]").count(), 1);
+  }
+  while (await count(page, "h2 button[aria-expanded=true]"))
+    await page.locator("h2 button[aria-expanded=true]").first().click();
   for (const { language, violated } of MODELS) {
     await open(page, violated, "violated");
     await slider(page, "Step").press("End");
@@ -60,7 +67,7 @@ scenario("a site links from its cards to a model and back", async (page) => {
   await see(page, ".card:has(img):has(.violated)", "meeting.chor");
   await audit(page, "site");
   await page.locator(".card", { hasText: "meeting.chor" }).getByRole("link").click();
-  await open(page, "both_first", "violated");
+  await see(page, ".evidence .of-chart");
   await page.getByRole("link", { name: "All models" }).click();
   await see(page, ".card", "relay.chor");
 });

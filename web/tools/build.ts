@@ -24,7 +24,7 @@ function licenses({ inputs }: Metafile): string {
 }
 
 const { outputFiles, metafile } = await build({
-  entryPoints: ["src/page.tsx", "src/report.tsx"],
+  entryPoints: ["src/page.tsx", "src/report.tsx", "src/worker.ts"],
   outdir: "dist",
   bundle: true,
   minify: true,

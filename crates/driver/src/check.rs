@@ -9,14 +9,14 @@ mod slice;
 mod strategy;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use itertools::Itertools;
 use paramcheck_interface::{
     Bug, CheckResult, Decided, Failure, Inclusion, Model, Options, PropertyId, Verdict,
 };
 use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Outcome, Stop};
+use paramcheck_text::limits::{Budget, Instant, Outcome, Stop};
 
 use crate::select::property;
 use engines::Engines;

@@ -33,7 +33,6 @@ mod starts;
 mod writer;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Instant;
 
 use paramcheck_certificate::check::lemmas;
 use paramcheck_certificate::data::Certificate;
@@ -42,7 +41,7 @@ use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::term::print_term;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::limits::{Budget, Instant, Stop};
 
 pub use family::{Set, weight};
 pub use sentence::{Claim, Term};

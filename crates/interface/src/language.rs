@@ -190,3 +190,10 @@ pub struct Template {
     /// Values for the model's parameters, such as `n=3`.
     pub parameters: &'static [&'static str],
 }
+
+impl Template {
+    /// Fills in the placeholders. `NAME` precedes every `FILE` in a template, so the values may contain either word.
+    pub fn instantiate(&self, name: &str, file: &str) -> String {
+        self.text.replace("FILE", file).replacen("NAME", name, 1)
+    }
+}

@@ -1,13 +1,11 @@
 //! The strategy of `explore`: explicit search and decision diagrams take turns, with growing limits on their work.
 
-use std::time::Instant;
-
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::query::{Condition, Demand, Query};
 use paramcheck_interface::{Detail, Failure, Options, Reason, StateSpace, states_per_turn};
 use paramcheck_reference::Schedule;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::limits::{Budget, Instant, Stop};
 use paramcheck_verdict::verifiers::{self, Counts};
 
 /// One turn of an engine.

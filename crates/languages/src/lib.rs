@@ -10,7 +10,7 @@ macro_rules! template {
         paramcheck_interface::Template {
             name: $name,
             help: $help,
-            text: include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/../../templates/", $file)),
+            text: include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/templates/", $file)),
             parameters: &[],
         }
     };

@@ -76,7 +76,11 @@ impl Skeleton {
             let own = (0..arity).map(|_| system.ports.push(format!("p{}", system.ports.len()))).collect_vec();
             for (rule, variables) in uses {
                 let participants = own.iter().copied().zip(variables.iter().copied()).collect();
-                system.rules[*rule].interactions.push(Interaction { participants, quantified: Vec::new() });
+                system.rules[*rule].interactions.push(Interaction {
+                    participants,
+                    quantified: Vec::new(),
+                    link: None,
+                });
             }
             ports.insert(field, own);
         }

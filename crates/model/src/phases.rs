@@ -212,6 +212,7 @@ impl Phases {
         let Some(first) = sets.next() else { return vec![interaction.clone()] };
         let common = sets.fold(first, |common, phases| &common & &phases);
         let of_phase = |phase: usize| Interaction {
+            link: None,
             quantified: interaction
                 .quantified
                 .iter()

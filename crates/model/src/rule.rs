@@ -136,6 +136,17 @@ pub struct Interaction {
     pub participants: Vec<(PortId, VariableId)>,
     /// The `all p` and `some p` participants, in source order.
     pub quantified: Vec<Quantified>,
+    /// The use of a link that it was expanded from, for pictures. It has no effect on the semantics.
+    pub link: Option<NamedLink>,
+}
+
+/// The use of a link in a rule.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NamedLink {
+    /// The name of the link.
+    pub name: String,
+    /// The position of the participant that comes last among the arguments.
+    pub last: usize,
 }
 
 impl Interaction {

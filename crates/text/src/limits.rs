@@ -11,7 +11,10 @@
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU8, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Duration;
+
+/// The clock of the standard library, or that of the browser in WebAssembly, where the former panics.
+pub use web_time::Instant;
 
 /// The reason why a computation stopped without a result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -193,6 +196,8 @@ pub struct Budget {
     pub begin: Option<Instant>,
     /// The time at which the run must stop.
     pub deadline: Option<Instant>,
+    /// The time at which the run is interrupted. Unlike the deadline, it does not affect how an engine plans its work.
+    pub interrupted_at: Option<Instant>,
     /// The switch that stops the run from outside.
     pub switch: StopSwitch,
     /// The switch that stops the grace period of [`Budget::for_evidence`], during which memory use may grow a
@@ -259,7 +264,9 @@ impl Budget {
         if let Some(reason) = self.switch.reason() {
             return Err(reason);
         }
-        if self.interrupted.load(Ordering::Relaxed) {
+        if self.interrupted.load(Ordering::Relaxed)
+            || self.interrupted_at.is_some_and(|end| Instant::now() >= end)
+        {
             return Err(Stop::Interrupted);
         }
         match self.deadline {

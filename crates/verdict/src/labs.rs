@@ -6,7 +6,7 @@
 //! If a runtime error is reachable, no property is reported as proved.
 
 use std::borrow::Cow;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use paramcheck_explore::ltl::is_safety;
 use paramcheck_interface::{Bug, Options, Reason, Unknown};
@@ -16,7 +16,7 @@ use paramcheck_labs::semantics::run::{Ending, NoRun, Replayed, Run, replay_all};
 use paramcheck_labs::semantics::step::{Label, Rules};
 use paramcheck_labs::semantics::store::Store;
 use paramcheck_labs_engine::reduce::symmetry::is_symmetric;
-use paramcheck_text::limits::Budget;
+use paramcheck_text::limits::{Budget, Instant};
 use paramcheck_text::source::Span;
 
 use crate::{Finding, Proof, Status};

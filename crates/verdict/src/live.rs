@@ -9,8 +9,6 @@ mod fairness;
 mod instance;
 mod search;
 
-use std::time::Instant;
-
 use paramcheck_certificate::check::{self, live::Claim};
 use paramcheck_certificate::data::LemmaProof;
 use paramcheck_certificate::data::live::LivenessCertificate;
@@ -23,7 +21,7 @@ use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::system::fair::Lasso;
-use paramcheck_text::limits::{Budget, Phase, Stop};
+use paramcheck_text::limits::{Budget, Instant, Phase, Stop};
 
 use super::clauses;
 use super::recheck::accepted;

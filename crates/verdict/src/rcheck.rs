@@ -5,8 +5,6 @@
 //! reference semantics if there are few states. Nothing is proved if a runtime error is reachable. The one exception is
 //! the overflow of an `int` that grows without bound: a proof that does not depend on it says so in a remark.
 
-use std::time::Instant;
-
 use paramcheck_explore::cluster::Job;
 use paramcheck_explore::ltl::is_safety;
 use paramcheck_explore::result::{CheckResult, Incomplete, Limits, Run as FoundRun};
@@ -19,7 +17,7 @@ use paramcheck_rcheck::semantics::step::Fault;
 use paramcheck_rcheck_engine::{Engine, Explored, NO_VALUE, Property, Reducer, Trace};
 use paramcheck_temporal::system::{End, Fairness};
 use paramcheck_text::diagnostic::codes::rcheck::meaning::NO_START;
-use paramcheck_text::limits::Budget;
+use paramcheck_text::limits::{Budget, Instant};
 
 use super::{Finding, Proof, Rechecked, Status};
 use crate::labs::{for_replay, roll_call, runtime_error};

@@ -3,8 +3,6 @@
 //! An engine searches for a proof. Its certificate is checked by the crate `certificate`, its potential
 //! counterexample is explored, and every trace goes through [`recheck`](fn@recheck).
 
-use std::time::Instant;
-
 use paramcheck_certificate::check::{self};
 use paramcheck_certificate::data::Certificate;
 use paramcheck_clauses::Depth;
@@ -18,7 +16,7 @@ use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::enumerate::smallest_tree;
-use paramcheck_text::limits::{Budget, Phase, Stop};
+use paramcheck_text::limits::{Budget, Instant, Phase, Stop};
 
 use super::bounded_exploration::Explorer;
 use super::clauses::with_lemmas;

@@ -8,7 +8,7 @@
 //! See [`query`](crate::query) for formulas, [`crate::mona`] for automata, and the crate `verdict` for the
 //! handling of potential counterexamples.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use crate::encoding::EncodeError;
 use crate::mona::{self, Means, Undecided};
@@ -22,7 +22,7 @@ use paramcheck_invariants::record::{Automaton, Finding, QueryRecord};
 use paramcheck_invariants::strategy::{CheckResult, InvariantChoice, Prover, Subject, run};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
-use paramcheck_text::limits::Phase;
+use paramcheck_text::limits::{Instant, Phase};
 
 /// The maximum length of a subformula's text in a record, in characters.
 const SUMMARY_WIDTH: usize = 80;

@@ -2,10 +2,9 @@
 //!
 //! The child leads its own process group. The whole group is killed when the job ends, whether the child
 //! exits, a limit is reached, a signal arrives or this thread panics. A process that leaves the group is
-//! neither killed nor waited for.
+//! neither killed nor waited for. Outside Unix, only the child itself is killed.
 
 use std::io::{self, Read};
-use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
@@ -56,8 +55,9 @@ pub(super) fn run(
         .env("LC_ALL", "C")
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .process_group(0);
+        .stderr(Stdio::piped());
+    #[cfg(unix)]
+    std::os::unix::process::CommandExt::process_group(&mut command, 0);
     budget.check().map_err(HostError::Stopped)?;
     let cannot_run =
         |error: io::Error| HostError::Failed(format!("cannot run {}: {error}", program.display()));
@@ -91,7 +91,11 @@ pub(super) fn run(
     let drain = |stream: Receiver<Vec<u8>>| text(&stream.recv_timeout(DRAIN).unwrap_or_default());
     let (stdout, stderr) = (drain(output), drain(errors));
     check_output()?;
-    Ok(Finished { code: status.code(), signal: status.signal(), stdout, stderr, memory })
+    #[cfg(unix)]
+    let signal = std::os::unix::process::ExitStatusExt::signal(&status);
+    #[cfg(not(unix))]
+    let signal = None;
+    Ok(Finished { code: status.code(), signal, stdout, stderr, memory })
 }
 
 fn text(bytes: &[u8]) -> String {

@@ -25,6 +25,9 @@ impl Leftover {
     /// done.
     fn remove(&self) {
         match self {
+            #[cfg(not(unix))]
+            Leftover::ProcessGroup(_) => {}
+            #[cfg(unix)]
             Leftover::ProcessGroup(leader) => {
                 if let Some(group) = i32::try_from(*leader).ok().and_then(rustix::process::Pid::from_raw) {
                     let _ = rustix::process::kill_process_group(group, rustix::process::Signal::KILL);

@@ -51,7 +51,11 @@ fn inputs(name: &str) -> PathBuf {
     file(&folder, "d/served.rs", include_str!("../../cases/found-3/attack-served.rs"));
     file(&folder, "m.labs", include_str!("../../cases/found-3/attack-overwritten.labs"));
     file(&folder, "m.ccs", "system a.0; check e = always !did a;");
-    file(&folder, "m.rcp", format!("{}\nSPEC G false;\n", include_str!("../../../templates/agents.rcp")));
+    file(
+        &folder,
+        "m.rcp",
+        format!("{}\nSPEC G false;\n", include_str!("../../../crates/languages/templates/agents.rcp")),
+    );
     for line in ["ring.rs --error moved --trace trace.json", "m.rcp --trace run.json"] {
         let run = call(&folder, line, Stdio::null());
         assert_eq!(run.code, 1, "{run:?}");
@@ -146,7 +150,7 @@ fn an_input_is_protected_however_it_is_read() {
 #[test]
 fn an_extension_must_not_contradict_the_format() {
     let folder = inputs("outputs-extensions");
-    let mut wrong = ["out.png", "out.PDF", "out.rws", "out.LABS", "out.lnt"].into_iter().cycle();
+    let mut wrong = ["out.jpg", "out.PDF", "out.rws", "out.LABS", "out.lnt"].into_iter().cycle();
     for (line, _, extension) in WRITERS {
         for wrong in wrong.by_ref().take(scale::count(1, 5) as usize) {
             assert_rejected(&folder, &line.replace("OUT", wrong), Stdio::null(), "has the extension");

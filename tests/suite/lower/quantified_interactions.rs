@@ -83,10 +83,10 @@ fn each_mistake_gives_one_diagnostic() {
 #[test]
 fn a_link_gives_its_side_to_the_argument_and_has_no_atoms() {
     let links = "link inner(a, b) = <go(a) all free left of b>; link outer(a, b) = <inner(b, a)>;";
-    assert_eq!(
-        support::system(&(tree("outer(x, z)") + links)),
-        support::system(&tree("go(z) all free left of x"))
-    );
+    let mut linked = support::system(&(tree("outer(x, z)") + links));
+    let interactions = linked.rules.iter_mut().flat_map(|rule| rule.interactions.iter_mut());
+    assert_eq!(interactions.filter_map(|it| Some(it.link.take()?.name)).collect::<Vec<_>>(), ["outer"]);
+    assert_eq!(linked, support::system(&tree("go(z) all free left of x")));
     assert_eq!(codes_of(&(tree("outer(y, x) + outer(z, x)") + links)), ["E0234"]);
     assert_eq!(codes_of(&(tree("below()") + "link below() = <all go in Tree>;")), ["E0233"]);
 }

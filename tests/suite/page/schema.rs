@@ -50,6 +50,7 @@ fn schema() -> Value {
         "grow": types.call::<page::GrowRequest, page::GrowResponse>(),
         "crosscheck": types.call::<page::CrosscheckRequest, Crosscheck>(),
         "report": types.call::<page::ModelRequest, page::ReportFile>(),
+        "save": types.call::<page::SaveRequest, page::Saved>(),
     }));
     calls["description"] = json!("The calls of the web API, by name.");
     let files = [

@@ -169,7 +169,8 @@ fn lines_to_two_hubs_do_not_cross() {
     for leaves in 3..=12 {
         let text = family.of_size(leaves + 2).draw("architecture");
         let document = Document::parse(&text).unwrap();
-        let paths = document.descendants().filter_map(|node| node.attribute("d"));
+        let wires = document.descendants().filter(|node| node.attribute("class") == Some("interaction"));
+        let paths = wires.flat_map(|wire| wire.children()).filter_map(|node| node.attribute("d"));
         let lines: Vec<[[f64; 2]; 2]> = paths.map(straight).collect();
         assert_eq!(lines.len(), leaves * 2);
         for (position, one) in lines.iter().enumerate() {

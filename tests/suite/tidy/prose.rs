@@ -63,7 +63,7 @@ fn prose(path: &str, text: &str) -> Option<String> {
         "md" | "html" => text.to_owned(),
         // Text in JSX is not quoted, so all of a component counts.
         "tsx" => text.to_owned(),
-        _ if path.starts_with("examples/") || path.starts_with("templates/") => {
+        _ if path.starts_with("examples/") || path.contains("/templates/") => {
             keep(text, &MODEL_COMMENT, |_| true)
         }
         "rs" | "ts" => {

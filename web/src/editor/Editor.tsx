@@ -10,6 +10,17 @@ const language = new Compartment();
 /** Line wrapping is optional, because many models have ASCII diagrams in their comments. */
 const wrapping = new Compartment();
 
+/** The number of lines of an opening comment that may precede the model on the first screen. */
+const MAX_HEADER_LINES = 10;
+
+/** Scrolls to the end of a long opening comment. */
+function pastHeader(text: string) {
+  const lines = text.split(/\r?\n/, 200);
+  const first = lines.findIndex((line) => !/^\s*(\/\/|#|$)/.test(line));
+  if (first <= MAX_HEADER_LINES) return undefined;
+  return EditorView.scrollIntoView(lines.slice(0, first).join("\n").length, { y: "start" });
+}
+
 /** The model editor, with diagnostics underlined in the text and listed below it. */
 export function Editor({
   model,
@@ -32,13 +43,8 @@ export function Editor({
     });
     return new EditorView({
       doc: model.text,
-      extensions: [
-        reading("Model"),
-        writing,
-        language.of([]),
-        wrapping.of(EditorView.lineWrapping),
-        listener,
-      ],
+      scrollTo: pastHeader(model.text),
+      extensions: [reading("Model"), writing, language.of([]), wrapping.of([]), listener],
     });
   }, []);
 
@@ -78,7 +84,7 @@ export function Editor({
         <Diagnostics about={about} onPosition={goTo} />
       </div>
       <label class="wrapping row tight faint small">
-        <input type="checkbox" defaultChecked onChange={(event) => wrap(event.currentTarget.checked)} />
+        <input type="checkbox" onChange={(event) => wrap(event.currentTarget.checked)} />
         Wrap long lines
       </label>
     </>

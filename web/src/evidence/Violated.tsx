@@ -11,7 +11,7 @@ export function Violated({ run, source: { name, simulate } }: { run: Run; source
   const byDefault = usePrinting() ? run.trace.steps.length : 0;
   return (
     <>
-      <RunView run={run} position={chosen ?? byDefault} onPosition={setPosition} />
+      <RunView isChartFirst run={run} position={chosen ?? byDefault} onPosition={setPosition} />
       <div class="row controls">
         {simulate && <button onClick={() => simulate(run)}>Open in simulator</button>}
         <TraceButton run={run} name={name} />

@@ -6,6 +6,9 @@ import { capitalized, count } from "../util/words";
 type Entry = Pick<Card, "path" | "topic" | "title" | "description">;
 
 const topicsOf = (entries: Entry[]) => [...new Set(entries.map((entry) => entry.topic))];
+/** A larger gallery opens with its first topic, not counting the models of this tab. */
+const MAX_AT_FIRST = 40;
+const isServed = (entry: Entry) => !entry.path.startsWith("/");
 const heading = (topic: string) => capitalized(topic) || "Models";
 
 /** Models grouped by topic, with a search box. `children` renders the card of a model. */
@@ -17,11 +20,13 @@ export function Topics<T extends Entry>({
   children: (entry: T) => ComponentChildren;
 }) {
   const [query, setQuery] = useState("");
-  const [only, setOnly] = useState<string | null>(null);
+  const [only, setOnly] = useState(
+    entries.length > MAX_AT_FIRST ? (entries.find(isServed)?.topic ?? null) : null,
+  );
   const words = query.toLowerCase().split(/\s+/);
   const found = entries.filter(({ path, topic, title, description }) => {
     const text = `${path} ${topic} ${title ?? ""} ${description}`.toLowerCase();
-    return (only ?? topic) === topic && words.every((word) => text.includes(word));
+    return ((only ?? topic) === topic || path.startsWith("/")) && words.every((word) => text.includes(word));
   });
   function search(query: string) {
     setQuery(query);
@@ -43,7 +48,10 @@ export function Topics<T extends Entry>({
           </span>
         </div>
         <div class="row tight chips" role="group" aria-label="Topics" hidden={topicsOf(entries).length < 2}>
-          {topicsOf(entries).map((topic) => (
+          <button aria-pressed={only === null} onClick={() => setOnly(null)}>
+            All {entries.length}
+          </button>
+          {topicsOf(entries.filter(isServed)).map((topic) => (
             <button aria-pressed={topic === only} onClick={() => setOnly(topic === only ? null : topic)}>
               {heading(topic)}
             </button>

@@ -8,6 +8,7 @@ import { capitalized, fileName } from "../util/words";
 import { addOwn } from "./drafts";
 import { LiveCard } from "./LiveCard";
 import { hrefOf } from "./route";
+import { IS_PLAYGROUND } from "./transport";
 
 function begin(model: ModelText, description: string) {
   location.hash = hrefOf(addOwn(model, description));
@@ -57,6 +58,12 @@ export function Home({ gallery, missing }: { gallery: Gallery; missing: string |
           <p class="faint">
             Choose a model to explore its proofs and counterexamples. The verdicts update as you edit.
           </p>
+          {IS_PLAYGROUND && (
+            <p class="faint small">
+              Everything runs in this browser, and nothing is sent anywhere. Decision diagrams, MONA, other
+              verifiers and clusters need the command line.
+            </p>
+          )}
         </div>
         <Topics entries={gallery.models}>
           {(example) => <LiveCard key={example.path} example={example} />}

@@ -9,6 +9,12 @@ function withValue<T>(values: Record<string, T>, name: string, value: T | undefi
   return value === undefined ? others : { ...others, [name]: value };
 }
 
+/** Returns the parameters that have no value yet. */
+export const missingParameters = (model: ModelText, about: Overview) =>
+  about.parameters.filter(
+    (name) => !(name in about.constants) && model.settings?.parameters?.[name] === undefined,
+  );
+
 interface Props {
   model: ModelText;
   about: Overview;
@@ -21,6 +27,7 @@ export function SettingsView({ model, about, onModel }: Props) {
   const set = (change: Settings) => onModel({ ...model, settings: { ...model.settings, ...change } });
   // A parameter deleted from the model keeps its field, so that its value can be cleared.
   const names = new Set([...about.parameters, ...Object.keys(about.constants), ...Object.keys(parameters)]);
+  const missing = missingParameters(model, about);
   return (
     <div class="row settings">
       {[...names].map((name) => (
@@ -29,6 +36,7 @@ export function SettingsView({ model, about, onModel }: Props) {
           <input
             aria-label={`Parameter ${name}`}
             type="number"
+            aria-invalid={missing.includes(name)}
             placeholder={about.constants[name]?.toString()}
             value={parameters[name] ?? ""}
             onInput={({ currentTarget: { valueAsNumber: value } }) =>
@@ -37,6 +45,7 @@ export function SettingsView({ model, about, onModel }: Props) {
               })
             }
           />
+          {missing.includes(name) && <b class="violation"> ← enter a value</b>}
         </label>
       ))}
       <Menu

@@ -10,12 +10,21 @@ import { download } from "../util/download";
 import { useLoad, useStateOf } from "../util/hooks";
 import { fileName, stem } from "../util/words";
 import { call } from "./client";
-import { draftOf, isSame, keepDraft } from "./drafts";
+import { draftOf, hasSameText, isSame, keepDraft } from "./drafts";
+import { linkTo } from "./link";
 import { GALLERY } from "./route";
 import { SettingsView } from "./Settings";
+import { IS_PLAYGROUND } from "./transport";
 import { useResults } from "./useResults";
 
-export function Workspace({ example, models }: { example: Example; models: Example[] }) {
+interface Props {
+  example: Example;
+  models: Example[];
+  /** Receives the new text of the model's file. It is absent if the model has no file. */
+  onSaved?: (text: string) => void;
+}
+
+export function Workspace({ example, models, onSaved }: Props) {
   const [model, setModel] = useState(() => draftOf(example.path) ?? example.model);
   const [isKept, setKept] = useState(true);
   const [showsText, setShowsText] = useState(true);
@@ -26,9 +35,33 @@ export function Workspace({ example, models }: { example: Example; models: Examp
     setModel(model);
     setKept(keepDraft(example.path, isSame(model, example.model) ? null : model));
   }
+  const [failure, setFailure] = useStateOf<Error | undefined>(model, undefined);
+  const [link, setLink] = useStateOf<string | null>(model, null);
+  async function save() {
+    const request = { path: example.path, before: example.model.text, text: model.text };
+    const { text } = await call("save", request, new AbortController().signal);
+    // The draft stays, because the text may have been edited in the meantime.
+    onSaved?.(text);
+  }
+  async function share() {
+    const address = await linkTo(model);
+    setLink(address);
+    // The link is also shown, in case the browser denies access to the clipboard.
+    await navigator.clipboard?.writeText(address).catch(() => {});
+  }
   return (
     <div class="workspace">
       <Header title={fileName(example.path)} home={GALLERY}>
+        {onSaved && (
+          <Button
+            class="primary"
+            isDisabled={hasSameText(model, example.model)}
+            onClick={() => save().catch(setFailure)}
+          >
+            Save
+          </Button>
+        )}
+        {IS_PLAYGROUND && <button onClick={share}>Copy link</button>}
         <Button isDisabled={isSame(model, example.model)} onClick={() => change({ ...example.model })}>
           Revert
         </Button>
@@ -47,7 +80,13 @@ export function Workspace({ example, models }: { example: Example; models: Examp
               The browser cannot store these edits. Download the model before you reload.
             </p>
           )}
-          <Failure error={report.error} />
+          <Failure error={failure ?? report.error} />
+          {link && (
+            <label class="notice row">
+              This link contains the model:
+              <input readOnly value={link} onFocus={(event) => event.currentTarget.select()} />
+            </label>
+          )}
           <Screens model={model} results={results} example={example} models={models} />
         </section>
       </main>

@@ -39,5 +39,9 @@ export function addOwn(model: ModelText, description: string): string {
   return path;
 }
 
+/** The editor does not keep line endings. */
+export const hasSameText = (a: ModelText, b: ModelText) =>
+  a.text.replaceAll("\r\n", "\n") === b.text.replaceAll("\r\n", "\n");
+
 export const isSame = (a: ModelText, b: ModelText) =>
-  a.text === b.text && formatSettings(a) === formatSettings(b);
+  hasSameText(a, b) && formatSettings(a) === formatSettings(b);

@@ -5,13 +5,15 @@ export const GALLERY = "#gallery";
 
 export const hrefOf = (path: string) => `#model=${encodeURIComponent(path).replaceAll("%2F", "/")}`;
 
-/** Returns the path of the model, or null for the gallery. Returns `first` if the URL has no fragment. */
-export function usePath(first: string | null): string | null {
+/** Returns the path of the model in a fragment, or null for the gallery. */
+export const pathOf = (hash: string) => new URLSearchParams(hash.slice(1)).get("model");
+
+export function useHash(): string {
   const [hash, setHash] = useState(location.hash);
   useLayoutEffect(() => {
     const follow = () => setHash(location.hash);
     addEventListener("hashchange", follow);
     return () => removeEventListener("hashchange", follow);
   }, []);
-  return hash ? new URLSearchParams(hash.slice(1)).get("model") : first;
+  return hash;
 }

@@ -4,7 +4,10 @@ import { Prose } from "../parts/Prose";
 import { download } from "../util/download";
 import { reveal } from "../util/scroll";
 import { capitalized } from "../util/words";
-import { keysOf, mark, paint, parse, serialize, type Marks, type Paint } from "./svg";
+import { keysOf, mark, paint, parse, serialize, smallestText, type Marks, type Paint } from "./svg";
+
+/** A picture scrolls instead of shrinking until its text is smaller than this. */
+const MIN_TEXT_PX = 10;
 
 interface Props {
   picture: Picture;
@@ -19,6 +22,7 @@ export function Figure({ picture, marks = {}, paints = [], onPick }: Props) {
   const box = useRef<HTMLDivElement>(null);
   const [isZoomed, setZoomed] = useState(false);
   const svg = useMemo(() => (picture.svg ? parse(picture.svg) : null), [picture.svg]);
+  const minScale = useMemo(() => (svg ? MIN_TEXT_PX / smallestText(svg) : 0), [svg]);
   useLayoutEffect(() => {
     if (svg) box.current?.replaceChildren(svg);
   }, [svg]);
@@ -41,7 +45,11 @@ export function Figure({ picture, marks = {}, paints = [], onPick }: Props) {
       <div
         ref={box}
         class={isZoomed ? "paper zoomed" : "paper"}
-        style={{ "--width": `${svg.viewBox.baseVal.width}px` }}
+        style={{
+          "--width": `${svg.viewBox.baseVal.width}px`,
+          "--height": `${svg.viewBox.baseVal.height}px`,
+          "--min-scale": minScale,
+        }}
         role="img"
         aria-label={title}
         tabIndex={0}

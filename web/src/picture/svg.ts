@@ -23,6 +23,12 @@ export function parse(svg: string): SVGSVGElement | null {
   return fragment?.querySelector("svg") ?? null;
 }
 
+/** Returns the size of the smallest text, in the picture's own pixels. */
+export function smallestText(svg: Element): number {
+  const size = (text: Element) => Number(text.closest("[font-size]")?.getAttribute("font-size") ?? Infinity);
+  return [...svg.querySelectorAll("text")].reduce((least, text) => Math.min(least, size(text)), Infinity);
+}
+
 export const keysOf = (group: Element | null) => group?.getAttribute("data-key")?.split(" ") ?? [];
 
 export function mark(svg: Element, marks: Marks): void {

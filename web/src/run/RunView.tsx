@@ -14,11 +14,13 @@ import { StepList } from "./StepList";
 interface Props extends Positioned {
   marks?: Marks;
   onPick?: (keys: string[]) => void;
+  /** Whether the sequence chart comes first, at the full width. The simulator leads with the picture to click on. */
+  isChartFirst?: boolean;
   /** The content shown beside the picture, above the steps. */
   children?: ComponentChildren;
 }
 
-export function RunView({ marks, onPick, children, ...positioned }: Props) {
+export function RunView({ marks, onPick, children, isChartFirst = false, ...positioned }: Props) {
   const { run, position, onPosition } = positioned;
   const snapshot = useMemo(() => snapshotOf(run, position), [run, position]);
   const charts = run.pictures.filter((picture) => picture.kind === "chart" && run.trace.steps.length > 0);
@@ -28,10 +30,12 @@ export function RunView({ marks, onPick, children, ...positioned }: Props) {
     const key = keys.find((key) => /^step-\d+$/.test(key));
     if (key) onPosition(Number(key.slice("step-".length)));
   }
+  const chart = <Figures pictures={charts} marks={{ lit: [`step-${position}`] }} onPick={jump} />;
   return (
     <div class="stack">
       <Player {...positioned} />
       <LoopNote run={run} />
+      {isChartFirst && chart}
       <div class="stage">
         {main && <Figure picture={main} {...look} />}
         <div class="stack">
@@ -47,7 +51,7 @@ export function RunView({ marks, onPick, children, ...positioned }: Props) {
       </div>
       <div class="stage">
         <div class="stack">
-          <Figures pictures={charts} marks={{ lit: [`step-${position}`] }} onPick={jump} />
+          {!isChartFirst && chart}
           <Figures pictures={others} {...look} />
         </div>
         <Table label="State" columns={["Variable", "Value"]}>

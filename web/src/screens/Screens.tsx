@@ -2,6 +2,7 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Example, ModelText } from "../api";
 import { call } from "../live/client";
+import { missingParameters } from "../live/Settings";
 import type { Results } from "../live/useResults";
 import { Failure, Loaded } from "../parts/Loaded";
 import { Tabs } from "../parts/Tabs";
@@ -48,6 +49,7 @@ export function Screens({
   );
   const sizes = drawn.value?.sizes ?? [];
   const hasErrors = about?.title === null;
+  const missing = about ? missingParameters(model, about) : [];
 
   // A button that switches screens is unmounted with its screen, so the focus must be moved.
   const box = useRef<HTMLDivElement>(null);
@@ -89,7 +91,13 @@ export function Screens({
       <Status results={results} />
       <Tabs label="Screens" names={names} chosen={screen} onChoose={setScreen}>
         <Failure error={results.error} />
-        {hasErrors && <p class="notice">The model has errors. They are listed below the editor.</p>}
+        {hasErrors && (
+          <p class="notice">
+            {missing.length > 0
+              ? `Enter a value for ${missing.join(" and ")} above the editor.`
+              : "The model has errors. They are listed below the editor."}
+          </p>
+        )}
         {(!hasErrors || screen === "Verdicts") && views[screen]}
       </Tabs>
     </div>

@@ -36,7 +36,9 @@ export function ReportView({ report }: { report: Report }) {
 
 function ModelView({ example, about, results, crosscheck }: Reported) {
   const [screen, setScreen] = useState("Verdicts");
-  const [open, setOpen] = useState<string | null>(null);
+  const [open, setOpen] = useState(
+    results.find(({ outcome }) => outcome.result.verdict === "violated")?.outcome.result.property ?? null,
+  );
   const isPrinting = usePrinting();
   const shows = (name: string) => isPrinting || screen === name;
   return (

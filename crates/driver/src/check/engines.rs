@@ -1,14 +1,13 @@
 //! Runs several engines in parallel and combines their results.
 
 use std::thread;
-use std::time::Instant;
 
 use itertools::Itertools;
 use paramcheck_interface::{
     Bug, CheckResult, Checker, Decided, EngineRun, Failure, Inclusion, Model, Options, PropertyId, Reason,
     Status, Unknown, Verdict,
 };
-use paramcheck_text::limits::Budget;
+use paramcheck_text::limits::{Budget, Instant};
 
 use super::{ALL_ENGINES, strategy};
 use crate::load::no_such_value;

@@ -3,12 +3,11 @@
 //! The limits count work and not time, so the same input always gives the same result. Explicit search comes first, so a
 //! small model gets a shortest counterexample.
 
-use std::time::Instant;
-
 use itertools::Itertools;
 use paramcheck_interface::{
     Decided, EngineRun, Failure, Inclusion, Kind, Model, Options, PropertyId, Reason, Status, states_per_turn,
 };
+use paramcheck_text::limits::Instant;
 
 use crate::select::property;
 

@@ -1,13 +1,11 @@
 //! The size of the state space, by explicit search or by decision diagrams.
 
-use std::time::Instant;
-
 use itertools::Itertools;
 use paramcheck_driver::text::decimal;
 use paramcheck_interface::{Detail, Failure, Options, StateSpace};
 use paramcheck_labs::model::{Expr, Property};
 use paramcheck_labs_engine::program::Goal;
-use paramcheck_text::limits::Budget;
+use paramcheck_text::limits::{Budget, Instant};
 use paramcheck_verdict::labs::{self as verdict, Explored};
 use paramcheck_verdict::{export, verifiers};
 

@@ -1,7 +1,6 @@
 //! A loaded process or choreography, and its properties.
 
 use std::sync::Arc;
-use std::time::Instant;
 
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
@@ -20,7 +19,7 @@ use paramcheck_process_engine::encode;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::INVALID_VALUE;
 use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::Budget;
+use paramcheck_text::limits::{Budget, Instant};
 use paramcheck_text::source::{SourceFile, Span};
 use paramcheck_verdict::process::{ProcessChecker, ProcessChecks, schedule, unknown};
 use paramcheck_verdict::{export, verifiers};

@@ -1,7 +1,6 @@
 //! A loaded R-CHECK system and its properties: each `SPEC`, `deadlock` and `fault`.
 
 use std::sync::Arc;
-use std::time::Instant;
 
 use paramcheck_driver::text::plural;
 use paramcheck_driver::{Declaration, Walk};
@@ -15,7 +14,7 @@ use paramcheck_rcheck::model::{Spec, System};
 use paramcheck_rcheck_engine::program::Sequential;
 use paramcheck_reference::Schedule;
 use paramcheck_text::index::IndexVec;
-use paramcheck_text::limits::Budget;
+use paramcheck_text::limits::{Budget, Instant};
 use paramcheck_text::source::{SourceFile, Span};
 use paramcheck_verdict::rcheck::{Counted, Goal, count, started};
 use paramcheck_verdict::verifiers::{self, Counts};

@@ -389,8 +389,11 @@ fn add_switch(system: &mut System, fairness: &Fairness, mut unfair: Vec<(RuleId,
         for variable in atoms.map(|atom| atom.variable).collect_vec() {
             unfair.push((
                 id,
-                rule.interactions
-                    .push(Interaction { participants: vec![(lazy, variable)], quantified: Vec::new() }),
+                rule.interactions.push(Interaction {
+                    participants: vec![(lazy, variable)],
+                    quantified: Vec::new(),
+                    link: None,
+                }),
             ));
         }
     }

@@ -105,6 +105,8 @@ pub(super) struct InteractionDraft {
     pub(crate) participants: Vec<Participant>,
     /// The `all` and `some` participants.
     pub(crate) quantified: Vec<QuantifiedDraft>,
+    /// The outermost link use that it was expanded from.
+    pub(crate) link: Option<crate::rule::NamedLink>,
     /// The span of the interaction, or of the link use that it was expanded from.
     pub(crate) span: Span,
 }

@@ -160,6 +160,7 @@ impl Findings<'_, '_> {
         let interactions = rule.interactions.iter().map(|interaction| Interaction {
             quantified: interaction.quantified.iter().filter_map(|part| rule.place(part)).collect(),
             participants: interaction.participants.iter().map(|part| (part.port, part.variable)).collect(),
+            link: interaction.link.clone(),
         });
         let patterns = rule.patterns.iter().zip(&self.conditions[id]);
         Rule {

@@ -5,12 +5,14 @@
 
 use std::hash::Hash;
 
+use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
 use super::component::Components;
 use super::draft::{Groups, InteractionDraft, LinkId, PatternDraft, RegionDraft, predicates_by_name};
 use super::names::{Report, defined_twice};
 use super::resolve::{Collector, LinkUse, Resolved, Resolver, Scope};
+use crate::rule::NamedLink;
 use crate::rule::{PredicateId, VariableId};
 use crate::syntax::ast;
 use paramcheck_text::diagnostic::codes::model::errors;
@@ -295,7 +297,10 @@ impl<'a> Links<'a> {
                 return self.too_large(link_use, budget, report);
             }
             budget.left -= size;
-            let mut interaction = InteractionDraft { span: link_use.span, ..interaction.clone() };
+            let last = interaction.participants.iter().position_max_by_key(|part| part.variable);
+            let link =
+                last.map(|last| NamedLink { name: self.declarations[link_use.link].name.text.clone(), last });
+            let mut interaction = InteractionDraft { link, span: link_use.span, ..interaction.clone() };
             for quantified in &mut interaction.quantified {
                 quantified.link_use = Some(link_use.span);
                 if let RegionDraft::Around { side: Some((_, variable)), .. } = &mut quantified.region {

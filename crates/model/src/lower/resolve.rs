@@ -184,6 +184,7 @@ impl<'a> Resolver<'_, 'a> {
         is_valid.then_some(Resolved::Interaction(InteractionDraft {
             participants,
             quantified,
+            link: None,
             span: interaction.span,
         }))
     }

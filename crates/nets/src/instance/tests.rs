@@ -84,6 +84,7 @@ pub(crate) fn system(
                 .iter()
                 .map(|participants| Interaction {
                     quantified: Vec::new(),
+                    link: None,
                     participants: participants
                         .iter()
                         .map(|&(port, variable)| (PortId::new(port), VariableId::new(variable)))

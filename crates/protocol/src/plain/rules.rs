@@ -163,7 +163,7 @@ impl<'a> Rewriter<'a> {
         let variable = |old: VariableId| VariableId::new(kept.partition_point(|own| *own < old));
         let is_kept = |atom: &&Atom| atom.variables().iter().all(is_leader);
         let position = |old: usize| rule.atoms[..old].iter().filter(is_kept).count();
-        for Interaction { participants, quantified } in &mut interactions {
+        for Interaction { participants, quantified, .. } in &mut interactions {
             participants.iter_mut().for_each(|(_, own)| *own = variable(*own));
             for term in quantified {
                 match &mut term.region {
@@ -212,7 +212,7 @@ impl<'a> Rewriter<'a> {
             .entry(Some(start).filter(|own| !own.is_empty())?)
             .or_insert_with(|| self.names.push(name));
         self.loops[layout.homes[atom.component].host].push(port);
-        Some(Interaction { participants: vec![(port, atom.variable)], quantified: Vec::new() })
+        Some(Interaction { participants: vec![(port, atom.variable)], quantified: Vec::new(), link: None })
     }
 
     /// Declares the link for a pattern, and returns the interaction that marks it.
@@ -225,12 +225,12 @@ impl<'a> Rewriter<'a> {
             participants.push((port, host));
         }
         self.links.push(Link { name, ports: participants.iter().map(|(port, _)| *port).collect() });
-        Interaction { participants, quantified: Vec::new() }
+        Interaction { participants, quantified: Vec::new(), link: None }
     }
 
     /// Regroups the participants of an interaction. Its variables and atoms keep their numbers.
     fn interaction(&mut self, rule: &Rule, interaction: &Interaction) -> Option<Interaction> {
-        let (layout, Interaction { participants, quantified }) = (self.layout, interaction);
+        let (layout, Interaction { participants, quantified, .. }) = (self.layout, interaction);
         let host = |ty: TypeId| layout.homes[ty].host;
         let covered = quantified.iter().flat_map(|term| self.holders(term.port).map(move |ty| (ty, term)));
         let covered = covered.collect_vec();
@@ -268,6 +268,6 @@ impl<'a> Rewriter<'a> {
                 variable,
             ));
         }
-        Some(Interaction { participants, quantified: quantified.clone() })
+        Some(Interaction { participants, quantified: quantified.clone(), link: None })
     }
 }

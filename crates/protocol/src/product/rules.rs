@@ -350,7 +350,8 @@ impl<'a> Builder<'a> {
         let is_idle =
             shared.moves.iter().copied().eq(self.splitter.states(shared.ty).map(|state| (state, state)));
         for site in self.sites(case)? {
-            let mut interaction = Interaction { participants: Vec::new(), quantified: Vec::new() };
+            let mut interaction =
+                Interaction { participants: Vec::new(), quantified: Vec::new(), link: None };
             for &(who, variable) in &site.variables {
                 let Party { ty, is_related: None, moves } = &case.named[who] else { return Err(misplaced()) };
                 // One uncertain participant makes the whole interaction uncertain.

@@ -1,6 +1,6 @@
 //! The search on packed states. It makes claims, which the caller rechecks.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use paramcheck_explore::cluster::Job;
 use paramcheck_explore::result::{Incomplete, Limits};
@@ -12,7 +12,7 @@ use paramcheck_labs::semantics::step::{Label, Rules};
 use paramcheck_labs_engine::Unsupported;
 use paramcheck_labs_engine::engine::{Counts, Engine, Evidence, Outcome};
 use paramcheck_labs_engine::reduce::Reductions;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::limits::{Budget, Instant, Stop};
 
 use super::recheck::proof::{MAX_RECHECKED_STATES, is_implied};
 use super::recheck::{confirm, for_replay, unroll_lasso};

@@ -4,14 +4,12 @@
 //! become unreachable, the closed set of states after its end is explored too. The recheck shares only the
 //! language's rules with the search. [`proof`] rechecks proofs.
 
-use std::time::Instant;
-
 use paramcheck_interface::{Bug, Failure, Reason, Unknown};
 use paramcheck_labs::model::{Property, System};
 use paramcheck_labs::semantics::judge::{Judgment, judge};
 use paramcheck_labs::semantics::run::{Ending, NoRun, Run, Violation, replay_all};
 use paramcheck_labs::semantics::step::Rules;
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::limits::{Budget, Instant, Stop};
 
 use super::{ClosedSet, ReplayedRun};
 use crate::{Rechecked, Status};
@@ -42,7 +40,12 @@ pub(crate) fn for_replay(budget: &Budget) -> Budget {
         _ => {
             let grace = evidence.deadline.map(|end| end.saturating_duration_since(Instant::now()));
             let deadline = budget.deadline.zip(grace).and_then(|(end, grace)| end.checked_add(grace));
-            Budget { deadline, interrupted: budget.interrupted.clone(), ..evidence }
+            Budget {
+                deadline,
+                interrupted: budget.interrupted.clone(),
+                interrupted_at: budget.interrupted_at,
+                ..evidence
+            }
         }
     }
 }

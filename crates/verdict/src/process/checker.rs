@@ -1,6 +1,6 @@
 //! The built-in engine for processes. It searches the triples, with rechecks, or the reference semantics.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::triple::NotEncoded;
@@ -11,7 +11,7 @@ use paramcheck_process::semantics::check::Execution;
 use paramcheck_process::semantics::explore::with_interpreter;
 use paramcheck_process_engine::encode;
 use paramcheck_reference::{Incomplete, Schedule};
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::limits::{Budget, Instant, Stop};
 
 use super::offered::{Unseen, never_offered};
 use super::{Explored, Findings, MAX_LTS_STATES, ProcessChecks, unknown};

@@ -29,6 +29,9 @@ const MAX_RANDOM_WORK: u64 = 1 << 20;
 /// The work for IC3, unless the caller limits it.
 const MAX_IC3_WORK: u64 = 1 << 28;
 
+/// OxiDD needs threads.
+const HAS_DIAGRAMS: bool = !cfg!(target_family = "wasm");
+
 /// A way to decide a program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Method {
@@ -83,6 +86,10 @@ impl Symbolic {
         };
         budget.progress.enter(Phase::Solving);
         match self.method {
+            Method::Diagrams if !HAS_DIAGRAMS => unknown(
+                Reason::EngineFailed,
+                "decision diagrams do not run in a browser; use the command line",
+            ),
             Method::Diagrams => self.by_diagrams(program, goal, budget),
             Method::Compositional => self.by_composition(program, budget),
             _ if goal != Goal::Never => {
@@ -168,6 +175,7 @@ pub fn count(
     options: &Options<'_>,
     budget: &Budget,
 ) -> Result<Counts, Stop> {
+    HAS_DIAGRAMS.then_some(()).ok_or(Stop::Work)?;
     budget.progress.enter(Phase::Solving);
     let circuit = Circuit::new(program, budget)?;
     in_some_order(Symbolic::new(Method::Diagrams, options), program, &circuit, |order, work| {

@@ -1,7 +1,7 @@
 //! The state spaces of instances, and conversions between the options and results of the explorer and of the
 //! interface.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use itertools::Itertools;
 use paramcheck_explore::breadth_first::End;
@@ -14,7 +14,7 @@ use paramcheck_nets::instance::unfold::NotUnfolded;
 use paramcheck_nets::system::search::{NetExploration, Reduction, Until, explore_net};
 use paramcheck_nets::system::symmetry::Family;
 use paramcheck_nets_export::instance::encode;
-use paramcheck_text::limits::{Budget, Phase};
+use paramcheck_text::limits::{Budget, Instant, Phase};
 use paramcheck_verdict::export;
 
 use super::select::not_enumerated;

@@ -1,12 +1,12 @@
 //! The architecture of an instance: components are boxes, and interactions are the wires between them.
 //!
 //! A wire between two components is a line. Any other wire is a junction with a line to each participant.
-//! Interactions among the same components share a wire, and their ports are listed in the same order at each
+//! Interactions among the same components share a wire. A link is labeled with its name, and has an arrowhead at
+//! its last argument. Other interactions are labeled with their ports, in the same order at each
 //! end. Enabled wires are thick. Internal transitions are not shown, and quantified interactions appear in a
 //! [`table`] below the boxes.
 //!
-//! In a protocol, a link is a labeled wire with an arrowhead at its last argument, and the boxes show
-//! [`variables`]. No wire is thick, because the architecture does not know the guards.
+//! In a protocol, the boxes show [`variables`]. No wire is thick, because the architecture does not know the guards.
 //!
 //! [`diagram`] determines the boxes and wires, [`placement`] positions them, and [`boxes`] draws the
 //! components.
@@ -38,6 +38,9 @@ pub(super) const HELP: &str = "omit `--full`, draw a smaller instance, or write 
 const COMPONENTS: Bound = Bound { things: "components", max: MAX_COMPONENTS, help: HELP };
 const LINE_ENDS: Bound = Bound { things: "line endpoints", max: 300, help: HELP };
 const VARIABLES: Bound = Bound { things: "variables", max: 2_000, help: HELP };
+/// The widths of a wire with an enabled interaction and of any other, in pixels.
+const THICK: f64 = 2.4;
+const THIN: f64 = 1.1;
 /// The distances by which the middle of a line may deviate from the straight line, in order of preference.
 const BENDS: [f64; 11] = [0.0, 22.0, -22.0, 45.0, -45.0, 75.0, -75.0, 110.0, -110.0, 160.0, -160.0];
 
@@ -76,6 +79,7 @@ pub(super) fn draw(scene: Scene<'_>, view: &View) -> Result<String, TooLarge> {
         table.draw(&mut canvas);
     }
     draw_state_legend(&mut canvas, scene);
+    draw_wire_legend(&mut canvas, &diagram);
     draw_frame_legend(&mut canvas, &view.legend);
     if let omitted @ 1.. = diagram.boxes.iter().map(|item| item.omitted.len()).sum() {
         canvas
@@ -147,7 +151,7 @@ fn draw_wires(canvas: &mut Canvas, diagram: &Diagram<'_>, placement: &Placement)
         let participants = wire.ends.iter().map(|&end| diagram.boxes[end].component);
         let key = if wire.is_summary { String::new() } else { interaction_key(participants) };
         canvas.begin_keyed("interaction", &key, &wire.tooltip);
-        let width = if wire.is_enabled && !diagram.view.is_animated { 2.4 } else { 1.1 };
+        let width = if wire.is_enabled && !diagram.view.is_animated { THICK } else { THIN };
         for &Line { ends: [from, to], curve, .. } in lines.iter().filter(|line| line.wire == number) {
             if wire.is_summary {
                 canvas.dashed(curve, width, FAINT);
@@ -217,6 +221,25 @@ fn draw_state_legend(canvas: &mut Canvas, Scene { system, net, .. }: Scene<'_>) 
         }
         canvas.end();
         y += 17.0;
+    }
+}
+
+/// Explains the thick and the dashed wires, if there are any.
+fn draw_wire_legend(canvas: &mut Canvas, Diagram { wires, view, .. }: &Diagram<'_>) {
+    let mut at = canvas.below(16.0);
+    let mut entry = |text: &str, line: &dyn Fn(&mut Canvas, Curve)| {
+        canvas.begin("legend", "");
+        line(canvas, Curve::straight(at + point(0.0, -4.0), at + point(22.0, -4.0)));
+        canvas.text(text, at + point(28.0, 0.0), Anchor::Start, Font::NOTE);
+        canvas.end();
+        at.x += Font::NOTE.name_width(text) + 44.0;
+    };
+    if !view.is_animated && wires.iter().any(|wire| wire.is_enabled) {
+        entry("enabled", &|canvas, curve| canvas.line(curve, THICK, INK));
+        entry("disabled", &|canvas, curve| canvas.line(curve, THIN, INK));
+    }
+    if wires.iter().any(|wire| wire.is_summary) {
+        entry("to omitted components", &|canvas, curve| canvas.dashed(curve, THIN, FAINT));
     }
 }
 

@@ -1,7 +1,5 @@
 //! The search of one instance, and the state spaces of the selected instances.
 
-use std::time::Instant;
-
 use paramcheck_explore::result::Limits;
 use paramcheck_interface::{Detail, Failure, Options, Scope, StateSpace, Unknown};
 use paramcheck_protocol::instance::Instance;
@@ -11,7 +9,7 @@ use paramcheck_protocol_engine::system::ProtocolSystem;
 use paramcheck_protocol_engine::triples::Triples;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::protocol::NO_INITIAL_STATE;
-use paramcheck_text::limits::{Budget, Phase};
+use paramcheck_text::limits::{Budget, Instant, Phase};
 use paramcheck_text::source::Span;
 use paramcheck_verdict::protocol::{no_system, not_built, search};
 

@@ -28,11 +28,13 @@ pub(in crate::rewriting::pictures) struct Link<'a> {
     pub participants: Vec<ComponentId>,
     /// For each interaction, the port of each participant.
     pub ports: Vec<Vec<&'a str>>,
-    /// The name and the last argument of each link of a protocol.
+    /// The name and the last argument of each link.
     relations: Vec<(&'a str, ComponentId)>,
     /// The text of each link and interaction.
     pub descriptions: Vec<String>,
     is_enabled: bool,
+    /// Whether one of the interactions is not part of a link, so that only its ports can label it.
+    has_unnamed: bool,
 }
 
 /// The interactions and links of an instance, grouped by their participants.
@@ -67,6 +69,16 @@ pub(in crate::rewriting::pictures) fn links(scene: Scene<'_>) -> Vec<Link<'_>> {
         let position = position(&mut links, participants);
         let link = &mut links[position];
         link.is_enabled |= protocol.is_none() && net.is_enabled(id, marking);
+        let named = transition
+            .interaction
+            .and_then(|own| system.rules[transition.rule].interactions[own].link.as_ref());
+        match named.filter(|_| protocol.is_none()) {
+            Some(named) => {
+                let relation = (named.name.as_str(), transition.moves[named.last].component);
+                link.relations.extend((!link.relations.contains(&relation)).then_some(relation));
+            }
+            None => link.has_unnamed = true,
+        }
         // An interaction has several transitions if one of its ports labels several transitions.
         if !link.ports.contains(&ports) {
             link.ports.push(ports);
@@ -150,9 +162,17 @@ impl<'a> Diagram<'a> {
     fn add_wires(&mut self) {
         // For each set of ends, the summary wire and the number of interactions that it represents.
         let mut summaries: FxHashMap<Vec<usize>, (usize, usize)> = FxHashMap::default();
-        for link in links(self.scene) {
+        for mut link in links(self.scene) {
             let ends = link.participants.iter().map(|id| self.box_of[id.index()]).collect_vec();
             if ends.iter().all(|&end| self.boxes[end].omitted.is_empty()) {
+                // A wire shows either the names of its links or its ports, except in a protocol, which has both.
+                if self.scene.valuation.is_none() {
+                    if link.has_unnamed || ends.len() == 1 {
+                        link.relations.clear()
+                    } else {
+                        link.ports.clear()
+                    }
+                }
                 let relation =
                     |&(name, last): &(&str, ComponentId)| (font::shortened(name), self.box_of[last.index()]);
                 let mut links = link.relations.iter().map(relation).collect_vec();

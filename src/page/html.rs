@@ -7,17 +7,21 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use flate2::Compression;
 use flate2::write::GzEncoder;
+use quick_xml::escape::escape;
 
-use crate::page::Report;
+use super::Report;
 
 /// The licenses of the packages bundled in the scripts.
-pub(in crate::cli) const LICENSES: &str = include_str!("../../../web/dist/LICENSES.txt");
-const TEMPLATE: &str = include_str!("../../../web/report.html");
-const STYLE: &str = include_str!("../../../web/dist/report.css");
-const SCRIPT: &str = include_str!("../../../web/dist/report.js");
+pub const LICENSES: &str = include_str!("../../web/dist/LICENSES.txt");
+const TEMPLATE: &str = include_str!("../../web/report.html");
+const STYLE: &str = include_str!("../../web/dist/report.css");
+const SCRIPT: &str = include_str!("../../web/dist/report.js");
 
 /// Renders `report` as an HTML document.
-pub(in crate::cli) fn render(report: &Report) -> io::Result<String> {
+///
+/// # Errors
+/// The results cannot be serialized.
+pub fn render(report: &Report) -> io::Result<String> {
     let mut packed = GzEncoder::new(Vec::new(), Compression::default());
     io::Write::write_all(&mut packed, &serde_json::to_vec(report)?)?;
     let data = STANDARD.encode(packed.finish()?);
@@ -52,8 +56,4 @@ fn summary(report: &Report) -> String {
         html += &format!("<p><a href=\"{}\">{}</a></p>\n", escape(&card.href), escape(&card.path));
     }
     html
-}
-
-fn escape(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }

@@ -1,0 +1,158 @@
+"""Checks models with paramcheck, a parameterized model checker.
+
+Each call runs the bundled command and reads its JSON, so limits and Ctrl-C work as on the command line.
+"""
+
+from __future__ import annotations
+
+import base64
+import functools
+import html
+import json
+import os
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from typing import Any, Literal
+
+from ._command import Error, Model, ModelError
+
+__all__ = ["Error", "ModelError", "Result", "Results", "StateSpace", "check", "explore"]
+
+Verdict = Literal["proved", "violated", "unknown"]
+
+_COLORS = {"proved": "#0c8a46", "violated": "#d21f1f", "unknown": "#b36b00"}
+
+
+@dataclass(frozen=True)
+class Result:
+    """The result for one property. The dictionaries have the shapes of `paramcheck --json`."""
+
+    property: str
+    verdict: Verdict
+    #: The systems that the verdict covers. `scope["kind"]` is "all-sizes" for a parameterized proof.
+    scope: dict[str, Any] = field(repr=False)
+    #: The counterexample of a violated property.
+    trace: dict[str, Any] | None = field(repr=False)
+    #: The whole entry, with the proof method, the reason for "unknown" and the time.
+    json: dict[str, Any] = field(repr=False)
+    _model: Model = field(repr=False)
+    _options: list[str] = field(repr=False)
+
+    @functools.cached_property
+    def invariants(self) -> list[str]:
+        """The invariants of a proof for all sizes, as `--why` prints them. The first access checks again."""
+        if self.verdict != "proved" or self.scope["kind"] != "all-sizes":
+            return []
+        results = self._model.json("check", [*self._options, "--why"])["results"]
+        why = next(entry for entry in results if entry["property"] == self.property).get("explanation", {})
+        declared = [line for line in why.get("remarks", []) if line.startswith("invariant ")]
+        return [invariant["summary"] for invariant in why.get("invariants", [])] + declared
+
+    def chart(self) -> str | None:
+        """Returns the sequence chart of the counterexample as SVG, or None if there is no run."""
+        if self.trace is None or self.json["kind"] == "equivalence":
+            return None
+        return self._model.text("draw", ["--trace=trace.json"], {"trace.json": json.dumps(self.trace)})
+
+    def _row(self) -> str:
+        if self.verdict == "proved":
+            evidence = self.json["proof"]["method"]
+        elif self.trace is not None and self.json["kind"] != "equivalence":
+            evidence = f"counterexample of length {len(self.trace['steps'])}"
+        else:
+            evidence = self.json.get("unknown", {}).get("text") or self.json["details"][0]["text"]
+        scope = self.scope.get("components") or self.scope["kind"].replace("-", " ")
+        name, scope, evidence = map(html.escape, [self.property, scope, evidence])
+        verdict = f'<b style="color: {_COLORS[self.verdict]}">{self.verdict}</b>'
+        return f"<tr><td><code>{name}</code></td><td>{verdict}</td><td>{scope}</td><td>{evidence}</td></tr>"
+
+    def _repr_html_(self) -> str:
+        return Results([self])._repr_html_()
+
+
+class Results(list[Result]):
+    """The results of one check, in order. Jupyter displays them as a table with pictures."""
+
+    def named(self, name: str) -> Result:
+        """Returns the result for the property `name`, or raises KeyError."""
+        return {result.property: result for result in self}[name]
+
+    def _repr_html_(self) -> str:
+        head = "<tr><th>Property</th><th>Verdict</th><th>Scope</th><th>Evidence</th></tr>"
+        parts = [f"<table>{head}{''.join(result._row() for result in self)}</table>"]
+        automata = [functools.partial(result._model.text, "draw", []) for result in self[:1]]
+        for draw in [result.chart for result in self] + automata:
+            try:
+                svg = draw()
+            except Error:
+                # A picture that is too large does not hide the table.
+                continue
+            if svg:
+                source = "data:image/svg+xml;base64," + base64.b64encode(svg.encode()).decode()
+                parts.append(f'<p><img src="{source}" alt="a picture of the model or of a run"></p>')
+        return "\n".join(parts)
+
+
+@dataclass(frozen=True)
+class StateSpace:
+    """The size of one system. The counts are lower bounds unless it `is_complete`."""
+
+    states: int
+    is_complete: bool
+    scope: dict[str, Any] = field(repr=False)
+    #: The whole entry, with the numbers of transitions and deadlocks.
+    json: dict[str, Any] = field(repr=False)
+
+
+def check(
+    model: str | os.PathLike[str],
+    properties: str | Iterable[str] = (),
+    *,
+    parameters: Mapping[str, int] | None = None,
+    language: str | None = None,
+    **options: str | float | bool | None,
+) -> Results:
+    """Checks the properties of a model.
+
+    Args:
+        model: The path of a file, or the text of a model. A string with a line break or `;` is text.
+        properties: Names or formulas, as for `--property`. By default, those that the model declares.
+        parameters: The values of parameters and constants, such as `{"n": 3}`.
+        language: The language, as for `--language`. Text is a rewriting system by default.
+        options: Other options of the command, such as `size=4`, `fairness="weak"` or `time_limit=10`.
+
+    Raises:
+        ModelError: The model or a property is invalid.
+        Error: An option is invalid, or a limit was reached before there was any result.
+        OSError: The file cannot be read.
+    """
+    loaded = Model.of(model, parameters or {}, language)
+    selected = [properties] if isinstance(properties, str) else properties
+    words = [f"--property={text}" for text in selected] + _words(options)
+    return Results(
+        Result(entry["property"], entry["verdict"], entry["scope"], entry.get("trace"), entry, loaded, words)
+        for entry in loaded.json("check", words)["results"]
+    )
+
+
+def explore(
+    model: str | os.PathLike[str],
+    *,
+    parameters: Mapping[str, int] | None = None,
+    language: str | None = None,
+    **options: str | float | bool | None,
+) -> list[StateSpace]:
+    """Counts the states of a system, or of each instance of a `size`. The arguments are those of `check`."""
+    document = Model.of(model, parameters or {}, language).json("explore", _words(options))
+    return [
+        StateSpace(int(entry["states"]), entry["incomplete"] is None, entry["scope"], entry)
+        for entry in document.get("state_spaces", [])
+    ]
+
+
+def _words(options: Mapping[str, object]) -> list[str]:
+    return [
+        f"--{name.replace('_', '-')}" + ("" if value is True else f"={value}")
+        for name, value in options.items()
+        if value is not None and value is not False
+    ]

@@ -1,0 +1,45 @@
+//! The results of `paramcheck test` as JUnit XML, which most CI systems display.
+
+use paramcheck_text::printable;
+
+/// One expected result, or a file that could not be tested.
+pub(super) struct TestCase {
+    pub file: String,
+    pub name: String,
+    pub outcome: TestOutcome,
+}
+
+pub(super) enum TestOutcome {
+    Passed,
+    /// The result differs, as this text describes.
+    Failed(String),
+    /// The file is invalid, or a limit was reached before it had results.
+    Untested,
+}
+
+pub(super) fn xml(cases: &[TestCase]) -> String {
+    let escape = |text: &str| quick_xml::escape::escape(&*printable::escape(text)).into_owned();
+    let (mut body, mut failures, mut errors) = (String::new(), 0, 0);
+    for TestCase { file, name, outcome } in cases {
+        let child = match outcome {
+            TestOutcome::Passed => String::new(),
+            TestOutcome::Failed(text) => {
+                failures += 1;
+                format!(r#"<failure message="{}"/>"#, escape(text))
+            }
+            TestOutcome::Untested => {
+                errors += 1;
+                r#"<error message="it could not be tested; see the log"/>"#.to_owned()
+            }
+        };
+        body += &format!(
+            "    <testcase classname=\"{}\" name=\"{}\">{child}</testcase>\n",
+            escape(file),
+            escape(name)
+        );
+    }
+    let counts = format!(r#"tests="{}" failures="{failures}" errors="{errors}""#, cases.len());
+    format!(
+        "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n  <testsuite name=\"paramcheck\" {counts}>\n{body}  </testsuite>\n</testsuites>\n"
+    )
+}
