@@ -14,8 +14,7 @@ pub(super) fn render(svg: &str) -> Result<Vec<u8>, Failure> {
     /// The pictures are laid out for the widths of the first three.
     const FONTS: [&str; 5] = ["Helvetica", "Arial", "Liberation Sans", "Noto Sans", "DejaVu Sans"];
 
-    let mut options = usvg::Options::default();
-    let fonts = options.fontdb_mut();
+    let mut fonts = usvg::fontdb::Database::new();
     fonts.load_system_fonts();
     let families = fonts.faces().flat_map(|face| &face.families).map(|(name, _)| name.clone());
     let family =
@@ -23,7 +22,9 @@ pub(super) fn render(svg: &str) -> Result<Vec<u8>, Failure> {
     fonts.set_sans_serif_family(
         family.ok_or_else(|| undrawable("this machine has no font", "install one, or write SVG"))?,
     );
-    let tree = usvg::Tree::from_str(svg, &options).map_err(Bug::new)?;
+    let fonts = usvg::FontdbResolver::new(move || fonts);
+    let resolvers = usvg::Resolvers { font: &fonts, ..usvg::Resolvers::default() };
+    let tree = usvg::Tree::from_str(svg, &usvg::Options::default(), &resolvers).map_err(Bug::new)?;
     let size = tree.size().to_int_size().scale_by(SCALE);
     let mut image = size
         .filter(|size| u64::from(size.width()) * u64::from(size.height()) <= MAX_PIXELS)
