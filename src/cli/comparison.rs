@@ -1,11 +1,9 @@
 //! `paramcheck FIRST SECOND --modulo RELATION`: turns two concrete systems, in any languages, into one model whose
 //! property is that they are related.
 
-use std::sync::Arc;
-
 use paramcheck_driver as driver;
-use paramcheck_interface::{About, Extent, Options};
-use paramcheck_text::source::SourceFile;
+use paramcheck_interface::{About, Extent, Failure, Options, Reason, Unknown};
+use paramcheck_text::diagnostic::codes::process::calls::TOO_LARGE;
 
 use super::error::Error;
 use super::model::{Input, Subject};
@@ -39,13 +37,23 @@ pub(super) fn load(
             ));
         }
         driver::validate(session.languages, subject.info, &options)?;
-        let bytes =
-            subject.model.emit("lts", &About { options, ..About::default() }, &supervisor::budget())?;
-        Ok::<_, Error>(SourceFile::new(&subject.source.name, String::from_utf8_lossy(&bytes)))
+        let text =
+            match subject.model.emit("lts", &About { options, ..About::default() }, &supervisor::budget()) {
+                Ok(bytes) => Ok(String::from_utf8_lossy(&bytes).into_owned()),
+                Err(Failure::Stopped(stop)) => Err(Unknown::from(stop)),
+                Err(Failure::Input(error)) if error.code == &TOO_LARGE => Err(Unknown::new(
+                    Reason::StateLimit,
+                    format!("{}: {}", subject.source.name, error.message),
+                )),
+                Err(failure) => return Err(failure.into()),
+            };
+        Ok((subject.source, text))
     };
-    let [first, second] = [graph(first)?, graph(second)?];
+    let [(source, first), (other, second)] = [graph(first)?, graph(second)?];
+    let (names, sides) =
+        ([source.name.clone(), other.name.clone()], first.and_then(|first| Ok([first, second?])));
     let mut models = (session.languages.iter())
-        .filter_map(|language| Some((language.info(), language.comparison([&first, &second], relation)?)));
+        .filter_map(|language| Some((language.info(), language.comparison(&names, &sides, relation)?)));
     let (info, model) = models.next().ok_or_else(|| Error::usage("this program cannot compare systems"))?;
-    Ok(Subject { info, source: Arc::new(first), model: model? })
+    Ok(Subject { info, source, model: model? })
 }

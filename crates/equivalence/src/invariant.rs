@@ -21,7 +21,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashSet;
 
-use crate::product::{Component, Part, Product, Vector};
+use crate::product::{Component, Part, Product, Vector, arranged};
 use crate::refine::minimize;
 use crate::{Error, Meter, Size};
 
@@ -153,7 +153,8 @@ impl Search<'_> {
         if offers(&self.claims) != before {
             return Ok(None);
         }
-        let product = Product::new(&components.iter().collect_vec(), vectors, &mut self.meter)?;
+        let operands = components.iter().collect_vec();
+        let product = Product::new(&operands, &arranged(&operands, vectors), &mut self.meter)?;
         let observations =
             (0..product.lts.states() as u32).map(|state| self.observation(&components, &product, state));
         self.normalize(&product.lts, &observations.collect_vec()).map(Some)

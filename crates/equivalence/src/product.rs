@@ -46,13 +46,29 @@ pub(crate) struct Product {
 }
 
 impl Product {
-    pub(crate) fn new(
+    /// Like [`Product::new`], and compares the result with the definition.
+    pub(crate) fn checked(
         components: &[&Component],
         vectors: Vec<Vector>,
         meter: &mut Meter<'_>,
     ) -> Result<Self, Error> {
-        let (mut product, mut weight) =
-            (Product { prefixes: tree(components, vectors), ..Product::default() }, 1_u64);
+        let vectors = arranged(components, vectors);
+        let product = Product::new(components, &vectors, meter)?;
+        let initial =
+            components.iter().map(|own| own.initial.iter().copied().unique()).multi_cartesian_product();
+        let operands = components.iter().map(|component| &component.lts).collect_vec();
+        let is_right = initial.eq((0..product.initial as u32).map(|state| product.tuple(state)))
+            && has_steps(&product.lts, &|state| product.tuple(state), &operands, &vectors, meter.budget)?;
+        if is_right { Ok(product) } else { Err(Error::Rejected("a product")) }
+    }
+
+    /// Builds the product under [`arranged`] vectors.
+    pub(crate) fn new(
+        components: &[&Component],
+        vectors: &[Vector],
+        meter: &mut Meter<'_>,
+    ) -> Result<Self, Error> {
+        let (mut product, mut weight) = (Product { prefixes: tree(vectors), ..Product::default() }, 1_u64);
         for base in components.iter().map(|component| component.lts.states().max(1) as u64) {
             product.digits.push((weight, base));
             weight = weight
@@ -80,24 +96,6 @@ impl Product {
             meter.spend(work, Size { states: product.states.len(), ..Size::of(&product.lts) })?;
         }
         Ok(product)
-    }
-
-    /// Like [`Product::new`], and compares the result with the definition. With more than two components, the
-    /// definition is too slow for more than a sample of the states.
-    pub(crate) fn checked(
-        components: &[&Component],
-        vectors: Vec<Vector>,
-        meter: &mut Meter<'_>,
-    ) -> Result<Self, Error> {
-        const SAMPLE: usize = 200;
-        let product = Product::new(components, vectors.clone(), meter)?;
-        let (all, count) =
-            (vectors.into_iter().chain(silent(components)).collect_vec(), product.lts.states());
-        let states = (0..count as u32).step_by(if components.len() > 2 { 1 + count / SAMPLE } else { 1 });
-        let operands = components.iter().map(|component| &component.lts).collect_vec();
-        let is_right =
-            has_steps(&product.lts, states, &|state| product.tuple(state), &operands, &all, meter.budget)?;
-        if is_right { Ok(product) } else { Err(Error::Rejected("a product")) }
     }
 
     /// Returns the state of each component.
@@ -162,14 +160,9 @@ impl Product {
     }
 }
 
-/// Returns a vector for the `tau` steps of each component.
-fn silent(components: &[&Component]) -> impl Iterator<Item = Vector> + use<> {
-    (0..components.len() as u32)
-        .map(|component| Vector { parts: vec![Part { component, label: TAU }], result: TAU })
-}
-
-/// Arranges the vectors by their prefixes. The part that is enabled most rarely comes first.
-fn tree(components: &[&Component], mut vectors: Vec<Vector>) -> Vec<Prefix> {
+/// Adds a vector for the `tau` steps of each component, and sorts them all. The part that is enabled most rarely comes
+/// first.
+pub(crate) fn arranged(components: &[&Component], mut vectors: Vec<Vector>) -> Vec<Vector> {
     let frequencies = components
         .iter()
         .map(|own| own.lts.all_transitions().iter().counts_by(|step| step.label.index()))
@@ -178,13 +171,19 @@ fn tree(components: &[&Component], mut vectors: Vec<Vector>) -> Vec<Prefix> {
         let count = frequencies[component as usize].get(&label.index()).copied().unwrap_or(0);
         (count << 20) / components[component as usize].lts.states().max(1)
     };
-    vectors.extend(silent(components));
+    let silent = |component| Vector { parts: vec![Part { component, label: TAU }], result: TAU };
+    vectors.extend((0..components.len() as u32).map(silent));
     vectors.iter_mut().for_each(|vector| vector.parts.sort_by_key(rarity));
     vectors.sort_unstable_by(|one, other| one.parts.cmp(&other.parts));
+    vectors
+}
+
+/// Returns the tree of the prefixes of sorted vectors.
+fn tree(vectors: &[Vector]) -> Vec<Prefix> {
     let mut prefixes = vec![Prefix::default()];
     for Vector { parts, result } in vectors {
         let mut at = 0;
-        for part in parts {
+        for &part in parts {
             if prefixes[at].next.last().is_none_or(|(last, _)| *last != part) {
                 let new = prefixes.len() as u32;
                 prefixes[at].next.push((part, new));
@@ -192,7 +191,7 @@ fn tree(components: &[&Component], mut vectors: Vec<Vector>) -> Vec<Prefix> {
             }
             at = prefixes[at].next[prefixes[at].next.len() - 1].1 as usize;
         }
-        prefixes[at].results.push(result);
+        prefixes[at].results.push(*result);
     }
     prefixes
 }

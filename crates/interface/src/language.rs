@@ -31,9 +31,15 @@ pub trait Language: Sync {
         Vec::new()
     }
 
-    /// Returns a model whose only property is that two transition systems, in the format `lts`, are related by the
-    /// relation `modulo`. It is absent unless this is the language of that format.
-    fn comparison(&self, _sides: [&SourceFile; 2], _modulo: &str) -> Option<Result<Box<dyn Model>, Failure>> {
+    /// Returns a model whose only property is that two transition systems are related by the relation `modulo`. Each
+    /// is given in the format `lts`, unless a limit prevented that. It is absent unless this is the language of that
+    /// format.
+    fn comparison(
+        &self,
+        _names: &[String; 2],
+        _sides: &Result<[String; 2], crate::Unknown>,
+        _modulo: &str,
+    ) -> Option<Result<Box<dyn Model>, Failure>> {
         None
     }
 

@@ -12,7 +12,7 @@ use paramcheck_driver::{Walk, record};
 use paramcheck_interface::{
     About, Bug, Checker, Decided, Defined, Enabled, End, Event, Extent, Failure, Form, Halt, Inclusion, Info,
     Kind, Language, Loaded, Model, Options, Participant, Property, PropertyId, Run, Scope, Semantics,
-    Settings, Start, StateSpace, Summary, Trace, Truth, Value, Variable, WithSimulator,
+    Settings, Start, StateSpace, Summary, Trace, Truth, Unknown, Value, Variable, WithSimulator,
 };
 use paramcheck_reference::graph::Graph;
 use paramcheck_reference::lts::{Lts, Transition};
@@ -61,27 +61,13 @@ impl Language for Aldebaran {
         parse(&source.text).map(|_| source.text.clone()).map_err(|diagnostic| vec![diagnostic])
     }
 
-    fn comparison(&self, sides: [&SourceFile; 2], modulo: &str) -> Option<Result<Box<dyn Model>, Failure>> {
-        let read = |side: &SourceFile| {
-            parse(&side.text)
-                .map_err(|it| Bug::new(format!("an exported graph is malformed: {}", it.message)))
-        };
-        let (is_inclusion, modulo) = (modulo.ends_with("inclusion"), modulo.trim_end_matches("inclusion"));
-        let modulo = modulo.trim_end_matches(['_', '-']);
-        Some(comparison::equivalence(modulo, |own| !is_inclusion || own.is_linear()).and_then(
-            |equivalence| {
-                let (relation, names) =
-                    (Relation { equivalence, is_inclusion }, sides.map(|side| side.name.clone()));
-                let property = Property::new(
-                    "comparison",
-                    Kind::Equivalence,
-                    names.join(&format!(" {relation} ")),
-                    Inclusion::Default,
-                );
-                let other = Some(Other { lts: read(sides[1])?.lts, relation, names });
-                Ok(Box::new(GraphModel { graph: read(sides[0])?, property, other }) as Box<dyn Model>)
-            },
-        ))
+    fn comparison(
+        &self,
+        names: &[String; 2],
+        sides: &Result<[String; 2], Unknown>,
+        modulo: &str,
+    ) -> Option<Result<Box<dyn Model>, Failure>> {
+        Some(GraphModel::comparing(names, sides, modulo).map(|model| Box::new(model) as Box<dyn Model>))
     }
 }
 
@@ -93,12 +79,31 @@ struct GraphModel {
 }
 
 struct Other {
-    lts: Lts,
+    lts: Result<Lts, Unknown>,
     relation: Relation,
     names: [String; 2],
 }
 
 impl GraphModel {
+    fn comparing(
+        names: &[String; 2],
+        sides: &Result<[String; 2], Unknown>,
+        modulo: &str,
+    ) -> Result<Self, Failure> {
+        let relation = comparison::relation(modulo)?;
+        let read = |text: &str| {
+            parse(text).map_err(|it| Bug::new(format!("an exported graph is malformed: {}", it.message)))
+        };
+        let (graph, lts) = match sides {
+            Ok([first, second]) => (read(first)?, Ok(read(second)?.lts)),
+            // Only the initial state is known.
+            Err(why) => (read("des (0, 0, 1)")?, Err(why.clone())),
+        };
+        let formula = names.join(&format!(" {relation} "));
+        let property = Property::new("comparison", Kind::Equivalence, formula, Inclusion::Default);
+        Ok(GraphModel { graph, property, other: Some(Other { lts, relation, names: names.clone() }) })
+    }
+
     fn deadlocks(&self) -> impl Iterator<Item = usize> {
         (0..self.graph.lts.states()).filter(|state| self.graph.lts.transitions(*state as u32).is_empty())
     }
@@ -186,7 +191,8 @@ impl Checker for Search<'_> {
         let GraphModel { graph, property, other } = self.model;
         let deadlock = self.model.deadlocks().next().filter(|_| other.is_none());
         let finding = match other {
-            Some(Other { lts, relation, names }) => {
+            Some(Other { lts: Err(why), .. }) => Finding::new(Ok(Status::Unknown(why.clone()))),
+            Some(Other { lts: Ok(lts), relation, names }) => {
                 comparison::of_graphs([&graph.lts, lts], names, *relation, &self.options, budget)
             }
             None if deadlock.is_some() => Finding::violated(()),

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 use crate::lts::{LabelId, Lts};
@@ -25,28 +26,39 @@ pub struct Vector {
     pub result: LabelId,
 }
 
-/// Whether these `states` of `product` have exactly the steps that the `vectors` allow, each of which must have a part.
-/// `tuple` returns the states of the `components` in a state of the product.
+/// Whether every state of `product` has exactly the steps that the `vectors` allow, each of which must have a part.
+/// `tuple` returns the states of the `components` in a state of the product. The check is fastest if the first part
+/// of each vector is rarely enabled.
 ///
 /// # Errors
 /// The budget is exhausted.
 pub fn has_steps(
     product: &Lts,
-    states: impl Iterator<Item = u32>,
     tuple: &dyn Fn(u32) -> Vec<u32>,
     components: &[&Lts],
     vectors: &[Vector],
     budget: &Budget,
 ) -> Result<bool, Stop> {
-    let (by_first, mut pace) = (vectors.iter().into_group_map_by(|vector| vector.parts[0]), budget.pace());
-    for state in states {
+    let labels = vectors.iter().flat_map(|vector| &vector.parts).map(|part| part.label.index() + 1).max();
+    let position = |part: &Part| part.label.index() * components.len() + part.component as usize;
+    // For each part, the vectors that begin with it, and the last state in which it was enabled.
+    let mut starting = vec![Vec::new(); labels.unwrap_or(0) * components.len()];
+    vectors.iter().for_each(|vector| starting[position(&vector.parts[0])].push(vector));
+    let (mut enabled_in, mut enabled, mut pace) = (vec![u32::MAX; starting.len()], Vec::new(), budget.pace());
+    for state in 0..product.states() as u32 {
+        pace()?;
         let (source, mut expected) = (tuple(state), BTreeSet::new());
         let steps = |component: u32| components[component as usize].transitions(source[component as usize]);
-        let offered = (0..components.len() as u32).flat_map(|component| {
-            steps(component).iter().map(move |step| Part { component, label: step.label })
-        });
-        for Vector { parts, result } in offered.dedup().filter_map(|part| by_first.get(&part)).flatten() {
-            pace()?;
+        for component in 0..components.len() as u32 {
+            for at in steps(component).iter().map(|step| position(&Part { component, label: step.label })) {
+                if enabled_in.get_mut(at).is_some_and(|last| std::mem::replace(last, state) != state) {
+                    enabled.push(at);
+                }
+            }
+        }
+        let is_enabled =
+            |vector: &&&Vector| vector.parts.iter().all(|part| enabled_in[position(part)] == state);
+        for Vector { parts, result } in enabled.drain(..).flat_map(|at| &starting[at]).filter(is_enabled) {
             let choices =
                 parts.iter().map(|part| steps(part.component).iter().filter(|it| it.label == part.label));
             for choice in choices.multi_cartesian_product() {

@@ -45,17 +45,29 @@ pub(crate) fn unknown(error: Error, meter: &Meter<'_>) -> Result<Unknown, Bug> {
     ))
 }
 
-/// Returns the equivalence for the value of `--modulo`, among those that are `allowed`.
+/// Returns the relation for a value of `--modulo`.
 ///
 /// # Errors
 /// There is none.
-pub fn equivalence(name: &str, allowed: impl Fn(&Equivalence) -> bool) -> Result<Equivalence, Failure> {
-    Equivalence::named(name).filter(&allowed).ok_or_else(|| {
-        let names = Equivalence::ALL.into_iter().filter(&allowed).map(Equivalence::name).join(", ");
-        Failure::invalid(
-            format!("invalid value `{name}` for --modulo"),
-            format!("the possible values here are {names}"),
-        )
+pub fn relation(name: &str) -> Result<Relation, Failure> {
+    let all = Equivalence::ALL.into_iter().cartesian_product([false, true]);
+    let all = all.filter(|(equivalence, is_inclusion)| !is_inclusion || equivalence.is_linear());
+    among(name, all.map(|(equivalence, is_inclusion)| Relation { equivalence, is_inclusion }).collect())
+}
+
+/// Like [`relation`], for the relations that have quotients.
+pub(crate) fn bisimilarity(name: &str) -> Result<Equivalence, Failure> {
+    let all = Equivalence::ALL.into_iter().filter(|equivalence| !equivalence.is_linear());
+    Ok(among(name, all.map(|equivalence| Relation { equivalence, is_inclusion: false }).collect())?
+        .equivalence)
+}
+
+fn among(name: &str, allowed: Vec<Relation>) -> Result<Relation, Failure> {
+    let name_of =
+        |it: &Relation| it.equivalence.name().to_owned() + if it.is_inclusion { "_inclusion" } else { "" };
+    allowed.iter().copied().find(|it| name_of(it) == name.replace('-', "_")).ok_or_else(|| {
+        let help = format!("the possible values here are {}", allowed.iter().map(name_of).join(", "));
+        Failure::invalid(format!("invalid value `{name}` for --modulo"), help)
     })
 }
 

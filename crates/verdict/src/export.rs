@@ -224,7 +224,7 @@ pub fn lts(format: &str, lts: &Lts, about: &About<'_>, budget: &Budget) -> Resul
             .append(lts, |label| if hidden.iter().any(|name| is_named(label, name)) { "tau" } else { label });
     }
     if is_reduced {
-        let modulo = comparison::equivalence(about.modulo.unwrap_or("strong"), |own| !own.is_linear())?;
+        let modulo = comparison::bisimilarity(about.modulo.unwrap_or("strong"))?;
         result = reduce(&result, modulo, &comparison::meter(about.options.max_states, None, budget))
             .map_err(|error| match error {
                 Error::Stopped(stop) => Failure::from(stop),

@@ -120,6 +120,46 @@ fn links_are_labeled_arrows() {
 }
 
 #[test]
+fn a_link_with_three_arguments_is_labeled_once() {
+    let text = draw(&*of_size(&read("examples/trees/two-phase-commit.rws"), 7), "architecture");
+    let document = Document::parse(&text).unwrap();
+    let count = |name: &str| words(&document).iter().filter(|word| **word == name).count();
+    assert_eq!([count("up"), count("down")], [3, 6]);
+}
+
+#[test]
+fn a_tree_is_drawn_from_the_top_down() {
+    let text = draw(&*of_size(&read("examples/variables/tree-cache.rws"), 16), "architecture");
+    let document = Document::parse(&text).unwrap();
+    let height = |name: &str| {
+        let heading =
+            document.descendants().find(|node| node.has_tag_name("text") && node.text() == Some(name));
+        heading.unwrap().attribute("y").unwrap().parse::<f64>().unwrap()
+    };
+    let wires = groups(&document, "interaction");
+    assert_eq!(wires.len(), 15);
+    for link in wires.into_iter().map(title) {
+        let (parent, child) =
+            link.trim_start_matches("child(").trim_end_matches(')').split_once(", ").unwrap();
+        assert!(height(parent) < height(child), "{link}");
+    }
+}
+
+#[test]
+fn the_legend_explains_references_and_changes() {
+    let model = case("mcs", 3);
+    let trace = walk(&*model, 8);
+    for step in 1..=trace.steps.len() {
+        let about = About { trace: Some(&trace), step: Some(step), ..About::default() };
+        let text = try_draw(&*model, "architecture", &about).unwrap();
+        let document = Document::parse(&text).unwrap();
+        for (class, entry) in [("reference", "reference"), ("value changed", "changed")] {
+            assert_eq!(words(&document).contains(&entry), !groups(&document, class).is_empty(), "{entry}");
+        }
+    }
+}
+
+#[test]
 fn arrows_have_guards_and_blocks() {
     let text = draw(&*case("mcs", 2), "automata");
     let document = Document::parse(&text).unwrap();

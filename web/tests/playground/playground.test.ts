@@ -6,6 +6,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { extname, join } from "node:path";
 import { after } from "node:test";
+import { gunzipSync } from "node:zlib";
 import type { Page } from "playwright-core";
 import type { Gallery, StreamEvent } from "../../src/api";
 import type { Reply } from "../../src/worker";
@@ -39,7 +40,8 @@ scenario("each language gets a proof and a counterexample, from static files alo
     await open(page, violated, "violated");
     await see(page, ".of-chart svg");
     await press(page, "Open in simulator");
-    await press(page, "Random walk");
+    await press(page, "Undo");
+    await see(page, ".choices li button");
   }
   assert.deepEqual(
     requests.filter((request) => !/^GET \/playground\/[\w.]+$/.test(request)),
@@ -68,6 +70,30 @@ scenario("stopping a search replaces its worker, and the page goes on", async (p
   page.workers().forEach((worker) => worker.on("close", () => (closed += 1)));
   await button(page, "Stop").click();
   await until(() => closed > 0);
+  await page.goto(`${address}#model=ring.rs`);
+  await property(page, "two_tokens", "proved").waitFor();
+});
+
+/** The offset of the section of a WebAssembly module that has the limits of its memory. */
+function memorySection(module: Buffer): number {
+  let offset = 8;
+  while (module[offset++] !== 5) {
+    let size = 0;
+    for (let shift = 0, byte = 0x80; byte & 0x80; shift += 7) size |= ((byte = module[offset++]!) & 0x7f) << shift;
+    offset += size;
+  }
+  return offset;
+}
+
+scenario("running out of memory is reported, and the page goes on", async (page) => {
+  // A checker whose memory cannot grow beyond 64 MiB stands in for a large model.
+  const checker = gunzipSync(await readFile(join(ROOT, "target/book/playground/checker.wasm.gz")));
+  const pages = (count: number) => Buffer.from([0x80, 0x80 | ((count >> 7) & 0x7f), count >> 14]);
+  pages(1024).copy(checker, checker.indexOf(pages(16384), memorySection(checker)));
+  await page.route("**/checker.wasm.gz", (route) => route.fulfill({ body: checker }));
+  await page.goto(`${address}#gallery`);
+  await upload(page, "Open a file", "wide.labs", ENDLESS.replace(/Meet = [^}]*/, "Wide = always sum < 97 "));
+  await see(page, "main", /memory limit/);
   await page.goto(`${address}#model=ring.rs`);
   await property(page, "two_tokens", "proved").waitFor();
 });

@@ -8,25 +8,24 @@
 //!
 //! In a protocol, the boxes show [`variables`]. No wire is thick, because the architecture does not know the guards.
 //!
-//! [`diagram`] determines the boxes and wires, [`placement`] positions them, and [`boxes`] draws the
-//! components.
+//! [`diagram`] determines the boxes and wires, [`placement`] positions them, [`boxes`] draws the
+//! components, and [`legend`] explains the styles.
 
 mod boxes;
 mod diagram;
+mod legend;
 mod placement;
 mod table;
 mod variables;
 
 use paramcheck_driver::text::plural;
-use paramcheck_picture::canvas::{Anchor, Canvas, corner_radius};
-use paramcheck_picture::font::{self, Font};
-use paramcheck_picture::geometry::{Area, Curve, Point, centroid, point};
+use paramcheck_picture::canvas::Canvas;
+use paramcheck_picture::geometry::{Curve, Point, centroid};
 use paramcheck_picture::labels::Labels;
-use paramcheck_picture::palette::{self, FAINT, FRAMES, INK};
+use paramcheck_picture::palette::{FAINT, INK};
 use paramcheck_picture::{Bound, MAX_COMPONENTS, TooLarge};
-use paramcheck_text::index::Idx;
 
-use super::{Scene, View, interaction_key};
+use super::{Scene, View};
 use diagram::Diagram;
 use placement::Placement;
 use table::Table;
@@ -78,9 +77,7 @@ pub(super) fn draw(scene: Scene<'_>, view: &View) -> Result<String, TooLarge> {
     if let Some(table) = &table {
         table.draw(&mut canvas);
     }
-    draw_state_legend(&mut canvas, scene);
-    draw_wire_legend(&mut canvas, &diagram);
-    draw_frame_legend(&mut canvas, &view.legend);
+    legend::draw(&mut canvas, &diagram, table.as_ref());
     if let omitted @ 1.. = diagram.boxes.iter().map(|item| item.omitted.len()).sum() {
         canvas
             .note(&format!("{} that repeat their neighbors are omitted", plural(omitted, "component")), 16.0);
@@ -148,9 +145,7 @@ fn draw_wires(canvas: &mut Canvas, diagram: &Diagram<'_>, placement: &Placement)
     }
     let center = centroid(areas.iter().map(|area| area.center));
     for (number, (wire, junction)) in diagram.wires.iter().zip(junctions).enumerate() {
-        let participants = wire.ends.iter().map(|&end| diagram.boxes[end].component);
-        let key = if wire.is_summary { String::new() } else { interaction_key(participants) };
-        canvas.begin_keyed("interaction", &key, &wire.tooltip);
+        canvas.begin_keyed("interaction", &wire.keys, &wire.tooltip);
         let width = if wire.is_enabled && !diagram.view.is_animated { THICK } else { THIN };
         for &Line { ends: [from, to], curve, .. } in lines.iter().filter(|line| line.wire == number) {
             if wire.is_summary {
@@ -189,71 +184,4 @@ fn draw_wires(canvas: &mut Canvas, diagram: &Diagram<'_>, placement: &Placement)
         canvas.end();
     }
     labels
-}
-
-/// Lists the states of each component type with their colors, below the picture.
-fn draw_state_legend(canvas: &mut Canvas, Scene { system, net, .. }: Scene<'_>) {
-    let Point { x: left, mut y } = canvas.below(30.0);
-    let right = canvas.bounds().right().max(left + 260.0);
-    for (id, component_type) in system.types.enumerate() {
-        let has_states = component_type.states.iter().any(|state| !state.name.is_empty());
-        if !has_states || !net.components().iter().any(|component| component.component_type == id) {
-            continue;
-        }
-        canvas.begin("legend", "");
-        canvas.name(&component_type.name, point(left, y), Anchor::Start, Font::NOTE.bold());
-        let start = left + Font::NOTE.bold().name_width(&component_type.name) + 12.0;
-        let mut x = start;
-        for (number, state) in component_type.states.iter().enumerate() {
-            let width = Font::NOTE.name_width(&state.name) + 24.0;
-            if x > start && x + width > right {
-                (x, y) = (start, y + 17.0);
-            }
-            let swatch = Area::new(point(x + 6.0, y - 4.0), point(12.0, 12.0));
-            canvas.rectangle(
-                swatch,
-                corner_radius(id.index(), swatch).min(6.0) / 2.0,
-                palette::state(number),
-                0.8,
-            );
-            canvas.name(&state.name, point(x + 16.0, y), Anchor::Start, Font::NOTE);
-            x += width + 6.0;
-        }
-        canvas.end();
-        y += 17.0;
-    }
-}
-
-/// Explains the thick and the dashed wires, if there are any.
-fn draw_wire_legend(canvas: &mut Canvas, Diagram { wires, view, .. }: &Diagram<'_>) {
-    let mut at = canvas.below(16.0);
-    let mut entry = |text: &str, line: &dyn Fn(&mut Canvas, Curve)| {
-        canvas.begin("legend", "");
-        line(canvas, Curve::straight(at + point(0.0, -4.0), at + point(22.0, -4.0)));
-        canvas.text(text, at + point(28.0, 0.0), Anchor::Start, Font::NOTE);
-        canvas.end();
-        at.x += Font::NOTE.name_width(text) + 44.0;
-    };
-    if !view.is_animated && wires.iter().any(|wire| wire.is_enabled) {
-        entry("enabled", &|canvas, curve| canvas.line(curve, THICK, INK));
-        entry("disabled", &|canvas, curve| canvas.line(curve, THIN, INK));
-    }
-    if wires.iter().any(|wire| wire.is_summary) {
-        entry("to omitted components", &|canvas, curve| canvas.dashed(curve, THIN, FAINT));
-    }
-}
-
-/// Draws the legend for the frame colors of chips, below the picture.
-fn draw_frame_legend(canvas: &mut Canvas, entries: &[String]) {
-    let mut at = canvas.below(20.0);
-    for (entry, color) in entries.iter().zip(FRAMES) {
-        canvas.begin("set", entry);
-        canvas.framed(Area::new(at + point(8.0, -4.0), point(14.0, 11.0)), 3.0, "none", 2.0, color);
-        for line in font::wrapped(entry) {
-            canvas.text(&line, at + point(22.0, 0.0), Anchor::Start, Font::plain(11.0));
-            at.y += 14.0;
-        }
-        canvas.end();
-        at.y += 3.0;
-    }
 }

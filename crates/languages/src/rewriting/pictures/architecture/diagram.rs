@@ -12,7 +12,7 @@ use paramcheck_text::index::Idx;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::variables::Rows;
-use crate::rewriting::pictures::{Scene, View, repetitions};
+use crate::rewriting::pictures::{Scene, View, interaction_key, repetitions};
 
 /// An instance with at most this number of components is always drawn in full.
 const MAX_UNABRIDGED: usize = 20;
@@ -28,13 +28,48 @@ pub(in crate::rewriting::pictures) struct Link<'a> {
     pub participants: Vec<ComponentId>,
     /// For each interaction, the port of each participant.
     pub ports: Vec<Vec<&'a str>>,
-    /// The name and the last argument of each link.
-    relations: Vec<(&'a str, ComponentId)>,
+    relations: Vec<Relation<'a>>,
+    /// The interactions of the same links among fewer components.
+    parts: Vec<Part<'a>>,
     /// The text of each link and interaction.
     pub descriptions: Vec<String>,
-    is_enabled: bool,
     /// Whether one of the interactions is not part of a link, so that only its ports can label it.
     has_unnamed: bool,
+    is_unnamed_enabled: bool,
+}
+
+/// The interactions of a named link among certain components.
+struct Relation<'a> {
+    name: &'a str,
+    /// The component that comes last among the arguments.
+    last: ComponentId,
+    descriptions: Vec<String>,
+    is_enabled: bool,
+}
+
+struct Part<'a> {
+    participants: Vec<ComponentId>,
+    relation: Relation<'a>,
+}
+
+impl Link<'_> {
+    fn all_relations(&self) -> impl Iterator<Item = &Relation<'_>> {
+        self.relations.iter().chain(self.parts.iter().map(|part| &part.relation))
+    }
+
+    fn is_enabled(&self) -> bool {
+        self.is_unnamed_enabled || self.all_relations().any(|relation| relation.is_enabled)
+    }
+
+    fn keys(&self) -> String {
+        let sets = self.parts.iter().map(|part| &part.participants);
+        [&self.participants].into_iter().chain(sets).map(|set| interaction_key(set.iter().copied())).join(" ")
+    }
+
+    fn tooltip(&self) -> String {
+        let parts = self.parts.iter().flat_map(|part| &part.relation.descriptions);
+        self.descriptions.iter().chain(parts).join("\n")
+    }
 }
 
 /// The interactions and links of an instance, grouped by their participants.
@@ -52,7 +87,12 @@ pub(in crate::rewriting::pictures) fn links(scene: Scene<'_>) -> Vec<Link<'_>> {
     if let Some(instance) = protocol {
         for (name, arguments) in instance.linked() {
             let position = position(&mut links, arguments.iter().copied().sorted().collect());
-            links[position].relations.extend(arguments.last().map(|&last| (name, last)));
+            links[position].relations.extend(arguments.last().map(|&last| Relation {
+                name,
+                last,
+                descriptions: Vec::new(),
+                is_enabled: false,
+            }));
             links[position].descriptions.push(instance.link_name(name, arguments));
         }
     }
@@ -68,25 +108,60 @@ pub(in crate::rewriting::pictures) fn links(scene: Scene<'_>) -> Vec<Link<'_>> {
         let (participants, ports): (Vec<_>, Vec<_>) = ends.sorted().unzip();
         let position = position(&mut links, participants);
         let link = &mut links[position];
-        link.is_enabled |= protocol.is_none() && net.is_enabled(id, marking);
+        let is_enabled = protocol.is_none() && net.is_enabled(id, marking);
+        // An interaction has several transitions if one of its ports labels several transitions.
+        let description = (!link.ports.contains(&ports)).then(|| {
+            link.ports.push(ports);
+            format!("{}: {}", system.rules[transition.rule].label, net.transition_name(system, id))
+        });
+        link.descriptions.extend(description.clone());
         let named = transition
             .interaction
             .and_then(|own| system.rules[transition.rule].interactions[own].link.as_ref());
         match named.filter(|_| protocol.is_none()) {
             Some(named) => {
-                let relation = (named.name.as_str(), transition.moves[named.last].component);
-                link.relations.extend((!link.relations.contains(&relation)).then_some(relation));
+                let (name, last) = (named.name.as_str(), transition.moves[named.last].component);
+                let known = link.relations.iter().position(|other| (other.name, other.last) == (name, last));
+                let index = known.unwrap_or_else(|| {
+                    link.relations.push(Relation { name, last, descriptions: Vec::new(), is_enabled });
+                    link.relations.len() - 1
+                });
+                link.relations[index].is_enabled |= is_enabled;
+                link.relations[index].descriptions.extend(description);
             }
-            None => link.has_unnamed = true,
-        }
-        // An interaction has several transitions if one of its ports labels several transitions.
-        if !link.ports.contains(&ports) {
-            link.ports.push(ports);
-            let rule = &system.rules[transition.rule].label;
-            link.descriptions.push(format!("{rule}: {}", net.transition_name(system, id)));
+            None => {
+                link.has_unnamed = true;
+                link.is_unnamed_enabled |= is_enabled;
+            }
         }
     }
     links
+}
+
+/// Makes each use of a link one wire: an interaction among some of its arguments joins the widest one.
+fn join_parts(links: &mut Vec<Link<'_>>) {
+    let mut wide: FxHashMap<(&str, ComponentId), Vec<usize>> = FxHashMap::default();
+    for (index, link) in links.iter().enumerate().filter(|(_, link)| !link.has_unnamed) {
+        for (relation, &member) in link.relations.iter().cartesian_product(&link.participants) {
+            wide.entry((relation.name, member)).or_default().push(index);
+        }
+    }
+    for index in (0..links.len()).filter(|&index| !links[index].has_unnamed).collect_vec() {
+        let own = links[index].participants.clone();
+        for relation in std::mem::take(&mut links[index].relations) {
+            let candidates = wide[&(relation.name, relation.last)].iter().copied();
+            let supersets =
+                candidates.filter(|&other| own.iter().all(|id| links[other].participants.contains(id)));
+            match supersets
+                .max_by_key(|&other| links[other].participants.len())
+                .filter(|&other| other != index)
+            {
+                Some(widest) => links[widest].parts.push(Part { participants: own.clone(), relation }),
+                None => links[index].relations.push(relation),
+            }
+        }
+    }
+    links.retain(|link| link.has_unnamed || !link.relations.is_empty());
 }
 
 /// The box of one component, or of several omitted ones.
@@ -107,6 +182,8 @@ pub(super) struct Wire {
     pub ports: Vec<Vec<String>>,
     /// The name of each link, with the box of its last argument.
     pub links: Vec<(String, usize)>,
+    /// The keys by which the web page highlights the wire.
+    pub keys: String,
     pub tooltip: String,
     pub is_enabled: bool,
     /// Whether the wire summarizes the interactions with omitted components.
@@ -162,8 +239,13 @@ impl<'a> Diagram<'a> {
     fn add_wires(&mut self) {
         // For each set of ends, the summary wire and the number of interactions that it represents.
         let mut summaries: FxHashMap<Vec<usize>, (usize, usize)> = FxHashMap::default();
-        for mut link in links(self.scene) {
+        let mut all = links(self.scene);
+        if self.scene.valuation.is_none() {
+            join_parts(&mut all);
+        }
+        for mut link in all {
             let ends = link.participants.iter().map(|id| self.box_of[id.index()]).collect_vec();
+            let (keys, tooltip, is_enabled) = (link.keys(), link.tooltip(), link.is_enabled());
             if ends.iter().all(|&end| self.boxes[end].omitted.is_empty()) {
                 // A wire shows either the names of its links or its ports, except in a protocol, which has both.
                 if self.scene.valuation.is_none() {
@@ -174,7 +256,7 @@ impl<'a> Diagram<'a> {
                     }
                 }
                 let relation =
-                    |&(name, last): &(&str, ComponentId)| (font::shortened(name), self.box_of[last.index()]);
+                    |own: &Relation<'_>| (font::shortened(own.name), self.box_of[own.last.index()]);
                 let mut links = link.relations.iter().map(relation).collect_vec();
                 if let [only] = ends[..] {
                     self.boxes[only].shared_labels.extend(links.drain(..).map(|(name, _)| name));
@@ -187,15 +269,8 @@ impl<'a> Diagram<'a> {
                     let count = if ports.clone().all_equal() { 1 } else { link.ports.len() };
                     ports.take(count).map(font::shortened).collect()
                 };
-                let (ports, tooltip) = ((0..ends.len()).map(label).collect(), link.descriptions.join("\n"));
-                self.wires.push(Wire {
-                    ends,
-                    ports,
-                    links,
-                    tooltip,
-                    is_enabled: link.is_enabled,
-                    is_summary: false,
-                });
+                let ports = (0..ends.len()).map(label).collect();
+                self.wires.push(Wire { ends, ports, links, tooltip, keys, is_enabled, is_summary: false });
                 continue;
             }
             let ends = ends.into_iter().sorted().dedup().collect_vec();
@@ -204,8 +279,8 @@ impl<'a> Diagram<'a> {
                     self.wires.push(Wire { ends, is_summary: true, ..Wire::default() });
                     (self.wires.len() - 1, 0)
                 });
-                *count += link.ports.len();
-                self.wires[*position].is_enabled |= link.is_enabled;
+                *count += link.ports.len() + link.parts.len();
+                self.wires[*position].is_enabled |= is_enabled;
                 self.wires[*position].tooltip =
                     if *count > 0 { plural(*count, "interaction") } else { String::new() };
             }

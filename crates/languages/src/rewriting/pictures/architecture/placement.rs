@@ -107,7 +107,8 @@ fn best_layout(diagram: &Diagram<'_>, boxes: &Graph, whole: &Graph) -> Vec<Point
 /// A top-down layout that follows the rewriting tree, or `None` if it would be a chain or nearly a star.
 ///
 /// To find a component's parent, walk up from its tree node to the first node that creates one of its
-/// neighbors. The parent is the first such neighbor.
+/// neighbors. The parent is the first such neighbor. The rules of a protocol's `system tree` create neighbors in
+/// sibling nodes, so there the parent is the only earlier neighbor.
 fn hierarchy(diagram: &Diagram<'_>, boxes: &Graph, gap: Point) -> Option<Vec<Point>> {
     let (tree, count) = (diagram.scene.tree, boxes.sizes.len());
     let mut tree_parents = vec![None; tree.nodes.len()];
@@ -121,6 +122,8 @@ fn hierarchy(diagram: &Diagram<'_>, boxes: &Graph, gap: Point) -> Option<Vec<Poi
         let mut ancestors = std::iter::successors(Some(tree_node(index)), |&node| tree_parents[node]);
         let parent = ancestors
             .find_map(|node| neighbors.iter().find(|&&other| other < index && tree_node(other) == node));
+        let only_earlier = neighbors.iter().filter(|&&other| other < index).exactly_one().ok();
+        let parent = parent.or(only_earlier.filter(|_| diagram.scene.valuation.is_some()));
         nodes[index + 1].width = boxes.sizes[index].x;
         nodes[parent.map_or(0, |parent| parent + 1)].children.push(index + 1);
     }

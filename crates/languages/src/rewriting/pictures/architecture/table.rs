@@ -160,15 +160,41 @@ impl Table {
         let (first, last) = (self.middle(*band.columns.start()), self.middle(*band.columns.end()));
         let center = corner + point((first + last) / 2.0, LINE / 2.0);
         let area = Area::new(center, point(last - first + self.column_width - GAP, LINE - GAP / 2.0));
-        let (stroke_width, border) = if is_enabled { (1.8, INK) } else { (0.7, FAINT) };
-        let (radius, fill, text) = match band.quantifier {
-            None => (2.0, border, WHITE),
-            Some(Quantifier::All) => (2.0, "#dfe1e5", INK),
-            Some(Quantifier::Some) => (area.half.y, WHITE, INK),
-        };
-        canvas.framed(area, radius, fill, stroke_width, border);
-        canvas.text(&band.label, center + point(0.0, 4.0), Anchor::Middle, TEXT.colored(text));
+        draw_frame(canvas, area, band.quantifier, is_enabled);
+        let color = if band.quantifier.is_some() { INK } else { WHITE };
+        canvas.text(&band.label, center + point(0.0, 4.0), Anchor::Middle, TEXT.colored(color));
     }
+
+    /// Whether a row is drawn as enabled.
+    pub(super) fn is_enabled(&self) -> bool {
+        self.rows.iter().any(|row| row.is_enabled)
+    }
+
+    /// The kinds of bands that occur.
+    pub(super) fn quantifiers(&self) -> impl Iterator<Item = Option<Quantifier>> {
+        let bands = self.rows.iter().flat_map(|row| row.lines.iter().flatten());
+        bands.map(|band| band.quantifier).unique_by(|quantifier| meaning(*quantifier))
+    }
+}
+
+/// The text of a kind of band in the legend.
+pub(super) fn meaning(quantifier: Option<Quantifier>) -> &'static str {
+    match quantifier {
+        None => "takes part",
+        Some(Quantifier::All) => "all of these",
+        Some(Quantifier::Some) => "one of these",
+    }
+}
+
+/// Draws a band without its label.
+pub(super) fn draw_frame(canvas: &mut Canvas, area: Area, quantifier: Option<Quantifier>, is_enabled: bool) {
+    let (stroke_width, border) = if is_enabled { (1.8, INK) } else { (0.7, FAINT) };
+    let (radius, fill) = match quantifier {
+        None => (2.0, border),
+        Some(Quantifier::All) => (2.0, "#dfe1e5"),
+        Some(Quantifier::Some) => (area.half.y, WHITE),
+    };
+    canvas.framed(area, radius, fill, stroke_width, border);
 }
 
 /// The bands of a quantified interaction. Each participant goes on the first line that has room for all its bands.
