@@ -1,6 +1,7 @@
-//! Sets `PARAMCHECK_BUILD` to the version, followed by the commit and its date.
+//! Sets `PARAMCHECK_BUILD` to the version, and `PARAMCHECK_PROFILE` to `debug` or `release`.
 //!
-//! `--version` prints it. Nothing is fetched. Outside a Git checkout, such as in a package or an unpacked
+//! In a release build, the commit and its date follow the version.
+//! Nothing is fetched. Outside a Git checkout, such as in a package or an unpacked
 //! archive, the value is only the version.
 
 use std::path::Path;
@@ -11,7 +12,11 @@ fn main() {
     // The examples are embedded in the binary, and cargo would not otherwise notice a new one.
     println!("cargo:rerun-if-changed=examples");
     let version = std::env::var("CARGO_PKG_VERSION").unwrap_or_default();
-    let build = match commit() {
+    let profile = std::env::var("PROFILE").unwrap_or_default();
+    println!("cargo:rustc-env=PARAMCHECK_PROFILE={profile}");
+    // Otherwise every commit would recompile the program and its tests.
+    let commit = if profile == "release" { commit() } else { None };
+    let build = match commit {
         Some(commit) => format!("{version} ({commit})"),
         None => version,
     };

@@ -11,12 +11,12 @@
     reason = "a benchmark is a standalone program"
 )]
 
-use paramcheck_bench::families::scheduler;
-use paramcheck_bench::measure;
 use std::fs;
 use std::io::Write;
 use std::process::{Command, Stdio};
 
+use paramcheck_bench::families::scheduler;
+use paramcheck_bench::measure;
 use paramcheck_emulation::backend::ALL;
 use serde_json::Value;
 

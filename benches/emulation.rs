@@ -12,12 +12,12 @@
 )]
 
 use criterion::{BenchmarkId, Criterion, criterion_group, criterion_main};
+use paramcheck_ccs_check::verdict::{ProcessChecker, ProcessChecks};
+use paramcheck_ccs_model::{Language, load};
+use paramcheck_dispatch::Status;
 use paramcheck_interface::Options;
-use paramcheck_process::semantics::check::Schedule;
-use paramcheck_process::{Language, load};
+use paramcheck_reference::Schedule;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::Status;
-use paramcheck_verdict::process::{ProcessChecker, ProcessChecks};
 
 fn scheduler(cells: usize) -> String {
     let mut text = String::new();

@@ -12,12 +12,12 @@ use std::process::Command;
 
 use merc_lts::LTS;
 use paramcheck_bench::measure;
-use paramcheck_equivalence::invariant;
+use paramcheck_ccs_model::semantics::explore::explore;
+use paramcheck_ccs_model::{Language, load};
 use paramcheck_equivalence::refine::minimize;
-use paramcheck_process::semantics::explore::explore;
-use paramcheck_process::{Language, load};
 use paramcheck_reference::Lts;
 use paramcheck_reference::bisimulation::Bisimulation;
+use paramcheck_rewriting_network;
 use paramcheck_text::limits::Budget;
 use rustix::time::{ClockId, clock_gettime};
 
@@ -88,7 +88,7 @@ fn composition() {
 
 /// The search for a network invariant does not converge on a token ring, so it must give up early.
 fn token_ring() {
-    let system = paramcheck_model::lower::load(include_str!("../examples/ring.rs"))
+    let system = paramcheck_rewriting_model::lower::load(include_str!("../examples/ring.rs"))
         .system
         .expect("the model is valid");
     println!("\n| Token ring | Time to give up |\n| --- | ---: |");

@@ -11,9 +11,9 @@
 use std::fs;
 
 use paramcheck_bench::measure;
-use paramcheck_model::lower::load;
-use paramcheck_verdict::{EngineChoice, MonaSetup, Tuning, decide};
-use paramcheck_wsks::mona::Worker;
+use paramcheck_rewriting_check::verdict::{EngineChoice, MonaSetup, Tuning, decide};
+use paramcheck_rewriting_model::lower::load;
+use paramcheck_rewriting_wsks::mona::Worker;
 
 /// The number of runs, of which the fastest counts.
 const RUNS: usize = 7;

@@ -13,18 +13,18 @@
     reason = "a benchmark is a standalone program"
 )]
 
-use paramcheck_bench::{families, measure};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use paramcheck_bench::measure::Limits;
-use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_model::lower::load;
-use paramcheck_verdict::{Status, Tuning, decide};
-use paramcheck_wsks::emit;
-use paramcheck_wsks::query::{Goal, query};
+use paramcheck_bench::{families, measure};
+use paramcheck_rewriting_check::verdict::{Status, Tuning, decide};
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_model::lower::load;
+use paramcheck_rewriting_wsks::emit;
+use paramcheck_rewriting_wsks::query::{Goal, query};
 
 const LIMITS: Limits = Limits { time: Duration::from_secs(60), memory_kib: 4 << 20 };
 /// The number of runs, and the time above which `mona` runs only once.

@@ -11,22 +11,22 @@
     reason = "a benchmark is a standalone program"
 )]
 
-use paramcheck_bench::{families, measure};
 use std::fs;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_model::lower::load;
-use paramcheck_model::system::System;
+use paramcheck_bench::{families, measure};
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_model::lower::load;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_wsks::encoding::Encoder;
+use paramcheck_rewriting_wsks::formula::{FormulaId, Store};
+use paramcheck_rewriting_wsks::mona::{Means, Query, Worker, decide};
+use paramcheck_rewriting_wsks::normalize::normalize;
+use paramcheck_rewriting_wsks::query::{Goal, query};
+use paramcheck_rewriting_wsks::simplify::rules::Rule;
+use paramcheck_rewriting_wsks::simplify::{Effort, pays, simplify};
 use paramcheck_text::limits::Budget;
-use paramcheck_wsks::encoding::Encoder;
-use paramcheck_wsks::formula::{FormulaId, Store};
-use paramcheck_wsks::mona::{Means, Query, Worker, decide};
-use paramcheck_wsks::normalize::normalize;
-use paramcheck_wsks::query::{Goal, query};
-use paramcheck_wsks::simplify::rules::Rule;
-use paramcheck_wsks::simplify::{Effort, pays, simplify};
 
 #[allow(dead_code, reason = "tests use the rest of it")]
 #[path = "../tests/suite/support/flow.rs"]

@@ -10,12 +10,12 @@
 use std::ops::ControlFlow;
 
 use criterion::{BenchmarkId, Criterion, criterion_group, criterion_main};
-use paramcheck_explore::automaton::Automaton;
-use paramcheck_explore::automaton::normal::Arena;
-use paramcheck_explore::labeled::{Labeled, Step, Strength};
-use paramcheck_explore::ltl::ltl;
-use paramcheck_explore::result::{CheckResult, Limits};
-use paramcheck_explore::system::{Action, Expanded, Halt, Hints, TransitionSystem};
+use paramcheck_explicit::automaton::Automaton;
+use paramcheck_explicit::automaton::normal::Arena;
+use paramcheck_explicit::labeled::{Labeled, Step, Strength};
+use paramcheck_explicit::ltl::ltl;
+use paramcheck_explicit::result::{CheckResult, Limits};
+use paramcheck_explicit::system::{Action, Expanded, Halt, Hints, TransitionSystem};
 use paramcheck_temporal::formula::{Atom, Formula};
 use paramcheck_temporal::system::{Fairness, Kind};
 use paramcheck_text::limits::Budget;

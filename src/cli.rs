@@ -55,14 +55,13 @@ use clap::FromArgMatches;
 use clap::error::ErrorKind;
 use paramcheck_interface::Language;
 
+pub use self::command::definition;
 use self::command::{Command, Invocation};
 use self::console::Console;
 use self::error::Error;
+pub use self::exit::Exit;
 use self::options::GlobalOptions;
 use self::session::Session;
-
-pub use self::command::definition;
-pub use self::exit::Exit;
 
 /// The languages that the program supports. The first is the default for files with an unknown extension.
 pub type Languages = &'static [&'static dyn Language];

@@ -1,9 +1,9 @@
 //! A parameterized model checker: proves safety and liveness properties of distributed systems for all sizes.
 //!
 //! [`load`] parses a source text into a [`Model`], [`select`] finds its properties, and [`check`] checks
-//! them. These functions work for any [`Language`]; the built-in languages are `ALL` in the crate
-//! *paramcheck-languages*. [`cli::run`] runs the whole command line, for a program that adds its own
-//! language. For typed access to the engines of one language, use the crate *paramcheck-verdict*.
+//! them. These functions work for any [`Language`]; the built-in languages are in
+//! [`languages`]. [`cli::run`] runs the whole command line, for a program that adds its own
+//! language. For typed access to the engines of one language, use its `check` crate.
 //!
 //! # Example
 //!
@@ -32,6 +32,7 @@
 #[cfg(not(target_family = "wasm"))]
 pub mod cli;
 pub mod diagnostic;
+pub mod languages;
 pub mod page;
 mod shell;
 

@@ -5,10 +5,10 @@ fn main() -> std::process::ExitCode {
     let arguments: Vec<_> = std::env::args_os().collect();
     // MONA runs in a child process of this same program.
     #[cfg(feature = "mona")]
-    if let Some(exit) = paramcheck_languages::mona_worker(&arguments) {
+    if let Some(exit) = paramcheck_rewriting_check::mona_worker(&arguments) {
         return exit;
     }
-    paramcheck::cli::run(paramcheck_languages::ALL, arguments).into()
+    paramcheck::cli::run(paramcheck::languages::ALL, arguments).into()
 }
 
 #[cfg(target_family = "wasm")]
@@ -40,7 +40,7 @@ mod playground {
     #[allow(unreachable_pub, reason = "JavaScript reaches it")]
     pub fn respond(call: &str, request: &str) {
         let budget = &Budget::for_duration(api::TIME_LIMIT);
-        let respond = |call| api::respond(paramcheck_languages::ALL, call, request, budget, &post);
+        let respond = |call| api::respond(paramcheck::languages::ALL, call, request, budget, &post);
         api::parse(&api::line(&call)).and_then(respond).unwrap_or_else(reject);
     }
 }

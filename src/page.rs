@@ -15,11 +15,6 @@ mod report;
 mod run;
 mod subject;
 
-use schemars::JsonSchema;
-use serde::Serialize;
-
-use paramcheck_interface::{Failure, Language};
-
 pub use check::{CheckRequest, Evidence, Outcome, StreamEvent, Suggestion, check};
 pub use crosscheck::{CrosscheckRequest, crosscheck};
 pub use family::{
@@ -27,8 +22,11 @@ pub use family::{
 };
 pub use gallery::{Example, Gallery, SaveRequest, Saved};
 pub use markdown::markdown;
+use paramcheck_interface::{Failure, Language};
 pub use report::{Card, Report, ReportFile, Reported, ReportedResult};
 pub use run::{Frame, Move, PaintedBox, RandomSteps, Run, StepRequest, StepResponse, step};
+use schemars::JsonSchema;
+use serde::Serialize;
 pub use subject::{
     DrawRequest, Drawing, InstanceChoice, ModelRequest, ModelText, OfferedOption, Overview, draw, model,
 };

@@ -21,8 +21,8 @@ use paramcheck_interface::{
     Info, Kind, Language, Loaded, Model, Options, Participant, Proof, Property, PropertyId, Run, Scope,
     Semantics, Settings, Simulator, Start, StateSpace, Summary, Trace, Truth, Value, Variable,
 };
+use paramcheck_rewriting_model::codes::syntax::UNEXPECTED;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::diagnostic::codes::syntax::UNEXPECTED;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::{SourceFile, Span};

@@ -7,10 +7,10 @@ use clap::{Args, ValueHint};
 use itertools::Itertools;
 use paramcheck_driver::text;
 use paramcheck_files::Mode;
-use paramcheck_interface::cluster::Cluster;
 use paramcheck_interface::{
     Advice, CheckResult, Explanation, Failure, Inclusion, Kind, Options, PropertyId, Selection, Verdict,
 };
+use paramcheck_text::cluster::Cluster;
 use paramcheck_text::diagnostic::Severity;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;

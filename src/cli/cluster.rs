@@ -12,7 +12,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::{Args, ValueHint};
-use paramcheck_interface::cluster::Cluster;
+use paramcheck_text::cluster::Cluster;
 use schemars::JsonSchema;
 use serde::Serialize;
 

@@ -3,7 +3,7 @@
 
 use paramcheck_driver as driver;
 use paramcheck_interface::{About, Extent, Failure, Options, Reason, Unknown};
-use paramcheck_text::diagnostic::codes::process::calls::TOO_LARGE;
+use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
 
 use super::error::Error;
 use super::model::{Input, Subject};

@@ -4,7 +4,7 @@ pub(super) mod glossary;
 
 use clap::Args;
 use itertools::Itertools;
-use paramcheck_text::diagnostic::codes;
+use paramcheck_driver::codes;
 use paramcheck_text::nearest::nearest;
 
 use super::command::{Command, Run};

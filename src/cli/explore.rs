@@ -3,7 +3,7 @@
 use clap::Args;
 use paramcheck_driver::{self as driver, text};
 use paramcheck_interface::Options;
-use paramcheck_interface::cluster::Cluster;
+use paramcheck_text::cluster::Cluster;
 use paramcheck_text::limits::Stop;
 
 use super::cluster::ClusterOptions;

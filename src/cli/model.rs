@@ -6,7 +6,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_driver::{self as driver, Request, Selected};
 use paramcheck_interface::{Bug, Failure, Family, Info, Kind, Language, Model, PropertyId, Settings};
-use paramcheck_text::diagnostic::codes::process::calls::OTHER_KIND_OF_FILE;
+use paramcheck_text::diagnostic::codes::calls::OTHER_KIND_OF_FILE;
 use paramcheck_text::source::SourceFile;
 
 use super::error::Error;

@@ -16,10 +16,9 @@ use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Args, ColorChoice, FromArgMatch
 use itertools::Itertools;
 use paramcheck_interface::{Choice, Fairness, Info, Options, Schedule, Selection, Template};
 
+pub(super) use self::values::{Denied, parse_count, parse_seconds};
 use super::host::Machine;
 use super::{Languages, supervisor};
-
-pub(super) use self::values::{Denied, parse_count, parse_seconds};
 
 const MODEL: &str = "Model";
 /// The heading of the options that select properties.

@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 
 use paramcheck_driver::text::{self, Style, plural};
 use paramcheck_interface::{CheckResult, Failure};
-use paramcheck_text::diagnostic::codes::process::calls::TOO_LARGE;
+use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
 use paramcheck_text::diagnostic::{Code, Diagnostic, Severity};
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;

@@ -24,11 +24,10 @@ use std::sync::{Arc, LazyLock, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use signal_hook::consts::{SIGINT, SIGTERM};
-
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::diagnostic::codes::process::calls::TOO_LARGE;
+use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
 use paramcheck_text::limits::{Budget, Progress, Stop, StopSwitch};
+use signal_hook::consts::{SIGINT, SIGTERM};
 
 use self::memory::{Resident, Virtual};
 use super::error::Error;

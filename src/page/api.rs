@@ -3,11 +3,10 @@
 
 use std::time::Duration;
 
-use serde::de::DeserializeOwned;
-use serde::{Deserialize, Serialize};
-
 use paramcheck_interface::{Bug, Failure};
 use paramcheck_text::limits::Budget;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 
 use super::{Example, Gallery, Languages, ModelRequest, Report, ReportFile, Reported, html};
 

@@ -10,9 +10,6 @@ use std::sync::{Mutex, PoisonError};
 use std::thread;
 use std::time::Duration;
 
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
-
 use paramcheck_driver::{self as driver, CheckEvent, Order, Plan, text};
 use paramcheck_interface::{
     CheckResult, CheckedBy, Explanation, Failure, Kind, Options, PropertyId, Selection, Settings, Status,
@@ -20,6 +17,8 @@ use paramcheck_interface::{
 };
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Progress};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 
 use super::subject::{LoadResult, Subject};
 use super::{Languages, ModelText, Overview, Run};

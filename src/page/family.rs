@@ -1,8 +1,5 @@
 //! The calls for parameterized models: `explain`, `certify` and `grow`.
 
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
-
 use paramcheck_driver::{self as driver, text};
 use paramcheck_interface::{
     Certified, Explanation, Failure, Grown, Growth, Needs, Options, Picture, Selection,
@@ -10,6 +7,8 @@ use paramcheck_interface::{
 use paramcheck_picture::MAX_COMPONENTS;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 
 use super::subject::{Subject, size_of};
 use super::{InstanceChoice, Languages, ModelText, at_most};

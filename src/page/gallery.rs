@@ -7,12 +7,11 @@
 
 use include_dir::{Dir, include_dir};
 use itertools::Itertools;
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
-
 use paramcheck_driver::{matches_extension, parse_parameter};
 use paramcheck_interface::Template;
 use paramcheck_text::line;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 
 use super::{Languages, ModelText};
 

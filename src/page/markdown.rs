@@ -4,7 +4,6 @@
 //! A report contains no timings, so two reports differ only if the results do.
 
 use itertools::Itertools;
-
 use paramcheck_driver::text;
 use paramcheck_interface::{End, Kind, Trace};
 use paramcheck_text::printable::is_control;

@@ -5,12 +5,11 @@ use std::sync::mpsc;
 use std::time::Duration;
 
 use itertools::Itertools;
-use schemars::JsonSchema;
-use serde::Serialize;
-
 use paramcheck_interface::{Crosscheck, Explanation, Failure, Kind, Picture, Selection, Verdict};
 use paramcheck_text::diagnostic::{Diagnostic, Severity};
 use paramcheck_text::limits::Budget;
+use schemars::JsonSchema;
+use serde::Serialize;
 
 use super::check::CheckJob;
 use super::subject::{LoadResult, Subject};

@@ -4,9 +4,6 @@
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
-
 use paramcheck_driver::{violated, with_simulator};
 use paramcheck_interface::{
     About, Bug, Enabled, Event, Failure, Halt, Mismatch, Model, Picture, Selection, Simulator, Step, Trace,
@@ -15,6 +12,8 @@ use paramcheck_picture::{ChartStyle, MAX_STEPS, chart, key, palette};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::random::Random;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 
 use super::subject::Subject;
 use super::{InstanceChoice, Languages, ModelText, at_most};

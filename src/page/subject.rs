@@ -3,9 +3,6 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
-
 use paramcheck_driver as driver;
 use paramcheck_interface::{
     About, Extent, Failure, Family, Inclusion, Info, Loaded, Model, Needs, Picture, Property, Schedule,
@@ -15,6 +12,8 @@ use paramcheck_picture::MAX_COMPONENTS;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 
 use super::{Languages, at_most};
 use crate::diagnostic::DiagnosticReport;

@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
-use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_model::error::NamedError;
-use paramcheck_model::history::{History, with_history};
-use paramcheck_model::system::System;
+use paramcheck_rewriting_check::verdict::advice::{Advice, Suggestion, advise};
+use paramcheck_rewriting_check::verdict::{InvariantChoice, Status, Tuning, Unresolved, decide};
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::history::{History, with_history};
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::advice::{Advice, Suggestion, advise};
-use paramcheck_verdict::{InvariantChoice, Status, Tuning, Unresolved, decide};
 
 use super::support::scale::is_long;
 use super::support::system;

@@ -3,15 +3,17 @@
 //!
 //! [`support::scale`] sets the number of systems. A failure prints the seed and the system.
 
-use paramcheck_explore::breadth_first::End;
-use paramcheck_invariants::direct::{Direct, Outcome};
-use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_nets::sweep::Sweep;
+use paramcheck_explicit::breadth_first::End;
+use paramcheck_rewriting_check::verdict::{InvariantChoice, Status};
+use paramcheck_rewriting_engine::nets::sweep::Sweep;
+use paramcheck_rewriting_invariants::direct::{Direct, Outcome};
+use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::{InvariantChoice, Status};
 
 use super::support::scale::assert_enough;
-use super::support::{self, NoExplorer, naive, random};
+use super::support::{
+    NoExplorer, naive, random, {self},
+};
 
 fn choices() -> Vec<Vec<InvariantKind>> {
     use InvariantKind as Kind;

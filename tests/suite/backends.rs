@@ -5,7 +5,7 @@ use paramcheck_emulation::backend::{Backend, CheckResult};
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::query::Query;
 use paramcheck_emulation::replay::replay;
-use paramcheck_process::semantics::check::Schedule;
+use paramcheck_reference::Schedule;
 use paramcheck_text::limits::Budget;
 
 use super::support::dialogue::ask;

@@ -8,8 +8,8 @@ use std::{env, fs};
 
 use itertools::Itertools;
 use paramcheck::interface::Info;
-use paramcheck_languages::ALL;
-use paramcheck_text::diagnostic::codes;
+use paramcheck::languages::ALL;
+use paramcheck_driver::codes;
 
 use super::tidy::project_files;
 

@@ -4,31 +4,34 @@
 
 use std::sync::Arc;
 
+use paramcheck_dispatch::Status;
 use paramcheck_driver::{Plan, check_all, language_of, select, with_simulator};
-use paramcheck_explore::result::Limits;
-use paramcheck_explore::system::{Halt, State as _, TransitionSystem as _};
+use paramcheck_explicit::result::Limits;
+use paramcheck_explicit::system::{Halt, State as _, TransitionSystem as _};
 use paramcheck_interface::{End, Model, Options, Settings};
-use paramcheck_labs::Parameters;
-use paramcheck_labs::model::System;
-use paramcheck_labs::semantics::run::{Ending, NoRun, Run, replay_all};
-use paramcheck_labs::semantics::step::{Rules, Stepper};
+use paramcheck_labs_engine::states::states;
 use paramcheck_labs_engine::triples::encode;
-use paramcheck_labs_engine::{self as packed, states::states};
-use paramcheck_process::semantics::network::Incomplete;
-use paramcheck_rcheck::semantics::initial::{initial_states, is_initial};
-use paramcheck_rcheck::semantics::step::{self, MAX_FEW_VALUES, step_by, steps_within};
+use paramcheck_labs_engine::{self as packed};
+use paramcheck_labs_model::Parameters;
+use paramcheck_labs_model::model::System;
+use paramcheck_labs_model::semantics::run::{Ending, NoRun, Run, replay_all};
+use paramcheck_labs_model::semantics::step::{Rules, Stepper};
+use paramcheck_rcheck_check::verdict::{Goal, count, decide};
 use paramcheck_rcheck_engine::{Engine, NoStart};
+use paramcheck_rcheck_model::semantics::initial::{initial_states, is_initial};
+use paramcheck_rcheck_model::semantics::step::{
+    MAX_FEW_VALUES, step_by, steps_within, {self},
+};
+use paramcheck_reference::Incomplete;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
-use paramcheck_verdict::Status;
-use paramcheck_verdict::rcheck::{Goal, count, decide};
 
 fn text(name: &str) -> String {
     std::fs::read_to_string(format!("{}/tests/cases/found-3/{name}", env!("CARGO_MANIFEST_DIR"))).unwrap()
 }
 
 fn labs_of(text: &str) -> System {
-    let lowered = paramcheck_labs::load(text, &Parameters::new());
+    let lowered = paramcheck_labs_model::load(text, &Parameters::new());
     lowered.system.unwrap_or_else(|| panic!("{:?}", lowered.diagnostics))
 }
 
@@ -36,12 +39,12 @@ fn labs(name: &str) -> System {
     labs_of(&text(name))
 }
 
-fn rcheck(name: &str) -> paramcheck_rcheck::model::System {
-    paramcheck_rcheck::load(&text(name), Default::default()).system.unwrap()
+fn rcheck(name: &str) -> paramcheck_rcheck_model::model::System {
+    paramcheck_rcheck_model::load(&text(name), Default::default()).system.unwrap()
 }
 
 fn model(name: &str, text: String) -> Box<dyn Model> {
-    let language = language_of(paramcheck_languages::ALL, name, None).unwrap();
+    let language = language_of(paramcheck::languages::ALL, name, None).unwrap();
     language
         .load(Arc::new(SourceFile::new(name, text)), &Settings::default(), &Budget::unlimited())
         .model
@@ -150,7 +153,7 @@ fn lowering_is_bounded_without_a_budget() {
     let array =
         "system { spawn = A: 1 } agent A { interface = x[65536, 65536, 65536, 65536]: 0 Behavior = Skip }";
     for text in [&text("hostile-values.labs"), &shared, &names, array] {
-        let diagnostics = paramcheck_labs::load(text, &Parameters::new()).diagnostics;
+        let diagnostics = paramcheck_labs_model::load(text, &Parameters::new()).diagnostics;
         assert_eq!(diagnostics.iter().map(|one| one.code.id).collect::<Vec<_>>(), ["E0724"], "{text:.80}");
     }
 }

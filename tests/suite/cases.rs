@@ -1,17 +1,17 @@
 //! Proofs by cases: disjunctive errors scale, their cases cover them, and forged cases are rejected.
 
 use itertools::Itertools;
-
-use paramcheck_certificate::check::{Rejection, check};
-use paramcheck_certificate::data::Certificate;
-use paramcheck_invariants::direct::{Direct, Outcome};
-use paramcheck_invariants::outcome::NoExplorer;
-use paramcheck_invariants::strategy::InvariantChoice;
-use paramcheck_model::error::{ErrorFormula, NamedError, print::print_formula};
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::enumerate::trees;
-use paramcheck_nets::instance::marking::{ErrorCheck, Marking};
-use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_rewriting_certificate::check::{Rejection, check};
+use paramcheck_rewriting_certificate::data::Certificate;
+use paramcheck_rewriting_instance::enumerate::trees;
+use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking};
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_invariants::direct::{Direct, Outcome};
+use paramcheck_rewriting_invariants::outcome::NoExplorer;
+use paramcheck_rewriting_invariants::strategy::InvariantChoice;
+use paramcheck_rewriting_model::error::print::print_formula;
+use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 

@@ -4,21 +4,20 @@
 use std::collections::{BTreeSet, HashMap};
 
 use itertools::Itertools;
-
 use paramcheck_emulation::evolution::{Evolution, State};
-use paramcheck_explore::breadth_first::End;
-use paramcheck_explore::result::Limits;
-use paramcheck_model::quantified_interaction::{Region, Side};
-use paramcheck_model::rule::Atom;
-use paramcheck_model::system::System;
-use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::instance::enumerate::{smallest_size, trees};
-use paramcheck_nets::instance::isomorphism::canonical_form;
-use paramcheck_nets::instance::marking::Marking;
-use paramcheck_nets::instance::net::{Move, Net};
-use paramcheck_nets::instance::unfold::{unfold, unfold_within};
-use paramcheck_nets::system::search::{NetExploration, Reduction, Until, explore_net};
-use paramcheck_nets_export::instance::encode;
+use paramcheck_explicit::breadth_first::End;
+use paramcheck_explicit::result::Limits;
+use paramcheck_rewriting_engine::export::instance::encode;
+use paramcheck_rewriting_engine::nets::system::search::{NetExploration, Reduction, Until, explore_net};
+use paramcheck_rewriting_instance::enumerate::{smallest_size, trees};
+use paramcheck_rewriting_instance::isomorphism::canonical_form;
+use paramcheck_rewriting_instance::marking::Marking;
+use paramcheck_rewriting_instance::net::{Move, Net};
+use paramcheck_rewriting_instance::unfold::{unfold, unfold_within};
+use paramcheck_rewriting_model::quantified_interaction::{Region, Side};
+use paramcheck_rewriting_model::rule::Atom;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 

@@ -3,24 +3,30 @@
 use std::collections::HashSet;
 
 use itertools::Itertools;
-use paramcheck_certificate::check::{self, Rejection};
-use paramcheck_certificate::data::{Certificate, LemmaProof};
-use paramcheck_model::error::NamedError;
-use paramcheck_model::system::System;
-use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::instance::enumerate::{smallest_size, trees};
-use paramcheck_nets::instance::marking::ErrorCheck;
-use paramcheck_nets::instance::unfold::unfold;
-use paramcheck_nets::system::search::reachable;
-use paramcheck_protocol::instance::{Instance, signature};
-use paramcheck_protocol::plain::{Embedding, embed};
-use paramcheck_protocol::semantics::Interpreter;
+use paramcheck_rewriting_certificate::check::{
+    Rejection, {self},
+};
+use paramcheck_rewriting_certificate::data::{Certificate, LemmaProof};
+use paramcheck_rewriting_check::verdict::{Proved, Status, Tuning, decide};
+use paramcheck_rewriting_engine::nets::system::search::reachable;
+use paramcheck_rewriting_instance::enumerate::{smallest_size, trees};
+use paramcheck_rewriting_instance::marking::ErrorCheck;
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_variables::instance::{Instance, signature};
+use paramcheck_rewriting_variables::plain::{Embedding, embed};
+use paramcheck_rewriting_variables::semantics::Interpreter;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::{Proved, Status, Tuning, decide};
 
-use super::support::random::{self, Random};
+use super::support::random::{
+    Random, {self},
+};
 use super::support::scale::{assert_enough, seeds};
-use super::support::{self, reaches};
+use super::support::{
+    reaches, {self},
+};
 
 /// The maximum number of states of an instance that is compared.
 const MAX_STATES: usize = 3_000;
@@ -153,7 +159,8 @@ fn an_embedding_has_the_states_and_the_errors_of_its_system() {
 
 #[test]
 fn no_proof_for_groups_has_a_counterexample() {
-    let (mut proofs, clauses) = (0, paramcheck_verdict::parse_invariants("clauses").unwrap());
+    let (mut proofs, clauses) =
+        (0, paramcheck_rewriting_check::verdict::parse_invariants("clauses").unwrap());
     for seed in seeds(20, 600) {
         let text = grouped(&mut Random::new(seed));
         let (system, what) = (support::system(&text), format!("seed {seed}\n{text}"));
@@ -233,11 +240,12 @@ fn a_lemma_is_never_assumed_without_its_proof() {
         for at in 0..honest.lemmas.len() {
             let is_caught = |edit: &dyn Fn(&mut Certificate)| matches!(forged(edit), Rejection::Lemma { index, .. } if index == at);
             // Every first state of a type is reachable, and so is every pair that has all of them.
-            let first =
-                |ty: &paramcheck_model::component::ComponentType| paramcheck_certificate::data::Place {
+            let first = |ty: &paramcheck_rewriting_model::component::ComponentType| {
+                paramcheck_rewriting_certificate::data::Place {
                     component: ty.name.clone(),
                     state: ty.states.as_slice()[0].name.clone(),
-                };
+                }
+            };
             let all = system.types.iter().map(first).collect_vec();
             assert!(is_caught(&|it| it.lemmas[at].never = vec![all[..1].to_vec()]));
             assert!(is_caught(&|it| it.lemmas[at].never = vec![all.clone(); 2]));

@@ -3,13 +3,13 @@
 
 use std::collections::BTreeSet;
 
-use paramcheck_model::error::print::print_formula;
-use paramcheck_model::error::wsks::ComponentFormula;
-use paramcheck_model::error::{ErrorFormula, NamedError};
-use paramcheck_model::lower::{load, lower_error};
-use paramcheck_model::syntax::ast::{ErrorDefinition, ErrorExpression};
-use paramcheck_model::syntax::parse_error_definition;
-use paramcheck_model::system::System;
+use paramcheck_rewriting_model::error::print::print_formula;
+use paramcheck_rewriting_model::error::wsks::ComponentFormula;
+use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
+use paramcheck_rewriting_model::lower::{load, lower_error};
+use paramcheck_rewriting_model::syntax::ast::{ErrorDefinition, ErrorExpression};
+use paramcheck_rewriting_model::syntax::parse_error_definition;
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::Idx;
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
@@ -17,8 +17,9 @@ use rand::{RngExt, SeedableRng};
 pub(super) mod brute;
 pub(super) mod random;
 
-use super::support::scale::{assert_enough, seeds};
 use brute::{Components, truth};
+
+use super::support::scale::{assert_enough, seeds};
 
 /// A system with three component types. Two of them have states called `s` and `t`.
 pub(super) const SYSTEM: &str = "

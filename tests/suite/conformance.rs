@@ -12,12 +12,16 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck::cli::expected::{Expectation, Outcome};
-use paramcheck::cli::test::{self, Findings};
+use paramcheck::cli::test::{
+    Findings, {self},
+};
+use paramcheck::languages::ALL;
 use paramcheck::{Budget, CheckResult, Diagnostic, Fairness, Model, Property, Settings, SourceFile};
-use paramcheck_languages::ALL;
 use serde_json::Value;
 
-use super::support::corpus::{self, Entry};
+use super::support::corpus::{
+    Entry, {self},
+};
 use super::support::scale;
 
 /// The valid entries at or below the folder `top` that are in one language.

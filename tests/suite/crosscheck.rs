@@ -5,12 +5,11 @@ use std::fs;
 use std::path::Path;
 
 use paramcheck_interface::Settings;
-use paramcheck_model::error::NamedError;
-use paramcheck_model::system::System;
+use paramcheck_rewriting_check::verdict::crosscheck::{Observation, Plan, Seen, compare, sweep};
+use paramcheck_rewriting_check::verdict::{EngineChoice, Reach, Status, Tuning, Verdict, decide};
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::Reach;
-use paramcheck_verdict::crosscheck::{Observation, Plan, Seen, compare, sweep};
-use paramcheck_verdict::{EngineChoice, Status, Tuning, Verdict, decide};
 
 use super::replay::{case_text, check, is_counterexample, model};
 use super::support::scale::every;
@@ -195,8 +194,8 @@ fn quantified_interactions() {
 #[cfg(feature = "mona")]
 #[test]
 fn table1_by_mona() {
-    use paramcheck_verdict::MonaSetup;
-    use paramcheck_wsks::mona::Worker;
+    use paramcheck_rewriting_check::verdict::MonaSetup;
+    use paramcheck_rewriting_wsks::mona::Worker;
 
     let worker = Worker { program: env!("CARGO_BIN_EXE_paramcheck").into() };
     cases("table1", 6, &EngineChoice::Mona(MonaSetup { worker, memory: None }));
@@ -249,8 +248,8 @@ fn a_proof_about_another_model_is_reported_as_a_contradiction() {
 fn a_wrong_proof_is_detected() {
     use std::os::unix::fs::PermissionsExt;
 
-    use paramcheck_verdict::MonaSetup;
-    use paramcheck_wsks::mona::Worker;
+    use paramcheck_rewriting_check::verdict::MonaSetup;
+    use paramcheck_rewriting_wsks::mona::Worker;
 
     let liar = Path::new(env!("CARGO_TARGET_TMPDIR")).join("crosscheck-denies.sh");
     fs::write(&liar, "#!/bin/sh\nread question\necho '\"Unsatisfiable\"'\n").unwrap();

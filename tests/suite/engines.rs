@@ -15,29 +15,28 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use paramcheck_invariants::direct::Direct;
-use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::outcome::Outcome;
-use paramcheck_invariants::strategy::InvariantChoice;
-use paramcheck_model::error::NamedError;
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::marking::{ErrorCheck, from_tree};
-use paramcheck_nets::instance::unfold::{check_tree, unfold};
+use paramcheck_rewriting_instance::marking::{ErrorCheck, from_tree};
+use paramcheck_rewriting_instance::unfold::{check_tree, unfold};
+use paramcheck_rewriting_invariants::direct::Direct;
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_invariants::outcome::Outcome;
+use paramcheck_rewriting_invariants::strategy::InvariantChoice;
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_wsks::emit;
+use paramcheck_rewriting_wsks::engine::Wsks;
+use paramcheck_rewriting_wsks::mona::{self, CheckResult, Means, Worker};
+use paramcheck_rewriting_wsks::query::{Goal, Query, query};
+use paramcheck_rewriting_wsks::tracks::Witness;
 use paramcheck_text::limits::Budget;
-use paramcheck_wsks::emit;
-use paramcheck_wsks::engine::Wsks;
-use paramcheck_wsks::mona::{self, CheckResult, Means, Worker};
-use paramcheck_wsks::query::{Goal, Query, query};
-use paramcheck_wsks::tracks::Witness;
 use rand::SeedableRng;
 use rand::rngs::SmallRng;
 
 use super::components;
 use super::support::scale::{assert_enough, every, is_long};
-use super::support::standalone;
 use super::support::subsets::{MAX_PLACES, in_all_invariants};
 use super::support::tools::Limits;
-use super::support::{self, NoExplorer, random};
+use super::support::{self, NoExplorer, random, standalone};
 
 /// The limits for one query. MONA reaches the memory limit first, so the results do not depend on the
 /// machine.

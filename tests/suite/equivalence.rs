@@ -1,6 +1,7 @@
 //! Behavioral equivalences: textbook results, the definitions, and network invariants.
 
 mod definitions;
+mod graphs;
 pub(super) mod models;
 mod network;
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use paramcheck_wsks::formula::{Formula, FormulaId, NodeVariable, SetVariable, Store, Variable};
-use paramcheck_wsks::tracks::NodePath;
+use paramcheck_rewriting_wsks::formula::{Formula, FormulaId, NodeVariable, SetVariable, Store, Variable};
+use paramcheck_rewriting_wsks::tracks::NodePath;
 
 use super::support::evaluate::{Domain, EvaluateError, Valuation, evaluate};
 

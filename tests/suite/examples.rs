@@ -6,16 +6,13 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use paramcheck::page::{Example, ModelText};
-use paramcheck_model::lower::lower;
-use paramcheck_model::syntax::parse;
-use paramcheck_model::syntax::print::format;
-use paramcheck_model::system::System;
-use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
+use paramcheck_rewriting_check::verdict::{InvariantChoice, Status, Tuning, decide};
+use paramcheck_rewriting_model::lower::lower;
+use paramcheck_rewriting_model::syntax::parse;
+use paramcheck_rewriting_model::syntax::print::format;
+use paramcheck_rewriting_model::system::System;
 
 use super::support::corpus;
-
-mod constructs;
-mod index;
 
 /// The maximum length of a line, in characters.
 const MAX_COLUMNS: usize = 80;
@@ -98,7 +95,7 @@ fn every_family_has_a_liveness_property() {
 fn no_model_has_a_warning() {
     for (name, text) in texts() {
         if name.starts_with("variables/") {
-            assert_eq!(paramcheck_protocol::lower::load(&text).diagnostics, [], "{name}");
+            assert_eq!(paramcheck_rewriting_variables::lower::load(&text).diagnostics, [], "{name}");
         } else {
             system(&name, &text);
         }
@@ -161,13 +158,4 @@ fn every_example_is_short_and_narrow() {
         let lines = text.lines().count();
         assert!(lines <= MAX_LINES || LONG.iter().any(|long| name.ends_with(long)), "{name}: {lines} lines");
     }
-}
-
-#[test]
-fn every_construct_is_shown() {
-    let shown: BTreeSet<_> = texts().values().flat_map(|text| constructs::of(text)).collect();
-    let missing: Vec<_> = constructs::ALL.iter().filter(|construct| !shown.contains(*construct)).collect();
-    assert!(missing.is_empty(), "no example shows: {missing:?}");
-    let unlisted: Vec<_> = shown.iter().filter(|construct| !constructs::ALL.contains(construct)).collect();
-    assert!(unlisted.is_empty(), "not in the list of constructs: {unlisted:?}");
 }

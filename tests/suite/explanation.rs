@@ -11,27 +11,28 @@ mod words;
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use paramcheck_certificate::data::Certificate;
-use paramcheck_explanation::{Explained, Set, ShownSet, explain};
-use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_model::component::StateId;
-use paramcheck_model::error::NamedError;
-use paramcheck_model::system::System;
-use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::instance::enumerate::{smallest_size, trees};
-use paramcheck_nets::instance::marking::ErrorCheck;
-use paramcheck_nets::instance::net::{Marking, Net};
-use paramcheck_nets::instance::unfold::unfold;
-use paramcheck_nets::system::search::reachable;
+use paramcheck_rewriting_certificate::data::Certificate;
+use paramcheck_rewriting_check::verdict::{InvariantChoice, Proved, Status, Tuning, decide};
+use paramcheck_rewriting_engine::nets::system::search::reachable;
+use paramcheck_rewriting_explanation::{Explained, Set, ShownSet, explain};
+use paramcheck_rewriting_instance::enumerate::{smallest_size, trees};
+use paramcheck_rewriting_instance::marking::ErrorCheck;
+use paramcheck_rewriting_instance::net::{Marking, Net};
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_model::component::StateId;
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::{InvariantChoice, Proved, Status, Tuning, decide};
-
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
 use super::support::scale::{assert_enough, every, is_long};
-use super::support::{self, random};
+use super::support::{
+    random, {self},
+};
 
 /// Invariants are evaluated in instances with up to this many more components than the smallest.
 const BEYOND: usize = 2;
@@ -235,7 +236,7 @@ fn is_never(
     system: &System,
     net: &Net,
     transition: usize,
-    never: &paramcheck_explanation::NeverFires,
+    never: &paramcheck_rewriting_explanation::NeverFires,
 ) -> bool {
     let fired = &net.transitions().as_slice()[transition];
     let rule = &system.rules[fired.rule];
@@ -335,7 +336,7 @@ fn explanations_of_the_examples_are_true() {
             }
             // Skip files that are not valid UTF-8.
             let Ok(text) = std::fs::read_to_string(&path) else { continue };
-            let Some(system) = paramcheck_model::lower::load(&text).system else { continue };
+            let Some(system) = paramcheck_rewriting_model::lower::load(&text).system else { continue };
             if is_wide(&system) {
                 continue;
             }

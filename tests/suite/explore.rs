@@ -1,30 +1,28 @@
 //! Exploration of the corpus: each error is first reached at the expected size, or not at all.
 
-use paramcheck_nets::system::petri::MarkingLayout;
 use std::collections::BTreeSet;
 
-use paramcheck_explore::breadth_first::{End, explore};
-use paramcheck_explore::pack::Layout;
-use paramcheck_explore::result::Limits;
-use paramcheck_explore::system::TransitionSystem;
-use paramcheck_explore::system::{Goal, Wide};
-use paramcheck_model::component::StateId;
-use paramcheck_model::error::{ErrorFormula, NamedError};
-use paramcheck_model::lower::load;
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::enumerate::{smallest_size, trees};
-use paramcheck_nets::instance::marking::{ErrorCheck, Marking, evaluate};
-use paramcheck_nets::instance::net::Net;
-use paramcheck_nets::instance::unfold::unfold;
-use paramcheck_nets::sweep::Sweep;
-use paramcheck_nets::system::Reach as Reached;
-use paramcheck_nets::system::goal::implies_dead;
-use paramcheck_nets::system::petri::NetSystem;
-use paramcheck_nets::system::search::{
+use paramcheck_explicit::breadth_first::{End, explore};
+use paramcheck_explicit::pack::Layout;
+use paramcheck_explicit::result::Limits;
+use paramcheck_explicit::system::{Goal, TransitionSystem, Wide};
+use paramcheck_rewriting_engine::nets::sweep::Sweep;
+use paramcheck_rewriting_engine::nets::system::Reach as Reached;
+use paramcheck_rewriting_engine::nets::system::goal::implies_dead;
+use paramcheck_rewriting_engine::nets::system::petri::{MarkingLayout, NetSystem};
+use paramcheck_rewriting_engine::nets::system::search::{
     ErrorReach, NetExploration, Reduction, Until, explore_net, find_directed, find_marking,
 };
-use paramcheck_nets::system::symmetry::Family;
-use paramcheck_nets::system::trace::{Trace, replay};
+use paramcheck_rewriting_engine::nets::system::symmetry::Family;
+use paramcheck_rewriting_engine::nets::system::trace::{Trace, replay};
+use paramcheck_rewriting_instance::enumerate::{smallest_size, trees};
+use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking, evaluate};
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_model::component::StateId;
+use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
+use paramcheck_rewriting_model::lower::load;
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 

@@ -4,21 +4,22 @@
 mod nusmv;
 pub(super) mod reference;
 
-use paramcheck_explore::result::Incomplete;
-use paramcheck_model::live::{Fairness, Liveness, NamedLiveness, Strength};
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::enumerate::trees;
-use paramcheck_nets::instance::net::Net;
-use paramcheck_nets::instance::unfold::unfold;
-use paramcheck_nets::system::fair::{Lasso, Outcome, Rejection, StateSpace, check, search};
-use paramcheck_nets::system::trace::Trace;
+use paramcheck_explicit::result::Incomplete;
+use paramcheck_rewriting_check::verdict::crosscheck::{Plan, Seen, compare_liveness};
+use paramcheck_rewriting_check::verdict::live::{LivenessVerdict, decide};
+use paramcheck_rewriting_check::verdict::{Status, Tuning};
+use paramcheck_rewriting_engine::nets::system::fair::{Lasso, Outcome, Rejection, StateSpace, check, search};
+use paramcheck_rewriting_engine::nets::system::trace::Trace;
+use paramcheck_rewriting_instance::enumerate::trees;
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_model::live::{Fairness, Liveness, NamedLiveness, Strength};
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::{Budget, Stop};
 
-use paramcheck_verdict::crosscheck::{Plan, Seen, compare_liveness};
-use paramcheck_verdict::live::{LivenessVerdict, decide};
-use paramcheck_verdict::{Status, Tuning};
-
-use super::support::random::{self, Random};
+use super::support::random::{
+    Random, {self},
+};
 use super::support::scale::assert_enough;
 use super::support::{case, seeds, system};
 

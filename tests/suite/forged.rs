@@ -5,19 +5,21 @@
 //! exploration then reaches the error, the checker must reject the original certificate and every corrupted
 //! copy.
 
-use paramcheck_certificate::check;
-use paramcheck_certificate::data::Certificate;
-use paramcheck_model::component::{StateId, Transition, TypeId};
-use paramcheck_model::error::NamedError;
-use paramcheck_model::rule::{Atom, InteractionId, RuleId};
-use paramcheck_model::system::System;
-use paramcheck_nets::sweep::Sweep;
+use paramcheck_rewriting_certificate::check;
+use paramcheck_rewriting_certificate::data::Certificate;
+use paramcheck_rewriting_check::verdict::{Status, Tuning, decide};
+use paramcheck_rewriting_engine::nets::sweep::Sweep;
+use paramcheck_rewriting_model::component::{StateId, Transition, TypeId};
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::rule::{Atom, InteractionId, RuleId};
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::{Status, Tuning, decide};
 
 use super::support;
-use super::support::forge::{self, Edit, Need};
+use super::support::forge::{
+    Edit, Need, {self},
+};
 use super::support::random;
 use super::support::scale::{assert_enough, every};
 

@@ -2,18 +2,17 @@
 //! for fair cycles.
 
 use itertools::Itertools;
-use serde_json::{Value, json};
-
-use paramcheck_certificate::check::Rejection;
-use paramcheck_certificate::check::live::check;
-use paramcheck_certificate::data::live::{Configuration, LivenessCertificate, RulePart, Witness};
-use paramcheck_model::component::Transition;
-use paramcheck_model::live::{NamedLiveness, Strength, print};
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::enumerate::trees;
-use paramcheck_nets::instance::unfold::unfold;
-use paramcheck_nets::system::fair::{Outcome, search};
+use paramcheck_rewriting_certificate::check::Rejection;
+use paramcheck_rewriting_certificate::check::live::check;
+use paramcheck_rewriting_certificate::data::live::{Configuration, LivenessCertificate, RulePart, Witness};
+use paramcheck_rewriting_engine::nets::system::fair::{Outcome, search};
+use paramcheck_rewriting_instance::enumerate::trees;
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_model::component::Transition;
+use paramcheck_rewriting_model::live::{NamedLiveness, Strength, print};
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::{Budget, Stop};
+use serde_json::{Value, json};
 
 use super::liveness::{EFFORT, prove};
 use super::support::random::{Random, live as random};

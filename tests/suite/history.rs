@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use paramcheck_explore::result::Limits;
-use paramcheck_model::error::NamedError;
-use paramcheck_model::history::{History, with_history};
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::enumerate::trees;
-use paramcheck_nets::instance::unfold::unfold;
-use paramcheck_nets::system::search::{Reduction, Until, explore_net};
+use paramcheck_explicit::result::Limits;
+use paramcheck_rewriting_engine::nets::system::search::{Reduction, Until, explore_net};
+use paramcheck_rewriting_instance::enumerate::trees;
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::history::{History, with_history};
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::Budget;
 
 use super::support::scale::assert_enough;

@@ -1,9 +1,9 @@
 //! Compares instances of the corpus and of small models with counts made by hand.
 
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::enumerate::{smallest_size, smallest_tree, trees};
-use paramcheck_nets::instance::term::{parse_term, print_term};
-use paramcheck_nets::instance::unfold::{check_tree, unfold};
+use paramcheck_rewriting_instance::enumerate::{smallest_size, smallest_tree, trees};
+use paramcheck_rewriting_instance::term::{parse_term, print_term};
+use paramcheck_rewriting_instance::unfold::{check_tree, unfold};
+use paramcheck_rewriting_model::system::System;
 
 use super::support::{case, random, seeds, system};
 

@@ -2,23 +2,25 @@
 
 use std::time::Duration;
 
+use paramcheck_dispatch::{Finding, Proof, Status};
 use paramcheck_interface::{Options, Reason, Unknown};
-use paramcheck_labs::model::System;
-use paramcheck_labs::number::Width;
-use paramcheck_labs::semantics::run::Ending;
-use paramcheck_labs::semantics::step::{Fairness, Rules};
-use paramcheck_labs::{Parameters, load};
+use paramcheck_labs_check::verdict::simulate::simulate;
+use paramcheck_labs_check::verdict::{
+    ClosedSet, Findings, Goal, NoStart, Violation, {self as verdict},
+};
+use paramcheck_labs_model::model::System;
+use paramcheck_labs_model::number::Width;
+use paramcheck_labs_model::semantics::run::Ending;
+use paramcheck_labs_model::semantics::step::{Fairness, Rules};
+use paramcheck_labs_model::{Parameters, load};
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::labs::simulate::simulate;
-use paramcheck_verdict::labs::{self as verdict, ClosedSet, Findings, Goal, NoStart, Violation};
-use paramcheck_verdict::{Finding, Proof, Status};
 
 mod deadlock;
 mod engine;
 mod forged;
 pub(super) mod known;
 mod programs;
-#[path = "../../crates/labs/tests/support/random.rs"]
+#[path = "../../crates/labs/model/tests/support/random.rs"]
 pub(super) mod random;
 mod reference;
 
@@ -407,7 +409,7 @@ fn the_seed_determines_a_simulation() {
             .unwrap()
     };
     let (one, again, other) = (runs(1, 1), runs(1, 3), runs(2, 1));
-    let stores = |simulated: &paramcheck_verdict::labs::simulate::Simulated| {
+    let stores = |simulated: &paramcheck_labs_check::verdict::simulate::Simulated| {
         simulated.runs.iter().map(|run| run.stores.clone()).collect::<Vec<_>>()
     };
     assert_eq!(stores(&one), stores(&again));

@@ -1,18 +1,21 @@
 //! Tests of the last-resort invariants: weighted invariants, compared with brute force on small nets, and
 //! lemmas.
 
-use paramcheck_invariants::direct::{Direct, Outcome};
-use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_model::component::StateId;
-use paramcheck_nets::instance::enumerate::trees;
-use paramcheck_nets::instance::marking::{ErrorCheck, Marking, from_tree};
-use paramcheck_nets::instance::net::Net;
-use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_rewriting_check::verdict::{InvariantChoice, Status, Tuning, decide};
+use paramcheck_rewriting_instance::enumerate::trees;
+use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking, from_tree};
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_invariants::direct::{Direct, Outcome};
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_model::component::StateId;
 use paramcheck_text::index::Idx;
-use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
 
+use super::support::naive::product;
 use super::support::scale::assert_enough;
-use super::support::{self, NoExplorer, naive::product, random, reaches};
+use super::support::{
+    NoExplorer, random, reaches, {self},
+};
 
 /// The maximum number of weight vectors to try for a net.
 const MAX_WEIGHTINGS: usize = 20_000;

@@ -4,27 +4,27 @@
 mod rule;
 
 use itertools::Itertools;
-use paramcheck_certificate::check::Rejection;
-use paramcheck_certificate::check::live::check;
-use paramcheck_certificate::data::live::LivenessCertificate;
-use paramcheck_explanation::live::{Proved, explain};
-use paramcheck_invariants::direct::live::{LivenessOutcome, Problem, decide};
-use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::strategy::InvariantChoice;
-use paramcheck_model::live::{Fairness, NamedLiveness};
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::enumerate::trees;
-use paramcheck_nets::instance::net::Net;
-use paramcheck_nets::instance::unfold::unfold;
-use paramcheck_nets::system::fair::{Outcome, search};
+use paramcheck_rewriting_certificate::check::Rejection;
+use paramcheck_rewriting_certificate::check::live::check;
+use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
+use paramcheck_rewriting_engine::nets::system::fair::{Outcome, search};
+use paramcheck_rewriting_explanation::live::{Proved, explain};
+use paramcheck_rewriting_instance::enumerate::trees;
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_invariants::direct::live::{LivenessOutcome, Problem, decide};
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_invariants::strategy::InvariantChoice;
+use paramcheck_rewriting_model::live::{Fairness, NamedLiveness};
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::Budget;
+use rule::{Mistake, Rule};
 
 use super::fair::reference::Semantics;
 use super::support::random::live::{self as random, queries};
 use super::support::random::quantified_interaction;
 use super::support::scale::{assert_enough, is_long};
 use super::support::{case, seeds, system};
-use rule::{Mistake, Rule};
 
 /// The number of joins for a random property.
 pub(super) const EFFORT: u64 = 10_000;
@@ -49,6 +49,9 @@ pub(super) fn prove(
         fairness,
         invariants,
         prover: &|_, _| None,
+        reachable: |net, max_states, budget, each| {
+            paramcheck_rewriting_engine::nets::system::search::reachable(net, max_states, budget, each)
+        },
         effort,
         budget,
     };

@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
-use paramcheck_model::lower::{Lowered, load, lower};
-use paramcheck_model::syntax::ast::{Atom, Item, Model};
-use paramcheck_model::syntax::parser::parse;
-use paramcheck_text::diagnostic::codes;
+use paramcheck_driver::codes::explanation;
+use paramcheck_rewriting_model::lower::{Lowered, load, lower};
+use paramcheck_rewriting_model::syntax::ast::{Atom, Item, Model};
+use paramcheck_rewriting_model::syntax::parser::parse;
 use paramcheck_text::reading::Ident;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
@@ -142,12 +142,15 @@ pub(super) fn example(explanation: &str, heading: &str) -> String {
 
 #[test]
 fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
-    for code in codes::model::errors::ALL.iter().chain(codes::model::warnings::ALL) {
+    for code in paramcheck_rewriting_model::codes::errors::ALL
+        .iter()
+        .chain(paramcheck_rewriting_model::codes::warnings::ALL)
+    {
         // No model alone causes this error. See `structure`.
         if code.id == "E0239" {
             continue;
         }
-        let (wrong, right) = (example(code.explanation, "Wrong:"), example(code.explanation, "Right:"));
+        let (wrong, right) = (example(explanation(code), "Wrong:"), example(explanation(code), "Right:"));
         let mut found = codes_of(&wrong);
         // If no component ever waits, the cause gets its own warning.
         found.retain(|id| (code.id, *id) != ("W0219", "W0215"));
@@ -162,7 +165,9 @@ fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
 
 #[test]
 fn codes_are_unique_and_in_order() {
-    let all = codes::model::errors::ALL.iter().chain(codes::model::warnings::ALL);
+    let all = paramcheck_rewriting_model::codes::errors::ALL
+        .iter()
+        .chain(paramcheck_rewriting_model::codes::warnings::ALL);
     let ids: Vec<&str> = all.map(|code| code.id).collect();
     let mut sorted = ids.clone();
     sorted.sort_unstable();

@@ -14,10 +14,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use client::Editor;
 use serde_json::Value;
 
 use super::support::scale;
-use client::Editor;
 
 /// The ring of the README.
 const RING: &str = "examples/ring.rs";

@@ -5,10 +5,14 @@ use std::io::Write;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
-use paramcheck_invariants::outcome::MonaFailure;
+use paramcheck_rewriting_invariants::outcome::MonaFailure;
+use paramcheck_rewriting_wsks::formula::{
+    Formula, FormulaId, NodeVariable, SetVariable, Store, TermId, Variable,
+};
+use paramcheck_rewriting_wsks::mona::{
+    CheckResult, Decision, Means, Query, Undecided, Value, Witness, Worker, decide,
+};
 use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_wsks::formula::{Formula, FormulaId, NodeVariable, SetVariable, Store, TermId, Variable};
-use paramcheck_wsks::mona::{CheckResult, Decision, Means, Query, Undecided, Value, Witness, Worker, decide};
 
 use super::support::scale::fixed_and_fresh_seeds;
 use super::support::standalone;
@@ -537,7 +541,7 @@ fn endless_request() -> String {
     let mut store = Store::new();
     let formula = endless(&mut store, 60);
     let formula = store.not(formula);
-    let plan = paramcheck_wsks::mona::plan::lower(&store, formula, 1).unwrap().plan;
+    let plan = paramcheck_rewriting_wsks::mona::plan::lower(&store, formula, 1).unwrap().plan;
     let request = serde_json::json!({ "successors": 1, "memory": null, "plan": plan });
     format!("{request}\n")
 }
@@ -545,7 +549,7 @@ fn endless_request() -> String {
 #[test]
 fn a_child_ends_when_its_input_closes() {
     let mut child = Command::new(env!("CARGO_BIN_EXE_paramcheck"))
-        .arg(paramcheck_wsks::mona::WORKER_ARGUMENT)
+        .arg(paramcheck_rewriting_wsks::mona::WORKER_ARGUMENT)
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .spawn()
@@ -567,7 +571,7 @@ fn a_child_dies_with_its_parent() {
     let text = format!(
         "exec 3<&0; {} {} <&3 >/dev/null & echo $!; wait",
         env!("CARGO_BIN_EXE_paramcheck"),
-        paramcheck_wsks::mona::WORKER_ARGUMENT
+        paramcheck_rewriting_wsks::mona::WORKER_ARGUMENT
     );
     let mut parent =
         Command::new("sh").args(["-c", &text]).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
@@ -604,7 +608,7 @@ fn nonsense_is_rejected_by_a_child() {
         r#"{"successors":1,"memory":null,"plan":{"steps":[],"conjuncts":[{"operand":{"step":7,"tracks":[]},"negated":false}]}}"#,
     ] {
         let mut child = Command::new(env!("CARGO_BIN_EXE_paramcheck"))
-            .arg(paramcheck_wsks::mona::WORKER_ARGUMENT)
+            .arg(paramcheck_rewriting_wsks::mona::WORKER_ARGUMENT)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .spawn()

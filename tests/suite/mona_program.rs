@@ -5,17 +5,16 @@ use std::fs;
 use std::path::PathBuf;
 
 use paramcheck::cli::expected::Expectation;
-use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_model::lower::load;
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::marking::{ErrorCheck, from_tree};
-use paramcheck_nets::instance::unfold::{check_tree, unfold};
-use paramcheck_wsks::emit;
-use paramcheck_wsks::encoding::{EncodeError, Encoder};
-use paramcheck_wsks::formula::FormulaId;
-use paramcheck_wsks::normalize::normalize;
-use paramcheck_wsks::print;
-use paramcheck_wsks::query::{Goal, query};
+use paramcheck_rewriting_instance::marking::{ErrorCheck, from_tree};
+use paramcheck_rewriting_instance::unfold::{check_tree, unfold};
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_model::lower::load;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_wsks::encoding::{EncodeError, Encoder};
+use paramcheck_rewriting_wsks::formula::FormulaId;
+use paramcheck_rewriting_wsks::normalize::normalize;
+use paramcheck_rewriting_wsks::query::{Goal, query};
+use paramcheck_rewriting_wsks::{emit, print};
 
 use super::support::ALONE;
 use super::support::flow::Flow;

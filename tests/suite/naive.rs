@@ -1,14 +1,14 @@
 //! Tests the naive reference implementation itself, by comparing it with brute force and with exploration.
 
-use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_model::component::StateId;
-use paramcheck_model::error::ErrorFormula;
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::enumerate::trees;
-use paramcheck_nets::instance::marking::{ErrorCheck, Marking};
-use paramcheck_nets::instance::net::Net;
-use paramcheck_nets::instance::unfold::unfold;
-use paramcheck_nets::sweep::Sweep;
+use paramcheck_rewriting_engine::nets::sweep::Sweep;
+use paramcheck_rewriting_instance::enumerate::trees;
+use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking};
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_model::component::StateId;
+use paramcheck_rewriting_model::error::ErrorFormula;
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 

@@ -3,12 +3,12 @@
 
 use std::collections::BTreeSet;
 
-use paramcheck_model::lower::load;
-use paramcheck_model::quantified_interaction::print::print_quantified;
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::enumerate::{smallest_size, trees};
-use paramcheck_nets::instance::net::Net;
-use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_rewriting_instance::enumerate::{smallest_size, trees};
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_model::lower::load;
+use paramcheck_rewriting_model::quantified_interaction::print::print_quantified;
+use paramcheck_rewriting_model::system::System;
 
 use super::support::scale::assert_enough;
 use super::support::{plain, random, seeds};

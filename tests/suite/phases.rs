@@ -3,14 +3,14 @@
 
 use std::collections::BTreeSet;
 
-use paramcheck_invariants::firing::firings;
-use paramcheck_model::component::{StateId, TypeId};
-use paramcheck_model::phases::Phases;
-use paramcheck_model::rule::{Combination, RuleId, VariableId};
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::enumerate::{smallest_size, trees};
-use paramcheck_nets::instance::net::Net;
-use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_rewriting_instance::enumerate::{smallest_size, trees};
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_invariants::firing::firings;
+use paramcheck_rewriting_model::component::{StateId, TypeId};
+use paramcheck_rewriting_model::phases::Phases;
+use paramcheck_rewriting_model::rule::{Combination, RuleId, VariableId};
+use paramcheck_rewriting_model::system::System;
 
 use super::support::scale::assert_enough;
 use super::support::{plain, random, seeds};

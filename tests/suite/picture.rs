@@ -7,16 +7,16 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck::interface::About;
+use paramcheck::languages::ALL;
 use paramcheck::{Budget, Failure, Model, Selection, Settings, SourceFile, Trace};
 use paramcheck_driver::with_simulator;
-use paramcheck_languages::ALL;
-use paramcheck_model::system::System;
-use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::instance::enumerate::{smallest_tree, trees};
-use paramcheck_nets::instance::net::Net;
-use paramcheck_nets::instance::term::{parse_term, print_term};
-use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_picture::ChartStyle;
+use paramcheck_rewriting_instance::enumerate::{smallest_tree, trees};
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::term::{parse_term, print_term};
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_text::random::Random;
 use roxmltree::{Document, Node};
 
@@ -141,7 +141,7 @@ impl Instance {
 /// The examples of rewriting systems without variables, each with a small instance. The short mode takes a sample.
 fn examples() -> impl Iterator<Item = (String, Family, Instance)> {
     let mut paths = example_paths(&["rws"]);
-    paths.retain(|path| paramcheck_model::lower::load(&read(path)).system.is_some());
+    paths.retain(|path| paramcheck_rewriting_model::lower::load(&read(path)).system.is_some());
     assert!(paths.len() > 40);
     scale::every(7, 1, paths).map(|path| {
         let family = Family::new(&read(&path));

@@ -13,12 +13,13 @@ pub(super) mod triples;
 use std::path::Path;
 
 use paramcheck::cli::expected::{Case, Expectation};
+use paramcheck_ccs_model::model::{Check, Goal, System};
+use paramcheck_ccs_model::semantics::check::{Outcome, decide, replay};
+use paramcheck_ccs_model::semantics::explore::{explore, explore_with, with_interpreter};
+use paramcheck_ccs_model::{Language, load};
 use paramcheck_equivalence::compare::minimize_with_termination;
-use paramcheck_process::model::{Check, Goal, System};
-use paramcheck_process::semantics::check::{Outcome, Schedule, decide, replay};
-use paramcheck_process::semantics::explore::{explore, explore_with, with_interpreter};
-use paramcheck_process::semantics::lts::Lts;
-use paramcheck_process::{Language, load};
+use paramcheck_reference::Schedule;
+use paramcheck_reference::lts::Lts;
 use paramcheck_text::limits::Budget;
 
 fn language_of(path: &Path) -> Language {
@@ -50,7 +51,7 @@ fn models() -> impl Iterator<Item = (String, serde_json::Value)> {
 /// Compares the results of a case with the verdicts and counterexample lengths that `decide` returns.
 fn compare(case: &Case, system: &System, decide: impl Fn(&Check, Schedule) -> (&'static str, Option<usize>)) {
     assert!(case.position > 0 || case.results.len() == system.checks.len(), "{}", case.file);
-    let schedule = paramcheck_verdict::process::schedule(&case.configuration.settings);
+    let schedule = paramcheck_ccs_check::verdict::schedule(&case.configuration.settings);
     for Expectation { property, outcome, .. } in &case.results {
         let (verdict, steps) = decide(system.check_named(property).unwrap(), schedule);
         let about = format!("{}: {property}, {schedule:?}", case.file);
@@ -79,7 +80,7 @@ fn the_corpus_has_the_right_sizes() {
 }
 
 /// The debug text of a syntax tree, without its spans.
-fn without_spans(model: &paramcheck_process::ast::Model) -> String {
+fn without_spans(model: &paramcheck_ccs_model::ast::Model) -> String {
     // A span prints as `Span { … }` with two numbers inside.
     let text = format!("{model:?}");
     let mut parts = text.split("Span { ");

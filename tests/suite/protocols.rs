@@ -16,14 +16,14 @@ mod theory;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
+use paramcheck::languages::ALL;
 use paramcheck::{Budget, CheckResult, Failure, Model, Options, Selection, Settings, SourceFile};
 use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::StateSpace;
-use paramcheck_languages::ALL;
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::enumerate::trees;
-use paramcheck_nets::instance::net::Net;
-use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_rewriting_instance::enumerate::trees;
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_model::system::System;
 
 fn source(text: &str) -> Arc<SourceFile> {
     Arc::new(SourceFile::new("model.rws", text))

@@ -1,14 +1,14 @@
 //! The reference semantics of R-CHECK gives the counts and verdicts of the corpus.
 
 use paramcheck::cli::expected::Expectation;
-use paramcheck_rcheck::format::format_to_today;
-use paramcheck_rcheck::load;
-use paramcheck_rcheck::model::{Spec, System};
-use paramcheck_rcheck::parser::Options;
-use paramcheck_rcheck::semantics::check::{CheckResult, Fairness, check};
-use paramcheck_rcheck::semantics::explore::{Space, explore};
-use paramcheck_rcheck::semantics::property::value;
-use paramcheck_rcheck::vocabulary::Syntax;
+use paramcheck_rcheck_model::format::format_to_today;
+use paramcheck_rcheck_model::load;
+use paramcheck_rcheck_model::model::{Spec, System};
+use paramcheck_rcheck_model::parser::Options;
+use paramcheck_rcheck_model::semantics::check::{CheckResult, Fairness, check};
+use paramcheck_rcheck_model::semantics::explore::{Space, explore};
+use paramcheck_rcheck_model::semantics::property::value;
+use paramcheck_rcheck_model::vocabulary::Syntax;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::Budget;
 

@@ -1,20 +1,20 @@
 //! Structural error conditions in single instances: evaluation methods, reductions and enumeration.
 
 use itertools::Itertools;
-use paramcheck_explore::breadth_first::End;
-use paramcheck_explore::result::Limits;
-use paramcheck_model::component::{StateId, TypeId};
-use paramcheck_model::error::ErrorFormula;
-use paramcheck_model::history::{History, with_history};
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::enumerate::trees;
-use paramcheck_nets::instance::isomorphism::canonical_form;
-use paramcheck_nets::instance::marking::{ErrorCheck, Marking, evaluate};
-use paramcheck_nets::instance::net::Net;
-use paramcheck_nets::instance::structure::ground::{Ground, ground, holds, witnesses};
-use paramcheck_nets::instance::unfold::{unfold, unfold_within};
-use paramcheck_nets::sweep::Sweep;
-use paramcheck_nets::system::search::{Reduction, Until, explore_net};
+use paramcheck_explicit::breadth_first::End;
+use paramcheck_explicit::result::Limits;
+use paramcheck_rewriting_engine::nets::sweep::Sweep;
+use paramcheck_rewriting_engine::nets::system::search::{Reduction, Until, explore_net};
+use paramcheck_rewriting_instance::enumerate::trees;
+use paramcheck_rewriting_instance::isomorphism::canonical_form;
+use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking, evaluate};
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::structure::ground::{Ground, ground, holds, witnesses};
+use paramcheck_rewriting_instance::unfold::{unfold, unfold_within};
+use paramcheck_rewriting_model::component::{StateId, TypeId};
+use paramcheck_rewriting_model::error::ErrorFormula;
+use paramcheck_rewriting_model::history::{History, with_history};
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 

@@ -6,10 +6,10 @@ use paramcheck_driver::{Plan, Request, check_all, prepare, replay_on, select};
 use paramcheck_interface::{
     CheckResult, End, Fairness, Model, Options, Selection, Settings, Trace, Truth, Verdict,
 };
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::marking::{Marking, evaluate};
-use paramcheck_nets::instance::term::parse_term;
-use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_rewriting_instance::marking::{Marking, evaluate};
+use paramcheck_rewriting_instance::term::parse_term;
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 use serde_json::Value;
@@ -24,7 +24,7 @@ pub(super) fn case_text(name: &str) -> String {
 
 /// The model of all sizes.
 pub(super) fn model(text: &str, settings: &Settings) -> Box<dyn Model> {
-    let language = paramcheck_driver::language_of(paramcheck_languages::ALL, "model.rs", None).unwrap();
+    let language = paramcheck_driver::language_of(paramcheck::languages::ALL, "model.rs", None).unwrap();
     let source = Arc::new(SourceFile::new("model.rs", text));
     language.load(source, settings, &Budget::unlimited()).model.unwrap()
 }

@@ -4,17 +4,17 @@
 use std::collections::BTreeSet;
 
 use paramcheck_interface::{Fairness, Options, Truth};
-use paramcheck_model::lower::{load, lower_property};
-use paramcheck_model::property::Property;
-use paramcheck_model::syntax::parser::parse_property;
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::enumerate::trees;
-use paramcheck_nets::instance::marking::{Marking, evaluate};
-use paramcheck_nets::instance::net::{Net, NetTransitionId};
-use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_rewriting_check::verdict::Status;
+use paramcheck_rewriting_check::verdict::instance::{InstanceRun, check_ltl, judge};
+use paramcheck_rewriting_instance::enumerate::trees;
+use paramcheck_rewriting_instance::marking::{Marking, evaluate};
+use paramcheck_rewriting_instance::net::{Net, NetTransitionId};
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_model::lower::{load, lower_property};
+use paramcheck_rewriting_model::property::Property;
+use paramcheck_rewriting_model::syntax::parser::parse_property;
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::Status;
-use paramcheck_verdict::instance::{InstanceRun, check_ltl, judge};
 
 use super::support::scale::assert_enough;
 use super::support::{random, seeds};

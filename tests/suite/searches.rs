@@ -8,15 +8,14 @@ mod rcheck;
 mod toy;
 
 use itertools::Itertools;
-use paramcheck_explore::breadth_first::breadth_first;
-use paramcheck_explore::closed::closed_set;
-use paramcheck_explore::cluster::{Job, simulate};
-use paramcheck_explore::labeled::{Labeled, Strength};
-use paramcheck_explore::ltl::ltl;
-use paramcheck_explore::monitor::Avoids;
-use paramcheck_explore::product::Product;
-use paramcheck_explore::result::{CheckResult, Limits};
-use paramcheck_explore::system::{Goal, Packed};
+use paramcheck_explicit::breadth_first::breadth_first;
+use paramcheck_explicit::closed::closed_set;
+use paramcheck_explicit::labeled::{Labeled, Strength};
+use paramcheck_explicit::ltl::ltl;
+use paramcheck_explicit::monitor::Avoids;
+use paramcheck_explicit::product::Product;
+use paramcheck_explicit::result::{CheckResult, Limits};
+use paramcheck_explicit::system::{Goal, Packed};
 use paramcheck_reference::alphabet::Alphabet;
 use paramcheck_reference::graph::Graph;
 use paramcheck_reference::kripke::{Extent, Kripke, Step};
@@ -74,11 +73,15 @@ fn exercise<T: Labeled<State = Packed>>(system: &T) -> bool {
     let goals = || [Goal::new(move |state: &Packed, _| Some(is_goal(state)))];
 
     assert_eq!(breadth_first(system, &[], &Limits { threads: 2, ..limits }).states, graph.states.len());
-    let counts = simulate(2, 2, |cluster| {
-        let budget = Budget::unlimited();
-        breadth_first(system, &[], &Limits { job: Some(Job::of(cluster)), ..Limits::new(&budget) }).states
-    });
-    assert_eq!(counts, [graph.states.len(); 2]);
+    #[cfg(feature = "distributed")]
+    {
+        use paramcheck_explicit::cluster::{Job, simulate};
+        let counts = simulate(2, 2, |cluster| {
+            let budget = Budget::unlimited();
+            breadth_first(system, &[], &Limits { job: Some(Job::of(cluster)), ..Limits::new(&budget) }).states
+        });
+        assert_eq!(counts, [graph.states.len(); 2]);
+    }
 
     let distance = graph.path_to(graph.states.iter().position(is_goal).unwrap()).len();
     let length = |depth| {

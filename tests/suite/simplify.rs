@@ -1,15 +1,15 @@
 //! Checks with MONA that simplification preserves equivalence in WSκS, not only on finite domains, and that
 //! queries keep their results.
 
-use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_nets::instance::unfold::check_tree;
+use paramcheck_rewriting_instance::unfold::check_tree;
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_wsks::formula::{Formula, FormulaId, NodeVariable, SetVariable, Store, TermId};
+use paramcheck_rewriting_wsks::mona::{CheckResult, Means, Query, Worker, decide};
+use paramcheck_rewriting_wsks::print::mathematics;
+use paramcheck_rewriting_wsks::query::{Goal, query};
+use paramcheck_rewriting_wsks::simplify::rules::Rule;
+use paramcheck_rewriting_wsks::simplify::{Effort, simplify};
 use paramcheck_text::limits::Budget;
-use paramcheck_wsks::formula::{Formula, FormulaId, NodeVariable, SetVariable, Store, TermId};
-use paramcheck_wsks::mona::{CheckResult, Means, Query, Worker, decide};
-use paramcheck_wsks::print::mathematics;
-use paramcheck_wsks::query::{Goal, query};
-use paramcheck_wsks::simplify::rules::Rule;
-use paramcheck_wsks::simplify::{Effort, simplify};
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 
@@ -174,7 +174,7 @@ fn names_stay_with_what_they_name() {
     let error = system.error_named("deadlock").unwrap();
     let plain = query(&system, Goal::Error(&error.formula), &InvariantKind::all_up_to(1), &[]).unwrap();
     let simplified = plain.clone().simplified();
-    let names = |query: &paramcheck_wsks::query::Query| -> Vec<String> {
+    let names = |query: &paramcheck_rewriting_wsks::query::Query| -> Vec<String> {
         let parts = query.store.parts_of(query.formula);
         let used = query.definitions.iter().filter(|definition| parts.contains(&definition.formula));
         used.map(|definition| definition.name.clone()).collect()

@@ -4,19 +4,21 @@
 mod forged;
 mod reference;
 
-use paramcheck_certificate::check::check;
-use paramcheck_certificate::data::Certificate;
-use paramcheck_invariants::direct::{Direct, Outcome};
-use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::summary::Plan;
-use paramcheck_model::error::NamedError;
-use paramcheck_model::system::System;
-use paramcheck_nets::sweep::Sweep;
+use paramcheck_rewriting_certificate::check::check;
+use paramcheck_rewriting_certificate::data::Certificate;
+use paramcheck_rewriting_check::verdict::{InvariantChoice, Status, Tuning, decide};
+use paramcheck_rewriting_engine::nets::sweep::Sweep;
+use paramcheck_rewriting_invariants::direct::{Direct, Outcome};
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_invariants::summary::Plan;
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
 
 use super::support::scale::assert_enough;
-use super::support::{self, NoExplorer, random};
+use super::support::{
+    NoExplorer, random, {self},
+};
 
 /// The outcome of the direct engine. Asserts that the checker accepts any proof.
 fn outcome(system: &System, error: &NamedError, choice: &InvariantChoice, budget: &Budget) -> Outcome {

@@ -3,16 +3,16 @@
 use std::path::Path;
 
 use paramcheck::cli::expected::{Case, Expectation};
-pub(super) use paramcheck_invariants::outcome::NoExplorer;
-use paramcheck_model::error::NamedError;
-use paramcheck_model::lower::load;
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::marking::Marking;
-use paramcheck_nets::instance::net::Net;
-use paramcheck_nets::system::search::reachable;
+use paramcheck_rewriting_check::verdict::{InvariantChoice, Status, Tuning, decide};
+use paramcheck_rewriting_engine::nets::system::search::reachable;
+use paramcheck_rewriting_instance::marking::Marking;
+use paramcheck_rewriting_instance::net::Net;
+pub(super) use paramcheck_rewriting_invariants::outcome::NoExplorer;
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::lower::load;
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
-use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
 
 pub(super) mod corpus;
 pub(super) mod dialogue;

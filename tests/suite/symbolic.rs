@@ -4,13 +4,13 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck::languages::ALL;
 use paramcheck_driver::{Plan, check_all, language_of, load, select};
 use paramcheck_interface::{
     CheckResult, Fairness, Inclusion, Model, Options, PropertyId, Schedule, Selection, Settings, Status,
     Verdict,
 };
-use paramcheck_labs::semantics::explore::initial_values;
-use paramcheck_languages::ALL;
+use paramcheck_labs_model::semantics::explore::initial_values;
 use paramcheck_symbolic::order::Order;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
@@ -18,8 +18,12 @@ use paramcheck_text::source::SourceFile;
 
 use super::conformance::traces::replay;
 use super::emulation::rcheck::random::Systems;
-use super::support::random::protocol::{self, Fragment};
-use super::support::scale::{self, assert_enough, seeds};
+use super::support::random::protocol::{
+    Fragment, {self},
+};
+use super::support::scale::{
+    assert_enough, seeds, {self},
+};
 use super::support::{corpus, random};
 
 const ENGINES: [&str; 4] = ["bdd", "ic3", "random", "compositional"];
@@ -236,7 +240,7 @@ fn initial_states_are_solved_for_a_count() {
              assume {{ Some = {} }}",
             assumption.replace("COUNT", "(count A a, x of a = 1)")
         );
-        let system = paramcheck_labs::load(&text, &Default::default()).system.unwrap();
+        let system = paramcheck_labs_model::load(&text, &Default::default()).system.unwrap();
         let listed = initial_values(&system, &Default::default(), usize::MAX, &Budget::unlimited());
         assert_eq!(listed.unwrap().len(), states, "{assumption}");
         let model = model(&Arc::new(SourceFile::new("count.labs", text)), &Settings::default(), 0).unwrap();

@@ -3,10 +3,10 @@
 use std::path::PathBuf;
 use std::sync::LazyLock;
 
-use paramcheck_model::syntax::{format, parse, parse_error_definition, print};
-use paramcheck_process::Language;
+use paramcheck_ccs_model::Language;
+use paramcheck_driver::codes::explanation;
+use paramcheck_rewriting_model::syntax::{format, parse, parse_error_definition, print};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::diagnostic::codes;
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::source::SourceFile;
 
@@ -106,12 +106,12 @@ fn example(explanation: &str, heading: &str) -> String {
 
 #[test]
 fn examples_in_explanations_give_their_codes() {
-    for code in codes::syntax::ALL {
+    for code in paramcheck_rewriting_model::codes::syntax::ALL {
         if matches!(code.id, "E0107" | "E0108") {
             continue; // too long to be shown in full
         }
         let found = |heading: &str| {
-            let mut text = example(code.explanation, heading);
+            let mut text = example(explanation(code), heading);
             assert!(!text.is_empty(), "{}: no example for {heading}", code.id);
             let is_statement = text.starts_with("states") || text.starts_with("idle");
             if is_statement {
@@ -127,7 +127,7 @@ fn examples_in_explanations_give_their_codes() {
 
 #[test]
 fn codes_are_distinct_and_ascending() {
-    let ids: Vec<&str> = codes::syntax::ALL.iter().map(|code| code.id).collect();
+    let ids: Vec<&str> = paramcheck_rewriting_model::codes::syntax::ALL.iter().map(|code| code.id).collect();
     assert!(ids.windows(2).all(|pair| pair[0] < pair[1]), "{ids:?}");
     assert!(ids.iter().all(|id| id.starts_with("E01")));
 }
@@ -260,9 +260,9 @@ fn names_in_quotes_are_met_once() {
         ("component C { states a, b; init a; }", |text| parse(text).diagnostics),
         ("error two = #a + #b >= 2;", |text| parse_error_definition(text).1),
         ("P = (a.0 | 'b.0) \\ {a, b}; system P;", |text| {
-            paramcheck_process::parser::parse(text, Language::Ccs).diagnostics
+            paramcheck_ccs_model::parser::parse(text, Language::Ccs).diagnostics
         }),
-        ("system { spawn = A: 1, B: 2 }", |text| paramcheck_labs::parser::parse(text).diagnostics),
+        ("system { spawn = A: 1, B: 2 }", |text| paramcheck_labs_model::parser::parse(text).diagnostics),
     ];
     let mut cases = 0;
     for (text, read) in languages {
@@ -292,8 +292,8 @@ fn a_definition_may_be_given_alone() {
     for text in ["crowd = #busy >= 2", "error crowd = #busy >= 2;", "\tcrowd=#busy>=2 // many"] {
         let (definition, diagnostics) = parse_error_definition(text);
         assert_eq!(diagnostics, []);
-        let shown = print(&paramcheck_model::syntax::ast::Model {
-            items: vec![paramcheck_model::syntax::ast::Item::Error(definition.unwrap())],
+        let shown = print(&paramcheck_rewriting_model::syntax::ast::Model {
+            items: vec![paramcheck_rewriting_model::syntax::ast::Item::Error(definition.unwrap())],
         });
         assert_eq!(shown, "error crowd = #busy >= 2;\n");
     }

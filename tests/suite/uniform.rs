@@ -1,10 +1,10 @@
 //! Uniform invariants: the engine restarts with them when the smallest invariants do not generalize.
 
-use paramcheck_certificate::check::check;
-use paramcheck_invariants::direct::{Direct, Outcome};
-use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::outcome::NoExplorer;
-use paramcheck_invariants::strategy::InvariantChoice;
+use paramcheck_rewriting_certificate::check::check;
+use paramcheck_rewriting_invariants::direct::{Direct, Outcome};
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_invariants::outcome::NoExplorer;
+use paramcheck_rewriting_invariants::strategy::InvariantChoice;
 use paramcheck_text::limits::Budget;
 
 use super::support::case;

@@ -1,13 +1,13 @@
 //! Merging states that no rule distinguishes: the engine proves the same properties, and the checker rejects
 //! unsound merges.
 
-use paramcheck_certificate::check::check;
-use paramcheck_certificate::data::{Certificate, UNOBSERVED};
-use paramcheck_invariants::direct::Direct;
-use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::outcome::{NoExplorer, Outcome};
-use paramcheck_invariants::strategy::InvariantChoice;
-use paramcheck_model::system::System;
+use paramcheck_rewriting_certificate::check::check;
+use paramcheck_rewriting_certificate::data::{Certificate, UNOBSERVED};
+use paramcheck_rewriting_invariants::direct::Direct;
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_invariants::outcome::{NoExplorer, Outcome};
+use paramcheck_rewriting_invariants::strategy::InvariantChoice;
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::Budget;
 
 use super::support::scale::assert_enough;

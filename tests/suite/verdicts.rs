@@ -3,14 +3,18 @@
 use std::collections::BTreeSet;
 
 use paramcheck::cli::expected::Expectation;
-use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_model::error::NamedError;
-use paramcheck_model::lower::load;
-use paramcheck_model::system::System;
-use paramcheck_verdict::{InvariantChoice, PotentialCounterexample, Reach, Status, Tuning, Verdict, decide};
+use paramcheck_rewriting_check::verdict::{
+    InvariantChoice, PotentialCounterexample, Reach, Status, Tuning, Verdict, decide,
+};
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::lower::load;
+use paramcheck_rewriting_model::system::System;
 
 use super::support::scale::{every, is_long};
-use super::support::{self, ALONE};
+use super::support::{
+    ALONE, {self},
+};
 
 /// One expected result.
 struct Case {
@@ -199,8 +203,8 @@ fn a_potential_counterexample_is_explored_before_expensive_invariants() {
 #[cfg(feature = "mona")]
 mod with_mona {
     use paramcheck::cli::expected::Outcome;
-    use paramcheck_verdict::{EngineChoice, MonaSetup, reconcile};
-    use paramcheck_wsks::mona::Worker;
+    use paramcheck_rewriting_check::verdict::{EngineChoice, MonaSetup, reconcile};
+    use paramcheck_rewriting_wsks::mona::Worker;
 
     use super::*;
 

@@ -7,7 +7,7 @@ use clap::ArgMatches;
 use itertools::Itertools;
 use paramcheck_distributed::{Dataflow, Folder, Hosts, Identity, Meeting, NotMet, Summary};
 use paramcheck_interface::Failure;
-use paramcheck_interface::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
+use paramcheck_text::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::{ClusterOptions, ClusterReport, OPTIONS, Work};

@@ -5,8 +5,9 @@ use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use itertools::Itertools;
+use paramcheck_driver::codes;
 use paramcheck_interface::{Fairness, Schedule};
-use paramcheck_text::diagnostic::{Code, Severity, codes};
+use paramcheck_text::diagnostic::{Code, Severity};
 use paramcheck_text::nearest::nearest;
 
 use super::AssumedFairness;
@@ -23,7 +24,7 @@ pub(in crate::cli) enum Denied {
     /// All warnings.
     All,
     /// The warnings with this code.
-    Kind(Code),
+    Kind(codes::Entry),
 }
 
 impl Denied {

@@ -3,17 +3,17 @@
 
 use std::time::Duration;
 
+use paramcheck_dispatch::Status;
 use paramcheck_emulation::backend::{Backend, CheckResult, Unknown, esbmc, nusmv, spin, z3};
 use paramcheck_emulation::program::Program;
 use paramcheck_interface::{Options, Reason};
-use paramcheck_labs::model::{Modality, Property, System};
-use paramcheck_labs::semantics::step::Rules;
-use paramcheck_labs::{Parameters, load};
+use paramcheck_labs_check::verdict::verifiers::{Replies, Translation};
+use paramcheck_labs_check::verdict::{Goal, decide};
+use paramcheck_labs_model::model::{Modality, Property, System};
+use paramcheck_labs_model::semantics::step::Rules;
+use paramcheck_labs_model::{Parameters, load};
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
-use paramcheck_verdict::Status;
-use paramcheck_verdict::labs::verifiers::{Replies, Translation};
-use paramcheck_verdict::labs::{Goal, decide};
 
 use crate::suite::labs::known::{each_run, holds, rules, stores};
 use crate::suite::support::dialogue::{Function, said_within};

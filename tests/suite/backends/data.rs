@@ -7,7 +7,7 @@ use paramcheck_emulation::query::{Condition, Demand, Query};
 use paramcheck_emulation::triple::{
     Action, Agent, Counter, CounterId, Location, LocationId, OfferId, Triple,
 };
-use paramcheck_process::semantics::check::Schedule;
+use paramcheck_reference::Schedule;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 

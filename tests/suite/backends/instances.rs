@@ -4,17 +4,17 @@ use std::fs;
 use std::path::Path;
 
 use paramcheck_emulation::backend::{Backend, nusmv, spin, z3};
-use paramcheck_explore::breadth_first::End;
-use paramcheck_explore::result::Limits;
-use paramcheck_model::error::NamedError;
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::enumerate::trees;
-use paramcheck_nets::instance::net::Net;
-use paramcheck_nets::instance::unfold::unfold_within;
-use paramcheck_nets::system::search::{Reduction, Until, explore_net};
-use paramcheck_nets_export::instance::encode;
-use paramcheck_nets_export::query::query_of_error;
-use paramcheck_process::semantics::check::Schedule;
+use paramcheck_explicit::breadth_first::End;
+use paramcheck_explicit::result::Limits;
+use paramcheck_reference::Schedule;
+use paramcheck_rewriting_engine::export::instance::encode;
+use paramcheck_rewriting_engine::export::query::query_of_error;
+use paramcheck_rewriting_engine::nets::system::search::{Reduction, Until, explore_net};
+use paramcheck_rewriting_instance::enumerate::trees;
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::unfold::unfold_within;
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::Budget;
 
 use super::holds;

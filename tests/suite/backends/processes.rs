@@ -3,17 +3,18 @@
 
 use std::path::{Path, PathBuf};
 
+use paramcheck_ccs_engine::encode;
+use paramcheck_ccs_engine::query::query_of_check;
+use paramcheck_ccs_model::Language::{Ccs, Chor};
+use paramcheck_ccs_model::model::{Check, Goal, System};
+use paramcheck_ccs_model::semantics::check::{Outcome, RunStep, decide, retrace};
+use paramcheck_ccs_model::semantics::explore::{explore_with, with_interpreter};
+use paramcheck_ccs_model::{Language, load};
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::backend::{Backend, CheckResult, nusmv, spin, z3};
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::replay::replay;
-use paramcheck_process::Language::{Ccs, Chor};
-use paramcheck_process::model::{Check, Goal, System};
-use paramcheck_process::semantics::check::{Outcome, RunStep, Schedule, decide, retrace};
-use paramcheck_process::semantics::explore::{explore_with, with_interpreter};
-use paramcheck_process::{Language, load};
-use paramcheck_process_engine::encode;
-use paramcheck_process_engine::query::query_of_check;
+use paramcheck_reference::Schedule;
 use paramcheck_text::limits::Budget;
 
 use super::holds;

@@ -1,13 +1,13 @@
 //! The text of the programs generated for Spin and NuSMV.
 
+use paramcheck_ccs_engine::encode;
+use paramcheck_ccs_engine::query::query_of_check;
+use paramcheck_ccs_model::{Language, load};
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::writers::NotWritable;
 use paramcheck_emulation::writers::promela::promela;
 use paramcheck_emulation::writers::smv::smv;
-use paramcheck_process::semantics::check::Schedule;
-use paramcheck_process::{Language, load};
-use paramcheck_process_engine::encode;
-use paramcheck_process_engine::query::query_of_check;
+use paramcheck_reference::Schedule;
 use paramcheck_text::limits::Budget;
 
 const SCHEDULES: [Schedule; 4] =

@@ -10,7 +10,7 @@ const EMIT: [&str; 4] = ["emit", MUX, "--as", "formula"];
 
 #[test]
 fn there_are_few_commands_and_each_option_has_one_definition() {
-    let program = paramcheck::cli::definition(paramcheck_languages::ALL);
+    let program = paramcheck::cli::definition(paramcheck::languages::ALL);
     let listed = program.get_subcommands().filter(|command| !command.is_hide_set()).count();
     assert!((10..=16).contains(&listed), "{listed} commands");
     let mut options = BTreeMap::new();
@@ -149,8 +149,9 @@ fn mistakes_are_reported_with_the_usage_of_their_command() {
 #[cfg(target_os = "linux")]
 #[test]
 fn ctrl_c_ends_every_command_with_its_exit_code() {
-    use super::limits::press;
     use std::io::Read;
+
+    use super::limits::press;
 
     let folder = folder("commands-interrupted");
     let certificate = folder.join("certificate.json");

@@ -3,10 +3,10 @@
 /// If MONA is built in, a trivially true formula needs no child process.
 #[test]
 fn the_library_reports_that_mona_is_missing() {
-    use paramcheck_invariants::outcome::MonaFailure;
+    use paramcheck_rewriting_invariants::outcome::MonaFailure;
+    use paramcheck_rewriting_wsks::formula::Store;
+    use paramcheck_rewriting_wsks::mona::{IS_BUILT, Means, Query, Worker, decide};
     use paramcheck_text::limits::Budget;
-    use paramcheck_wsks::formula::Store;
-    use paramcheck_wsks::mona::{IS_BUILT, Means, Query, Worker, decide};
 
     let mut store = Store::new();
     let formula = store.truth();

@@ -5,21 +5,23 @@ use std::fs;
 use std::path::Path;
 
 use itertools::Itertools;
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::enumerate::trees;
-use paramcheck_nets::instance::isomorphism::canonical_form;
-use paramcheck_nets::instance::marking::{ErrorCheck, Marking};
-use paramcheck_nets::instance::net::Net;
-use paramcheck_nets::instance::term::print_term;
-use paramcheck_nets::instance::unfold::unfold;
-use paramcheck_process::semantics::explore::{after, with_interpreter};
-use paramcheck_process::semantics::network::Interpreter;
-use paramcheck_process::{Language, load};
+use paramcheck_ccs_model::semantics::explore::{after, with_interpreter};
+use paramcheck_ccs_model::semantics::network::Interpreter;
+use paramcheck_ccs_model::{Language, load};
+use paramcheck_rewriting_instance::enumerate::trees;
+use paramcheck_rewriting_instance::isomorphism::canonical_form;
+use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking};
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::term::print_term;
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::Budget;
 use serde_json::{Value, json};
 
 use super::run;
-use crate::suite::support::plain::{self, numbers};
+use crate::suite::support::plain::{
+    numbers, {self},
+};
 use crate::suite::support::{errors, system};
 
 /// Models with several instances of a size, with final states, and with sizes that have no instance.

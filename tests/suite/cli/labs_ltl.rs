@@ -1,8 +1,8 @@
 //! LTL properties of LAbS: parsing, formatting and verdicts.
 
 use insta::assert_snapshot;
-use paramcheck_labs::format::format;
-use paramcheck_labs::{Parameters, load};
+use paramcheck_labs_model::format::format;
+use paramcheck_labs_model::{Parameters, load};
 
 use super::{file, folder, run};
 

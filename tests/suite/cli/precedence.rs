@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use itertools::Itertools;
-use paramcheck_process::Language::Ccs;
-use paramcheck_process::format::format;
+use paramcheck_ccs_model::Language::Ccs;
+use paramcheck_ccs_model::format::format;
 use paramcheck_text::random::Random;
 
 use super::{Run, file, folder, run};

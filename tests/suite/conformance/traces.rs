@@ -3,10 +3,10 @@
 
 use std::sync::Arc;
 
+use paramcheck::languages::ALL;
 use paramcheck::{Budget, Model, SourceFile, Trace};
 use paramcheck_driver::{ReplayError, Replayed, prepare, replay_on, with_simulator};
 use paramcheck_interface::{Change, End, Truth, Value};
-use paramcheck_languages::ALL;
 use paramcheck_picture::{ChartStyle, chart};
 
 /// Replays, steps through and draws a counterexample of the model in `source`. Returns the model of its instance.

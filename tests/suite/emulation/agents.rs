@@ -2,20 +2,19 @@
 //! reference semantics. The output for CADP is well formed.
 
 use insta::assert_snapshot;
-
 use paramcheck_emulation::evolution::State;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::writers::c::{Liveness, Options, Shape, Target, Verifier, c};
 use paramcheck_emulation::writers::chc::{Encoding, Options as Clauses, chc};
 use paramcheck_emulation::writers::promela::promela;
 use paramcheck_emulation::writers::smv::smv;
-use paramcheck_labs::model::System;
-use paramcheck_labs::number::Fault;
-use paramcheck_labs::semantics::run::{Ending, Run, replay_all};
-use paramcheck_labs::semantics::step::{Rules, Schedule as Turns};
-use paramcheck_labs::{Parameters, load};
 use paramcheck_labs_engine::program::{AgentProgram, Goal, cadp, program};
-use paramcheck_process::semantics::check::Schedule;
+use paramcheck_labs_model::model::System;
+use paramcheck_labs_model::number::Fault;
+use paramcheck_labs_model::semantics::run::{Ending, Run, replay_all};
+use paramcheck_labs_model::semantics::step::{Rules, Schedule as Turns};
+use paramcheck_labs_model::{Parameters, load};
+use paramcheck_reference::Schedule;
 use paramcheck_text::limits::Budget;
 
 use super::program::triple;
@@ -272,7 +271,7 @@ fn output_for_cadp_is_well_formed() {
                 let found = read_mcl(&text);
                 let shape: Vec<(&str, &str)> =
                     found.iter().map(|(sign, name, _)| (sign.as_str(), name.as_str())).collect();
-                use paramcheck_labs::model::Modality;
+                use paramcheck_labs_model::model::Modality;
                 let expected: &[(&str, &str)] = match property.modality {
                     Modality::Always => &[("nu", "Inv")],
                     Modality::Eventually { .. } => &[("mu", "F")],

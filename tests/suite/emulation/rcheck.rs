@@ -2,21 +2,23 @@
 
 use std::collections::{HashMap, VecDeque};
 
-use paramcheck_emulation::backend::{self, Counterexample};
+use paramcheck_dispatch::Status;
+use paramcheck_emulation::backend::{
+    Counterexample, {self},
+};
 use paramcheck_emulation::evolution::{Evolution, State};
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::query::{Demand, Moment};
 use paramcheck_interface::Options;
-use paramcheck_rcheck::model::System;
+use paramcheck_rcheck_check::verdict::{Foreign, Goal, Outcome, count, decide, started};
+use paramcheck_rcheck_model::model::System;
 use paramcheck_temporal::system::Fairness;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::Status;
-use paramcheck_verdict::rcheck::{Foreign, Goal, Outcome, count, decide, started};
 
 use crate::suite::support::dialogue::Function;
 use crate::suite::support::scale::{assert_enough, seeds};
 
-#[path = "../../../crates/rcheck/tests/support/random.rs"]
+#[path = "../../../crates/rcheck/model/tests/support/random.rs"]
 pub(crate) mod random;
 
 const FAIRNESS: [Fairness; 3] = [Fairness::None, Fairness::Weak, Fairness::Strong];
@@ -50,7 +52,7 @@ fn system(text: &str) -> System {
 }
 
 fn loaded(text: &str, as_rcheck: bool) -> System {
-    let loaded = paramcheck_rcheck::load(text, paramcheck_rcheck::parser::Options { as_rcheck });
+    let loaded = paramcheck_rcheck_model::load(text, paramcheck_rcheck_model::parser::Options { as_rcheck });
     loaded.system.unwrap_or_else(|| panic!("{text}\n{:#?}", loaded.diagnostics))
 }
 

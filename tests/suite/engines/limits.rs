@@ -5,15 +5,13 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use paramcheck_invariants::outcome::MonaFailure;
-use paramcheck_wsks::mona::{Means, Worker};
-
-use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::outcome::{Outcome, Unfinished};
-use paramcheck_invariants::record::Finding;
-use paramcheck_invariants::strategy::InvariantChoice;
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_invariants::outcome::{MonaFailure, Outcome, Unfinished};
+use paramcheck_rewriting_invariants::record::Finding;
+use paramcheck_rewriting_invariants::strategy::InvariantChoice;
+use paramcheck_rewriting_wsks::engine::Wsks;
+use paramcheck_rewriting_wsks::mona::{Means, Worker};
 use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_wsks::engine::Wsks;
 
 use super::super::support::{NoExplorer, large_ring, system};
 

@@ -1,11 +1,8 @@
-//! On random graphs, each relation agrees with its definition and with MERC.
+//! On random graphs, each relation agrees with its definition.
 
 use std::collections::BTreeSet;
 
 use itertools::{Itertools, iproduct};
-use merc_lts::LTS;
-use paramcheck_equivalence::Meter;
-use paramcheck_equivalence::compare::{Outcome, compare, reduce};
 use paramcheck_equivalence::refine::classes;
 use paramcheck_reference::bisimulation::{Bisimulation, quotient};
 use paramcheck_reference::lts::{LabelId, Lts, TAU, Transition};
@@ -15,38 +12,8 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::random::Random;
 
+use super::graphs::{are_related, lts, pair, relations};
 use crate::suite::support::scale::{assert_enough, seeds};
-
-/// The source, the label and the target of each transition. The label 0 is `tau`.
-type Edges = Vec<[usize; 3]>;
-
-fn lts(count: usize, edges: &Edges) -> Lts {
-    let mut lts = Lts::new(["tau", "a", "b"].map(str::to_owned).into_iter().collect(), Vec::new());
-    let by_source = edges.iter().into_group_map_by(|edge| edge[0]);
-    for state in 0..count {
-        let own = by_source.get(&state).into_iter().flatten();
-        lts.push(false, own.map(|edge| Transition::new(LabelId::new(edge[1]), edge[2] as u32)));
-    }
-    lts
-}
-
-/// Returns a graph, and a variant of it with one more state that is often related.
-fn pair(random: &mut Random, max_states: u64) -> [Lts; 2] {
-    let mut below = |count: usize| random.below(count as u64) as usize;
-    let count = 1 + below(max_states as usize);
-    let first: Edges =
-        (0..1 + below(2 * count + 1)).map(|_| [below(count), below(5) / 2, below(count)]).collect();
-    let (mut second, at) = (first.clone(), below(first.len()));
-    second[at][2] = count;
-    match below(3) {
-        0 => second.push([count, 0, first[at][2]]),
-        _ => second.extend(
-            first.iter().filter(|edge| edge[0] == first[at][2]).map(|edge| [count, edge[1], edge[2]]),
-        ),
-    }
-    second.extend((0..below(3)).map(|_| [below(count + 1), below(5) / 2, below(count + 1)]));
-    [lts(count, &first), lts(count + 1, &second)]
-}
 
 type States = BTreeSet<u32>;
 
@@ -133,23 +100,6 @@ impl Naive<'_> {
     }
 }
 
-fn relations() -> impl Iterator<Item = Relation> {
-    let all = iproduct!(Equivalence::ALL, [false, true])
-        .map(|(equivalence, is_inclusion)| Relation { equivalence, is_inclusion });
-    all.filter(|relation| !relation.is_inclusion || relation.equivalence.is_linear())
-}
-
-fn are_related(sides: [&Lts; 2], relation: Relation) -> bool {
-    let outcome = compare(sides, relation, &mut Meter::new(usize::MAX, &Budget::unlimited()));
-    match outcome.unwrap_or_else(|error| panic!("{relation}: {error:?} {sides:?}")) {
-        Outcome::Bisimilar(_) | Outcome::Simulated(_) => true,
-        other => {
-            assert_eq!(matches!(other, Outcome::Trace { .. }), relation.equivalence.is_linear());
-            false
-        }
-    }
-}
-
 #[test]
 fn every_relation_agrees_with_its_definition() {
     let mut outcomes = Vec::new();
@@ -170,39 +120,6 @@ fn every_relation_agrees_with_its_definition() {
     }
     let counts = outcomes.into_iter().counts();
     assert_enough!(counts.len() == 16 && counts.values().all(|count| *count >= 10), "{counts:?}");
-}
-
-#[test]
-fn merc_agrees_on_larger_graphs() {
-    use merc_reduction::Equivalence as Peer;
-    use merc_refinement::{ExplorationStrategy, RefinementType, refines};
-    let (budget, timing) = (&Budget::unlimited(), &mut merc_utilities::Timing::new());
-    let read = |lts: &Lts| merc_lts::read_mcrl2_aut(lts.to_aut(budget).unwrap().as_bytes()).unwrap();
-    for seed in seeds(100, 1_000) {
-        let [one, other] = &pair(&mut Random::new(seed), 40);
-        for relation @ Relation { equivalence, is_inclusion } in relations() {
-            let mut included = |kind| {
-                refines(read(one), read(other), kind, ExplorationStrategy::BFS, false, false, timing).0
-            };
-            let peer = match equivalence {
-                Equivalence::Strong => Err(Peer::StrongBisim),
-                Equivalence::Divbranching => Err(Peer::BranchingBisimDivergencePreserving),
-                Equivalence::Branching => Err(Peer::BranchingBisim),
-                Equivalence::Weak => Err(Peer::WeakBisim),
-                _ if !is_inclusion => continue,
-                Equivalence::Trace => Ok(included(RefinementType::Trace)),
-                Equivalence::WeakTrace => Ok(included(RefinementType::Weaktrace)),
-            };
-            let expected = peer.unwrap_or_else(|peer| {
-                let reduced = reduce(one, equivalence, &Meter::new(usize::MAX, budget)).unwrap();
-                assert!(are_related([one, &reduced], relation), "seed {seed}, {relation}");
-                let states = merc_reduction::reduce_lts(read(one), peer, false, timing).num_of_states();
-                assert_eq!(reduced.states(), states, "seed {seed}, {relation}");
-                merc_reduction::compare_lts(peer, read(one), read(other), false, timing)
-            });
-            assert_eq!(are_related([one, other], relation), expected, "seed {seed}, {relation}");
-        }
-    }
 }
 
 #[test]

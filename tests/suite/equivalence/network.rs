@@ -1,13 +1,13 @@
 //! Network invariants prove only what is true, and the checker rejects damaged ones.
 
-use paramcheck_certificate::check::check;
-use paramcheck_certificate::data::Certificate;
-use paramcheck_equivalence::invariant::search;
-use paramcheck_model::error::NamedError;
-use paramcheck_model::lower::load;
-use paramcheck_model::system::System;
+use paramcheck_rewriting_certificate::check::check;
+use paramcheck_rewriting_certificate::data::Certificate;
+use paramcheck_rewriting_check::verdict::{Status, Tuning, decide};
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::lower::load;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_network::search;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::{Status, Tuning, decide};
 
 use crate::suite::support::scale::{assert_enough, seeds};
 use crate::suite::support::{corpus, random};

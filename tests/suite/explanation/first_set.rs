@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::enumerate::{smallest_size, trees};
-use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_rewriting_instance::enumerate::{smallest_size, trees};
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_model::system::System;
 
 use super::{explained_if_small, is_wide, models};
 use crate::suite::support;
@@ -15,7 +15,7 @@ const ELECTION: &str = "tests/cases/found/tree-election.rs";
 
 fn system_of(path: &Path) -> System {
     let text = std::fs::read_to_string(path).expect("a model");
-    paramcheck_model::lower::load(&text).system.expect("a system")
+    paramcheck_rewriting_model::lower::load(&text).system.expect("a system")
 }
 
 /// The first invariant is the main argument. It must have places in every examined instance, or name the

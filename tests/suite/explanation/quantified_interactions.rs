@@ -1,16 +1,18 @@
 //! Explanations of proofs with quantified interactions are true in every reachable marking, and exclude the
 //! errors.
 
-use paramcheck_explanation::explain;
-use paramcheck_invariants::direct::{Direct, Outcome};
-use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_model::system::System;
+use paramcheck_rewriting_check::verdict::InvariantChoice;
+use paramcheck_rewriting_explanation::explain;
+use paramcheck_rewriting_invariants::direct::{Direct, Outcome};
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::InvariantChoice;
 
 use super::assert_true;
 use crate::suite::support::scale::{assert_enough, every};
-use crate::suite::support::{self, NoExplorer, random};
+use crate::suite::support::{
+    NoExplorer, random, {self},
+};
 
 /// Explains and checks the proofs of a system that need no lemmas. Returns the number of invariants that were
 /// evaluated.

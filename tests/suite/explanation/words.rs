@@ -3,9 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use paramcheck_explanation::pattern::{Pattern, Role, Variant};
-use paramcheck_explanation::{Explained, ShownSet};
-use paramcheck_model::system::System;
+use paramcheck_rewriting_explanation::pattern::{Pattern, Role, Variant};
+use paramcheck_rewriting_explanation::{Explained, ShownSet};
+use paramcheck_rewriting_model::system::System;
 
 /// The maximum number of definitions and terms of an invariant.
 const MAX_LINES: usize = 40;

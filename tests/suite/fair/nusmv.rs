@@ -2,9 +2,8 @@
 //! run has ended. Weak fairness becomes `JUSTICE`, and strong fairness `COMPASSION`.
 
 use itertools::Itertools;
-
-use paramcheck_model::live::{Liveness, Places, Strength};
-use paramcheck_nets::instance::net::{ComponentId, Net, NetTransitionId};
+use paramcheck_rewriting_instance::net::{ComponentId, Net, NetTransitionId};
+use paramcheck_rewriting_model::live::{Liveness, Places, Strength};
 use paramcheck_text::index::Idx;
 
 use super::Case;

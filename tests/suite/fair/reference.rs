@@ -3,10 +3,10 @@
 use std::collections::HashSet;
 
 use itertools::Itertools;
-use paramcheck_model::live::{Fairness, Liveness, Places, Strength};
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::action::FairAction;
-use paramcheck_nets::instance::net::{ComponentId, Marking, Net, NetTransitionId};
+use paramcheck_rewriting_instance::action::FairAction;
+use paramcheck_rewriting_instance::net::{ComponentId, Marking, Net, NetTransitionId};
+use paramcheck_rewriting_model::live::{Fairness, Liveness, Places, Strength};
+use paramcheck_rewriting_model::system::System;
 
 type Condition<'a> = &'a dyn Fn(&Marking) -> bool;
 

@@ -1,11 +1,10 @@
 //! NuSMV on emitted instances.
 
 use itertools::Itertools;
-use paramcheck_nets_export::emit::smv;
-
-use crate::suite::support::tools::Session;
+use paramcheck_rewriting_engine::export::emit::smv;
 
 use super::Explored;
+use crate::suite::support::tools::Session;
 
 /// Returns the number of states of an exported instance, and each property's name with whether it is violated.
 pub(crate) fn run(text: &str) -> (usize, Vec<(String, bool)>) {

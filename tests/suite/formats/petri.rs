@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use paramcheck_nets_export::emit::pnml;
+use paramcheck_rewriting_engine::export::emit::pnml;
 use paramcheck_text::index::Idx;
 use roxmltree::{Document, Node};
 

@@ -4,16 +4,16 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use itertools::Itertools;
+use paramcheck_dispatch::Status;
 use paramcheck_interface::Options as Settings;
-use paramcheck_rcheck::load;
-use paramcheck_rcheck::model::System;
-use paramcheck_rcheck::parser::Options;
-use paramcheck_rcheck::semantics::check::{CheckResult, Fairness, check};
-use paramcheck_rcheck::semantics::explore::explore;
+use paramcheck_rcheck_check::verdict::{Goal, decide};
 use paramcheck_rcheck_engine::smv::{NotWritten, smv};
+use paramcheck_rcheck_model::load;
+use paramcheck_rcheck_model::model::System;
+use paramcheck_rcheck_model::parser::Options;
+use paramcheck_rcheck_model::semantics::check::{CheckResult, Fairness, check};
+use paramcheck_rcheck_model::semantics::explore::explore;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::Status;
-use paramcheck_verdict::rcheck::{Goal, decide};
 
 use crate::suite::emulation::rcheck::random;
 use crate::suite::support::scale::{every, fixed_and_fresh_seeds, is_sampled};

@@ -3,14 +3,13 @@
 use std::fs;
 
 use itertools::Itertools;
-use paramcheck_model::error::ErrorFormula;
-use paramcheck_nets::instance::term::parse_term;
-use paramcheck_nets_export::emit::promela;
-
-use crate::suite::support::scale::is_long;
-use crate::suite::support::tools::{Scratch, Session, output, program};
+use paramcheck_rewriting_engine::export::emit::promela;
+use paramcheck_rewriting_instance::term::parse_term;
+use paramcheck_rewriting_model::error::ErrorFormula;
 
 use super::{Explored, instances, system};
+use crate::suite::support::scale::is_long;
+use crate::suite::support::tools::{Scratch, Session, output, program};
 
 /// A compiler that takes a twentieth of gcc's time for the verifiers that Spin writes.
 const COMPILER: &str = "tcc";

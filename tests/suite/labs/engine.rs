@@ -2,19 +2,21 @@
 //! of infinite systems, and the shape of counterexamples.
 
 use paramcheck::cli::expected::{Case, Expectation};
-use paramcheck_explore::result::Limits;
+use paramcheck_dispatch::Status;
+use paramcheck_explicit::result::Limits;
 use paramcheck_interface::Options;
-use paramcheck_labs::model::{Modality, Property, System};
-use paramcheck_labs::semantics::explore::holds_in;
-use paramcheck_labs::semantics::run::Ending;
-use paramcheck_labs::semantics::step::Rules;
+use paramcheck_labs_check::verdict::{Goal, Violation, decide};
 use paramcheck_labs_engine::engine::Engine;
+use paramcheck_labs_model::model::{Modality, Property, System};
+use paramcheck_labs_model::semantics::explore::holds_in;
+use paramcheck_labs_model::semantics::run::Ending;
+use paramcheck_labs_model::semantics::step::Rules;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::Status;
-use paramcheck_verdict::labs::{Goal, Violation, decide};
 
 use super::checked;
-use super::known::{self, each_run, rules};
+use super::known::{
+    each_run, rules, {self},
+};
 
 /// Checks that the stores of a counterexample violate the property.
 fn assert_shown(what: &str, system: &System, rules: &Rules, property: &Property, violation: &Violation) {

@@ -4,10 +4,10 @@
 use std::sync::Arc;
 
 use paramcheck::cli::expected::Case;
+use paramcheck::languages::ALL;
 use paramcheck_driver::{Plan, ReplayError, Request, check_all, language_of, load, replay_on, select};
 use paramcheck_interface::{End, Model, Options, Settings, Trace, Truth, Value};
-use paramcheck_labs::semantics::step::{Rules, Semantics};
-use paramcheck_languages::ALL;
+use paramcheck_labs_model::semantics::step::{Rules, Semantics};
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 

@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 use itertools::Itertools;
 use paramcheck::cli::expected::Case;
 use paramcheck_interface::{self as interface, Verdict};
-use paramcheck_labs::load;
-use paramcheck_labs::model::{Property, System};
-use paramcheck_labs::semantics::step::{Rules, Schedule, Semantics};
+use paramcheck_labs_model::load;
+use paramcheck_labs_model::model::{Property, System};
+use paramcheck_labs_model::semantics::step::{Rules, Schedule, Semantics};
 
 use crate::suite::support::corpus::{self, Entry};
 

@@ -6,18 +6,18 @@ use std::ops::ControlFlow;
 
 use paramcheck_emulation::evolution::{Evolution, State};
 use paramcheck_emulation::query::{Condition, Demand, Moment};
-use paramcheck_explore::result::Limits;
-use paramcheck_labs::model::{Property, System};
-use paramcheck_labs::number::Width;
-use paramcheck_labs::semantics::check::{CheckResult, decide};
-use paramcheck_labs::semantics::explore::{NoSpace, Space, explore};
-use paramcheck_labs::semantics::step::{Rules, Schedule, Semantics};
-use paramcheck_labs::semantics::store::Store;
-use paramcheck_labs::{Parameters, load};
+use paramcheck_explicit::result::Limits;
 use paramcheck_labs_engine::Unsupported;
 use paramcheck_labs_engine::engine::{Engine, Outcome};
 use paramcheck_labs_engine::program::{AgentProgram, Goal, program};
 use paramcheck_labs_engine::reduce::Reductions;
+use paramcheck_labs_model::model::{Property, System};
+use paramcheck_labs_model::number::Width;
+use paramcheck_labs_model::semantics::check::{CheckResult, decide};
+use paramcheck_labs_model::semantics::explore::{NoSpace, Space, explore};
+use paramcheck_labs_model::semantics::step::{Rules, Schedule, Semantics};
+use paramcheck_labs_model::semantics::store::Store;
+use paramcheck_labs_model::{Parameters, load};
 use paramcheck_text::limits::Budget;
 
 use super::{known, random};

@@ -1,11 +1,11 @@
 //! The reference semantics of LAbS gives the counts, verdicts and trace lengths of the corpus.
 
 use paramcheck::cli::expected::{Case, Expectation};
-use paramcheck_labs::model::System;
-use paramcheck_labs::semantics::check::{CheckResult, decide};
-use paramcheck_labs::semantics::explore::{explore, holds_in, initial_values};
-use paramcheck_labs::semantics::step::Rules;
-use paramcheck_labs::semantics::store::Store;
+use paramcheck_labs_model::model::System;
+use paramcheck_labs_model::semantics::check::{CheckResult, decide};
+use paramcheck_labs_model::semantics::explore::{explore, holds_in, initial_values};
+use paramcheck_labs_model::semantics::step::Rules;
+use paramcheck_labs_model::semantics::store::Store;
 use paramcheck_text::limits::Budget;
 
 use super::known::{self, each_run, rules};

@@ -4,9 +4,9 @@
 use std::collections::{BTreeSet, HashSet};
 
 use itertools::Itertools;
-use paramcheck_model::component::StateId;
-use paramcheck_model::live::Strength;
-use paramcheck_nets::instance::net::{ComponentId, Marking, Move, NetTransitionId};
+use paramcheck_rewriting_instance::net::{ComponentId, Marking, Move, NetTransitionId};
+use paramcheck_rewriting_model::component::StateId;
+use paramcheck_rewriting_model::live::Strength;
 use paramcheck_text::graph::reachable;
 use paramcheck_text::index::Idx;
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use paramcheck_model::lower::load;
-use paramcheck_model::quantified_interaction::print::print_quantified;
-use paramcheck_model::quantified_interaction::{Quantifier, Region};
-use paramcheck_model::rule::Ownership;
+use paramcheck_rewriting_model::lower::load;
+use paramcheck_rewriting_model::quantified_interaction::print::print_quantified;
+use paramcheck_rewriting_model::quantified_interaction::{Quantifier, Region};
+use paramcheck_rewriting_model::rule::Ownership;
 use paramcheck_text::index::Idx;
 
 use super::{codes_of, invariants, models};

@@ -2,11 +2,11 @@
 //! mistakes.
 
 use itertools::Itertools;
-use paramcheck_model::error::ErrorFormula;
-use paramcheck_model::error::print::print_formula;
-use paramcheck_model::lower::{load, lower_error, lower_property};
-use paramcheck_model::syntax::parser::{parse_error_definition, parse_property};
-use paramcheck_model::system::System;
+use paramcheck_rewriting_model::error::ErrorFormula;
+use paramcheck_rewriting_model::error::print::print_formula;
+use paramcheck_rewriting_model::lower::{load, lower_error, lower_property};
+use paramcheck_rewriting_model::syntax::parser::{parse_error_definition, parse_property};
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::source::SourceFile;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_interface::Settings;
-use paramcheck_model::syntax::vocabulary::{Rewriting, TokenKind};
+use paramcheck_rewriting_model::syntax::vocabulary::{Rewriting, TokenKind};
 use paramcheck_text::limits::Budget;
 use paramcheck_text::reading::lex;
 use paramcheck_text::source::SourceFile;
@@ -132,7 +132,7 @@ fn renaming_rejects_clashes() {
 /// This test calls the language directly, because the server starts processes for each analysis.
 #[test]
 fn every_name_of_every_case_can_be_renamed() {
-    let language = paramcheck_languages::ALL.iter().find(|one| one.info().name == "rewriting").unwrap();
+    let language = paramcheck::languages::ALL.iter().find(|one| one.info().name == "rewriting").unwrap();
     let mut paths = files("tests/cases/data", &["rws"]);
     paths.retain(|path| !path.contains("/bad/"));
     assert!(paths.len() >= 46, "{paths:?}");

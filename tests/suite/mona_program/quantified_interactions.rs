@@ -3,20 +3,20 @@
 //! of small instances.
 
 use itertools::Itertools;
-use paramcheck_invariants::firing::{Choice, InteractionFiring};
-use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_model::quantified_interaction::Quantifier;
-use paramcheck_model::system::System;
-use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::instance::enumerate::trees;
-use paramcheck_nets::instance::net::{Move, Net};
-use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_rewriting_instance::enumerate::trees;
+use paramcheck_rewriting_instance::net::{Move, Net};
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_invariants::firing::{Choice, InteractionFiring};
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_model::quantified_interaction::Quantifier;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_wsks::encoding::Encoder;
+use paramcheck_rewriting_wsks::formula::{FormulaId, Store};
+use paramcheck_rewriting_wsks::normalize::{Normalized, normalize};
+use paramcheck_rewriting_wsks::print;
+use paramcheck_rewriting_wsks::tracks::Places;
 use paramcheck_text::index::Idx;
-use paramcheck_wsks::encoding::Encoder;
-use paramcheck_wsks::formula::{FormulaId, Store};
-use paramcheck_wsks::normalize::{Normalized, normalize};
-use paramcheck_wsks::print;
-use paramcheck_wsks::tracks::Places;
 
 use super::{decide, expectations, kinds};
 use crate::suite::formulas::paths;

@@ -2,13 +2,13 @@
 //! results, and compares random errors with their definition, for every marking of small instances.
 
 use itertools::Itertools;
-use paramcheck_model::component::StateId;
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::marking::{Marking, evaluate};
-use paramcheck_nets::instance::net::{Component, Net};
+use paramcheck_rewriting_instance::marking::{Marking, evaluate};
+use paramcheck_rewriting_instance::net::{Component, Net};
+use paramcheck_rewriting_model::component::StateId;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_wsks::encoding::Encoder;
+use paramcheck_rewriting_wsks::normalize::normalize;
 use paramcheck_text::index::Idx;
-use paramcheck_wsks::encoding::Encoder;
-use paramcheck_wsks::normalize::normalize;
 
 use super::quantified_interactions::Instance;
 use super::{decide, expectations, kinds};

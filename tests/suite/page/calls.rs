@@ -3,13 +3,14 @@
 use std::sync::Mutex;
 
 use itertools::Itertools;
+use paramcheck::languages::ALL;
+use paramcheck::page::{
+    Example, Languages, ModelText, Rejection, Report, Reported, {self},
+};
+use paramcheck::{Budget, Failure};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, from_value, json};
-
-use paramcheck::page::{self, Example, Languages, ModelText, Rejection, Report, Reported};
-use paramcheck::{Budget, Failure};
-use paramcheck_languages::ALL;
 
 use crate::suite::cli::schema::assert_valid;
 

@@ -3,11 +3,12 @@
 use std::sync::Mutex;
 use std::time::Duration;
 
-use serde_json::{Value, from_value, json};
-
-use paramcheck::page::{self, ModelText, StreamEvent};
+use paramcheck::languages::ALL;
+use paramcheck::page::{
+    ModelText, StreamEvent, {self},
+};
 use paramcheck::{Budget, Stop};
-use paramcheck_languages::ALL;
+use serde_json::{Value, from_value, json};
 
 use super::calls::{OF_EACH, each, events, evidence, example, list, read};
 

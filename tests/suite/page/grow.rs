@@ -1,11 +1,13 @@
 //! Growing an instance by hand gives the instance of the term.
 
 use itertools::Itertools;
-use paramcheck::page::{self, GrowRequest, GrowResponse, ModelText};
+use paramcheck::languages::ALL;
+use paramcheck::page::{
+    GrowRequest, GrowResponse, ModelText, {self},
+};
 use paramcheck::{Budget, Failure};
 use paramcheck_interface::{Grown, GrownNode, Growth};
-use paramcheck_languages::ALL;
-use paramcheck_nets::instance::term::parse_term;
+use paramcheck_rewriting_instance::term::parse_term;
 use serde_json::json;
 
 use super::calls::{call, read};
@@ -49,7 +51,7 @@ fn growing_gives_the_instance_of_the_term() {
             result = grow(&model, click(&result.root, round < 3)).unwrap();
         }
         assert!(result.is_complete && result.size > smallest, "{}", model.name);
-        let system = paramcheck_model::lower::load(&model.text).system.unwrap();
+        let system = paramcheck_rewriting_model::lower::load(&model.text).system.unwrap();
         assert_eq!(
             parse_term(&system, &result.instance).unwrap(),
             parse_term(&system, &term(&result.root)).unwrap()

@@ -1,8 +1,7 @@
 //! Huge or unusual requests get a response or a rejection.
 
-use serde_json::json;
-
 use paramcheck::page::ModelText;
+use serde_json::json;
 
 use super::calls::{OF_EACH, call, evidence, example, list};
 use crate::suite::support::scale;

@@ -1,11 +1,10 @@
 //! The calls `explain` and `certify`: invariants hold in every size, and forged certificates are rejected.
 
-use serde_json::{Value, json};
-
 use paramcheck::page::ModelText;
-use paramcheck_nets::instance::marking::Marking;
-use paramcheck_nets::instance::term::parse_term;
-use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_rewriting_instance::marking::Marking;
+use paramcheck_rewriting_instance::term::parse_term;
+use paramcheck_rewriting_instance::unfold::unfold;
+use serde_json::{Value, json};
 
 use super::calls::{call, each, evidence, example, list};
 use crate::suite::support::{reaches, system};

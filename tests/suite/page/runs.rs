@@ -5,12 +5,12 @@ use std::fs;
 use std::sync::Mutex;
 
 use itertools::Itertools;
+use paramcheck::languages::ALL;
 use paramcheck::page::{
-    self, CheckRequest, InstanceChoice, ModelText, RandomSteps, Run, StepRequest, StepResponse, StreamEvent,
+    CheckRequest, InstanceChoice, ModelText, RandomSteps, Run, StepRequest, StepResponse, StreamEvent, {self},
 };
 use paramcheck::{Budget, Schedule, Trace};
 use paramcheck_interface::{End, Picture};
-use paramcheck_languages::ALL;
 use serde_json::json;
 
 use super::calls::{call, read};

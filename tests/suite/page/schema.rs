@@ -6,12 +6,11 @@ use std::path::Path;
 use std::{env, fs};
 
 use itertools::Itertools;
+use paramcheck::page;
+use paramcheck_interface::{Crosscheck, Explanation, Trace};
 use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, SchemaGenerator};
 use serde_json::{Map, Value, json};
-
-use paramcheck::page;
-use paramcheck_interface::{Crosscheck, Explanation, Trace};
 
 const MAX_DEFINITIONS: usize = 45;
 

@@ -4,8 +4,8 @@ use std::fs;
 
 use paramcheck::interface::About;
 use paramcheck::{Model, Settings};
-use paramcheck_labs::semantics::step::Rules;
 use paramcheck_labs_engine::triples::{Texts, encode};
+use paramcheck_labs_model::semantics::step::Rules;
 use paramcheck_text::limits::Budget;
 use roxmltree::{Document, Node};
 

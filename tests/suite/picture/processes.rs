@@ -2,8 +2,8 @@
 
 use paramcheck::Settings;
 use paramcheck::interface::About;
-use paramcheck_process::{Language, load};
-use paramcheck_process_engine::encode;
+use paramcheck_ccs_engine::encode;
+use paramcheck_ccs_model::{Language, load};
 use paramcheck_text::limits::Budget;
 use roxmltree::Document;
 

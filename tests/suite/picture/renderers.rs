@@ -15,15 +15,14 @@ const ZOOM: f64 = 2.0;
 
 /// The brightness of each pixel from 0 to 255, line by line, with the width of a line.
 fn pixels(path: &Path) -> (Vec<u8>, usize) {
-    let decoder = png::Decoder::new(std::io::BufReader::new(fs::File::open(path).unwrap()));
-    let mut reader = decoder.read_info().unwrap();
-    let mut data = vec![0; reader.output_buffer_size().unwrap()];
-    let info = reader.next_frame(&mut data).unwrap();
-    let samples = info.color_type.samples();
-    assert!(samples >= 3, "{path:?}: {:?}", info.color_type);
-    let bright = |pixel: &[u8]| ((u32::from(pixel[0]) + u32::from(pixel[1]) + u32::from(pixel[2])) / 3) as u8;
-    let pixels = data[..info.buffer_size()].chunks(samples).map(bright).collect();
-    (pixels, info.width as usize)
+    let output = program("pngtopnm").arg("-plain").arg(path).output().unwrap();
+    let text = String::from_utf8(output.stdout).unwrap();
+    let numbers: Vec<usize> =
+        text.strip_prefix("P3").unwrap().split_ascii_whitespace().map(|word| word.parse().unwrap()).collect();
+    let [width, _height, 255, samples @ ..] = &numbers[..] else {
+        panic!("{path:?} has an unexpected depth")
+    };
+    (samples.chunks(3).map(|pixel| (pixel.iter().sum::<usize>() / 3) as u8).collect(), *width)
 }
 
 /// The number of dark pixels in each text of a picture, as rendered by `reader`.

@@ -3,13 +3,13 @@
 
 use std::collections::BTreeSet;
 
-use paramcheck_process::Language::{Ccs, Chor};
-use paramcheck_process::load;
-use paramcheck_process::model::{Atom, Formula, Goal, LabelId, System};
-use paramcheck_process::semantics::check::{Outcome, Schedule, decide, replay};
-use paramcheck_process::semantics::explore::{explore_turns_with, explore_with, with_interpreter};
-use paramcheck_process::semantics::lts::Lts;
-use paramcheck_process::show;
+use paramcheck_ccs_model::Language::{Ccs, Chor};
+use paramcheck_ccs_model::model::{Atom, Formula, Goal, LabelId, System};
+use paramcheck_ccs_model::semantics::check::{Outcome, decide, replay};
+use paramcheck_ccs_model::semantics::explore::{explore_turns_with, explore_with, with_interpreter};
+use paramcheck_ccs_model::{load, show};
+use paramcheck_reference::Schedule;
+use paramcheck_reference::lts::Lts;
 use paramcheck_text::limits::Budget;
 
 use super::random::Generator;

@@ -2,12 +2,14 @@
 
 use std::path::Path;
 
-use paramcheck_process::format::format;
-use paramcheck_process::load;
-use paramcheck_verdict::process::schedule;
+use paramcheck_ccs_check::verdict::schedule;
+use paramcheck_ccs_model::format::format;
+use paramcheck_ccs_model::load;
 
 use super::{language_of, verdict};
-use crate::suite::support::corpus::{self, Entry};
+use crate::suite::support::corpus::{
+    Entry, {self},
+};
 
 fn check_folder(name: &str) {
     let entries = corpus::entries(&format!("examples/{name}"));

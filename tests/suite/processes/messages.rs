@@ -3,8 +3,9 @@
 
 use std::path::Path;
 
-use paramcheck_process::format::format;
-use paramcheck_process::{Language, load};
+use paramcheck_ccs_model::format::format;
+use paramcheck_ccs_model::{Language, load};
+use paramcheck_driver::codes::explanation;
 use paramcheck_text::diagnostic::codes;
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::source::SourceFile;
@@ -28,9 +29,11 @@ fn codes_of(text: &str, language: Language) -> Vec<&'static str> {
 
 #[test]
 fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
-    for code in codes::process::syntax::ALL.iter().chain(codes::process::meaning::ALL) {
+    for code in
+        paramcheck_ccs_model::codes::syntax::ALL.iter().chain(paramcheck_ccs_model::codes::meaning::ALL)
+    {
         let found = |heading| {
-            let text = example(code.explanation, heading);
+            let text = example(explanation(code), heading);
             codes_of(&text, if text.contains('@') { Language::Chor } else { Language::Ccs })
         };
         match code.id {
@@ -51,9 +54,9 @@ fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
 #[test]
 fn codes_are_distinct_and_ascending() {
     for (list, prefix) in [
-        (codes::process::syntax::ALL, "E03"),
-        (codes::process::meaning::ALL, "E04"),
-        (codes::process::calls::ALL, "E05"),
+        (paramcheck_ccs_model::codes::syntax::ALL, "E03"),
+        (paramcheck_ccs_model::codes::meaning::ALL, "E04"),
+        (codes::calls::ALL, "E05"),
     ] {
         let ids: Vec<&str> = list.iter().map(|code| code.id).collect();
         let (errors, warnings): (Vec<&str>, Vec<&str>) = ids.iter().partition(|id| id.starts_with('E'));

@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
+use paramcheck::languages::ALL;
 use paramcheck_driver::{Plan, check_all, language_of, load, replay_on, select, with_simulator};
 use paramcheck_interface::{Fairness, Options, Schedule, Settings, Trace, Truth, Verdict};
-use paramcheck_languages::ALL;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::random::Random;
 use paramcheck_text::source::SourceFile;

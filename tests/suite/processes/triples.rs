@@ -4,32 +4,33 @@
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
+use paramcheck_ccs_check::verdict::{MAX_LTS_STATES, ProcessChecker, ProcessChecks};
+use paramcheck_ccs_engine::encode;
+use paramcheck_ccs_model::model::{Check, Goal, LabelId, System, Term, TermId};
+use paramcheck_ccs_model::semantics::check::{Execution, Finding, find};
+use paramcheck_ccs_model::semantics::explore::explore;
+use paramcheck_ccs_model::semantics::lts::Transition;
+use paramcheck_ccs_model::{Language, load};
+use paramcheck_dispatch::{Proof, Status};
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::evolution::Evolution;
 use paramcheck_emulation::packed::PackedTriples;
-use paramcheck_emulation::triple::NotEncoded;
-use paramcheck_emulation::triple::{Action, Triple, TripleId};
+use paramcheck_emulation::triple::{Action, NotEncoded, Triple, TripleId};
 use paramcheck_equivalence::compare::{are_bisimilar, minimize_with_termination};
-use paramcheck_explore::system::{Packed, TransitionSystem};
+use paramcheck_explicit::system::{Packed, TransitionSystem};
 use paramcheck_interface::{Options, Unknown};
-use paramcheck_process::model::{Check, Goal, LabelId, System, Term, TermId};
-use paramcheck_process::semantics::check::{Execution, Finding, Schedule, find};
-use paramcheck_process::semantics::explore::explore;
-use paramcheck_process::semantics::lts::{Lts, Transition};
-use paramcheck_process::{Language, load};
-use paramcheck_process_engine::encode;
+use paramcheck_reference::Schedule;
 use paramcheck_reference::graph::Graph;
+use paramcheck_reference::lts::Lts;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_verdict::process::{MAX_LTS_STATES, ProcessChecker, ProcessChecks};
-use paramcheck_verdict::{Proof, Status};
 
 use super::class_transitions;
+use super::random::Generator;
 use crate::suite::support::scale::assert_enough;
 use crate::suite::support::seeds;
 
-use super::random::Generator;
-
+#[cfg(feature = "distributed")]
 mod together;
 
 /// Random systems with more states are skipped.

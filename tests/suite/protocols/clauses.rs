@@ -2,9 +2,9 @@
 
 use itertools::Itertools;
 use paramcheck::{Budget, CheckResult, Failure, Model, Options, PropertyId, Selection, SourceFile, Verdict};
-use paramcheck_certificate::data::clauses::{Cases, ClauseCertificate};
 use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::{About, Certified};
+use paramcheck_rewriting_certificate::data::clauses::{Cases, ClauseCertificate};
 use paramcheck_text::index::Idx;
 
 use super::differential::Context;

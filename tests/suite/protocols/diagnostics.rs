@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck::{Diagnostic, Failure, SourceFile};
-use paramcheck_text::diagnostic::codes;
+use paramcheck_driver::codes::explanation;
 use paramcheck_text::diagnostic::render::render;
 
 use super::{check, try_load};
@@ -31,8 +31,13 @@ fn each_bad_model_gets_its_diagnostic() {
         let errors = all.iter().filter(|it| it.is_error()).unique_by(|it| it.code.id);
         assert_eq!(errors.count(), usize::from(name.starts_with("bad-")), "{name}");
         // The models share their declarations, and leave some of the variables unused.
-        let is_unused =
-            |code| [&codes::protocol::NEVER_READ, &codes::protocol::NEVER_ASSIGNED].contains(&code);
+        let is_unused = |code| {
+            [
+                &paramcheck_rewriting_variables::codes::NEVER_READ,
+                &paramcheck_rewriting_variables::codes::NEVER_ASSIGNED,
+            ]
+            .contains(&code)
+        };
         all.iter().filter(|it| !is_unused(it.code)).map(|it| render(&source, it) + "\n\n").join("")
     });
     insta::assert_snapshot!("bad_protocols", report.collect::<String>());
@@ -61,10 +66,10 @@ fn the_link_next_is_not_confused_with_the_document_order() {
 #[test]
 fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
     let mut wrong = Vec::new();
-    for code in codes::protocol::ALL {
+    for code in paramcheck_rewriting_variables::codes::ALL {
         for (heading, expected) in [("Wrong:", &[code.id][..]), ("Right:", &[])] {
             let name = if code.id.starts_with("E12") { "model.cub" } else { "model.rws" };
-            let found = diagnostics(&Arc::new(SourceFile::new(name, example(code.explanation, heading))));
+            let found = diagnostics(&Arc::new(SourceFile::new(name, example(explanation(code), heading))));
             let is_relevant = |it: &&Diagnostic| it.is_error() || !found.iter().any(Diagnostic::is_error);
             let found = found.iter().filter(is_relevant).map(|diagnostic| diagnostic.code.id).collect_vec();
             wrong.extend((found != expected).then(|| format!("{} {heading} {found:?}", code.id)));

@@ -7,22 +7,24 @@ use std::ops::ControlFlow;
 use itertools::Itertools;
 use paramcheck::cli::expected::Outcome;
 use paramcheck::{Budget, Failure, Verdict};
-use paramcheck_explore::result::Limits;
-use paramcheck_explore::system::{Halt, Packed, TransitionSystem};
-use paramcheck_nets::instance::net::{ComponentId, Net};
-use paramcheck_nets::system::search::Reduction;
-use paramcheck_protocol::instance::{Instance, State, signature};
-use paramcheck_protocol::model::{Expr, ExprKind, Protocol};
-use paramcheck_protocol::semantics::{Interpreter, Origin, Step};
-use paramcheck_protocol_engine::ground::{ErrorCondition, error_condition};
-use paramcheck_protocol_engine::system::{NoSystem, ProtocolSystem};
+use paramcheck_explicit::result::Limits;
+use paramcheck_explicit::system::{Halt, Packed, TransitionSystem};
+use paramcheck_rewriting_check::verdict::Status;
+use paramcheck_rewriting_check::verdict::protocol::{Violation, search};
+use paramcheck_rewriting_engine::ground::{ErrorCondition, error_condition};
+use paramcheck_rewriting_engine::nets::system::search::Reduction;
+use paramcheck_rewriting_engine::system::{NoSystem, ProtocolSystem};
+use paramcheck_rewriting_instance::net::{ComponentId, Net};
+use paramcheck_rewriting_variables::instance::{Instance, State, signature};
+use paramcheck_rewriting_variables::model::{Expr, ExprKind, Protocol};
+use paramcheck_rewriting_variables::semantics::{Interpreter, Origin, Step};
 use paramcheck_text::source::Span;
-use paramcheck_verdict::Status;
-use paramcheck_verdict::protocol::{Violation, search};
 
 use super::{check, load, nets, sized, source};
 use crate::suite::conformance::traces::replay;
-use crate::suite::support::random::protocol::{self as random, Fragment};
+use crate::suite::support::random::protocol::{
+    Fragment, {self as random},
+};
 use crate::suite::support::random::{mixed, structure};
 use crate::suite::support::scale::{assert_enough, seeds};
 
@@ -193,7 +195,8 @@ fn compare_instance(protocol: &Protocol, net: &Net, counts: &mut Counts) {
     let unconstrained = Instance::new(&unconstrained, net, &signature, &budget).unwrap();
     let Some(candidates) = initial_states(&Interpreter::new(&unconstrained, &budget)) else { return };
     let filtered = candidates.into_iter().map(|it| Ok(interpreter.is_initial(&it)?.then_some(it)));
-    let filtered: Result<Vec<State>, paramcheck_protocol::semantics::Halt> = filtered.flatten_ok().collect();
+    let filtered: Result<Vec<State>, paramcheck_rewriting_variables::semantics::Halt> =
+        filtered.flatten_ok().collect();
     let system = ProtocolSystem::new(&instance, usize::MAX, &budget);
     let Ok(initial) = filtered else { return assert_eq!(system.err(), Some(NoSystem::InitialFault)) };
     assert_eq!(initial_states(&interpreter).as_ref(), Some(&initial));
@@ -253,7 +256,8 @@ fn the_engine_agrees_with_the_interpreter_in_the_relational_fragment() {
 #[test]
 fn nearly_all_random_texts_are_valid() {
     for fragment in [Fragment::Finite, Fragment::Relational] {
-        let loaded = (1..=200).map(|seed| paramcheck_protocol::lower::load(&random::text(seed, fragment)));
+        let loaded =
+            (1..=200).map(|seed| paramcheck_rewriting_variables::lower::load(&random::text(seed, fragment)));
         let errors =
             loaded.filter_map(|it| it.diagnostics.into_iter().find(|it| it.is_error())).collect_vec();
         assert!(errors.len() <= 20, "{:#?}", errors.iter().map(|error| &error.message).collect_vec());

@@ -7,15 +7,15 @@ use itertools::Itertools;
 use paramcheck::{Budget, CheckResult, Model, Options, PropertyId, Selection, SourceFile, Verdict};
 use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::{About, Certified, Extent, Kind};
-use paramcheck_model::error::ErrorFormula;
-use paramcheck_model::rule::Rule;
-use paramcheck_nets::instance::marking::ErrorCheck;
-use paramcheck_nets::instance::net::{Marking, Net};
-use paramcheck_nets::instance::unfold::unfold_within;
-use paramcheck_protocol::instance::{Instance, signature};
-use paramcheck_protocol::model::{Expr, ExprKind, Protocol};
-use paramcheck_protocol::product::{Goal, NoProduct, Product, Variables};
-use paramcheck_protocol::semantics::Interpreter;
+use paramcheck_rewriting_instance::marking::ErrorCheck;
+use paramcheck_rewriting_instance::net::{Marking, Net};
+use paramcheck_rewriting_instance::unfold::unfold_within;
+use paramcheck_rewriting_model::error::ErrorFormula;
+use paramcheck_rewriting_model::rule::Rule;
+use paramcheck_rewriting_variables::instance::{Instance, signature};
+use paramcheck_rewriting_variables::model::{Expr, ExprKind, Protocol};
+use paramcheck_rewriting_variables::product::{Goal, NoProduct, Product, Variables};
+use paramcheck_rewriting_variables::semantics::Interpreter;
 use paramcheck_text::index::Idx;
 use paramcheck_text::source::Span;
 use serde_json::{Map, Value};
@@ -208,7 +208,7 @@ fn products_of_special_constructs_agree_with_the_interpreter() {
         let process =
             if rest.contains(": D") { process.to_owned() } else { process.replace("var d: D? = none;", "") };
         let text = format!("type D; {process} system many P; {rest}");
-        let (_context, lowered) = (Context(0, &text), paramcheck_protocol::lower::load(&text));
+        let (_context, lowered) = (Context(0, &text), paramcheck_rewriting_variables::lower::load(&text));
         let protocol = lowered.protocol.unwrap_or_else(|| panic!("{:#?}", lowered.diagnostics));
         let mut counts = Counts::default();
         compare(
@@ -229,7 +229,7 @@ fn cases() -> Vec<(String, Protocol, Value)> {
         serde_json::from_str(&corpus::read("tests/cases/data/expected.json").text).unwrap();
     let case = |(name, expected): (String, Value)| {
         let text = corpus::read(&format!("tests/cases/data/{name}")).text;
-        (name, paramcheck_protocol::lower::load(&text).protocol.unwrap(), expected)
+        (name, paramcheck_rewriting_variables::lower::load(&text).protocol.unwrap(), expected)
     };
     all.into_iter().map(case).collect()
 }

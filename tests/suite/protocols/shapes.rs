@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 use paramcheck::Budget;
-use paramcheck_model::error::structure::Relation as TreeRelation;
-use paramcheck_nets::instance::net::Net;
-use paramcheck_nets::instance::structure::Signature;
-use paramcheck_protocol::instance::Instance;
-use paramcheck_protocol::lower::load;
-use paramcheck_protocol::model::{LinkId, Protocol, Relation};
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::structure::Signature;
+use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
+use paramcheck_rewriting_variables::instance::Instance;
+use paramcheck_rewriting_variables::lower::load;
+use paramcheck_rewriting_variables::model::{LinkId, Protocol, Relation};
 use paramcheck_text::index::Idx;
 
 use super::nets;

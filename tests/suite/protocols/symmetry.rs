@@ -5,27 +5,29 @@ use std::collections::{HashMap, HashSet};
 use itertools::Itertools;
 use paramcheck::{Budget, Options, Verdict};
 use paramcheck_driver::check_with_defaults;
-use paramcheck_explore::breadth_first::{Reached, breadth_first};
-use paramcheck_explore::result::Limits;
-use paramcheck_explore::system::{Packed, State as _};
-use paramcheck_nets::instance::net::{ComponentId, Net};
-use paramcheck_nets::system::search::Reduction;
-use paramcheck_nets::system::symmetry::Family;
-use paramcheck_protocol::instance::{Instance, State, component, reference, signature};
-use paramcheck_protocol::model::{Expr, ExprKind, Protocol, Type};
-use paramcheck_protocol::semantics::Interpreter;
-use paramcheck_protocol_engine::system::ProtocolSystem;
-use paramcheck_protocol_engine::system::symmetry::Quotient;
+use paramcheck_explicit::breadth_first::{Reached, breadth_first};
+use paramcheck_explicit::result::Limits;
+use paramcheck_explicit::system::{Packed, State as _};
+use paramcheck_rewriting_check::verdict::Status;
+use paramcheck_rewriting_check::verdict::protocol::{Violation, search};
+use paramcheck_rewriting_engine::nets::system::search::Reduction;
+use paramcheck_rewriting_engine::nets::system::symmetry::Family;
+use paramcheck_rewriting_engine::system::ProtocolSystem;
+use paramcheck_rewriting_engine::system::symmetry::Quotient;
+use paramcheck_rewriting_instance::net::{ComponentId, Net};
+use paramcheck_rewriting_variables::instance::{Instance, State, component, reference, signature};
+use paramcheck_rewriting_variables::model::{Expr, ExprKind, Protocol, Type};
+use paramcheck_rewriting_variables::semantics::Interpreter;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::source::Span;
-use paramcheck_verdict::Status;
-use paramcheck_verdict::protocol::{Violation, search};
 
 use super::differential::Context;
 use super::{load, nets, sized, source};
 use crate::suite::conformance::traces::replay;
 use crate::suite::support::corpus;
-use crate::suite::support::random::protocol::{self as random, Fragment};
+use crate::suite::support::random::protocol::{
+    Fragment, {self as random},
+};
 use crate::suite::support::scale::{assert_enough, count, seeds};
 
 type Permutation = IndexVec<ComponentId, ComponentId>;
@@ -116,7 +118,7 @@ fn compare(protocol: &Protocol, net: &Net, max_states: usize) -> Option<Compared
     let [plain, reduced] = [false, true].map(|symmetry| {
         let reduction = Reduction { symmetry, stubborn: false };
         let searched = search(&instance, &system, &violations.iter().collect_vec(), reduction, &limits);
-        let length = |found: paramcheck_verdict::protocol::Found| match found.unwrap() {
+        let length = |found: paramcheck_rewriting_check::verdict::protocol::Found| match found.unwrap() {
             Status::Proved(()) => None,
             Status::Violated(run) => Some(run.steps.len()),
             Status::Unknown(unknown) => panic!("{unknown:?}"),
@@ -129,7 +131,7 @@ fn compare(protocol: &Protocol, net: &Net, max_states: usize) -> Option<Compared
 }
 
 fn lower(text: &str) -> Protocol {
-    let lowered = paramcheck_protocol::lower::load(text);
+    let lowered = paramcheck_rewriting_variables::lower::load(text);
     lowered.protocol.unwrap_or_else(|| panic!("{:#?}", lowered.diagnostics))
 }
 

@@ -3,20 +3,22 @@
 
 use itertools::Itertools;
 use paramcheck::{Budget, CheckResult, Options, Verdict};
-use paramcheck_certificate::check::live::Claim;
 use paramcheck_driver::{Request, check_with_defaults};
 use paramcheck_interface::Certified;
-use paramcheck_model::system::System;
-use paramcheck_protocol::model::{Protocol, Type};
-use paramcheck_protocol::product::{LiveGoal, LiveProduct};
-use paramcheck_verdict::InvariantChoice;
-use paramcheck_verdict::live::prove_claim;
+use paramcheck_rewriting_certificate::check::live::Claim;
+use paramcheck_rewriting_check::verdict::InvariantChoice;
+use paramcheck_rewriting_check::verdict::live::prove_claim;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_variables::model::{Protocol, Type};
+use paramcheck_rewriting_variables::product::{LiveGoal, LiveProduct};
 use pretty_assertions::assert_eq;
 
 use super::differential::Context;
 use super::{load, sized, source};
 use crate::suite::conformance::traces::replay;
-use crate::suite::support::random::protocol::{self as generate, Fragment};
+use crate::suite::support::random::protocol::{
+    Fragment, {self as generate},
+};
 use crate::suite::support::random::{Random, live};
 use crate::suite::support::scale::{assert_enough, seeds};
 
@@ -207,7 +209,7 @@ fn proofs_for_all_sizes_hold_on_instances() {
         let ((text, protocol), random) = (generate::protocol(seed, fragment), &mut Random::new(!seed));
         let text = format!("{text}\n{}", liveness_of(&protocol, random));
         let _context = Context(seed, &text);
-        let Some(protocol) = paramcheck_protocol::lower::load(&text).protocol else { continue };
+        let Some(protocol) = paramcheck_rewriting_variables::lower::load(&text).protocol else { continue };
         let states =
             protocol.architecture.lives.iter().map(|live| (&live.name, LiveGoal::States(&live.form)));
         for (name, goal) in
@@ -276,7 +278,7 @@ fn a_step_is_ready_only_if_it_is_for_all_values_of_an_omitted_variable() {
             "fair {strength} *; live it = a ~> b; component P {{ states a, b; init a; var x: 0..2 = any; {model}"
         );
         let (protocol, budget) =
-            (paramcheck_protocol::lower::load(&text).protocol.expect(&text), &Budget::unlimited());
+            (paramcheck_rewriting_variables::lower::load(&text).protocol.expect(&text), &Budget::unlimited());
         let goal = LiveGoal::States(&protocol.architecture.lives[0].form);
         let omitted = LiveProduct::omissible(&protocol, goal, budget).unwrap();
         let product = LiveProduct::omitting(&protocol, goal, &omitted, budget).unwrap();
@@ -328,7 +330,7 @@ fn each_divides_a_port_with_variables() {
              {system} fair {fairness}; live wins = up ~> won;"
         );
         assert_eq!(verdict_for_all_sizes(&text, "wins"), verdict, "{text}");
-        let protocol = paramcheck_protocol::lower::load(&text).protocol.unwrap();
+        let protocol = paramcheck_rewriting_variables::lower::load(&text).protocol.unwrap();
         let goal = LiveGoal::States(&protocol.architecture.lives[0].form);
         let product = LiveProduct::new(&protocol, goal, &Budget::unlimited()).unwrap();
         assert_eq!(is_proved(&protocol, &product), verdict == Verdict::Proved, "{text}");

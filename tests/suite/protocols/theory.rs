@@ -5,14 +5,14 @@ use std::collections::HashSet;
 
 use itertools::Itertools;
 use paramcheck::Budget;
-use paramcheck_logic::formula::{Atom, Formula, Name, Update};
-use paramcheck_logic::theory::{Meaning, SortId, Step};
-use paramcheck_nets::instance::net::Net;
-use paramcheck_protocol::instance::{Instance, State, component, signature};
-use paramcheck_protocol::model::{Domain, Expr, ExprKind, NONE, Protocol};
-use paramcheck_protocol::product::Goal;
-use paramcheck_protocol::semantics::{Interpreter, Origin};
-use paramcheck_protocol::theory::Translation;
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_model::logic::formula::{Atom, Formula, Name, Update};
+use paramcheck_rewriting_model::logic::theory::{Meaning, SortId, Step};
+use paramcheck_rewriting_variables::instance::{Instance, State, component, signature};
+use paramcheck_rewriting_variables::model::{Domain, Expr, ExprKind, NONE, Protocol};
+use paramcheck_rewriting_variables::product::Goal;
+use paramcheck_rewriting_variables::semantics::{Interpreter, Origin};
+use paramcheck_rewriting_variables::theory::Translation;
 use paramcheck_text::index::Idx;
 
 use super::differential::Context;
@@ -234,7 +234,9 @@ fn the_theory_has_every_step_and_violation_of_random_protocols() {
 fn the_theory_has_every_step_and_violation_of_the_cases() {
     for case in cases() {
         let _context = Context(0, &case.source.text);
-        let Some(protocol) = paramcheck_protocol::lower::load(&case.source.text).protocol else { continue };
+        let Some(protocol) = paramcheck_rewriting_variables::lower::load(&case.source.text).protocol else {
+            continue;
+        };
         let net = (2..6).find_map(|size| nets(&protocol.architecture, size).last()).unwrap();
         compare(&protocol, &net);
     }

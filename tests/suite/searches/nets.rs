@@ -1,13 +1,14 @@
 //! The searches on one instance of a rewriting system.
 
-use paramcheck_explore::labeled::Strength;
-use paramcheck_explore::pack::Layout;
-use paramcheck_model::lower::lower_property;
-use paramcheck_model::syntax::parser::parse_property;
-use paramcheck_nets::instance::{enumerate::trees, unfold::unfold};
-use paramcheck_nets::system::atoms::Atoms;
-use paramcheck_nets::system::petri::{MarkingLayout, NetSystem};
-use paramcheck_nets::system::runs::Runs;
+use paramcheck_explicit::labeled::Strength;
+use paramcheck_explicit::pack::Layout;
+use paramcheck_rewriting_engine::nets::system::atoms::Atoms;
+use paramcheck_rewriting_engine::nets::system::petri::{MarkingLayout, NetSystem};
+use paramcheck_rewriting_engine::nets::system::runs::Runs;
+use paramcheck_rewriting_instance::enumerate::trees;
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_model::lower::lower_property;
+use paramcheck_rewriting_model::syntax::parser::parse_property;
 use paramcheck_text::limits::Budget;
 
 use crate::suite::support::system;

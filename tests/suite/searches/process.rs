@@ -1,11 +1,11 @@
 //! The generic searches on the triples of a CCS process.
 
+use paramcheck_ccs_engine::encode;
+use paramcheck_ccs_engine::query::TemporalProperties;
+use paramcheck_ccs_model::{Language, load};
 use paramcheck_emulation::packed::{Observed, PackedTriples};
-use paramcheck_explore::breadth_first::breadth_first;
-use paramcheck_explore::result::Limits;
-use paramcheck_process::{Language, load};
-use paramcheck_process_engine::encode;
-use paramcheck_process_engine::query::TemporalProperties;
+use paramcheck_explicit::breadth_first::breadth_first;
+use paramcheck_explicit::result::Limits;
 use paramcheck_reference::Schedule;
 use paramcheck_text::limits::Budget;
 

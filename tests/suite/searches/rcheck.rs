@@ -1,9 +1,9 @@
 //! The generic searches on an R-CHECK system.
 
-use paramcheck_explore::result::Limits;
-use paramcheck_rcheck::load;
-use paramcheck_rcheck::parser::Options;
+use paramcheck_explicit::result::Limits;
 use paramcheck_rcheck_engine::{Checked, Engine, Property};
+use paramcheck_rcheck_model::load;
+use paramcheck_rcheck_model::parser::Options;
 use paramcheck_temporal::system::Fairness;
 use paramcheck_text::limits::Budget;
 

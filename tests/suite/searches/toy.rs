@@ -2,9 +2,9 @@
 
 use std::ops::ControlFlow;
 
-use paramcheck_explore::labeled::{AtomKind, Labeled, Step, Strength};
-use paramcheck_explore::pack::{FieldId, Layout, Value};
-use paramcheck_explore::system::{Action, Expanded, Halt, Hints, Packed, State, TransitionSystem};
+use paramcheck_explicit::labeled::{AtomKind, Labeled, Step, Strength};
+use paramcheck_explicit::pack::{FieldId, Layout, Value};
+use paramcheck_explicit::system::{Action, Expanded, Halt, Hints, Packed, State, TransitionSystem};
 use paramcheck_text::index::Idx;
 
 /// Each process is idle, then waiting, then critical, and then idle again.

@@ -1,17 +1,18 @@
 //! The checker rejects certificates that claim too little or too much about quantified interactions.
 
-use paramcheck_certificate::check::rejection::Fault;
-use paramcheck_certificate::check::{Rejection, check};
-use paramcheck_certificate::data::{Certificate, Values};
-use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_model::component::Transition;
-use paramcheck_model::system::System;
+use paramcheck_rewriting_certificate::check::rejection::Fault;
+use paramcheck_rewriting_certificate::check::{Rejection, check};
+use paramcheck_rewriting_certificate::data::{Certificate, Values};
+use paramcheck_rewriting_check::verdict::InvariantChoice;
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_model::component::Transition;
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::InvariantChoice;
 
 use super::{is_reached, proof};
+use crate::suite::support::random::Random;
 use crate::suite::support::scale::{assert_enough, every};
-use crate::suite::support::{self, random::Random};
+use crate::suite::support::{self};
 
 fn by_traps(system: &System, error: &str) -> Certificate {
     proof(system, error, &InvariantChoice::only([InvariantKind::TRAP])).expect("traps prove it")

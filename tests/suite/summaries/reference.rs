@@ -5,22 +5,24 @@
 //! counterexample must be a smallest one that no invariant excludes.
 
 use itertools::Itertools;
-use paramcheck_invariants::direct::Outcome;
-use paramcheck_invariants::firing::InteractionFiring;
-use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_model::component::StateId;
-use paramcheck_model::error::{ErrorFormula, NamedError};
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::enumerate::trees;
-use paramcheck_nets::instance::marking::{ErrorCheck, from_tree};
-use paramcheck_nets::instance::net::{Marking, Move, Net};
-use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_rewriting_check::verdict::InvariantChoice;
+use paramcheck_rewriting_instance::enumerate::trees;
+use paramcheck_rewriting_instance::marking::{ErrorCheck, from_tree};
+use paramcheck_rewriting_instance::net::{Marking, Move, Net};
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_invariants::direct::Outcome;
+use paramcheck_rewriting_invariants::firing::InteractionFiring;
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_model::component::StateId;
+use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::Idx;
-use paramcheck_verdict::InvariantChoice;
 
 use super::{is_reached, outcome};
 use crate::suite::support::scale::assert_enough;
-use crate::suite::support::{self, random};
+use crate::suite::support::{
+    random, {self},
+};
 
 /// Instances with more sets of places are skipped.
 const MAX_SETS: usize = 1024;

@@ -5,9 +5,11 @@ use std::path::Path;
 use std::sync::{Arc, LazyLock};
 
 use itertools::Itertools;
-use paramcheck::cli::expected::{self, Case, DIAGNOSTICS, Expectations};
+use paramcheck::cli::expected::{
+    Case, DIAGNOSTICS, Expectations, {self},
+};
+use paramcheck::languages::ALL;
 use paramcheck::{Language, SourceFile};
-use paramcheck_languages::ALL;
 
 use super::scale;
 

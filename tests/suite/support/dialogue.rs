@@ -2,12 +2,14 @@
 
 use std::path::{Path, PathBuf};
 
+use paramcheck_dispatch::verifiers::Verifier;
 use paramcheck_emulation::backend::{About, Backend, CheckResult, Command, Next, Output, Unknown, spin};
 use paramcheck_emulation::program::Program;
 use paramcheck_interface::Options;
-use paramcheck_interface::host::{self, Finished, Host, HostError};
+use paramcheck_interface::host::{
+    Finished, Host, HostError, {self},
+};
 use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_verdict::verifiers::Verifier;
 
 use super::tools::{Limits, Session};
 

@@ -18,11 +18,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use paramcheck_rewriting_wsks::formula::{
+    Formula, FormulaId, NodeVariable, SetVariable, Store, Term, TermId,
+};
+use paramcheck_rewriting_wsks::tracks::{NodePath, Witness};
 use rustc_hash::FxHashMap;
 use thiserror::Error;
-
-use paramcheck_wsks::formula::{Formula, FormulaId, NodeVariable, SetVariable, Store, Term, TermId};
-use paramcheck_wsks::tracks::{NodePath, Witness};
 
 /// The maximum nesting depth of a formula, because evaluation is recursive.
 const MAX_DEPTH: usize = 400;

@@ -13,11 +13,13 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::rc::Rc;
 
-use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_model::component::{StateId, TransitionId, TypeId};
-use paramcheck_model::error::ErrorFormula;
-use paramcheck_model::rule::{InteractionId, Pattern, PatternGroupId, PredicateId, Rule, RuleId, VariableId};
-use paramcheck_model::system::System;
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_model::component::{StateId, TransitionId, TypeId};
+use paramcheck_rewriting_model::error::ErrorFormula;
+use paramcheck_rewriting_model::rule::{
+    InteractionId, Pattern, PatternGroupId, PredicateId, Rule, RuleId, VariableId,
+};
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 
 /// The result of the reference implementation.
@@ -162,7 +164,7 @@ struct ErrorState {
 
 /// The comparisons and the groups of patterns in a formula.
 struct Queries<'a> {
-    counts: Vec<&'a paramcheck_model::error::Count>,
+    counts: Vec<&'a paramcheck_rewriting_model::error::Count>,
     patterns: Vec<PatternGroupId>,
     deadlock: bool,
 }

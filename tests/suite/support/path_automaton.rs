@@ -9,9 +9,9 @@
 
 use std::collections::BTreeSet;
 
-use paramcheck_model::rule::{RuleId, VariableId};
+use paramcheck_rewriting_model::rule::{RuleId, VariableId};
+use paramcheck_rewriting_wsks::formula::{FormulaId, NodeVariable, SetVariable, TermId};
 use paramcheck_text::index::Idx;
-use paramcheck_wsks::formula::{FormulaId, NodeVariable, SetVariable, TermId};
 
 use super::Flow;
 

@@ -11,8 +11,8 @@
 
 use std::fmt::Write as _;
 
-use paramcheck_model::lower::load;
-use paramcheck_model::system::System;
+use paramcheck_rewriting_model::lower::load;
+use paramcheck_rewriting_model::system::System;
 
 pub(crate) mod live;
 pub(crate) mod protocol;

@@ -8,16 +8,17 @@
 
 use std::collections::HashMap;
 
-use paramcheck_certificate::check::rejection::{Fault, Section};
-use paramcheck_certificate::check::{self, Rejection};
-use paramcheck_certificate::data::{
+use paramcheck_rewriting_certificate::check::rejection::{Fault, Section};
+use paramcheck_rewriting_certificate::check::{self, Rejection};
+use paramcheck_rewriting_certificate::data::{
     self, Certificate, Configuration, DroppedInteraction, ErrorState, ParameterSet, Part, Place,
     PredicateSet, Proof, Refuting,
 };
-use paramcheck_model::component::TypeId;
-use paramcheck_model::error::{NamedError, print::print_formula};
-use paramcheck_model::rule::{Ownership, VariableId};
-use paramcheck_model::system::System;
+use paramcheck_rewriting_model::component::TypeId;
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::error::print::print_formula;
+use paramcheck_rewriting_model::rule::{Ownership, VariableId};
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use paramcheck_wsks::formula::{SetVariable, Variable};
-use paramcheck_wsks::query::Query;
-use paramcheck_wsks::tracks::{NodePath, Witness};
+use paramcheck_rewriting_wsks::formula::{SetVariable, Variable};
+use paramcheck_rewriting_wsks::query::Query;
+use paramcheck_rewriting_wsks::tracks::{NodePath, Witness};
 
 use super::tools::{Limits, Session};
 

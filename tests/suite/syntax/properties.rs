@@ -1,7 +1,7 @@
 //! Property-based tests on arbitrary texts and syntax trees.
 
-use paramcheck_model::syntax::vocabulary::{Keyword, Rewriting, Symbol};
-use paramcheck_model::syntax::{format, parse, parse_error_definition, print};
+use paramcheck_rewriting_model::syntax::vocabulary::{Keyword, Rewriting, Symbol};
+use paramcheck_rewriting_model::syntax::{format, parse, parse_error_definition, print};
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::line::with_ending;
 use paramcheck_text::reading::{Lexed, MAX_DIAGNOSTICS, Spelled, lex};
@@ -12,7 +12,6 @@ use proptest::sample::{Index, select};
 use proptest::test_runner::FileFailurePersistence;
 
 use super::same_tree::same_tree;
-
 use super::{corpus, generate};
 use crate::suite::support::scale::{count, every};
 

@@ -1,12 +1,12 @@
 //! The checker rejects certificates with incomplete or malformed terms, each for the right reason.
 
-use paramcheck_certificate::check::rejection::Fault;
-use paramcheck_certificate::check::{Rejection, check};
-use paramcheck_certificate::data::Proof;
-use paramcheck_certificate::data::terms::{Position, Term};
-use paramcheck_invariants::direct::Outcome;
-use paramcheck_model::error::ErrorFormula;
-use paramcheck_model::error::print::print_formula;
+use paramcheck_rewriting_certificate::check::rejection::Fault;
+use paramcheck_rewriting_certificate::check::{Rejection, check};
+use paramcheck_rewriting_certificate::data::Proof;
+use paramcheck_rewriting_certificate::data::terms::{Position, Term};
+use paramcheck_rewriting_invariants::direct::Outcome;
+use paramcheck_rewriting_model::error::ErrorFormula;
+use paramcheck_rewriting_model::error::print::print_formula;
 use paramcheck_text::limits::Budget;
 
 use super::{outcome, proof};

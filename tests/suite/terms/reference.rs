@@ -4,26 +4,29 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use paramcheck_certificate::check::rejection::{Fault, Section};
-use paramcheck_certificate::check::{Rejection, check};
-use paramcheck_invariants::direct::{Direct, Outcome};
-use paramcheck_model::component::{PortId, StateId, TypeId};
-use paramcheck_model::error::print::print_formula;
-use paramcheck_model::error::structure::terms::steps::{Part, Partial, parts, steps};
-use paramcheck_model::error::structure::terms::{TermId, Terms};
-use paramcheck_model::error::structure::{Atom, Relation, Set, StructuralFormula, Subformula, SubformulaId};
-use paramcheck_model::error::wsks::Order;
-use paramcheck_model::error::{Comparison, Count, ErrorFormula, NamedError};
-use paramcheck_model::rule::{self, PredicateId, VariableId};
-use paramcheck_model::system::System;
-use paramcheck_model::tree::{RewritingTree, TreeMarking};
-use paramcheck_nets::instance::enumerate::trees;
+use paramcheck_rewriting_certificate::check::rejection::{Fault, Section};
+use paramcheck_rewriting_certificate::check::{Rejection, check};
+use paramcheck_rewriting_instance::enumerate::trees;
+use paramcheck_rewriting_invariants::direct::{Direct, Outcome};
+use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
+use paramcheck_rewriting_model::error::print::print_formula;
+use paramcheck_rewriting_model::error::structure::terms::steps::{Part, Partial, parts, steps};
+use paramcheck_rewriting_model::error::structure::terms::{TermId, Terms};
+use paramcheck_rewriting_model::error::structure::{
+    Atom, Relation, Set, StructuralFormula, Subformula, SubformulaId,
+};
+use paramcheck_rewriting_model::error::wsks::Order;
+use paramcheck_rewriting_model::error::{Comparison, Count, ErrorFormula, NamedError};
+use paramcheck_rewriting_model::rule::{self, PredicateId, VariableId};
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_model::tree::{RewritingTree, TreeMarking};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::outcome;
+use crate::suite::support::random::Random;
 use crate::suite::support::scale::assert_enough;
-use crate::suite::support::{self, random, random::Random};
+use crate::suite::support::{self, random};
 
 /// A marked instance. Each variable that is no parameter gets a *name*, a number.
 struct Instance<'a> {

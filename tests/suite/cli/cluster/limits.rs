@@ -4,12 +4,14 @@ use std::sync::atomic::{AtomicIsize, Ordering};
 use std::time::Duration;
 
 use itertools::iproduct;
+use paramcheck_dispatch::Status;
 use paramcheck_distributed::{Dataflow, Identity, Meeting};
-use paramcheck_explore::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
+use paramcheck_explicit::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
 use paramcheck_interface::{Bug, Options, Reason, Unknown};
+use paramcheck_labs_check::verdict as labs;
+use paramcheck_rcheck_check::verdict as rcheck;
 use paramcheck_temporal::system::Fairness;
 use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_verdict::{Status, labs, rcheck};
 
 use super::{Hosts, checked, wait};
 use crate::suite::support::scale;
@@ -40,8 +42,8 @@ fn word<P, V>(status: Result<Status<P, V, Unknown>, Bug>) -> &'static str {
     }
 }
 
-fn load_labs(text: &str) -> paramcheck_labs::model::System {
-    paramcheck_labs::load(text, &paramcheck_labs::Parameters::new()).system.unwrap()
+fn load_labs(text: &str) -> paramcheck_labs_model::model::System {
+    paramcheck_labs_model::load(text, &paramcheck_labs_model::Parameters::new()).system.unwrap()
 }
 
 fn labs_results(cluster: &dyn Cluster, memory: Option<u64>, budget: Budget) -> Vec<&'static str> {
@@ -53,7 +55,7 @@ fn labs_results(cluster: &dyn Cluster, memory: Option<u64>, budget: Budget) -> V
 }
 
 fn rcheck_results(cluster: &dyn Cluster, memory: Option<u64>, budget: Budget) -> Vec<&'static str> {
-    let system = paramcheck_rcheck::load(RCHECK, Default::default()).system.unwrap();
+    let system = paramcheck_rcheck_model::load(RCHECK, Default::default()).system.unwrap();
     let options = Options { memory, cluster: Some(cluster), ..Options::default() };
     let goals = [0, 1].map(|spec| rcheck::Goal::Spec(spec, Fairness::None));
     let outcomes = rcheck::decide(&system, &goals, &options, &budget).unwrap();

@@ -3,7 +3,7 @@
 
 use paramcheck_emulation::query::{Demand, Query};
 use paramcheck_emulation::writers::c::{Liveness, Options, Shape, Target, Verifier, c};
-use paramcheck_process::semantics::check::Schedule;
+use paramcheck_reference::Schedule;
 use paramcheck_text::limits::Budget;
 
 use super::{Plain, Subject, data, instances};

@@ -1,12 +1,12 @@
 //! A handwritten structure with guards, assignments, start and join triples, and steps without an agent.
 
+use paramcheck_ccs_model::model::LabelId;
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::expression::{Assignment, Expression, Operator, Reference, Variable, VariableId};
 use paramcheck_emulation::query::{Condition, Demand, Query};
 use paramcheck_emulation::triple::{
     Action, Agent, Counter, CounterId, Location, LocationId, OfferId, Triple,
 };
-use paramcheck_process::model::LabelId;
 use paramcheck_text::index::Idx;
 
 use super::Subject;

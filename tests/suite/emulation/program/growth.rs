@@ -1,12 +1,12 @@
 //! The size of a generated program is linear in the size of its structure.
 
 use itertools::iproduct;
+use paramcheck_ccs_engine::encode;
+use paramcheck_ccs_engine::query::query_of_check;
+use paramcheck_ccs_model::{Language, load};
 use paramcheck_emulation::writers::c::{Liveness, Options, Shape, Target, Verifier, c};
 use paramcheck_emulation::writers::chc::{Encoding, Options as ClauseOptions, chc};
-use paramcheck_process::semantics::check::Schedule;
-use paramcheck_process::{Language, load};
-use paramcheck_process_engine::encode;
-use paramcheck_process_engine::query::query_of_check;
+use paramcheck_reference::Schedule;
 use paramcheck_text::limits::Budget;
 
 use super::{Subject, instances};

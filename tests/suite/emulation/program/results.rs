@@ -2,11 +2,12 @@
 
 use std::time::Duration;
 
+use paramcheck_emulation::backend::esbmc::Esbmc;
+use paramcheck_emulation::backend::z3::Z3;
 use paramcheck_emulation::backend::{Backend, CheckResult};
-use paramcheck_emulation::backend::{esbmc::Esbmc, z3::Z3};
 use paramcheck_emulation::query::Query;
 use paramcheck_emulation::replay::replay;
-use paramcheck_process::semantics::check::Schedule;
+use paramcheck_reference::Schedule;
 use paramcheck_text::limits::Budget;
 
 use super::sizes::{Explored, explored};

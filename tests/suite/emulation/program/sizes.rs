@@ -6,17 +6,19 @@ use std::path::Path;
 
 use paramcheck_emulation::query::{Condition, Demand, Query};
 use paramcheck_emulation::triple::{CounterId, LocationId};
-use paramcheck_explore::breadth_first::End;
-use paramcheck_explore::result::Limits;
-use paramcheck_model::error::ErrorFormula;
-use paramcheck_model::system::System;
-use paramcheck_nets::instance::enumerate::trees;
-use paramcheck_nets::instance::net::Net;
-use paramcheck_nets::instance::unfold::unfold_within;
-use paramcheck_nets::system::search::{ErrorReach, NetExploration, Reduction, Until, explore_net, reachable};
-use paramcheck_nets_export::instance::encode;
-use paramcheck_nets_export::query::query_of_error;
-use paramcheck_process::semantics::check::Schedule;
+use paramcheck_explicit::breadth_first::End;
+use paramcheck_explicit::result::Limits;
+use paramcheck_reference::Schedule;
+use paramcheck_rewriting_engine::export::instance::encode;
+use paramcheck_rewriting_engine::export::query::query_of_error;
+use paramcheck_rewriting_engine::nets::system::search::{
+    ErrorReach, NetExploration, Reduction, Until, explore_net, reachable,
+};
+use paramcheck_rewriting_instance::enumerate::trees;
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::unfold::unfold_within;
+use paramcheck_rewriting_model::error::ErrorFormula;
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 

@@ -3,11 +3,11 @@
 use std::fs;
 use std::process::Command;
 
+use paramcheck_ccs_engine::query::query_of_check;
+use paramcheck_ccs_model::{Language, load};
 use paramcheck_emulation::query::Demand;
 use paramcheck_emulation::writers::c::{Liveness, Options, Shape, Target, c};
-use paramcheck_process::semantics::check::Schedule;
-use paramcheck_process::{Language, load};
-use paramcheck_process_engine::query::query_of_check;
+use paramcheck_reference::Schedule;
 use paramcheck_text::limits::Budget;
 
 use super::{Plain, Subject, data, encode_process, examples, instances, nothing, process, triple};

@@ -1,12 +1,11 @@
 //! Random systems whose components cycle, with random fairness assumptions and liveness properties.
 
 use itertools::Itertools;
-
-use paramcheck_model::component::Transition;
-use paramcheck_model::live::fairness::{Declared, Grouping, Subject};
-use paramcheck_model::live::{Fairness, Liveness, NamedLiveness, Places, Strength};
-use paramcheck_model::lower::load;
-use paramcheck_model::system::System;
+use paramcheck_rewriting_model::component::Transition;
+use paramcheck_rewriting_model::live::fairness::{Declared, Grouping, Subject};
+use paramcheck_rewriting_model::live::{Fairness, Liveness, NamedLiveness, Places, Strength};
+use paramcheck_rewriting_model::lower::load;
+use paramcheck_rewriting_model::system::System;
 
 use super::{Kind, Random, known_shape, random_grammar, write_system};
 

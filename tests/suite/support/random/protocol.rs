@@ -5,12 +5,12 @@
 
 mod expression;
 
+use expression::{Local, Scope};
 use itertools::Itertools;
-use paramcheck_protocol::lower::load;
-use paramcheck_protocol::model::Protocol;
+use paramcheck_rewriting_variables::lower::load;
+use paramcheck_rewriting_variables::model::Protocol;
 
 use super::Random;
-use expression::{Local, Scope};
 
 /// The constructs that a random protocol may use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

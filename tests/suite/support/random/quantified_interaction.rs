@@ -4,8 +4,8 @@
 //! The generator extends the basic one with more topologies (recursive roots, clusters), with guards and
 //! broadcasts, and with `all` and `some`, either added to interactions or on their own.
 
-use paramcheck_model::lower::load;
-use paramcheck_model::system::System;
+use paramcheck_rewriting_model::lower::load;
+use paramcheck_rewriting_model::system::System;
 
 use super::{
     Atom, Body, Kind, PORTS, Predicate, Random, call, instance, kinds, known_shape, random_grammar,

@@ -5,8 +5,8 @@
 //! counts, `deadlock` and each other.
 
 use itertools::Itertools;
-use paramcheck_model::lower::load;
-use paramcheck_model::system::System;
+use paramcheck_rewriting_model::lower::load;
+use paramcheck_rewriting_model::system::System;
 
 use super::{Random, quantified_interaction};
 

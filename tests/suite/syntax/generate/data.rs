@@ -1,12 +1,12 @@
 //! Generates random syntax trees with variables, expressions, actions and shapes.
 
-use paramcheck_model::syntax::ast::data::{
+use paramcheck_rewriting_model::syntax::ast::data::{
     Action, Arithmetic, Behavior, Binder, Block, Declared, Definition, Expression, Initial, InitialValue,
     Kind, Operator, Parameters, Part, Quantifier, Safety, SafetyKind, Shape, Statement, StatementKind,
     Topology, Type, TypeBody, TypeDefinition, Variables,
 };
-use paramcheck_model::syntax::ast::structure::Relation;
-use paramcheck_model::syntax::ast::{
+use paramcheck_rewriting_model::syntax::ast::structure::Relation;
+use paramcheck_rewriting_model::syntax::ast::{
     Atom, Body, Component, ComponentItem, ErrorExpression, Guard, Item, Model, PortAtom, Rule, StateSet,
     Transition, Wsks,
 };

@@ -1,13 +1,13 @@
 //! LAbS with `--max-steps` or LTL safety properties: a cluster gives the same results as a single process.
 
-use paramcheck_explore::cluster::{Cluster, simulate};
+use paramcheck_dispatch::{Proof, Status};
+use paramcheck_explicit::cluster::{Cluster, simulate};
 use paramcheck_interface::{Options, Reason};
-use paramcheck_labs::model::{Property, System};
-use paramcheck_labs::semantics::run::Ending;
-use paramcheck_labs::semantics::step::Rules;
+use paramcheck_labs_check::verdict::{Goal, count, decide};
+use paramcheck_labs_model::model::{Property, System};
+use paramcheck_labs_model::semantics::run::Ending;
+use paramcheck_labs_model::semantics::step::Rules;
 use paramcheck_text::limits::Budget;
-use paramcheck_verdict::labs::{Goal, count, decide};
-use paramcheck_verdict::{Proof, Status};
 use serde_json::Value;
 
 use super::random::Failing;
@@ -49,7 +49,7 @@ fn with_checks(text: &str, checks: &str) -> String {
 }
 
 fn load(text: &str) -> System {
-    paramcheck_labs::load(text, &paramcheck_labs::Parameters::new()).system.expect(text)
+    paramcheck_labs_model::load(text, &paramcheck_labs_model::Parameters::new()).system.expect(text)
 }
 
 fn result(

@@ -3,15 +3,17 @@
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
+use paramcheck_dispatch::Status;
 use paramcheck_distributed::Dataflow;
-use paramcheck_explore::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
+use paramcheck_explicit::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
 use paramcheck_interface::Options;
-use paramcheck_labs::model::{Modality, Property};
-use paramcheck_labs::semantics::step::Rules;
+use paramcheck_labs_check::verdict as labs;
 use paramcheck_labs_engine::engine::Counts;
+use paramcheck_labs_model::model::{Modality, Property};
+use paramcheck_labs_model::semantics::step::Rules;
+use paramcheck_rcheck_check::verdict as rcheck;
 use paramcheck_temporal::system::Fairness;
 use paramcheck_text::limits::{Budget, Stop};
-use paramcheck_verdict::{Status, labs, rcheck};
 
 use super::{ALIKE_RCHECK, FAULTY_LABS, FAULTY_RCHECK, UNDEFINED_RCHECK};
 use crate::suite::emulation::rcheck::random::Systems;
@@ -26,7 +28,7 @@ const STOPS: &str = "stops";
 type Results = Option<(String, Vec<String>)>;
 
 fn labs_results(cluster: Option<&dyn Cluster>, text: &str) -> Results {
-    let system = paramcheck_labs::load(text, &paramcheck_labs::Parameters::new()).system.unwrap();
+    let system = paramcheck_labs_model::load(text, &paramcheck_labs_model::Parameters::new()).system.unwrap();
     let always = system.properties.iter().map(|one| Property { modality: Modality::Always, ..one.clone() });
     let properties: Vec<Property> = system.properties.iter().cloned().chain(always).collect();
     let (options, budget) =
@@ -51,7 +53,8 @@ fn labs_results(cluster: Option<&dyn Cluster>, text: &str) -> Results {
 }
 
 fn rcheck_results(cluster: Option<&dyn Cluster>, text: &str) -> Results {
-    let system = paramcheck_rcheck::load(text, paramcheck_rcheck::parser::Options::default()).system?;
+    let system =
+        paramcheck_rcheck_model::load(text, paramcheck_rcheck_model::parser::Options::default()).system?;
     let (options, budget) =
         (Options { max_states: Some(MAX_STATES), cluster, ..Options::default() }, Budget::unlimited());
     let specs = (0..system.specs.len()).map(|spec| rcheck::Goal::Spec(spec, Fairness::None));

@@ -1,0 +1,99 @@
+//! The engines for processes: the built-in search, and other verifiers.
+
+use itertools::Itertools;
+use paramcheck_ccs_model::model::System;
+use paramcheck_ccs_model::semantics::check::Execution;
+use paramcheck_ccs_model::show;
+use paramcheck_dispatch::Finding;
+use paramcheck_dispatch::concrete::{relevant_scope, to_result};
+use paramcheck_dispatch::verifiers::Verifier;
+use paramcheck_driver::text::plural;
+use paramcheck_interface::{Checker, Decided, Detail, Extent, Failure, Options, PropertyId, Scope, Settings};
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+
+use super::model::{ProcessModel, Requirement};
+use super::semantics::{empty_trace, trace};
+use crate::verdict::{Findings, ProcessChecker};
+
+/// The maximum number of actions that one remark lists.
+const MAX_NAMED: usize = 4;
+
+/// An engine with its name, which comparisons need.
+struct Named<'a> {
+    name: String,
+    model: &'a ProcessModel,
+    options: Options<'a>,
+    /// The engine for programs, or `None` for explicit search.
+    verifier: Option<Verifier<'a>>,
+}
+
+pub(super) fn checker<'a>(
+    model: &'a ProcessModel,
+    name: &str,
+    options: &Options<'a>,
+) -> Result<Box<dyn Checker + 'a>, Failure> {
+    Ok(Box::new(Named {
+        name: name.to_owned(),
+        model,
+        options: *options,
+        verifier: paramcheck_dispatch::concrete::verifier(name, options)?,
+    }))
+}
+
+impl Checker for Named<'_> {
+    fn decide(&mut self, ids: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
+        let Named { model, options, verifier, .. } = &*self;
+        let mut checks = Vec::new();
+        for id in ids {
+            match &model.requirements[*id] {
+                Requirement::Check(check) => checks.push(check.clone()),
+                // A comparison is alone in its group.
+                Requirement::Comparison(own) => {
+                    let (finding, property) = (
+                        crate::verdict::of_processes(own, &self.name, options, budget),
+                        &model.properties[id.index()],
+                    );
+                    let scope = Scope::new(Extent::System, &Settings::default());
+                    return Ok(vec![to_result(finding, property, scope, budget, |()| {
+                        Ok(empty_trace(model, property, budget))
+                    })]);
+                }
+            }
+        }
+        let process = model.with_checks(&checks);
+        let findings = match verifier {
+            Some(verifier) => process.run_verifier(verifier, model.schedule, budget).collect(),
+            None => annotated(
+                &model.system,
+                ProcessChecker::new(process, model.schedule, options, budget).decide(),
+            ),
+        };
+        let results =
+            ids.iter().map(|id| &model.properties[id.index()]).zip(findings).map(|(property, finding)| {
+                let scope = relevant_scope(model.scope(), property);
+                to_result(finding, property, scope, budget, |run| Ok(trace(model, property, &run)))
+            });
+        Ok(results.collect())
+    }
+}
+
+/// Annotates the built-in engine's findings with the size of the state space and with remarks on vacuous
+/// proofs.
+fn annotated(system: &System, found: Findings) -> Vec<Finding<Execution>> {
+    let Findings { explored, mut checks, never_offered } = found;
+    let size =
+        format!("{}, {}", plural(explored.states, "state"), plural(explored.transitions, "transition"));
+    for (finding, actions) in checks.iter_mut().zip(never_offered) {
+        finding.details.push(Detail::verbose("states", &size).with_value(explored.states));
+        if finding.is_proved() && !actions.is_empty() {
+            let mut names =
+                actions.iter().take(MAX_NAMED).map(|labels| format!("`{}`", show::action(system, labels)));
+            let (names, more) = (names.join(", "), if actions.len() > MAX_NAMED { ", …" } else { "" });
+            finding
+                .remarks
+                .push(format!("the property mentions {names}{more}, which no reachable state offers"));
+        }
+    }
+    checks
+}

@@ -1,0 +1,105 @@
+//! The output formats of processes and choreographies.
+
+use paramcheck_ccs_engine::query::query_of_check;
+use paramcheck_ccs_engine::{encode, paper};
+use paramcheck_ccs_model::model::System;
+use paramcheck_ccs_model::semantics::explore::explore;
+use paramcheck_ccs_model::{Language, show};
+use paramcheck_dispatch::export;
+use paramcheck_emulation::program::Program;
+use paramcheck_emulation::writers::c::Shape;
+use paramcheck_emulation::{dot, table};
+use paramcheck_interface::{About, Failure, Needs, Output};
+use paramcheck_text::columns;
+use paramcheck_text::diagnostic::codes::calls::{NOT_IN_THE_PAPER, TOO_LARGE};
+use paramcheck_text::limits::Budget;
+
+use super::model::{ProcessModel, Requirement};
+
+/// The formats of choreographies. CCS supports all except the last.
+pub(super) const FORMATS: &[Output] = &[
+    export::PROMELA,
+    export::SMV,
+    export::C,
+    export::C_LASSO,
+    export::C_STANDALONE,
+    export::CHC,
+    export::AIGER,
+    export::LTS,
+    export::LTS_DOT,
+    export::LTS_REDUCED,
+    export::LTS_REDUCED_DOT,
+    export::TRIPLES,
+    export::TRIPLES_DOT,
+    Output {
+        name: "triples-paper",
+        help: "The triples as the paper's tables define them",
+        ..export::TRIPLES
+    },
+    Output::new("peers", Needs::Nothing, "The projection of each peer"),
+];
+
+/// The maximum total size of the projections in bytes. Constants are unfolded, so projections can be longer
+/// than the model.
+const MAX_PEERS_BYTES: usize = 1 << 26;
+
+pub(super) fn emit(
+    model: &ProcessModel,
+    format: &str,
+    about: &About<'_>,
+    budget: &Budget,
+) -> Result<Vec<u8>, Failure> {
+    let (system, name) = (&model.system, &model.source.name);
+    let structure = || encode(system, budget).map_err(export::not_encoded);
+    let text = match format {
+        "triples" => Ok(table::table(&structure()?, budget)?),
+        "triples-dot" => Ok(dot::dot(&structure()?, name, budget)?),
+        "triples-paper" => paper::printed(system, budget).map_err(|reason| match reason {
+            paper::NotPrinted::NotEncoded(reason) => export::not_encoded(reason),
+            reason => {
+                let message = format!("the paper's tables define no triples for `{name}`: {reason}");
+                Failure::input(
+                    &NOT_IN_THE_PAPER,
+                    message,
+                    "use `--as triples`, the encoding on which all verdicts are based",
+                )
+            }
+        }),
+        "peers" if system.language == Language::Chor => peers(system, budget),
+        _ if export::is_lts(format) => {
+            export::lts(format, &explore(system, about.options.state_limit(), budget).lts, about, budget)
+        }
+        _ if export::is_program(format) => {
+            let query = &match export::property(format, about, &model.properties)? {
+                None => export::no_query(),
+                Some(id) => match &model.requirements[id] {
+                    Requirement::Check(check) => query_of_check(check).ok_or_else(|| {
+                        export::not_writable("LTL properties cannot be exported to other verifiers")
+                    })?,
+                    Requirement::Comparison(_) => {
+                        return Err(export::not_writable("a comparison has two systems"));
+                    }
+                },
+            };
+            let program = Program { model: name, structure: &structure()?, query, schedule: model.schedule };
+            return export::program(format, &program, Shape::Loop, about.engine, budget);
+        }
+        _ => Err(model.info.no_such_output(format)),
+    };
+    text.map(Vec::from)
+}
+
+/// Prints the projections, one definition per peer.
+fn peers(system: &System, budget: &Budget) -> Result<String, Failure> {
+    let width = columns::width(system.peers.iter().map(|peer| peer.name.as_str()), columns::NAMES);
+    let mut text = String::new();
+    for peer in &system.peers {
+        let left = MAX_PEERS_BYTES.saturating_sub(text.len());
+        let projection = show::whole_term(system, peer.projection, left, budget)?.ok_or_else(|| {
+            let message = format!("the projections would be longer than {} MiB", MAX_PEERS_BYTES >> 20);
+            Failure::input(&TOO_LARGE, message, "`--as triples` does not unfold constants")
+        })?;
+        text.push_str(&format!("{:<width$} = {projection};\n", peer.name));
+    }
+    Ok(text)
+}

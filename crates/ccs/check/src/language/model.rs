@@ -1,0 +1,242 @@
+//! A loaded process or choreography, and its properties.
+
+use std::sync::Arc;
+
+use itertools::Itertools;
+use paramcheck_ccs_engine::encode;
+use paramcheck_ccs_model::lower::Lowered;
+use paramcheck_ccs_model::model::{Check, Comparison, Goal, System};
+use paramcheck_ccs_model::semantics::explore::with_interpreter;
+use paramcheck_ccs_model::show;
+use paramcheck_dispatch::{counting, export, verifiers};
+use paramcheck_driver::text::plural;
+use paramcheck_driver::{Declaration, Walk};
+use paramcheck_interface::{
+    About, Checker, Defined, Extent, Failure, Fairness, Inclusion, Info, Kind, Loaded, Model, Options,
+    Property, PropertyId, Scope, Settings, StateSpace, Summary, WithSimulator,
+};
+use paramcheck_reference::{Incomplete, Schedule};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::input::INVALID_VALUE;
+use paramcheck_text::index::IndexVec;
+use paramcheck_text::limits::{Budget, Instant};
+use paramcheck_text::source::{SourceFile, Span};
+
+use super::semantics::Rules;
+use super::{Processes, emit};
+use crate::verdict::{ProcessChecker, ProcessChecks, schedule, unknown};
+
+/// A process or choreography under fixed settings.
+pub(super) struct ProcessModel {
+    pub(super) info: &'static Info,
+    pub(super) source: Arc<SourceFile>,
+    /// The system, without its properties.
+    pub(super) system: System,
+    pub(super) settings: Settings,
+    pub(super) schedule: Schedule,
+    /// The names of the agents. Empty if there are too many agents to explore.
+    pub(super) agents: Vec<String>,
+    pub(super) properties: Vec<Property>,
+    pub(super) requirements: IndexVec<PropertyId, Requirement>,
+}
+
+/// The meaning of a property.
+pub(super) enum Requirement {
+    Check(Check),
+    Comparison(Box<Comparison>),
+}
+
+/// Removes the properties from `system`, and returns them with their names and spans, in source order.
+fn take_properties(system: &mut System) -> impl Iterator<Item = (String, Span, Requirement)> + use<> {
+    let checks = std::mem::take(&mut system.checks)
+        .into_iter()
+        .map(|it| (it.name.clone(), it.span, Requirement::Check(it)));
+    let comparisons = std::mem::take(&mut system.comparisons).into_iter();
+    let comparisons = comparisons.map(|it| (it.name.clone(), it.span, Requirement::Comparison(Box::new(it))));
+    checks.merge_by(comparisons, |(_, one, _), (_, other, _)| one.start < other.start)
+}
+
+pub(super) fn load(
+    language: &Processes,
+    source: Arc<SourceFile>,
+    settings: &Settings,
+    budget: &Budget,
+) -> Loaded {
+    let schedule = schedule(settings);
+    if schedule == Schedule::RoundRobin && settings.fairness.is_some_and(|level| level != Fairness::None) {
+        let message = "--fairness cannot be combined with --schedule round-robin".to_owned();
+        let help = Some("round-robin is already fair; omit one of the two options".to_owned());
+        let error = Diagnostic { code: &INVALID_VALUE, message, labels: Vec::new(), help };
+        return Loaded { diagnostics: vec![error], ..Loaded::default() };
+    }
+    let Lowered { system, diagnostics } = paramcheck_ccs_model::load(&source.text, language.syntax);
+    let model = system.and_then(|mut system| {
+        let agents = match with_interpreter(&system, budget, |interpreter| interpreter.agent_names()) {
+            Ok(agents) => agents,
+            Err(Incomplete::Stopped(_)) => return None,
+            Err(_) => Vec::new(),
+        };
+        let (checks, settings) = (take_properties(&mut system), settings.clone());
+        let mut model = ProcessModel {
+            info: language.info,
+            source,
+            system,
+            settings,
+            schedule,
+            agents,
+            properties: Vec::new(),
+            requirements: IndexVec::new(),
+        };
+        for (name, span, requirement) in checks {
+            model.add(name, Some(span), requirement);
+        }
+        if !model.has_property("deadlock") {
+            let check = Check { name: "deadlock".to_owned(), goal: Goal::NoDeadlock, span: Span::new(0, 0) };
+            model.add(check.name.clone(), None, Requirement::Check(check));
+        }
+        Some(Box::new(model) as Box<dyn Model>)
+    });
+    Loaded { model, diagnostics, ..Loaded::default() }
+}
+
+impl ProcessModel {
+    /// Adds a property. Without a `span`, it is checked only on request.
+    fn add(&mut self, name: String, span: Option<Span>, mut requirement: Requirement) -> PropertyId {
+        let (kind, formula, group) = match &mut requirement {
+            Requirement::Check(check) => {
+                check.name.clone_from(&name);
+                let kind = match check.goal {
+                    Goal::NoDeadlock => Kind::Error,
+                    Goal::Always(_) => Kind::Invariant,
+                    Goal::Eventually(_) => Kind::Liveness,
+                    Goal::Ltl(_) => Kind::Ltl,
+                };
+                (kind, show::goal(&self.system, &check.goal), 0)
+            }
+            Requirement::Comparison(own) => {
+                (Kind::Equivalence, own.texts.join(&format!(" {} ", own.relation)), self.properties.len() + 1)
+            }
+        };
+        let inclusion = if span.is_some() { Inclusion::Default } else { Inclusion::OnRequest };
+        self.properties.push(Property { name, kind, formula, span, group, inclusion });
+        self.requirements.push(requirement)
+    }
+
+    fn has_property(&self, name: &str) -> bool {
+        self.properties.iter().any(|property| property.name == name)
+    }
+
+    pub(super) fn scope(&self) -> Scope {
+        Scope::new(Extent::System, &self.settings)
+    }
+
+    pub(super) fn with_checks<'a>(&'a self, checks: &'a [Check]) -> ProcessChecks<'a> {
+        ProcessChecks { name: &self.source.name, system: &self.system, checks }
+    }
+}
+
+impl Model for ProcessModel {
+    fn summary(&self) -> Summary {
+        let title = match self.agents.len() {
+            0 => show::term(&self.system, self.system.root, 80),
+            count => plural(count, "agent"),
+        };
+        Summary { title, scope: self.scope(), details: Vec::new() }
+    }
+
+    fn properties(&self) -> &[Property] {
+        &self.properties
+    }
+
+    fn define(&mut self, text: &SourceFile, kind: Option<Kind>) -> Defined {
+        let declaration = Declaration::new(&text.text, "check");
+        if let Some(rejected) = declaration.duplicate(&self.properties) {
+            return rejected;
+        }
+        let first_word = declaration.formula.split(|letter: char| !letter.is_alphanumeric()).next();
+        let (before, after) = match (first_word, kind) {
+            (Some("always" | "eventually" | "ltl" | "deadlock"), _) | (_, None | Some(Kind::Equivalence)) => {
+                ("", "")
+            }
+            (_, Some(Kind::Error)) => ("always !(", ")"),
+            (_, Some(Kind::Liveness)) => ("eventually ", ""),
+            (_, Some(Kind::Ltl)) => ("ltl ", ""),
+            (_, Some(Kind::Invariant)) => ("always ", ""),
+        };
+        let mut unused = format!("property{}", self.properties.len() + 1);
+        while self.has_property(&unused) {
+            unused.push('_');
+        }
+        let head = format!("{}\ncheck {unused} = {before}", self.source.text);
+        let longer = paramcheck_ccs_model::load(
+            &format!("{head}{}\n{after};", declaration.formula),
+            self.system.language,
+        );
+        // The formula refers to labels by id, so the extended text must have the same labels.
+        let system = longer.system.filter(|longer| longer.labels == self.system.labels);
+        let found =
+            system.and_then(|mut system| take_properties(&mut system).find(|(name, ..)| *name == unused));
+        let name = declaration.name.map_or(unused, str::to_owned);
+        Defined {
+            property: found.map(|(.., requirement)| self.add(name, None, requirement)),
+            diagnostics: declaration.diagnostics(longer.diagnostics, head.len()),
+        }
+    }
+
+    fn agents(&self) -> usize {
+        self.agents.len()
+    }
+
+    fn engines(&self) -> Vec<&'static str> {
+        verifiers::engine_names()
+    }
+
+    fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
+        super::check::checker(self, engine, options)
+    }
+
+    fn explore(
+        &self,
+        options: &Options<'_>,
+        budget: &Budget,
+        each: &mut dyn FnMut(StateSpace),
+    ) -> Result<(), Failure> {
+        let explicit = |options: &Options<'_>| {
+            let begin = Instant::now();
+            let found = ProcessChecker::new(self.with_checks(&[]), self.schedule, options, budget).count();
+            Ok(StateSpace {
+                scope: self.scope(),
+                states: found.states.to_string(),
+                transitions: Some(found.transitions.to_string()),
+                deadlocks: found.deadlocks.map(|count| count.to_string()),
+                depth: None,
+                incomplete: found.incomplete.map(unknown),
+                details: Vec::new(),
+                elapsed: begin.elapsed(),
+            })
+        };
+        each(counting::state_space(self.agents(), options, explicit, |options| {
+            if self.schedule == Schedule::RoundRobin {
+                return Err(Failure::unsupported("diagrams do not count turns", "omit --schedule"));
+            }
+            counting::of_triples(&encode(&self.system, budget).map_err(export::not_encoded)?, options, budget)
+        })?);
+        Ok(())
+    }
+
+    fn simulate(&self, budget: &Budget, with: WithSimulator<'_>) -> Result<(), Failure> {
+        with_interpreter(&self.system, budget, |interpreter| {
+            with(&mut Walk::new(Rules::new(self, interpreter), budget)?);
+            Ok(())
+        })
+        .map_err(export::incomplete)?
+    }
+
+    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<Vec<u8>, Failure> {
+        emit::emit(self, format, about, budget)
+    }
+
+    fn draw(&self, picture: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+        super::pictures::draw(picture, &self.system, about, budget)
+    }
+}

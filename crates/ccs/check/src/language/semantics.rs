@@ -1,0 +1,266 @@
+//! The reference semantics of processes. A trace has one variable per agent, whose value is the agent's
+//! remaining process. Under round-robin scheduling, one more variable holds the turn.
+
+use std::cell::{OnceCell, RefCell};
+use std::hash::{Hash, Hasher};
+use std::ops::Range;
+
+use itertools::Itertools;
+use paramcheck_ccs_model::model::{Goal, LabelId};
+use paramcheck_ccs_model::semantics::behavior::BehaviorId;
+use paramcheck_ccs_model::semantics::check::{Execution, RunEnd, holds};
+use paramcheck_ccs_model::semantics::explore::{after, take_turn, with_interpreter};
+use paramcheck_ccs_model::semantics::network::{
+    Interpreter, {self},
+};
+use paramcheck_ccs_model::show;
+use paramcheck_dispatch::concrete::truth;
+use paramcheck_dispatch::verifiers::COMPOSITIONAL;
+use paramcheck_interface::{
+    Change, Enabled, End, Event, Form, Halt, Options, Participant, Property, PropertyId, Run, Semantics,
+    Start, Step, Trace, Truth, Value, Variable,
+};
+use paramcheck_reference::Schedule;
+use paramcheck_text::limits::Budget;
+
+use super::judge;
+use super::model::{ProcessModel, Requirement};
+use super::pictures::Atlas;
+use super::positions::Positions;
+
+/// The approximate length in bytes at which the text of a process is truncated. [`Execution`] uses the same
+/// limit.
+const MAX_SHOWN: usize = 100;
+
+/// The reference semantics of one model.
+pub(super) struct Rules<'a, 'b> {
+    pub(super) model: &'a ProcessModel,
+    interpreter: RefCell<&'a mut Interpreter<'b>>,
+    atlas: OnceCell<Atlas>,
+    positions: OnceCell<Positions<'a>>,
+}
+
+/// A state of the whole system.
+#[derive(Clone)]
+pub(super) struct State {
+    behaviors: Vec<BehaviorId>,
+    /// Under round-robin, the first agent that is offered the turn.
+    turn: Option<u32>,
+    /// The label of the previous step, for `did`. It does not affect which steps are enabled, so comparisons ignore it.
+    last: Option<LabelId>,
+}
+
+impl PartialEq for State {
+    fn eq(&self, other: &Self) -> bool {
+        (&self.behaviors, self.turn) == (&other.behaviors, other.turn)
+    }
+}
+
+impl Eq for State {}
+
+impl Hash for State {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        (&self.behaviors, self.turn).hash(hasher);
+    }
+}
+
+/// A step, with the turn that follows it.
+#[derive(Clone, PartialEq)]
+pub(super) struct Move {
+    pub(super) step: network::Step,
+    turn: Option<u32>,
+}
+
+impl Move {
+    pub(super) fn agents(&self) -> impl Iterator<Item = u32> {
+        self.step.changes.iter().map(|(agent, _)| *agent)
+    }
+}
+
+impl<'a, 'b> Rules<'a, 'b> {
+    pub(super) fn new(model: &'a ProcessModel, interpreter: &'a mut Interpreter<'b>) -> Self {
+        Rules {
+            model,
+            interpreter: RefCell::new(interpreter),
+            atlas: OnceCell::new(),
+            positions: OnceCell::new(),
+        }
+    }
+
+    fn atlas(&self) -> &Atlas {
+        self.atlas.get_or_init(|| Atlas::new(&self.model.system, &mut self.interpreter.borrow_mut()))
+    }
+
+    /// The steps that the schedule allows, in no particular order.
+    pub(super) fn moves(&mut self, state: &State) -> Result<Vec<Move>, Halt> {
+        let mut steps = self.interpreter.get_mut().steps(&state.behaviors)?;
+        let turn = state.turn.and_then(|turn| take_turn(&mut steps, turn, state.behaviors.len()));
+        Ok(steps.into_iter().map(|step| Move { step, turn }).collect())
+    }
+
+    fn show(&self, behavior: BehaviorId) -> String {
+        self.interpreter.borrow().show(behavior, MAX_SHOWN)
+    }
+}
+
+impl Semantics for Rules<'_, '_> {
+    type State = State;
+    type Step = Move;
+
+    fn header(&self) -> Trace {
+        header(self.model)
+    }
+
+    fn values(&self, state: &State) -> Vec<Value> {
+        let processes = state.behaviors.iter().map(|behavior| self.show(*behavior));
+        let turn = state.turn.map(|agent| self.model.agents[agent as usize].clone());
+        processes.chain(turn).map(Value::Text).collect()
+    }
+
+    fn event(&self, from: &State, step: &Move) -> Event {
+        let keys = self.atlas().edges(
+            &self.model.system,
+            &mut self.interpreter.borrow_mut(),
+            &from.behaviors,
+            &step.step,
+        );
+        let model = self.model;
+        let event = event(model, step.step.label, step.step.via, step.agents());
+        let positions =
+            self.positions.get_or_init(|| Positions::new(&model.source.text, model.system.language));
+        let span = event.participants.first().and_then(|participant| positions.of(participant));
+        Event { handles: keys.clone(), keys, span, ..event }
+    }
+
+    fn locations(&self, state: &State) -> Vec<String> {
+        self.atlas().locations(&mut self.interpreter.borrow_mut(), &state.behaviors)
+    }
+
+    fn initial(&mut self, _: &[Option<Value>]) -> Result<Start<State>, Halt> {
+        let turn = (self.model.schedule == Schedule::RoundRobin).then_some(0);
+        Ok(Start::State(State { behaviors: self.interpreter.get_mut().initial(), turn, last: None }))
+    }
+
+    fn enabled(&mut self, state: &State, range: Range<u64>) -> Result<Enabled<Move>, Halt> {
+        let mut moves = self.moves(state)?;
+        // Behavior ids depend on the order of earlier exploration, but the numbering of steps must not. So
+        // sort by text.
+        let texts =
+            |enabled: &Move| enabled.step.changes.iter().map(|change| self.show(change.1)).collect_vec();
+        let labels = |enabled: &Move| (enabled.step.label, enabled.step.via);
+        moves.sort_by(|left, right| {
+            let order = left.agents().cmp(right.agents()).then(labels(left).cmp(&labels(right)));
+            order.then_with(|| texts(left).cmp(&texts(right)))
+        });
+        Ok(Enabled::slice(moves, range))
+    }
+
+    fn apply(&mut self, state: &State, Move { step, turn }: &Move) -> Result<State, Halt> {
+        Ok(State { behaviors: after(&state.behaviors, step), turn: *turn, last: Some(step.label) })
+    }
+
+    fn is_terminated(&self, state: &State) -> bool {
+        self.interpreter.borrow().is_terminated(&state.behaviors)
+    }
+
+    fn violates(&mut self, property: PropertyId, state: &State) -> Result<bool, Halt> {
+        let Requirement::Check(check) = &self.model.requirements[property] else { return Ok(false) };
+        Ok(match &check.goal {
+            Goal::NoDeadlock => self.moves(state)?.is_empty() && !self.is_terminated(state),
+            Goal::Always(formula) => {
+                let moves = self.moves(state)?;
+                let can =
+                    |labels: &[LabelId]| moves.iter().any(|enabled| labels.contains(&enabled.step.label));
+                !holds(formula, state.last, self.is_terminated(state), &can)
+            }
+            Goal::Eventually(_) | Goal::Ltl(_) => false,
+        })
+    }
+
+    fn judge(
+        &mut self,
+        property: PropertyId,
+        run: &Run<State, Move>,
+        budget: &Budget,
+    ) -> Result<Truth, Halt> {
+        match &self.model.requirements[property] {
+            Requirement::Check(check) => judge::judge(self, &check.goal, run, budget),
+            Requirement::Comparison(own) => {
+                Ok(truth(crate::verdict::of_processes(own, COMPOSITIONAL, &Options::default(), budget)))
+            }
+        }
+    }
+}
+
+fn header(model: &ProcessModel) -> Trace {
+    let agents = model.agents.iter().map(|agent| Variable { agent: agent.clone(), ..Variable::default() });
+    let turn = Variable { name: Some("turn".to_owned()), internal: true, ..Variable::default() };
+    let variables = agents.chain((model.schedule == Schedule::RoundRobin).then_some(turn));
+    Trace::new(model.info.name, model.settings.clone(), variables.collect())
+}
+
+/// The event of a step. For a `tau` that results from a synchronization, `via` is the synchronized action.
+fn event(
+    model: &ProcessModel,
+    label: LabelId,
+    via: Option<LabelId>,
+    agents: impl Iterator<Item = u32>,
+) -> Event {
+    let name = |label| show::label(&model.system, label);
+    let action = via.map_or_else(|| name(label), |via| format!("{} ({})", name(label), name(via)));
+    let participant = |agent: u32| Participant {
+        agent: model.agents[agent as usize].clone(),
+        action: name(via.unwrap_or(label)),
+    };
+    let participants = agents.map(participant).collect_vec();
+    Event {
+        label: format!("{}: {action}", participants.iter().map(|participant| &participant.agent).join(", ")),
+        form: if participants.len() == 1 { Form::Local } else { Form::Rendezvous },
+        participants,
+        ..Event::default()
+    }
+}
+
+/// The trace of a failed comparison, which has no steps.
+pub(super) fn empty_trace(model: &ProcessModel, property: &Property, budget: &Budget) -> Trace {
+    let initial = with_interpreter(&model.system, &budget.for_evidence(), |interpreter| {
+        interpreter.initial().into_iter().map(|behavior| interpreter.show(behavior, MAX_SHOWN)).collect()
+    });
+    // The system may be too large to start, although the compared processes are not.
+    let run = Execution {
+        initial: initial.unwrap_or_default(),
+        steps: Vec::new(),
+        loop_start: None,
+        end: None,
+        end_turn: None,
+    };
+    trace(model, property, &run)
+}
+
+/// The trace of a counterexample that `paramcheck-rewriting-check` has already replayed.
+pub(super) fn trace(model: &ProcessModel, property: &Property, run: &Execution) -> Trace {
+    let agents = &model.agents;
+    let first_turn = agents.first().filter(|_| model.schedule == Schedule::RoundRobin);
+    let initial = run.initial.iter().chain(first_turn).cloned().map(Value::Text).collect_vec();
+    let mut values = initial.clone();
+    let steps = run.steps.iter().map(|step| {
+        let processes = step.participants.iter().map(|(agent, process)| (*agent as usize, process));
+        let turn = step.turn.map(|actor| (agents.len(), &agents[(actor as usize + 1) % agents.len()]));
+        let changes = processes
+            .chain(turn)
+            .map(|(variable, text)| Change { variable, value: Value::Text(text.clone()) });
+        let recorded = Step {
+            event: event(model, step.label, step.via, step.participants.iter().map(|(agent, _)| *agent)),
+            changes: changes.filter(|change| values[change.variable] != change.value).collect(),
+        };
+        recorded.apply(&mut values);
+        recorded
+    });
+    let end = match (run.loop_start, run.end) {
+        (Some(from), _) => End::Loop { from },
+        (None, Some(RunEnd::Terminated)) => End::Terminated,
+        (None, Some(RunEnd::Stuck)) => End::Deadlock,
+        (None, Some(RunEnd::Open) | None) => End::Open,
+    };
+    Trace { property: Some(property.clone()), steps: steps.collect(), initial, end, ..header(model) }
+}

@@ -1,0 +1,49 @@
+//! Equivalences and preorders between two processes.
+
+use paramcheck_ccs_engine::encode;
+use paramcheck_ccs_model::model::{Comparison, System};
+use paramcheck_ccs_model::semantics::explore::explore;
+use paramcheck_dispatch::comparison::{decide, meter, unknown};
+use paramcheck_dispatch::verifiers::{COMPOSITIONAL, EXPLICIT};
+use paramcheck_dispatch::{Finding, Status, not_encoded};
+use paramcheck_equivalence::compare::finer;
+use paramcheck_equivalence::{Error, Size, compositional};
+use paramcheck_interface::{Options, Reason, Unknown};
+use paramcheck_reference::Incomplete;
+use paramcheck_text::limits::Budget;
+
+/// Compares two processes, whose graphs are built by `engine`.
+pub fn of_processes(
+    comparison: &Comparison,
+    engine: &str,
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Finding<()> {
+    let Comparison { sides, texts, relation, .. } = comparison;
+    let meter = &mut meter(options.max_states, options.max_work, budget);
+    let mut graph = |system: &System| match engine {
+        EXPLICIT => {
+            let lts = explore(system, meter.max_states, budget).lts;
+            meter.largest = meter.largest.max(Size::of(&lts));
+            match lts.incomplete {
+                None => Ok(lts),
+                Some(Incomplete::States(_)) => Err(unknown(Error::States, meter)),
+                Some(Incomplete::Stopped(stop)) => Err(unknown(stop.into(), meter)),
+                Some(other) => Err(Ok(super::unknown(other))),
+            }
+        }
+        COMPOSITIONAL => {
+            let structure = encode(system, budget).map_err(|why| Ok(not_encoded(why)))?;
+            compositional::reduce(&structure, finer(relation.equivalence), meter)
+                .map_err(|error| unknown(error, meter))
+        }
+        _ => Err(Ok(Unknown::new(
+            Reason::Unsupported,
+            "only `explicit` and `compositional` compare processes",
+        ))),
+    };
+    match graph(&sides[0]).and_then(|left| Ok([left, graph(&sides[1])?])) {
+        Ok(graphs) => decide(graphs.each_ref(), texts, *relation, meter),
+        Err(why) => Finding::new(why.map(Status::Unknown)),
+    }
+}

@@ -1,0 +1,22 @@
+//! Tests of the crate `emulation` that need the triples of a process.
+
+use std::time::Duration;
+
+use paramcheck_ccs_model::{Language, load};
+use paramcheck_emulation::Structure;
+use paramcheck_emulation::dot::dot;
+use paramcheck_text::limits::{Budget, Stop};
+
+mod backends;
+mod packed;
+
+fn structure(text: &str) -> Structure {
+    crate::encode(&load(text, Language::Ccs).system.unwrap(), &Budget::unlimited()).unwrap()
+}
+
+#[test]
+fn drawing_ends_with_the_budget() {
+    let structure = structure("system a.b.0 | 'a.0;");
+    assert_eq!(dot(&structure, "p", &Budget::for_duration(Duration::ZERO)), Err(Stop::Time));
+    assert!(dot(&structure, "p", &Budget::unlimited()).is_ok());
+}

@@ -1,0 +1,91 @@
+//! Lowering from a syntax tree to a [`System`]: resolves names to ids and checks that the system is
+//! well-formed.
+//!
+//! `reach` finds the definitions that are reachable from the system. `terms` builds terms in an `arena`, and
+//! `recursion` checks the cycles of constants. `projection` computes the peers of a choreography, and
+//! `property` resolves the properties. `unused` and `vacuous` produce warnings. All definitions are checked
+//! for errors, but only the reachable ones become part of the system.
+//!
+//! Every pass takes nearly linear time in the size of its input and output. Passes recurse only over the
+//! syntax tree, whose depth is bounded by the parser.
+
+use paramcheck_text::diagnostic::Diagnostic;
+use reach::Reach;
+use report::{Report, compared};
+
+use crate::ast::{Goal, Model, Process};
+use crate::model::{Comparison, System};
+use crate::{Language, print};
+
+mod arena;
+mod projection;
+mod property;
+mod reach;
+mod recursion;
+mod report;
+mod terms;
+mod unused;
+mod vacuous;
+
+/// The result of lowering a syntax tree.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Lowered {
+    /// The system, which is present if and only if no diagnostic is an error.
+    pub system: Option<System>,
+    /// The errors and warnings, in source order.
+    pub diagnostics: Vec<Diagnostic>,
+}
+
+/// Lowers a syntax tree. Every tree yields either a system or at least one error.
+pub(crate) fn lower(model: &Model, language: Language) -> Lowered {
+    let mut report = Report::default();
+    let system = system(model, language, &mut report);
+    let mut diagnostics = report.diagnostics;
+    diagnostics.sort_by_key(Diagnostic::span);
+    let system = system.filter(|_| !diagnostics.iter().any(Diagnostic::is_error));
+    Lowered { system, diagnostics }
+}
+
+fn system(model: &Model, language: Language, report: &mut Report) -> Option<System> {
+    let scope = reach::Scope::new(model, report);
+    let compared = compared(model).filter(|side| scope.system.is_none_or(|system| system.span != side.span));
+    let roots: Vec<_> = scope.system.into_iter().chain(compared).collect();
+    let all = terms::lower(&scope, &roots, &scope.all_positions(), &[], language, report);
+    recursion::check(&all, language, report);
+    property::names(model, report);
+    let reach = reach::from_system(&scope, report)?;
+    if report.has_errors() {
+        return None;
+    }
+    // These definitions were checked above, so this pass discards its diagnostics.
+    let terms = |root: &Process, reach: &Reach<'_>| {
+        terms::lower(&scope, &[root], &reach.definitions, &reach.peers, language, &mut Report::default())
+    };
+    let lowered = projection::project(terms(roots[0], &reach), &reach, language, report)?;
+    let (mut comparisons, mut used) = (Vec::new(), reach.definitions.clone());
+    for check in property::checks(model) {
+        let Goal::Comparison(relation, sides) = &check.goal else { continue };
+        let [left, right] = sides.each_ref().map(|side| {
+            let Some(process) = side else { return Some(lowered.clone()) };
+            let reach = reach::from(&scope, process);
+            used.extend(&reach.definitions);
+            projection::project(terms(process, &reach), &reach, Language::Ccs, report)
+        });
+        let texts = sides.each_ref().map(|side| side.as_ref().map_or("system".to_owned(), print::process));
+        let (name, span) = property::name_of(check);
+        comparisons.push(Comparison {
+            name: name.to_owned(),
+            span,
+            relation: *relation,
+            texts,
+            sides: [left?, right?],
+        });
+    }
+    let system = property::with_checks(System { comparisons, ..lowered }, model, report);
+    if !report.has_errors() {
+        used.sort_unstable();
+        unused::warn(model, &scope, &reach, &used, &system, report);
+        vacuous::warn(model, &system, report);
+    }
+    Some(system)
+}

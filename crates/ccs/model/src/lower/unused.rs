@@ -1,0 +1,120 @@
+//! Warnings about definitions and operators that have no effect.
+
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::index::Idx;
+use paramcheck_text::source::Span;
+use rustc_hash::FxHashSet;
+
+use super::property;
+use super::reach::{Reach, Scope};
+use super::report::{Report, systems};
+use crate::ast::{Action, ActionKind, Model, ParallelOperator, PostfixKind, Process, ProcessKind};
+use crate::codes::meaning as codes;
+use crate::model::{Label, System};
+
+/// Warns about constants that are not `used`, and about operators that name an action that
+/// does not occur in it.
+pub(crate) fn warn(
+    model: &Model,
+    scope: &Scope<'_>,
+    reach: &Reach<'_>,
+    used: &[usize],
+    system: &System,
+    report: &mut Report,
+) {
+    for unused in (0..scope.definitions.len()).filter(|at| used.binary_search(at).is_err()) {
+        let name = &scope.definitions[unused].name;
+        let message = format!("the process `{}` is never used", name.text);
+        let label = "not reachable from the system";
+        report.push(Diagnostic::new(&codes::UNUSED_CONSTANT, message, name.span, label));
+    }
+    let occurs = property::alphabet(system);
+    let alphabet: FxHashSet<(&str, bool)> = system
+        .labels
+        .enumerate()
+        .filter(|(id, _)| occurs[id.index()])
+        .filter_map(|(_, label)| match label {
+            Label::Action { name, is_co } => Some((name.as_str(), *is_co)),
+            _ => None,
+        })
+        .collect();
+    let mut checker = UnusedActions { alphabet, report };
+    for position in &reach.definitions {
+        checker.process(&scope.definitions[*position].body);
+    }
+    for system in systems(model) {
+        checker.process(&system.body);
+    }
+}
+
+struct UnusedActions<'a, 'r> {
+    /// The actions that occur, as pairs of a name and whether it is the co-action.
+    alphabet: FxHashSet<(&'a str, bool)>,
+    report: &'r mut Report,
+}
+
+impl UnusedActions<'_, '_> {
+    /// Checks the operators in `process`. The parser's nesting limit bounds the recursion.
+    fn process(&mut self, process: &Process) {
+        match &process.kind {
+            ProcessKind::Nil | ProcessKind::Constant(_) | ProcessKind::Action(_) => {}
+            ProcessKind::Prefix(_, inside) | ProcessKind::Loop(inside) => self.process(inside),
+            ProcessKind::Postfix(inside, operators) => {
+                self.process(inside);
+                for operator in operators {
+                    match &operator.kind {
+                        PostfixKind::Restrict(names) => {
+                            for name in names {
+                                self.name("restricted", &name.text, name.span);
+                            }
+                        }
+                        PostfixKind::Relabel(renamings) => {
+                            for renaming in renamings {
+                                self.name("relabeled", &renaming.old.text, renaming.old.span);
+                            }
+                        }
+                        PostfixKind::Power(_) => {}
+                    }
+                }
+            }
+            ProcessKind::Sequence(parts) | ProcessKind::Choice(parts) => {
+                for part in parts {
+                    self.process(part);
+                }
+            }
+            ProcessKind::Parallel(parts, operator) => {
+                for part in parts {
+                    self.process(part);
+                }
+                if let ParallelOperator::Hoare(set) = operator {
+                    for action in set {
+                        self.action(action);
+                    }
+                }
+            }
+        }
+    }
+
+    fn name(&mut self, what: &str, name: &str, span: Span) {
+        if !self.alphabet.contains(&(name, false)) && !self.alphabet.contains(&(name, true)) {
+            self.warn(what, name, span);
+        }
+    }
+
+    fn action(&mut self, action: &Action) {
+        if let ActionKind::Visible { name, is_co, .. } = &action.kind
+            && !self.alphabet.contains(&(&name.text, *is_co))
+        {
+            self.warn("synchronized", &crate::print::action(action), action.span);
+        }
+    }
+
+    fn warn(&mut self, what: &str, name: &str, span: Span) {
+        self.report.push(Diagnostic::new(
+            &codes::IDLE_OPERATOR,
+            format!("the action `{name}` is {what} but never occurs"),
+            span,
+            "no process performs this action",
+        ));
+    }
+}

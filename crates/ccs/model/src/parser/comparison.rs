@@ -1,0 +1,62 @@
+//! Parses a comparison of two processes: `P ~ Q`, `P ~~ Q`, `P ~[branching] Q` or `P <=[trace] Q`.
+
+use itertools::Itertools;
+use paramcheck_reference::relation::{Equivalence, Relation};
+
+use super::expression::process;
+use super::input::{Input, ParseResult, ProcessInput};
+use crate::ast::{Goal, Process};
+use crate::codes::syntax::WRONG_OPERATOR;
+use crate::vocabulary::{Keyword, Symbol};
+
+fn at_operator(input: Input<'_>) -> bool {
+    [Symbol::Tilde, Symbol::DoubleTilde, Symbol::AtMost].into_iter().any(|symbol| input.at(symbol))
+}
+
+/// Whether the rest of the item contains the operator of a comparison.
+pub(super) fn is_next(input: Input<'_>) -> bool {
+    let mut rest = std::iter::successors(Some(input.advance()), |rest| Some(rest.advance()));
+    rest.find(|rest| rest.is_at_end() || rest.begins_item() || at_operator(*rest)).is_some_and(at_operator)
+}
+
+pub(super) fn comparison(input: Input<'_>) -> ParseResult<'_, Goal> {
+    let (input, left) = side(input)?;
+    let (input, relation) = relation(input)?;
+    let (input, right) = side(input)?;
+    Ok((input, Goal::Comparison(relation, [left, right])))
+}
+
+fn side(input: Input<'_>) -> ParseResult<'_, Option<Process>> {
+    if input.at_keyword(Keyword::System) {
+        return Ok((input.advance(), None));
+    }
+    process(input).map(|(rest, found)| (rest, Some(found)))
+}
+
+fn relation(input: Input<'_>) -> ParseResult<'_, Relation> {
+    if !at_operator(input) {
+        return input.expected("`~`, `~~` or `<=`");
+    }
+    let (is_inclusion, rest) = (input.at(Symbol::AtMost), input.advance());
+    let relation = |equivalence| Relation { equivalence, is_inclusion };
+    if input.at(Symbol::DoubleTilde) {
+        return Ok((rest, relation(Equivalence::Weak)));
+    } else if !is_inclusion && !rest.at(Symbol::LeftBracket) {
+        return Ok((rest, relation(Equivalence::Strong)));
+    }
+    let (name, is_allowed) =
+        (rest.skip(Symbol::LeftBracket), |own: &Equivalence| !is_inclusion || own.is_linear());
+    match Equivalence::named(name.word()).filter(is_allowed) {
+        Some(named) if rest.at(Symbol::LeftBracket) && name.is_ahead(1, Symbol::RightBracket) => {
+            Ok((name.advance().advance(), relation(named)))
+        }
+        _ => {
+            let all = Equivalence::ALL.into_iter().filter(is_allowed);
+            let help = all.map(|own| format!("`{}[{}]`", input.word(), own.name())).join(", ");
+            name.fail(
+                name.mismatch(&WRONG_OPERATOR, "the name of a relation in brackets")
+                    .help(format!("write one of {help}")),
+            )
+        }
+    }
+}

@@ -1,0 +1,286 @@
+//! Checks the properties of a model. Every verdict goes through this module.
+//!
+//! Properties are decided group by group, and results are sent to a callback. Under a time limit, each group
+//! gets an equal share of the remaining time. A group that times out is retried with the time that the other
+//! groups did not use. Advice for unknown results is computed last.
+
+mod engines;
+mod slice;
+mod strategy;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use engines::Engines;
+use itertools::Itertools;
+use paramcheck_interface::{
+    Bug, CheckResult, Decided, Failure, Inclusion, Model, Options, PropertyId, Verdict,
+};
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::{Budget, Instant, Outcome, Stop};
+
+use crate::select::property;
+
+/// The value of `--engine` that selects all installed engines.
+pub const ALL_ENGINES: &str = "all";
+
+/// The time slices of [`Order::FastestFirst`], in milliseconds.
+const SLICES_MS: [u64; 3] = [40, 400, 2_000];
+
+/// The maximum number of properties in one search. All results of a search are in memory at once, regardless
+/// of the memory limit.
+const MAX_GROUP: usize = 500;
+
+/// The caller's choice of engines, order and advice for [`check`].
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Plan<'a> {
+    /// The engines to run in parallel; empty for the model's default engine. May include [`ALL_ENGINES`].
+    pub engines: &'a [&'a str],
+    /// The order in which properties are decided.
+    pub order: Order,
+    /// Whether [`Family::advise`](paramcheck_interface::Family::advise) adds advice to the results.
+    pub with_advice: bool,
+}
+
+/// The order in which properties are decided. Verdicts do not depend on it, unless a limit is reached.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Order {
+    /// The order in which the properties were requested.
+    #[default]
+    Declared,
+    /// Short time slices first, so that a hard property does not delay the easy ones. Work that does not
+    /// finish within its slice is discarded, so this order is meant for interactive use.
+    FastestFirst,
+}
+
+/// A notification from [`check`].
+#[derive(Debug)]
+pub enum CheckEvent<'a> {
+    /// Work on a property has started or restarted.
+    Started(PropertyId),
+    /// A property has its final verdict. Advice may still be added.
+    Verdict(PropertyId, &'a CheckResult),
+    /// The last event for a property. It is sent for every requested property, and for each violated property
+    /// with [`Inclusion::IfViolated`].
+    Complete(PropertyId, Box<Decided>),
+}
+
+/// Decides `properties`, and sends each result to `events` as soon as it is known.
+///
+/// # Errors
+/// An engine does not exist or is not installed, or the model cannot be checked at all.
+pub fn check(
+    model: &dyn Model,
+    properties: &[PropertyId],
+    plan: &Plan<'_>,
+    options: &Options<'_>,
+    budget: &Budget,
+    events: &mut dyn FnMut(CheckEvent<'_>),
+) -> Result<(), Failure> {
+    let requested = properties.iter().copied().collect();
+    let engines = Engines::new(model, plan.engines, options)?;
+    let mut run = Run { model, plan, options, budget, events, engines, requested, unadvised: Vec::new() };
+    let mut groups = groups(model, properties)?;
+    // All processes of a cluster must run the same searches in the same order, so timing must not affect the
+    // order.
+    if plan.order == Order::FastestFirst && options.cluster.is_none() {
+        for length in SLICES_MS {
+            groups = run.run_slices(groups, Duration::from_millis(length))?;
+        }
+    }
+    run.share_time(&groups)?;
+    run.advise_unknown();
+    Ok(())
+}
+
+/// Like [`check`], but returns the results, in the order of `properties`. Violated properties that were not
+/// requested come last.
+///
+/// # Errors
+/// See [`check`].
+pub fn check_all(
+    model: &dyn Model,
+    properties: &[PropertyId],
+    plan: &Plan<'_>,
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Result<Vec<Decided>, Failure> {
+    let mut results = BTreeMap::new();
+    check(model, properties, plan, options, budget, &mut |event| {
+        if let CheckEvent::Complete(id, decided) = event {
+            results.insert(id, *decided);
+        }
+    })?;
+    let mut ordered = properties.iter().filter_map(|id| results.remove(id)).collect_vec();
+    ordered.extend(results.into_values());
+    Ok(ordered)
+}
+
+/// Like [`check_all`] with the default plan, but fails if any result is a [`Bug`].
+///
+/// # Errors
+/// See [`check`]. Also fails if the evidence for a property does not pass its recheck.
+pub fn check_with_defaults(
+    model: &dyn Model,
+    properties: &[PropertyId],
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Result<Vec<CheckResult>, Failure> {
+    Ok(check_all(model, properties, &Plan::default(), options, budget)?.into_iter().try_collect()?)
+}
+
+/// Like [`check_with_defaults`], but for one property.
+///
+/// # Errors
+/// See [`check_with_defaults`].
+pub fn check_one(
+    model: &dyn Model,
+    id: PropertyId,
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Result<CheckResult, Failure> {
+    let first = check_with_defaults(model, &[id], options, budget)?.into_iter().next();
+    Ok(first.ok_or_else(|| Bug::new("the property has no result"))?)
+}
+
+/// Returns a copy of `budget` that is limited to `1 / parts` of the remaining time.
+pub fn share(budget: &Budget, parts: usize) -> Budget {
+    let left = budget.deadline.filter(|_| parts > 1).map(|end| end.saturating_duration_since(Instant::now()));
+    left.map_or_else(|| budget.clone(), |left| budget.within(left.div_f64(parts as f64)))
+}
+
+/// Properties that are decided in one search.
+type Group = Vec<PropertyId>;
+
+/// Groups `properties`, in the order of each group's first member. Adds to each group its properties with
+/// [`Inclusion::IfViolated`].
+fn groups(model: &dyn Model, properties: &[PropertyId]) -> Result<Vec<Group>, Failure> {
+    let (mut groups, mut positions) = (Vec::<Group>::new(), BTreeMap::new());
+    for &id in properties {
+        let position = *positions.entry(property(model, id)?.group).or_insert(groups.len());
+        groups.resize_with(positions.len(), Group::new);
+        groups[position].push(id);
+    }
+    for (index, property) in model.properties().iter().enumerate() {
+        let id = PropertyId::new(index);
+        if property.inclusion == Inclusion::IfViolated
+            && !properties.contains(&id)
+            && let Some(&position) = positions.get(&property.group)
+        {
+            groups[position].push(id);
+        }
+    }
+    Ok(groups.iter().flat_map(|group| group.chunks(MAX_GROUP)).map(<[_]>::to_vec).collect())
+}
+
+/// The state of one call to [`check`].
+struct Run<'a, 'b> {
+    model: &'a dyn Model,
+    plan: &'a Plan<'a>,
+    options: &'a Options<'a>,
+    budget: &'a Budget,
+    events: &'b mut dyn FnMut(CheckEvent<'_>),
+    engines: Engines<'a>,
+    requested: BTreeSet<PropertyId>,
+    /// The unknown results whose advice has not been computed yet.
+    unadvised: Vec<(PropertyId, CheckResult)>,
+}
+
+impl Run<'_, '_> {
+    /// Gives each group one time slice. Returns the groups that did not finish.
+    fn run_slices(&mut self, groups: Vec<Group>, length: Duration) -> Result<Vec<Group>, Failure> {
+        let (mut open, count) = (Vec::new(), groups.len());
+        for (position, group) in groups.into_iter().enumerate() {
+            // The last open group cannot delay any other, so it needs no slice.
+            if open.is_empty() && position + 1 == count {
+                return Ok(vec![group]);
+            }
+            match slice::run(self.budget, length, |budget| self.decide(&group, budget)) {
+                Some(results) => {
+                    results?.into_iter().for_each(|(id, decided)| self.finish(id, decided, count))
+                }
+                None => open.push(group),
+            }
+        }
+        Ok(open)
+    }
+
+    fn share_time(&mut self, groups: &[Group]) -> Result<(), Failure> {
+        let mut retries = Vec::new();
+        for (position, group) in groups.iter().enumerate() {
+            let (begin, open) = (Instant::now(), groups.len() - position);
+            let results = self.decide(group, &self.share(open))?;
+            let may_retry = self.options.cluster.is_none() && self.budget.check().is_ok();
+            let (timed_out, done): (Vec<_>, Vec<_>) =
+                results.into_iter().partition(|(_, decided)| may_retry && has_timed_out(decided));
+            done.into_iter().for_each(|(id, decided)| self.finish(id, decided, open));
+            if !timed_out.is_empty() {
+                retries.push((timed_out, begin.elapsed()));
+            }
+        }
+        let count = retries.len();
+        for (position, (mut results, spent)) in retries.into_iter().enumerate() {
+            let budget = self.share(count - position);
+            // A retry is useful only if it gets more time than the first attempt.
+            if budget.deadline.is_some_and(|deadline| deadline > Instant::now() + spent) {
+                results = self.decide(&results.iter().map(|(id, _)| *id).collect_vec(), &budget)?;
+            }
+            results.into_iter().for_each(|(id, decided)| self.finish(id, decided, count - position));
+        }
+        Ok(())
+    }
+
+    /// Returns the budget for the next of `open` remaining tasks.
+    fn share(&self, open: usize) -> Budget {
+        share(self.budget, if self.options.cluster.is_none() { open } else { 1 })
+    }
+
+    fn decide(
+        &mut self,
+        group: &[PropertyId],
+        budget: &Budget,
+    ) -> Result<Vec<(PropertyId, Decided)>, Failure> {
+        for id in group.iter().filter(|id| self.requested.contains(id)) {
+            (self.events)(CheckEvent::Started(*id));
+        }
+        Ok(group.iter().copied().zip(self.engines.decide(self.model, group, budget)?).collect())
+    }
+
+    /// Reports a final result. Computing its advice may use `1 / open` of the remaining time.
+    fn finish(&mut self, id: PropertyId, decided: Decided, open: usize) {
+        let Ok(result) = decided else { return (self.events)(CheckEvent::Complete(id, Box::new(decided))) };
+        match result.verdict() {
+            Verdict::Violated => self.budget.progress.record(&result.property.name, Outcome::Violated),
+            _ if !self.requested.contains(&id) => return,
+            Verdict::Proved => self.budget.progress.record(&result.property.name, Outcome::Proved),
+            Verdict::Unknown => {}
+        }
+        (self.events)(CheckEvent::Verdict(id, &result));
+        if result.verdict() == Verdict::Unknown && self.plan.with_advice && self.model.family().is_some() {
+            self.unadvised.push((id, result));
+        } else {
+            self.complete(id, result, open);
+        }
+    }
+
+    fn advise_unknown(&mut self) {
+        let count = self.unadvised.len();
+        for (position, (id, result)) in std::mem::take(&mut self.unadvised).into_iter().enumerate() {
+            self.complete(id, result, count - position);
+        }
+    }
+
+    fn complete(&mut self, id: PropertyId, mut result: CheckResult, open: usize) {
+        if self.plan.with_advice
+            && result.verdict() != Verdict::Proved
+            && let Some(family) = self.model.family()
+        {
+            family.advise(&mut result, self.options, &self.share(open));
+        }
+        (self.events)(CheckEvent::Complete(id, Box::new(Ok(result))));
+    }
+}
+
+fn has_timed_out(decided: &Decided) -> bool {
+    decided.as_ref().is_ok_and(|result| result.stop() == Some(Stop::Time))
+}

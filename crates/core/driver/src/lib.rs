@@ -1,0 +1,28 @@
+//! The algorithms that all languages share, written against the traits of `paramcheck-interface`.
+//!
+//! [`load()`] turns source text into a model, [`select()`] finds its properties, and [`check()`] decides
+//! them. The command line, the editor and the web page all get their verdicts this way. [`replay()`] checks a
+//! trace against the reference semantics, [`Walk`] steps through runs, and [`interpreter`] controls a walk
+//! with typed commands. [`text`] formats the results.
+//!
+//! This crate depends on no particular language and performs no I/O.
+
+mod check;
+pub mod codes;
+mod declaration;
+pub mod editor;
+pub mod interpreter;
+mod load;
+mod replay;
+mod select;
+pub mod text;
+mod walk;
+
+pub use check::{
+    ALL_ENGINES, CheckEvent, Order, Plan, check, check_all, check_one, check_with_defaults, share,
+};
+pub use declaration::Declaration;
+pub use load::{language_of, load, matches_extension, parse_parameter, require, validate, validate_settings};
+pub use replay::{ReplayError, Replayed, prepare, record, replay, replay_on};
+pub use select::{Problem, Request, Selected, defaults, property, select};
+pub use walk::{Walk, violated, with_simulator};

@@ -1,0 +1,279 @@
+//! Formats results as text, for every language.
+//!
+//! Functions that return whole lines end each line with a line break. Text from a model is escaped here, so
+//! that it can neither start a line nor control the terminal.
+
+#[cfg(test)]
+mod tests;
+mod trace;
+mod words;
+mod wrap;
+
+use itertools::Itertools;
+use paramcheck_interface::{
+    CheckResult, CheckedBy, Detail, Explanation, Extent, Fairness, Kind, Schedule, Scope, StateSpace, Status,
+    Verdict,
+};
+use paramcheck_text::printable;
+pub(crate) use trace::{changes, state};
+pub use trace::{end, length, trace};
+pub use words::{decimal, grouped, plural, progress, time};
+pub use wrap::DEFAULT_WIDTH;
+pub(crate) use wrap::Margins;
+
+/// The indentation of the lines below a verdict.
+const INDENT: usize = 6;
+
+/// The column at which the claim of a verdict starts.
+const CLAIM_INDENT: usize = 12;
+
+/// The columns reserved for the end of a verdict, as in `0.3 ms)`. Shorter times are padded, so that line
+/// breaks do not vary from run to run.
+const TIME_WIDTH: usize = 7;
+
+/// The number of invariants, and of lines for each paragraph of the argument, that an explanation shows by
+/// default.
+const MAX_INVARIANTS: usize = 8;
+const MAX_LINES: usize = 10;
+
+/// The verbosity and appearance of the output.
+#[derive(Clone, Copy, Debug)]
+pub struct Style {
+    /// Whether verdicts are colored.
+    pub color: bool,
+    /// Whether only the verdict is printed, on a single line.
+    pub quiet: bool,
+    /// Whether formulas and verbose details are printed.
+    pub verbose: bool,
+    /// Whether a trace shows all steps, and the whole state after each.
+    pub full: bool,
+    /// The width at which lines are wrapped, in columns.
+    pub width: usize,
+}
+
+impl Default for Style {
+    fn default() -> Self {
+        Style { color: false, quiet: false, verbose: false, full: false, width: DEFAULT_WIDTH }
+    }
+}
+
+/// Formats a result: the verdict, then the trace, remarks, details and advice.
+///
+/// `format_command` turns the command of an [`Advice`](paramcheck_interface::Advice) into a shell command.
+/// Only the first command is shown, unless the style is verbose.
+pub fn result(result: &CheckResult, style: &Style, format_command: &dyn Fn(&[String]) -> String) -> String {
+    if style.quiet {
+        return format!("  {}\n", verdict_line(result, style.color));
+    }
+    let labeled = |label: &str, text: &str| labeled(label, text, style);
+    let mut text = wrapped_verdict(result, style);
+    if style.verbose {
+        text += &labeled("formula", &result.property.formula);
+    }
+    if result.engines.len() > 1 {
+        for run in &result.engines {
+            let reason =
+                run.unknown.as_ref().map_or_else(String::new, |unknown| format!(": {}", unknown.text));
+            text +=
+                &labeled(&run.engine, &format!("{}{reason}  ({})", run.verdict.name(), time(run.elapsed)));
+        }
+    }
+    text.extend(
+        result
+            .trace()
+            .filter(|_| result.property.kind != Kind::Equivalence)
+            .map(|found| trace(found, style, INDENT)),
+    );
+    text.extend(result.remarks.iter().map(|remark| labeled("note", remark)));
+    text += &details(&result.details, style);
+    let mut commands = 0;
+    for advice in &result.advice {
+        commands += usize::from(!advice.command.is_empty());
+        if advice.command.is_empty() {
+            text += &labeled("hint", &advice.text);
+        } else if commands == 1 || style.verbose {
+            text += &labeled("hint", &format!("{}\n  {}", advice.text, format_command(&advice.command)));
+        }
+    }
+    text
+}
+
+/// Formats the verdict with its claim, scope and evidence, as one line without a line break.
+pub fn verdict_line(result: &CheckResult, color: bool) -> String {
+    let line = format!("{}  ({}{})", claim(result), method(result), time(result.elapsed));
+    format!("{}  {}", verdict(result.verdict(), color), printable::escape(&line))
+}
+
+/// Like [`verdict_line`], but indented and wrapped. Continuation lines are aligned with the claim.
+fn wrapped_verdict(result: &CheckResult, style: &Style) -> String {
+    let margins = Margins { indent: CLAIM_INDENT, width: style.width };
+    let (claim, method) =
+        (printable::escape(&claim(result)), format!("({}", printable::escape(&method(result))));
+    let time = format!("{:TIME_WIDTH$}", time(result.elapsed) + ")");
+    let evidence = format!(" {method}{time}");
+    let mut pieces = wrap::words(&claim);
+    if margins.fits(&evidence) {
+        pieces.push(&evidence);
+    } else {
+        pieces.extend(method.split_whitespace().chain([time.as_str()]));
+    }
+    format!("  {}  {}\n", verdict(result.verdict(), style.color), margins.fill(pieces, 0).trim())
+}
+
+/// Returns the proof method followed by a comma, or the empty string if the result is not a proof.
+fn method(result: &CheckResult) -> String {
+    match &result.status {
+        Status::Proved { proof }
+            if matches!(
+                proof.checked_by,
+                CheckedBy::ReferenceSemantics | CheckedBy::InductiveInvariant | CheckedBy::Bisimulation
+            ) =>
+        {
+            format!("{}, rechecked, ", proof.method)
+        }
+        Status::Proved { proof } => format!("{}, ", proof.method),
+        _ => String::new(),
+    }
+}
+
+/// Formats a verdict, padded to the width of the longest verdict.
+pub fn verdict(verdict: Verdict, color: bool) -> String {
+    let (name, code) = match verdict {
+        Verdict::Proved => (verdict.name(), 32),
+        Verdict::Violated => (verdict.name(), 31),
+        Verdict::Unknown => (verdict.name(), 33),
+    };
+    if color { format!("\x1b[1;{code}m{name:8}\x1b[0m") } else { format!("{name:8}") }
+}
+
+/// Formats the claim of a result, with its scope: `deadlock is unreachable, for all sizes`.
+pub fn claim(result: &CheckResult) -> String {
+    let (name, is_error) = (&result.property.name, result.property.kind == Kind::Error);
+    // Fairness cannot affect a safety property.
+    let fairness =
+        result.scope.settings.fairness.filter(|_| matches!(result.property.kind, Kind::Liveness | Kind::Ltl));
+    let mut shown = result.scope.clone();
+    shown.settings.fairness = fairness;
+    let scope = scope(&shown);
+    let is_comparison = result.property.kind == Kind::Equivalence;
+    match &result.status {
+        Status::Proved { .. } if is_comparison => format!("{name} holds: {}", result.property.formula),
+        Status::Violated { .. } if is_comparison => format!("{name} fails: {}", result.property.formula),
+        Status::Proved { .. } if is_error => format!("{name} is unreachable, {scope}"),
+        Status::Proved { .. } => format!("{name} holds, {scope}"),
+        Status::Violated { trace } if is_error => format!("{name} is reachable {scope}, {}", length(trace)),
+        Status::Violated { trace } => format!("{name} fails {scope}, {}", length(trace)),
+        Status::Unknown { unknown } => format!("{name}, {scope}: {}", unknown.text),
+    }
+}
+
+/// Formats a scope as a phrase, omitting default settings: `with n=3, under weak fairness`.
+pub fn scope(scope: &Scope) -> String {
+    let settings = &scope.settings;
+    let parameters = settings.parameters.iter().map(|(name, value)| format!("{name}={value}")).join(" ");
+    let extent = match &scope.extent {
+        Extent::AllSizes => Some("for all sizes".to_owned()),
+        Extent::Sizes { components, .. } => Some(format!("for all instances with {components}")),
+        Extent::Instance { components, .. } => Some(format!("with {components}")),
+        Extent::System => parameters.is_empty().then(|| "in this system".to_owned()),
+    };
+    let mut parts = Vec::from_iter(extent);
+    parts.extend((!parameters.is_empty()).then(|| format!("with {parameters}")));
+    parts.extend(
+        (settings.schedule != Schedule::Any).then(|| format!("scheduled {}", settings.schedule.name())),
+    );
+    parts.extend(settings.fairness.map(|fairness| match fairness {
+        Fairness::None => "without fairness".to_owned(),
+        other => format!("under {} fairness", other.name()),
+    }));
+    parts.extend(settings.options.iter().map(|(name, value)| match value.as_str() {
+        "true" => format!("--{name}"),
+        _ => format!("--{name} {value}"),
+    }));
+    parts.extend(scope.max_steps.map(|steps| format!("within {}", plural(steps, "step"))));
+    parts.join(", ")
+}
+
+/// Formats the counts of a state space as one line, followed by its details.
+pub fn state_space(space: &StateSpace, style: &Style) -> String {
+    let system = match &space.scope.extent {
+        Extent::Instance { instance, components, .. } if style.verbose => format!("{components}, {instance}"),
+        Extent::Instance { components, .. } => components.clone(),
+        _ => scope(&space.scope),
+    };
+    let count =
+        |number: &str, noun| format!("{} {noun}{}", decimal(number), if number == "1" { "" } else { "s" });
+    let mut parts = vec![count(&space.states, "state")];
+    parts.extend(space.transitions.as_deref().map(|number| count(number, "transition")));
+    parts.extend(space.deadlocks.as_deref().map(|number| count(number, "deadlock")));
+    parts.extend(space.depth.map(|depth| format!("depth {}", grouped(depth))));
+    let counts = match &space.incomplete {
+        Some(unknown) => format!("at least {}; {}", parts.join(", "), unknown.text),
+        None => parts.join(", "),
+    };
+    let line = printable::escape(&format!("{system}: {counts}  ({})", time(space.elapsed)));
+    format!("  {line}\n{}", if style.quiet { String::new() } else { details(&space.details, style) })
+}
+
+/// Formats the explanation of a result: first the invariants, then the argument. Unless [`Style::full`] is
+/// set, long lists are cut, and similar invariants and examples are omitted.
+pub fn explanation(explanation: &Explanation, style: &Style) -> String {
+    let limit = |most| if style.full { usize::MAX } else { most };
+    let omitted = |count, noun| format!("{} omitted; --full shows all", plural(count, noun));
+    let abridged = |text: &str| {
+        let mut lines = text.lines();
+        let shown = lines.by_ref().take(limit(MAX_LINES)).join("\n");
+        match lines.count() {
+            0 => paragraph(&shown, style),
+            // The notice would take as much room as the line that it replaces.
+            1 => paragraph(text, style),
+            count => paragraph(&format!("{shown}\n({})", omitted(count, "line")), style),
+        }
+    };
+    let invariants = || (1..=limit(MAX_INVARIANTS)).zip(&explanation.invariants);
+    let mut text = String::new();
+    for (number, invariant) in invariants() {
+        let mut lines = vec![invariant.summary.clone()];
+        if style.full {
+            lines.extend(invariant.similar.iter().map(|similar| format!("likewise, {similar}")));
+            lines.extend(invariant.members.iter().map(|member| format!("example: {}", member.formula)));
+        } else if !invariant.similar.is_empty() {
+            lines.push(format!("({})", omitted(invariant.similar.len(), "similar invariant")));
+        }
+        text += &labeled(&format!("invariant {number} ({})", invariant.kind), &lines.join("\n"), style);
+    }
+    if let count @ 1.. = explanation.invariants.len().saturating_sub(limit(MAX_INVARIANTS)) {
+        text += &labeled("note", &omitted(count, "invariant"), style);
+    }
+    if let Some(instance) = explanation.instance.as_ref().filter(|_| style.full && !text.is_empty()) {
+        let legend = format!("the instance is {instance}, and [c s] is 1 if component c is in state s");
+        text += &labeled("examples", &legend, style);
+    }
+    for because in invariants().map(|(_, invariant)| &invariant.because).unique() {
+        let numbers = invariants().filter(|(_, invariant)| invariant.because == *because);
+        let numbers = numbers.map(|(number, _)| number).collect_vec();
+        let noun = if numbers.len() == 1 { "invariant" } else { "invariants" };
+        text += &abridged(&format!("proof of {noun} {}: {because}", numbers.iter().join(", ")));
+    }
+    text + &explanation.remarks.iter().map(|remark| abridged(remark)).join("")
+}
+
+/// Formats the details that are shown at this verbosity.
+pub fn details(details: &[Detail], style: &Style) -> String {
+    let shown = details.iter().filter(|detail| style.verbose || !detail.is_verbose);
+    shown.map(|detail| labeled(&detail.key.replace('-', " "), &detail.text, style)).join("")
+}
+
+/// Formats a labeled paragraph below a verdict. Long lines are wrapped, with a hanging indent.
+pub fn labeled(label: &str, text: &str, style: &Style) -> String {
+    paragraph(&format!("{label}: {text}"), style)
+}
+
+/// Formats a paragraph below a verdict. Lines after the first are indented further.
+fn paragraph(text: &str, style: &Style) -> String {
+    let margins = Margins { indent: INDENT, width: style.width };
+    let mut lines = text.trim_end().split('\n');
+    let first = lines.next().unwrap_or_default();
+    let further = lines.map(|line| margins.indented(2).wrap(line));
+    margins.wrap(first.trim_end()) + &further.collect::<String>()
+}

@@ -1,0 +1,38 @@
+//! The interface between the modeling languages and the rest of the program.
+//!
+//! A [`Language`] loads source text into a [`Model`]. A [`Checker`] decides each [`Property`] of the model
+//! and returns a [`CheckResult`]. A violation comes with a [`Trace`], which can be replayed on the model's
+//! reference [`Semantics`]. A parameterized model is also a [`Family`] of instances. The command line, the
+//! web page and the language server access a language only through these traits.
+//!
+//! This crate contains only traits and plain data. The algorithms that use them are in `paramcheck-driver`.
+
+pub mod editor;
+mod failure;
+mod family;
+pub mod host;
+mod language;
+mod model;
+mod options;
+mod result;
+mod semantics;
+mod settings;
+mod trace;
+
+pub use failure::{Bug, Failure};
+pub use family::{
+    Certified, Comparison, Crosscheck, Explanation, Family, Grown, GrownNode, Growth, Instance, Instances,
+    Invariant, InvariantMember, OfferedRule, Selection, SizeCount,
+};
+pub use language::{Choice, Info, Language, LanguageOption, Loaded, Needs, Output, Template};
+pub use model::{
+    About, Checker, Decided, Defined, Inclusion, Kind, Model, Picture, Property, PropertyId, StateSpace,
+    Summary, WithSimulator,
+};
+pub use options::{DEFAULT_MAX_STATES, Options, states_per_turn};
+pub use result::{
+    Advice, CheckResult, CheckedBy, Detail, EngineRun, Extent, Proof, Reason, Scope, Status, Unknown, Verdict,
+};
+pub use semantics::{Enabled, Halt, Mismatch, Run, Semantics, Simulator, Start, Truth};
+pub use settings::{Fairness, Schedule, Settings};
+pub use trace::{Change, End, Event, Form, Participant, Step, Trace, Value, Variable};

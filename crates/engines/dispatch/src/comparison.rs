@@ -1,0 +1,125 @@
+//! Verdicts on behavioral equivalences and preorders. The crate `equivalence` checks the evidence as it goes.
+
+use std::borrow::Cow;
+
+use itertools::Itertools;
+use paramcheck_equivalence::compare::{Outcome, compare};
+use paramcheck_equivalence::{Error, Meter, Size};
+use paramcheck_interface::{Bug, Detail, Failure, Options, Reason, Unknown};
+use paramcheck_reference::Lts;
+use paramcheck_reference::relation::{Equivalence, Relation};
+use paramcheck_text::limits::{Budget, Stop};
+use rustc_hash::FxHashSet;
+use serde_json::json;
+
+use crate::{Finding, Proof, Status};
+
+/// The default limit on the states of one graph. Each is stored with its transitions.
+const MAX_STATES: usize = 4_000_000;
+
+/// Returns a meter with these limits, or else the default ones.
+pub fn meter(max_states: Option<usize>, work: Option<u64>, budget: &Budget) -> Meter<'_> {
+    let meter = Meter::new(max_states.unwrap_or(MAX_STATES), budget);
+    Meter { work: work.unwrap_or(meter.work), ..meter }
+}
+
+/// The result of a computation that has failed. It names the largest graph.
+pub fn unknown(error: Error, meter: &Meter<'_>) -> Result<Unknown, Bug> {
+    let Unknown { reason, text } = match error {
+        Error::Stopped(Stop::Work) => {
+            Unknown::new(Reason::WorkLimit, "the work limit was reached, which grows with --max-states")
+        }
+        Error::Stopped(stop) => stop.into(),
+        Error::States => Unknown::state_limit(meter.max_states),
+        Error::Unsupported(why) => return Ok(Unknown::new(Reason::Unsupported, why)),
+        Error::Rejected(what) => return Err(Bug::new(format!("{what} was rejected"))),
+    };
+    let Size { states, transitions } = meter.largest;
+    Ok(Unknown::new(
+        reason,
+        format!("{text}; the largest graph had {states} states and {transitions} transitions"),
+    ))
+}
+
+/// Returns the relation for a value of `--modulo`.
+///
+/// # Errors
+/// There is none.
+pub fn relation(name: &str) -> Result<Relation, Failure> {
+    let all = Equivalence::ALL.into_iter().cartesian_product([false, true]);
+    let all = all.filter(|(equivalence, is_inclusion)| !is_inclusion || equivalence.is_linear());
+    among(name, all.map(|(equivalence, is_inclusion)| Relation { equivalence, is_inclusion }).collect())
+}
+
+/// Like [`relation`], for the relations that have quotients.
+pub(crate) fn bisimilarity(name: &str) -> Result<Equivalence, Failure> {
+    let all = Equivalence::ALL.into_iter().filter(|equivalence| !equivalence.is_linear());
+    Ok(among(name, all.map(|equivalence| Relation { equivalence, is_inclusion: false }).collect())?
+        .equivalence)
+}
+
+fn among(name: &str, allowed: Vec<Relation>) -> Result<Relation, Failure> {
+    let name_of =
+        |it: &Relation| it.equivalence.name().to_owned() + if it.is_inclusion { "_inclusion" } else { "" };
+    allowed.iter().copied().find(|it| name_of(it) == name.replace('-', "_")).ok_or_else(|| {
+        let help = format!("the possible values here are {}", allowed.iter().map(name_of).join(", "));
+        Failure::invalid(format!("invalid value `{name}` for --modulo"), help)
+    })
+}
+
+/// Compares two complete graphs. A violation is described by the details, which refer to the graphs by their `names`.
+pub fn of_graphs(
+    sides: [&Lts; 2],
+    names: &[String; 2],
+    relation: Relation,
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Finding<()> {
+    decide(sides, names, relation, &mut meter(options.max_states, options.max_work, budget))
+}
+
+/// Spells the communications of `lts` as `other` does, since `a@[x,y]` and `a@[y,x]` are the same action.
+fn respelled<'a>(lts: &'a Lts, other: &Lts) -> Cow<'a, Lts> {
+    let swapped = |label: &str| {
+        let (name, peers) = label.strip_suffix(']')?.split_once("@[")?;
+        let (first, second) = peers.split_once(',')?;
+        Some(format!("{name}@[{second},{first}]"))
+    };
+    let (known, mut result): (FxHashSet<_>, _) = (other.labels.iter().collect(), Cow::Borrowed(lts));
+    for (id, label) in lts.labels.enumerate().filter(|(_, label)| !known.contains(label)) {
+        if let Some(swapped) = swapped(label).filter(|it| known.contains(it)) {
+            result.to_mut().labels[id] = swapped;
+        }
+    }
+    result
+}
+
+/// Like [`of_graphs`], under the limits of `meter`.
+pub fn decide(
+    sides: [&Lts; 2],
+    names: &[String; 2],
+    relation: Relation,
+    meter: &mut Meter<'_>,
+) -> Finding<()> {
+    let violated = |key, shown: String, side: usize, verb: &str, value: serde_json::Value| {
+        let (own, other) = (&names[side], &names[1 - side]);
+        let text = format!("{shown}\n`{own}` {verb} it, and `{other}` does not");
+        Finding { details: vec![Detail::new(key, text).with_value(value)], ..Finding::violated(()) }
+    };
+    let finding = match compare([sides[0], &respelled(sides[1], sides[0])], relation, meter) {
+        Ok(Outcome::Bisimilar(classes)) => Finding::new(Ok(Status::Proved(Proof::Bisimulation(classes)))),
+        Ok(Outcome::Simulated(pairs)) => Finding::new(Ok(Status::Proved(Proof::Simulation(pairs)))),
+        Ok(Outcome::Formula(text)) => {
+            violated("distinguishing-formula", text.clone(), 0, "satisfies", text.into())
+        }
+        Ok(Outcome::Trace { side, actions }) => violated(
+            "distinguishing-trace",
+            actions.join(" . "),
+            side,
+            "has",
+            json!({ "side": side, "actions": actions }),
+        ),
+        Err(error) => return Finding::new(unknown(error, meter).map(Status::Unknown)),
+    };
+    Finding { states: meter.largest.states, ..finding }
+}

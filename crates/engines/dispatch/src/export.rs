@@ -1,0 +1,266 @@
+//! The output formats that all concrete systems share: sequential programs, triples and transition systems.
+
+use std::fmt::Display;
+
+use paramcheck_emulation::evolution::Evolution;
+use paramcheck_emulation::program::Program;
+use paramcheck_emulation::query::{Condition, Demand, Query};
+use paramcheck_emulation::triple::NotEncoded;
+use paramcheck_emulation::writers::c::{
+    Liveness, Shape, Target, Verifier, {self},
+};
+use paramcheck_emulation::writers::{NotWritable, chc, promela, smv};
+use paramcheck_emulation::{Structure, dot, table};
+use paramcheck_equivalence::Error;
+use paramcheck_equivalence::compare::reduce;
+use paramcheck_interface::{About, Bug, Failure, Inclusion, Needs, Output, Property, PropertyId};
+use paramcheck_reference::Incomplete;
+use paramcheck_reference::lts::Lts;
+use paramcheck_symbolic::{Circuit, Sequential};
+use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
+use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+use paramcheck_text::nearest::nearest;
+
+use crate::comparison;
+
+/// The default state limit for an exported transition system.
+const DEFAULT_LTS_STATES: usize = 1_000_000;
+
+/// A format of a single system.
+pub const fn format(name: &'static str, extensions: &'static [&'static str], help: &'static str) -> Output {
+    Output { name, help, extensions, needs: Needs::Instance }
+}
+
+/// A circuit for hardware model checkers.
+pub const AIGER: Output = format("aiger", &["aig"], "A circuit for one safety property, in binary AIGER");
+/// A C program for a verifier.
+pub const C: Output =
+    format("c", &["c"], "A C program for one property; --engine esbmc, cbmc, cpachecker or symbiotic");
+/// A C program that searches for a lasso.
+pub const C_LASSO: Output =
+    format("c-lasso", &["c"], "Like c, but liveness becomes reachability of a lasso instead of termination");
+/// A C program for a compiler.
+pub const C_STANDALONE: Output = format("c-standalone", &["c"], "A C program that executes one random run");
+/// Constrained Horn clauses.
+pub const CHC: Output = format("chc", &["smt2"], "Constrained Horn clauses for one property");
+/// A program for Spin.
+pub const PROMELA: Output = format("promela", &["pml"], "A sequential program for Spin, for one property");
+/// A program for NuSMV.
+pub const SMV: Output = format("smv", &["smv"], "A sequential program for NuSMV, for one property");
+/// The triples as a table.
+pub const TRIPLES: Output = format("triples", &[], "The transition triples");
+/// The triples as a graph.
+pub const TRIPLES_DOT: Output = format("triples-dot", &["dot", "gv"], "The transition triples, for Graphviz");
+/// The state space.
+pub const LTS: Output = format("lts", &["aut"], "The labeled transition system, in the Aldébaran format");
+/// The state space as a graph.
+pub const LTS_DOT: Output = format("lts-dot", &["dot", "gv"], "The labeled transition system, for Graphviz");
+/// The minimized state space.
+pub const LTS_REDUCED: Output =
+    format("lts-reduced", &["aut"], "Like lts, modulo strong bisimilarity or --modulo");
+/// The minimized state space as a graph.
+pub const LTS_REDUCED_DOT: Output =
+    format("lts-reduced-dot", &["dot", "gv"], "Like lts-dot, modulo strong bisimilarity or --modulo");
+
+/// Whether [`program`] writes this format.
+pub fn is_program(format: &str) -> bool {
+    [AIGER, C, C_LASSO, C_STANDALONE, CHC, PROMELA, SMV].iter().any(|output| output.name == format)
+}
+
+/// Whether [`lts`] writes this format.
+pub fn is_lts(format: &str) -> bool {
+    [LTS, LTS_DOT, LTS_REDUCED, LTS_REDUCED_DOT].iter().any(|output| output.name == format)
+}
+
+/// The property of a program: the selected one, or else the only default one. It is absent for a standalone
+/// program if none is selected; see [`no_query`].
+///
+/// # Errors
+/// There are several, or there is none.
+pub fn property(format: &str, about: &About<'_>, all: &[Property]) -> Result<Option<PropertyId>, Failure> {
+    let mut defaults = (0..all.len()).filter(|&position| all[position].inclusion == Inclusion::Default);
+    match (about.properties, defaults.next(), defaults.next()) {
+        ([selected], ..) => Ok(Some(*selected)),
+        ([], ..) if format == C_STANDALONE.name => Ok(None),
+        ([], Some(only), None) => Ok(Some(PropertyId::new(only))),
+        _ => {
+            let names: Vec<String> = all.iter().map(|property| format!("`{}`", property.name)).collect();
+            let help = format!("select one of {} with --property", names.join(", "));
+            Err(Failure::invalid(format!("`--as {format}` needs exactly one property"), help))
+        }
+    }
+}
+
+/// The query of a program that checks no property.
+pub fn no_query() -> Query {
+    Query { name: "nothing".to_owned(), demand: Demand::Never(Condition::Constant(false)) }
+}
+
+/// Writes a program in a format for which [`is_program`] holds. Only C has a `shape`, and a choice of `engine`.
+///
+/// # Errors
+/// The format cannot express the program, or a limit is reached.
+pub fn program(
+    format: &str,
+    program: &Program<'_>,
+    shape: Shape,
+    engine: Option<&str>,
+    budget: &Budget,
+) -> Result<Vec<u8>, Failure> {
+    let is_eventually = matches!(program.query.demand, Demand::Eventually(_));
+    let in_c = |target, liveness| c::c(program, c::Options { target, shape, liveness }, budget);
+    if engine.is_some() && format != C.name && format != C_LASSO.name {
+        return Err(Failure::invalid(format!("--engine has no effect on `--as {format}`"), "leave it out"));
+    }
+    let text = match format {
+        "aiger" if matches!(program.query.demand, Demand::Never(_)) => {
+            return Ok(Sequential::new(&Circuit::new(program, budget)?).aiger());
+        }
+        "aiger" => return Err(not_writable("a circuit can express only safety properties")),
+        "c" => in_c(c_target(engine)?, Liveness::Termination),
+        "c-lasso" if is_eventually => in_c(c_target(engine)?, Liveness::Safety),
+        "c-lasso" => {
+            return Err(Failure::invalid("`--as c-lasso` needs an `eventually` property", "use `--as c`"));
+        }
+        "c-standalone" => in_c(Target::Standalone, Liveness::Termination),
+        "chc" => {
+            let encoding = chc::Encoding::fastest(&program.query.demand);
+            chc::chc(program, chc::Options { encoding, with_proof: false }, budget)
+        }
+        "promela" => promela::promela(program, budget),
+        "smv" => smv::smv(program, budget),
+        _ => return Err(Bug::new(format!("`{format}` is not a program format")).into()),
+    };
+    text.map(Vec::from).map_err(|reason| match reason {
+        NotWritable::Stopped(stop) => stop.into(),
+        NotWritable::Fairness => {
+            let message = "the program cannot be written: termination of a C program ignores fairness";
+            Failure::input(&NOT_WRITABLE, message, "use `--as c-lasso` or `--as chc`")
+        }
+        reason => not_writable(reason),
+    })
+}
+
+fn c_target(engine: Option<&str>) -> Result<Target, Failure> {
+    Ok(Target::Verifier(match engine {
+        None | Some("esbmc") => Verifier::Esbmc,
+        Some("cbmc" | "2ls") => Verifier::Cbmc,
+        Some("cpachecker") => Verifier::CpaChecker,
+        Some("symbiotic") => Verifier::Symbiotic,
+        Some(other) => {
+            let help = "use esbmc, cbmc, 2ls, cpachecker or symbiotic";
+            return Err(Failure::invalid(format!("`{other}` is not a verifier of C programs"), help));
+        }
+    }))
+}
+
+/// Rejects the selection of properties for a format that is not a program.
+///
+/// # Errors
+/// The format contains no properties, but some are selected.
+pub fn reject_properties(format: &str, about: &About<'_>) -> Result<(), Failure> {
+    if about.properties.is_empty() || is_program(format) {
+        return Ok(());
+    }
+    Err(Failure::invalid(format!("`--as {format}` contains no properties"), "omit --property and --error"))
+}
+
+/// Writes the triples of `model` as [`TRIPLES`] or [`TRIPLES_DOT`], or their state space if [`is_lts`] holds.
+///
+/// # Errors
+/// A limit is reached.
+pub fn structure(
+    format: &str,
+    model: &str,
+    structure: &Structure,
+    about: &About<'_>,
+    budget: &Budget,
+) -> Result<String, Failure> {
+    if is_lts(format) {
+        let max_states = about.options.max_states.unwrap_or(DEFAULT_LTS_STATES);
+        return lts(format, &Evolution::new(structure).lts(max_states, budget).0, about, budget);
+    }
+    Ok(if format == TRIPLES.name {
+        table::table(structure, budget)?
+    } else {
+        dot::dot(structure, model, budget)?
+    })
+}
+
+/// Writes a transition system in a format for which [`is_lts`] holds, after hiding and minimization.
+///
+/// # Errors
+/// It is incomplete, an option does not apply, or a limit is reached.
+pub fn lts(format: &str, lts: &Lts, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+    if let Some(why) = lts.incomplete {
+        return Err(incomplete(why));
+    }
+    // An action is named by its whole label, or by consecutive words in it.
+    let words = |letter: char| !letter.is_alphanumeric() && letter != '_';
+    let is_named = |label: &str, name: &str| {
+        let is_word = |letter| !words(letter);
+        let is_delimited =
+            |(at, _)| !label[..at].ends_with(is_word) && !label[at + name.len()..].starts_with(is_word);
+        !name.is_empty() && label.match_indices(name).any(is_delimited)
+    };
+    let occurs = |name: &str| lts.labels.iter().any(|label| is_named(label, name));
+    // A label may contain commas itself.
+    let hidden: Vec<_> = about
+        .hidden
+        .iter()
+        .flat_map(|list| list.splitn(if occurs(list) { 1 } else { usize::MAX }, ','))
+        .collect();
+    if let Some(unknown) = hidden.iter().find(|name| !occurs(name)) {
+        let known = lts.labels.iter().flat_map(|label| label.split(words));
+        let help = nearest(unknown, known)
+            .map_or("`--as lts` shows the actions".to_owned(), |near| format!("did you mean `{near}`?"));
+        return Err(Failure::invalid(format!("there is no action `{unknown}` to hide"), help));
+    }
+    let (mut result, is_reduced) =
+        (Lts::default(), about.modulo.is_some() || format.starts_with(LTS_REDUCED.name));
+    let is_plain = about.hidden.is_empty() && !is_reduced;
+    if !is_plain {
+        result
+            .append(lts, |label| if hidden.iter().any(|name| is_named(label, name)) { "tau" } else { label });
+    }
+    if is_reduced {
+        let modulo = comparison::bisimilarity(about.modulo.unwrap_or("strong"))?;
+        result = reduce(&result, modulo, &comparison::meter(about.options.max_states, None, budget))
+            .map_err(|error| match error {
+                Error::Stopped(stop) => Failure::from(stop),
+                other => Bug::new(format!("the minimization has failed: {other:?}")).into(),
+            })?;
+    }
+    let lts = if is_plain { lts } else { &result };
+    Ok(if format.ends_with("-dot") { lts.to_dot(budget)? } else { lts.to_aut(budget)? })
+}
+
+/// The failure for a model or property that has no program.
+pub fn not_writable(reason: impl Display) -> Failure {
+    let message = format!("the program cannot be written: {reason}");
+    Failure::input(&NOT_WRITABLE, message, "`paramcheck FILE` checks the model without a program")
+}
+
+/// The failure for a model that has no triples.
+pub fn not_encoded(reason: NotEncoded) -> Failure {
+    match reason {
+        NotEncoded::Stopped(stop) => stop.into(),
+        NotEncoded::Triples | NotEncoded::Conditions => Failure::input(
+            &TOO_LARGE,
+            reason.to_string(),
+            "reduce the number of parallel processes that synchronize",
+        ),
+    }
+}
+
+/// The failure for a state space that is not known completely.
+pub fn incomplete(reason: Incomplete) -> Failure {
+    let help = match reason {
+        Incomplete::Stopped(stop) => return stop.into(),
+        Incomplete::States(_) => "allow more states with --max-states",
+        Incomplete::Agents | Incomplete::Formula => "make the model smaller",
+    };
+    Failure::input(&TOO_LARGE, format!("the state space is incomplete: {reason}"), help)
+}

@@ -1,0 +1,265 @@
+//! The handshake. Processes may start in any order, and reject each other if their identities differ.
+//!
+//! Each process connects to every other, and both ends send a [`Hello`]. Of the two connections between a
+//! pair, the one opened by the higher-numbered process is kept. A process that rejects the run still waits
+//! for the rest, so that they learn the reason.
+
+use std::collections::BTreeMap;
+use std::hash::{BuildHasher, RandomState};
+use std::io::{self, Read, Write};
+use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener, TcpStream, ToSocketAddrs};
+use std::sync::mpsc::{self, Sender};
+use std::sync::{Arc, Weak};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use paramcheck_text::cluster::Shape;
+use serde::{Deserialize, Serialize};
+
+use crate::{Dataflow, Folder, Hosts, Identity, Problem};
+
+/// The prefix of every handshake. Other connections are ignored.
+const MAGIC: [u8; 12] = *b"paramcheck 1";
+/// The interval for polling the listener, which is also the minimum pause between connection attempts, and
+/// the maximum pause.
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
+const MAX_PAUSE: Duration = Duration::from_millis(500);
+/// The timeout of one connection attempt.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
+/// A process that cannot listen spends the timeout divided by this number notifying the others. Its own user
+/// is waiting for the error too.
+const REPORTING_FRACTION: u32 = 12;
+/// The time after which the missing processes are reported to the user.
+const NOTICE: Duration = Duration::from_secs(3);
+
+/// The parameters with which a process joins a run.
+#[derive(Clone, Debug)]
+pub struct Meeting {
+    /// All processes.
+    pub hosts: Hosts,
+    /// The index of this process in `hosts`.
+    pub process: usize,
+    /// The number of workers per process.
+    pub workers: usize,
+    /// The other data that must agree among all processes.
+    pub identity: Identity,
+    /// The timeout for another process to connect, and later for its silence. At least one second.
+    pub patience: Duration,
+}
+
+/// The reason why a run does not start.
+#[derive(Debug, thiserror::Error)]
+pub enum NotMet {
+    /// The processes differ, or one of them cannot take part.
+    #[error(transparent)]
+    Rejected(#[from] Problem),
+    /// Some processes did not connect in time.
+    #[error(transparent)]
+    Missing(Problem),
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+struct Hello {
+    process: usize,
+    /// Distinguishes two processes that claim the same number.
+    nonce: u64,
+    identity: Identity,
+    /// The reason why the sender cannot take part, if any.
+    problem: Option<Problem>,
+}
+
+/// Another process, with the connection if that is the one to keep.
+type Greeted = (Hello, Option<TcpStream>);
+
+impl Meeting {
+    /// Waits for all other processes. `folder` is the result of opening this process's checkpoints; a failure
+    /// is reported to the others. If the wait is long, `waiting` is called once with the missing processes.
+    ///
+    /// # Errors
+    /// See [`NotMet`].
+    ///
+    /// # Panics
+    /// If `process` is not among the hosts.
+    pub fn join(
+        &self,
+        folder: Result<Option<Folder>, Problem>,
+        waiting: impl FnOnce(&str),
+    ) -> Result<Dataflow, NotMet> {
+        let (addresses, process) = (self.hosts.addresses(), self.process);
+        let mut identity = self.identity.clone();
+        identity.add("--workers", &self.workers.to_string());
+        identity.add("the hosts", &addresses.join("\n"));
+        let listener = listen(&addresses[process]).map_err(|error| {
+            let help = "check that this address belongs to this machine (--process counts from 0) and that the port is free";
+            Problem::new(format!("cannot listen at {}: {error}", addresses[process]), help)
+        });
+        let problem = listener.as_ref().err().or(folder.as_ref().err()).cloned();
+        let own = Hello { process, nonce: RandomState::new().hash_one(process), identity, problem };
+        let sockets = self.gather(&Arc::new(own), listener.ok(), waiting)?;
+        let shape = Shape { process, processes: addresses.len(), workers: self.workers };
+        Ok(Dataflow::start(shape, sockets, self.patience, folder?)?)
+    }
+
+    /// Establishes a connection to each other process.
+    fn gather(
+        &self,
+        own: &Arc<Hello>,
+        listener: Option<TcpListener>,
+        waiting: impl FnOnce(&str),
+    ) -> Result<Vec<Option<TcpStream>>, NotMet> {
+        let (begin, addresses) = (Instant::now(), self.hosts.addresses());
+        let patience = if listener.is_some() {
+            self.patience
+        } else {
+            CONNECT_TIMEOUT.max(self.patience / REPORTING_FRACTION)
+        };
+        let (found, greeted) = mpsc::channel();
+        let greeter = Greeter { own: Arc::downgrade(own), patience, found };
+        for (process, address) in addresses.iter().cloned().enumerate() {
+            // A process that occupies our port may have been given our number too.
+            if process != self.process || listener.is_none() {
+                greeter.spawn(move |greeter| greeter.call(&address));
+            }
+        }
+        let mut sockets: Vec<_> = addresses.iter().map(|_| None).collect();
+        let (mut others, mut waiting) = (BTreeMap::new(), Some(waiting));
+        loop {
+            if let Some(Ok((socket, _))) = listener.as_ref().map(TcpListener::accept) {
+                greeter.spawn(move |greeter| drop(greeter.greet(socket, Side::Listener)));
+            }
+            if let Ok((hello, socket)) = greeted.recv_timeout(POLL_INTERVAL) {
+                if let Some(place @ None) = sockets.get_mut(hello.process) {
+                    *place = socket;
+                }
+                others.insert((hello.process, hello.nonce), hello);
+            }
+            let is_late = begin.elapsed() > patience;
+            match (objection(own, others.values()), self.missing(&sockets)) {
+                (Some(problem), _) if is_late || others.len() + 1 >= addresses.len() => {
+                    return Err(problem.into());
+                }
+                (_, None) => return Ok(sockets),
+                (_, Some(missing)) if is_late => {
+                    let message = format!("no response from {missing} within {} s", patience.as_secs_f64());
+                    let help = "run the same command on each host with its own --process, and make sure no firewall blocks \
+                                the ports; --patience SECONDS waits longer";
+                    return Err(NotMet::Missing(Problem::new(message, help)));
+                }
+                (_, Some(missing)) => {
+                    if let Some(notify) = waiting.take_if(|_| begin.elapsed() > NOTICE) {
+                        notify(&missing);
+                    }
+                }
+            }
+        }
+    }
+
+    fn missing(&self, sockets: &[Option<TcpStream>]) -> Option<String> {
+        let missing = (0..sockets.len()).filter(|&other| other != self.process && sockets[other].is_none());
+        let names: Vec<_> =
+            missing.map(|other| format!("process {other} ({})", self.hosts.addresses()[other])).collect();
+        (!names.is_empty()).then(|| names.join(", "))
+    }
+}
+
+/// The reason why these processes cannot work together, if any.
+fn objection<'a>(own: &'a Hello, mut others: impl Iterator<Item = &'a Hello> + Clone) -> Option<Problem> {
+    let mut numbers: Vec<_> = others.clone().chain([own]).map(|hello| hello.process).collect();
+    numbers.sort_unstable();
+    if let Some(pair) = numbers.windows(2).find(|pair| pair[0] == pair[1]) {
+        let message = format!("two processes were started with --process {}", pair[0]);
+        return Some(Problem::new(
+            message,
+            "give each process the position of its host in the hosts file, counting from 0",
+        ));
+    }
+    let about = |Hello { process, identity, problem, .. }: &Hello| match own.identity.difference(identity) {
+        Some(what) => Some(Problem::new(
+            format!("process {process} differs from this one in: {what}"),
+            "copy one executable and the same files to all machines, and change nothing but --process",
+        )),
+        None => problem
+            .as_ref()
+            .map(|problem| Problem::new(format!("process {process}: {problem}"), &problem.help)),
+    };
+    own.problem.clone().or_else(|| others.find_map(about))
+}
+
+fn listen(address: &str) -> io::Result<TcpListener> {
+    let mut places: Vec<_> = address.to_socket_addrs()?.collect();
+    // Many machines resolve their own name to a loopback address, which other machines cannot reach.
+    if address.parse::<SocketAddr>().is_err() && !address.starts_with("localhost:") {
+        for place in places.iter_mut().filter(|place| place.ip().is_loopback()) {
+            place.set_ip(if place.is_ipv4() {
+                Ipv4Addr::UNSPECIFIED.into()
+            } else {
+                Ipv6Addr::UNSPECIFIED.into()
+            });
+        }
+    }
+    let listener = TcpListener::bind(&places[..])?;
+    listener.set_nonblocking(true)?;
+    Ok(listener)
+}
+
+/// One end of a connection.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Side {
+    Caller,
+    Listener,
+}
+
+/// Performs each handshake on its own thread, so that a silent connection blocks no other.
+#[derive(Clone)]
+struct Greeter {
+    /// Expires when the meeting is over.
+    own: Weak<Hello>,
+    patience: Duration,
+    found: Sender<Greeted>,
+}
+
+impl Greeter {
+    fn spawn(&self, work: impl FnOnce(Greeter) + Send + 'static) {
+        let greeter = self.clone();
+        // If no thread can be created, the handshake is skipped and the process is reported as missing.
+        let _ = thread::Builder::new().spawn(move || work(greeter));
+    }
+
+    fn call(&self, address: &str) {
+        let mut pause = POLL_INTERVAL;
+        while self.own.strong_count() > 0 {
+            let places = address.to_socket_addrs().into_iter().flatten();
+            let mut sockets =
+                places.filter_map(|place| TcpStream::connect_timeout(&place, CONNECT_TIMEOUT).ok());
+            if sockets.any(|socket| self.greet(socket, Side::Caller).is_ok()) {
+                return;
+            }
+            thread::sleep(pause);
+            pause = MAX_PAUSE.min(pause + POLL_INTERVAL);
+        }
+    }
+
+    fn greet(&self, mut socket: TcpStream, side: Side) -> io::Result<()> {
+        let own = self.own.upgrade().ok_or(io::ErrorKind::TimedOut)?;
+        let (text, process, nonce) = (serde_json::to_vec(&*own)?, own.process, own.nonce);
+        drop(own);
+        socket.set_nonblocking(false)?;
+        socket.set_read_timeout(Some(self.patience))?;
+        let length = u16::try_from(text.len()).map_err(io::Error::other)?;
+        socket.write_all(&[&MAGIC[..], &length.to_le_bytes(), &text].concat())?;
+        let mut head = [0; MAGIC.len() + size_of::<u16>()];
+        socket.read_exact(&mut head)?;
+        let Some(&[low, high]) = head.strip_prefix(&MAGIC) else {
+            return Err(io::ErrorKind::InvalidData.into());
+        };
+        let mut text = vec![0; u16::from_le_bytes([low, high]).into()];
+        socket.read_exact(&mut text)?;
+        let other: Hello = serde_json::from_slice(&text)?;
+        // TCP may connect a socket to itself if nothing is listening on the port yet.
+        if other.nonce == nonce {
+            return Err(io::ErrorKind::ConnectionRefused.into());
+        }
+        let kept = ((side == Side::Caller) == (process > other.process)).then_some(socket);
+        self.found.send((other, kept)).map_err(io::Error::other)
+    }
+}

@@ -1,0 +1,40 @@
+//! External verifiers as back ends: their requirements, their command lines, and parsers for their output.
+//!
+//! This module runs no process and touches no file. [`Backend::next`] takes a
+//! [`Program`](crate::program::Program) and the outputs of the jobs so far, and returns the next [`Job`] or
+//! the [`CheckResult`]. The caller (the binary, or a test with canned outputs) manages processes, limits and
+//! files. Equal outputs give the same next job, so back ends keep no state.
+//!
+//! A [`Counterexample`] is accepted only if [`replay`](super::replay::replay) confirms it. A proof cannot be
+//! rechecked, and is reported as the back end's claim.
+//!
+//! Source: the TOSEM paper, Section 3.2 (programs for off-the-shelf verifiers) and Section 4.3 (comparing
+//! their verdicts).
+
+mod dialogue;
+pub mod esbmc;
+mod induction;
+pub mod nusmv;
+pub mod spin;
+pub(crate) mod untested;
+pub mod z3;
+
+pub use dialogue::{About, Backend, CheckResult, Command, Job, Next, Output, Tool, Unknown};
+
+pub use super::replay::Counterexample;
+
+/// All back ends, in display order.
+pub const ALL: &[&dyn Backend] = &[
+    &spin::Spin,
+    &nusmv::NuSmv,
+    &esbmc::Esbmc,
+    &z3::Z3,
+    &untested::Cbmc,
+    &untested::CpaChecker,
+    &untested::TwoLs,
+];
+
+/// Looks up a back end by name.
+pub fn named(name: &str) -> Option<&'static dyn Backend> {
+    ALL.iter().copied().find(|backend| backend.about().name == name)
+}

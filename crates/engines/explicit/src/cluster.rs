@@ -1,0 +1,143 @@
+//! The interface between a distributed search and its cluster.
+//!
+//! Every process runs the same call on the same model. They synchronize in *rounds*, in which every worker
+//! sends one parcel to every worker. A [`Cluster`] carries the parcels, and [`Checkpoints`] store finished
+//! levels; the crate `distributed` implements both with sockets and files. A [`Job`] is a piece of work that
+//! all processes do together, such as a call of [`breadth_first`](super::breadth_first::breadth_first).
+//!
+//! Invariant: parcels are exchanged only if their [`Stamp`]s are equal. If processes diverge because one of
+//! them reached a limit, they get no result instead of data from another job.
+
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
+
+use paramcheck_text::limits::{Budget, Stop};
+
+use self::support::{SUPPORTED, Supported};
+use super::system::State;
+
+#[cfg(any(test, feature = "cluster"))]
+mod simulated;
+mod support;
+
+pub use paramcheck_text::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
+#[cfg(any(test, feature = "cluster"))]
+pub use simulated::simulate;
+
+/// The approximate number of words that a process distributes per round.
+const DEALT_AT_ONCE: usize = 1 << 18;
+
+/// The peer that stores a state.
+#[inline]
+pub fn owner(shape: Shape, state: &impl State) -> usize {
+    // Mixed once more: a partition's tables use the same hash, and need all its bits to vary.
+    (((state.hash().wrapping_mul(0xd6e8_feb8_6659_fd93) >> 32) * shape.peers() as u64) >> 32) as usize
+}
+
+/// A piece of work that all processes do together. Each calls the same methods in the same order.
+#[derive(Clone, Copy, Debug)]
+pub struct Job<'a> {
+    pub(super) cluster: &'a dyn Cluster,
+    pub(super) name: u64,
+    _supported: Supported,
+}
+
+impl<'a> Job<'a> {
+    /// The whole run.
+    ///
+    /// # Panics
+    /// This crate was built without the feature `cluster`.
+    pub fn of(cluster: &'a dyn Cluster) -> Self {
+        let job = SUPPORTED.map(|_supported| Job { cluster, name: 0, _supported });
+        job.unwrap_or_else(|| panic!("this build does not support clusters"))
+    }
+
+    /// A part of this job. `name` identifies its checkpoints, so it must be unique, and the same in every
+    /// process and every run.
+    #[must_use]
+    pub fn part(self, name: impl Hash) -> Self {
+        Job { name: BuildHasherDefault::<DefaultHasher>::new().hash_one((self.name, name)), ..self }
+    }
+
+    /// The processes and workers of the cluster.
+    pub fn shape(self) -> Shape {
+        self.cluster.shape()
+    }
+
+    /// Contributes `own`, and returns the contributions of all processes in order.
+    ///
+    /// # Errors
+    /// The first error among the contributions, or an error of [`Cluster::exchange`].
+    pub fn gather(self, own: Result<Vec<u64>, Stop>, budget: &Budget) -> Result<Vec<Vec<u64>>, Stop> {
+        self.part("gather").scatter(None, own.map(|words| vec![words; self.shape().processes]), budget)
+    }
+
+    /// Replaces the next search in a process whose budget ran out while preparing it. The other processes
+    /// then stop for the same reason, instead of reporting a lost process.
+    pub fn withdraw(self, stop: Stop, budget: &Budget) {
+        // This process stops regardless of the replies.
+        let _ = self.meet(Err(stop), budget);
+    }
+
+    /// The first round of a search. It is the same for all jobs, because a withdrawing process may not know
+    /// which job is next.
+    pub(super) fn meet(self, own: Result<Vec<u64>, Stop>, budget: &Budget) -> Result<Vec<Vec<u64>>, Stop> {
+        Job::of(self.cluster).part("meet").gather(own, budget)
+    }
+
+    /// Sends each of `states`, which must have the same width, to its owner, and calls `take` on those that
+    /// this process receives. Only a few are in transit at a time.
+    ///
+    /// # Errors
+    /// The budget is exhausted in some process, or [`Cluster::exchange`] fails.
+    pub fn deal<S: State>(
+        self,
+        states: impl IntoIterator<Item = S>,
+        mut take: impl FnMut(S),
+        budget: &Budget,
+    ) -> Result<(), Stop> {
+        let (shape, mut states) = (self.shape(), states.into_iter().peekable());
+        loop {
+            // Each parcel ends with the width, which is 0 if the sender has no states left.
+            let width = states.peek().map_or(0, |state| state.words().len());
+            let mut parcels = vec![Parcel::new(); shape.processes];
+            for state in states.by_ref().take(DEALT_AT_ONCE.div_ceil(width.max(1))) {
+                parcels[owner(shape, &state) / shape.workers].extend_from_slice(state.words());
+            }
+            parcels.iter_mut().for_each(|parcel| parcel.push(width as u64));
+            let mut is_over = true;
+            for parcel in self.part("deal").scatter(None, budget.check().map(|()| parcels), budget)? {
+                if let [words @ .., width @ 1..=u64::MAX] = &parcel[..] {
+                    is_over = false;
+                    words.chunks_exact(*width as usize).map(S::from_words).for_each(&mut take);
+                }
+            }
+            if is_over {
+                return Ok(());
+            }
+        }
+    }
+
+    /// A round among the first workers of all processes. Sends each process a parcel, or the reason for
+    /// stopping.
+    pub(super) fn scatter(
+        self,
+        level: Option<usize>,
+        own: Result<Vec<Parcel>, Stop>,
+        budget: &Budget,
+    ) -> Result<Vec<Parcel>, Stop> {
+        let shape = self.shape();
+        let code = own.as_ref().err().map_or(0, |stop| stop.code());
+        let mut own = own.unwrap_or_default().into_iter();
+        let mut parcels = vec![vec![Parcel::new(); shape.peers()]; shape.workers];
+        for parcel in parcels[0].iter_mut().step_by(shape.workers) {
+            *parcel = own.next().unwrap_or_default();
+            parcel.push(code.into());
+        }
+        let got = self.cluster.exchange(Stamp { job: self.name, level }, parcels, budget)?.swap_remove(0);
+        let opened = got.into_iter().step_by(shape.workers).map(|mut parcel| {
+            let code = parcel.pop().ok_or(Stop::Lost)?;
+            Stop::of_code(code as u8).map_or(Ok(parcel), Err)
+        });
+        opened.collect()
+    }
+}

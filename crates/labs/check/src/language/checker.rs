@@ -1,0 +1,201 @@
+//! The engines for LAbS: exhaustive search, random runs, and other verifiers.
+
+use paramcheck_dispatch::concrete::{fault_position, to_result};
+use paramcheck_dispatch::verifiers::{EXPLICIT, Verifier};
+use paramcheck_dispatch::{Finding, Status};
+use paramcheck_driver::text::{grouped, plural};
+use paramcheck_interface::{
+    Checker, Decided, Detail, Failure, Options, Property, PropertyId, Reason, Unknown,
+};
+use paramcheck_labs_model::model::{
+    Modality, {self},
+};
+use paramcheck_text::limits::Budget;
+use serde_json::json;
+
+use super::trace::Recorder;
+use super::{LabsModel, Meaning};
+use crate::verdict::simulate::simulate;
+use crate::verdict::{
+    ClosedSet, FaultyRun, Goal, NoStart, Violation, {self as verdict},
+};
+
+/// The two-sided 95 % quantile of the normal distribution.
+const QUANTILE: f64 = 1.959_964;
+
+/// One finding per goal, and the finding about runtime errors if the engine produced one.
+type Results = (Vec<Finding<Violation>>, Option<Finding<FaultyRun>>);
+
+pub(super) fn new<'a>(
+    model: &'a LabsModel,
+    engine: &str,
+    options: &Options<'a>,
+) -> Result<Box<dyn Checker + 'a>, Failure> {
+    if options.simulate.is_some() && engine != EXPLICIT {
+        return Err(Failure::invalid(format!("{engine} does not support --simulate"), "omit --engine"));
+    }
+    let verifier = paramcheck_dispatch::concrete::verifier(engine, options)?;
+    Ok(Box::new(Engine { model, options: *options, verifier }))
+}
+
+/// The maximum length of random runs, from `--max-steps`.
+pub(super) fn run_length(options: &Options<'_>) -> Result<usize, Failure> {
+    options
+        .max_steps
+        .ok_or_else(|| Failure::invalid("random runs need a maximum length", "add --max-steps N"))
+}
+
+/// An engine, applied to a model.
+struct Engine<'a> {
+    model: &'a LabsModel,
+    options: Options<'a>,
+    /// The engine for programs, or `None` for explicit search.
+    verifier: Option<Verifier<'a>>,
+}
+
+impl Checker for Engine<'_> {
+    fn decide(&mut self, properties: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
+        let all = properties.iter().map(|id| self.model.get(*id)).collect::<Result<Vec<_>, _>>()?;
+        let always_true = verdict::always_true();
+        let goals = all.iter().map(|&(_, meaning)| match meaning {
+            _ if self.rejection(meaning).is_some() => None,
+            Meaning::Written(written) => Some(Goal::Property(written)),
+            Meaning::Deadlock => Some(Goal::Deadlock),
+            // Any search detects runtime errors, so `fault` needs its own search only if it is the only
+            // property.
+            Meaning::Fault => {
+                (all.len() == 1 && self.verifier.is_none()).then_some(Goal::Property(&always_true))
+            }
+        });
+        let goals: Vec<Option<Goal<'_>>> = goals.collect();
+        let searched: Vec<Goal<'_>> = goals.iter().flatten().copied().collect();
+        let (findings, mut fault) = match &self.verifier {
+            _ if searched.is_empty() && all.len() > 1 => Ok((Vec::new(), None)),
+            Some(verifier) => self.run_verifier(&searched, verifier, budget),
+            None if self.options.simulate.is_some() => {
+                self.sample(&searched, run_length(&self.options)?, budget)
+            }
+            None => self.search(&searched, budget),
+        }
+        .map_err(|reason| self.model.no_start(reason))?;
+        let mut findings = findings.into_iter();
+        let results = all.iter().zip(goals).map(|(&(property, meaning), goal)| {
+            let finding = goal.and_then(|_| findings.next());
+            if let Some(fault) = fault.take_if(|_| matches!(meaning, Meaning::Fault)) {
+                return self.fault_result(property, fault, budget);
+            }
+            let unknown = match self.rejection(meaning) {
+                Some(text) => Unknown::new(Reason::Unsupported, text),
+                None => Unknown::new(
+                    Reason::Inconclusive,
+                    "no runtime error was found; use `-p fault` alone to search all states",
+                ),
+            };
+            self.to_result(property, finding.unwrap_or_else(|| Finding::unknown(unknown)), budget)
+        });
+        Ok(results.collect())
+    }
+}
+
+impl Engine<'_> {
+    /// The reason why this engine cannot decide a property, or `None` if it can.
+    fn rejection(&self, meaning: &Meaning) -> Option<&'static str> {
+        match meaning {
+            Meaning::Written(written)
+                if self.options.max_steps.is_some() && written.modality.is_unbounded() =>
+            {
+                Some("this property concerns runs of any length; omit --max-steps")
+            }
+            Meaning::Deadlock if self.options.simulate.is_some() => {
+                Some("deadlock requires an exhaustive search; omit --simulate")
+            }
+            _ => None,
+        }
+    }
+
+    fn to_result(&self, property: &Property, mut finding: Finding<Violation>, budget: &Budget) -> Decided {
+        if let Some(ClosedSet { states, is_rechecked }) = finding.violation().and_then(|found| found.closed) {
+            let (count, rechecked) =
+                (plural(states, "state"), if is_rechecked { "rechecked" } else { "not rechecked" });
+            let text =
+                format!("the formula is false in every state that is still reachable ({count}, {rechecked})");
+            let value = json!({ "states": states, "rechecked": is_rechecked });
+            finding.details.push(Detail::new("closed-set", text).with_value(value));
+        }
+        let (model, max_steps) = (self.model, self.options.max_steps);
+        let trace =
+            |found: Violation| Ok(Recorder::new(model, max_steps).trace(&found.run, property, budget));
+        to_result(finding, property, model.scope(max_steps), budget, trace)
+    }
+
+    fn fault_result(&self, property: &Property, mut finding: Finding<FaultyRun>, budget: &Budget) -> Decided {
+        let (model, max_steps) = (self.model, self.options.max_steps);
+        let place = finding.violation().and_then(|run| run.place);
+        finding.remarks.extend(place.map(|span| fault_position(&model.source, span)));
+        let trace = |run| Ok(Recorder::new(model, max_steps).faulty_trace(&run, property, budget));
+        to_result(finding, property, model.scope(max_steps), budget, trace)
+    }
+
+    fn search(&self, goals: &[Goal<'_>], budget: &Budget) -> Result<Results, NoStart> {
+        let found = verdict::decide(&self.model.system, goals, self.model.rules, &self.options, budget)?;
+        // A proof that covers all states also excludes runtime errors.
+        let excluded = goals.iter().zip(&found.results).find_map(|(goal, finding)| {
+            let Finding { status: Ok(Status::Proved(ref proof)), states, by_symmetry, is_alone, elapsed, .. } = *finding else { return None };
+            let is_partial = matches!(goal, Goal::Property(property) if !matches!(property.modality, Modality::Always | Modality::FairlyInfinite));
+            (!is_partial).then(|| Finding { states, by_symmetry, is_alone, elapsed, ..Finding::new(Ok(Status::Proved(proof.clone()))) })
+        });
+        Ok((found.results, found.fault.map(Finding::violated).or(excluded)))
+    }
+
+    fn sample(&self, goals: &[Goal<'_>], steps: usize, budget: &Budget) -> Result<Results, NoStart> {
+        let properties: Vec<model::Property> = written(goals).cloned().collect();
+        let simulated =
+            simulate(&self.model.system, &properties, self.model.rules, steps, false, &self.options, budget)?;
+        let findings = simulated.properties.into_iter().map(|frequency| Finding {
+            details: vec![frequency_detail(&frequency.held, self.options.seed)],
+            ..Finding::new(frequency.status)
+        });
+        Ok((findings.collect(), simulated.fault.map(Finding::violated)))
+    }
+
+    fn run_verifier(
+        &self,
+        goals: &[Goal<'_>],
+        verifier: &Verifier<'_>,
+        budget: &Budget,
+    ) -> Result<Results, NoStart> {
+        let replies = self.model.translation(self.options.max_steps).run_verifier(verifier, goals, budget)?;
+        // The formula of an undecided property may still cause a runtime error.
+        let is_open = |finding: &Finding<_>| matches!(finding.status, Ok(Status::Unknown(_)));
+        let is_partial = replies.fault.is_proved() && replies.properties.iter().any(is_open);
+        Ok((replies.properties, (!is_partial).then_some(replies.fault)))
+    }
+}
+
+/// The declared properties among `goals`, that is, all except deadlock.
+fn written<'a>(goals: &[Goal<'a>]) -> impl Iterator<Item = &'a model::Property> {
+    goals.iter().filter_map(|&goal| if let Goal::Property(written) = goal { Some(written) } else { None })
+}
+
+/// The fraction of runs in which a property holds, with its Wilson score interval.
+fn frequency_detail(held: &[bool], seed: u64) -> Detail {
+    let (runs, held) = (held.len(), held.iter().filter(|held| **held).count());
+    let (low, high) = if runs == 0 {
+        (0.0, 1.0)
+    } else {
+        let (n, share, square) = (runs as f64, held as f64 / runs as f64, QUANTILE * QUANTILE);
+        let middle = share + square / (2.0 * n);
+        let half = QUANTILE * (share * (1.0 - share) / n + square / (4.0 * n * n)).sqrt();
+        let scale = 1.0 + square / n;
+        (((middle - half) / scale).max(0.0), ((middle + half) / scale).min(1.0))
+    };
+    let text = format!(
+        "held in {} of {} with seed {seed} (95 % confidence interval: {:.1} % to {:.1} %)",
+        grouped(held),
+        plural(runs, "run"),
+        low * 100.0,
+        high * 100.0
+    );
+    let value = json!({ "runs": runs, "held": held, "seed": seed, "low": low, "high": high });
+    Detail::new("simulation", text).with_value(value)
+}

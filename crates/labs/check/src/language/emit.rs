@@ -1,0 +1,141 @@
+//! The output formats of LAbS.
+
+use paramcheck_dispatch::export::{
+    format, {self},
+};
+use paramcheck_emulation::writers::c::Shape;
+use paramcheck_interface::{About, Bug, Failure, Needs, Output};
+use paramcheck_labs_engine::program::{Goal, cadp};
+use paramcheck_labs_engine::triples::{MAX_TRIPLES, dot, encode, table};
+use paramcheck_labs_engine::{Unsupported, states};
+use paramcheck_reference::Incomplete;
+use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
+use paramcheck_text::limits::Budget;
+
+use super::{INFO, LabsModel, Meaning, sliver};
+use crate::verdict::NoStart;
+
+/// The default state limit for an exported transition system, which is built with the slow reference
+/// semantics.
+const MAX_LTS_STATES: usize = 1_000_000;
+
+pub(super) const FORMATS: &[Output] = &[
+    export::AIGER,
+    export::C,
+    export::C_LASSO,
+    export::C_STANDALONE,
+    export::CHC,
+    export::PROMELA,
+    export::SMV,
+    format("lnt", &["lnt"], "An LNT module for CADP (untested)"),
+    format("mcl", &["mcl"], "One property in MCL, for CADP (untested)"),
+    export::TRIPLES,
+    export::TRIPLES_DOT,
+    export::LTS,
+    export::LTS_DOT,
+    export::LTS_REDUCED,
+    export::LTS_REDUCED_DOT,
+    format("labs", &["labs"], "The formatted model, with the values of its parameters"),
+    Output { needs: Needs::Trace, ..format("sliver", &[], "A trace as SLiVER prints it") },
+    format(
+        "sliver-simulation",
+        &[],
+        "Random runs as SLiVER prints them; see --simulate, --max-steps, --seed",
+    ),
+];
+
+pub(super) fn emit(
+    model: &LabsModel,
+    format: &str,
+    about: &About<'_>,
+    budget: &Budget,
+) -> Result<Vec<u8>, Failure> {
+    let LabsModel { source, system, rules, .. } = model;
+    if export::is_program(format) {
+        return program(model, format, about, budget);
+    }
+    if about.options.max_steps.is_some() && format != "sliver-simulation" {
+        return Err(Failure::invalid(format!("--max-steps has no effect on `--as {format}`"), "omit it"));
+    }
+    let text = match format {
+        "triples" => Ok(table(model.texts(), &encode(system, budget).map_err(not_encoded)?, budget)?),
+        "triples-dot" => {
+            Ok(dot(model.texts(), &encode(system, budget).map_err(not_encoded)?, &source.name, budget)?)
+        }
+        "lnt" => cadp::lnt(system, &source.text, &source.name, *rules, budget).map_err(not_written),
+        "mcl" => match meaning(model, format, about)? {
+            Some(Meaning::Written(property)) => {
+                cadp::mcl(system, &source.name, property, *rules).map_err(not_written)
+            }
+            _ => Err(export::not_writable("built-in properties have no formula in MCL")),
+        },
+        "labs" => {
+            let text = paramcheck_labs_model::format::format(&source.text);
+            let text = text.map_err(|_| Bug::new("a model that was loaded cannot be formatted"))?;
+            let values = system.parameters.iter().map(|(name, value)| format!("# _{name} = {value}\n"));
+            Ok(values.chain([text]).collect())
+        }
+        "sliver" => match about.trace {
+            Some(trace) => sliver::trace(model, trace, budget),
+            None => Err(Failure::invalid("`--as sliver` needs a trace", "add --trace FILE")),
+        },
+        "sliver-simulation" => sliver::simulation(model, about, budget),
+        _ if export::is_lts(format) => {
+            let limit = about.options.max_states.unwrap_or(MAX_LTS_STATES);
+            let lts = states::states(system, *rules, limit, budget).map_err(|reason| match reason {
+                Unsupported::Assumption(fault) => model.no_start(NoStart::Assumption(fault)).into(),
+                Unsupported::NoInitialState => model.no_start(NoStart::NoInitialState).into(),
+                Unsupported::Stopped(stop) => stop.into(),
+                _ => export::incomplete(Incomplete::States(limit)),
+            })?;
+            export::lts(format, &lts, about, budget)
+        }
+        _ => Err(INFO.no_such_output(format)),
+    };
+    text.map(Vec::from)
+}
+
+/// The meaning of the property to export, or `None` if the format needs no property.
+fn meaning<'a>(
+    model: &'a LabsModel,
+    format: &str,
+    about: &About<'_>,
+) -> Result<Option<&'a Meaning>, Failure> {
+    let id = export::property(format, about, &model.properties)?;
+    Ok(id.map(|id| model.get(id)).transpose()?.map(|(_, meaning)| meaning))
+}
+
+fn program(model: &LabsModel, format: &str, about: &About<'_>, budget: &Budget) -> Result<Vec<u8>, Failure> {
+    let (meaning, max_steps) = (meaning(model, format, about)?, about.options.max_steps);
+    let goal = match meaning {
+        Some(Meaning::Written(property)) => Goal::Property(property),
+        Some(Meaning::Fault) | None => Goal::Fault,
+        Some(Meaning::Deadlock) => Goal::Deadlock,
+    };
+    let translation = model.translation(max_steps);
+    let mut program = translation.program(goal, budget).map_err(|unknown| {
+        unknown.reason.stop().map_or_else(|| export::not_writable(&unknown.text), Failure::from)
+    })?;
+    if meaning.is_none() {
+        program.query = export::no_query();
+    }
+    let shape = max_steps.and_then(|steps| u32::try_from(steps).ok()).map_or(Shape::Loop, Shape::Base);
+    export::program(format, &translation.sequential(&program), shape, about.engine, budget)
+}
+
+fn not_encoded(reason: Unsupported) -> Failure {
+    match reason {
+        Unsupported::Stopped(stop) => stop.into(),
+        _ => {
+            let message = format!("the model has more than {MAX_TRIPLES} triples");
+            Failure::input(&TOO_LARGE, message, "compose fewer processes in parallel")
+        }
+    }
+}
+
+fn not_written(reason: Unsupported) -> Failure {
+    match reason {
+        Unsupported::Stopped(stop) => stop.into(),
+        reason => export::not_writable(reason),
+    }
+}

@@ -1,0 +1,144 @@
+//! Tests that every verdict on random LAbS systems passes its recheck against the reference semantics.
+
+use paramcheck_dispatch::{Proof, Status};
+use paramcheck_interface::Options;
+use paramcheck_labs_check::verdict::{Findings, Goal, NoStart};
+use paramcheck_labs_model::format::format;
+use paramcheck_labs_model::model::{Modality, Property, System};
+use paramcheck_labs_model::number::Width;
+use paramcheck_labs_model::semantics::step::{Fairness, Rules, Schedule, Semantics};
+use paramcheck_labs_model::{Parameters, load};
+use paramcheck_text::limits::Budget;
+
+use crate::labs_systems as random;
+use crate::scale::{assert_enough, count, seeds};
+
+fn rules(seed: u64) -> Rules {
+    let mut chance = random::Chance::new(seed ^ 0xaaaa);
+    let schedule = [Schedule::Free, Schedule::RoundRobin, Schedule::StrictTurns][chance.below(3) as usize];
+    let fairness = match schedule {
+        Schedule::Free => [Fairness::None, Fairness::Weak, Fairness::Strong][chance.below(3) as usize],
+        Schedule::RoundRobin | Schedule::StrictTurns => Fairness::None,
+    };
+    let semantics = if chance.below(3) == 0 { Semantics::Sliver } else { Semantics::Paper };
+    let width = Width::new(8).expect("a width");
+    let width = if chance.below(3) == 0 { width.wrapping() } else { width };
+    Rules { semantics, schedule, fairness, is_sync: chance.below(4) == 0, width }
+}
+
+fn decide(
+    system: &System,
+    properties: &[Property],
+    rules: Rules,
+    options: &Options<'_>,
+) -> Result<Findings, NoStart> {
+    let goals: Vec<Goal<'_>> = properties.iter().map(Goal::from).collect();
+    paramcheck_labs_check::verdict::decide(system, &goals, rules, options, &Budget::unlimited())
+}
+
+/// The properties of a system, and each formula with every other modality.
+fn properties(system: &System) -> Vec<Property> {
+    let others = [
+        Modality::Always,
+        Modality::Eventually { is_finally: false },
+        Modality::Fairly,
+        Modality::FairlyInfinite,
+    ];
+    let with = |property: &Property| {
+        let property = property.clone();
+        others.clone().map(|modality| Property { modality, ..property.clone() })
+    };
+    system.properties.iter().cloned().chain(system.properties.iter().flat_map(with)).collect()
+}
+
+#[test]
+fn no_result_is_at_odds_with_its_recheck() {
+    let (mut proved, mut values, mut closed) = (0, 0, 0);
+    for seed in seeds(10, 80) {
+        let text = random::system(seed);
+        let what = format!("seed {seed}, {:?}\n{text}", rules(seed));
+        let system = load(&text, &Parameters::new()).system.expect("it has a meaning");
+        let options = Options { max_states: Some(count(500, 2_000) as usize), ..Options::default() };
+        let properties = properties(&system);
+        let decision = match decide(&system, &properties, rules(seed), &options) {
+            Ok(decision) => decision,
+            Err(NoStart::NoInitialState | NoStart::Assumption(_) | NoStart::OutOfRange(..)) => continue,
+            Err(reason) => panic!("{what}{reason}"),
+        };
+        for (property, finding) in properties.iter().zip(decision.results) {
+            match finding.status.unwrap_or_else(|bug| panic!("{what}{}: {bug:?}", property.name)) {
+                Status::Proved(Proof::Rechecked) => proved += 1,
+                Status::Proved(Proof::Values) => values += 1,
+                Status::Violated(violation) => {
+                    closed += usize::from(violation.closed.is_some_and(|closed| closed.is_rechecked));
+                }
+                Status::Proved(_) | Status::Unknown(_) => {}
+            }
+        }
+    }
+    assert_enough!(proved > 10 && values > 0 && closed > 1, "{proved} {values} {closed}");
+}
+
+/// A temporal formula over these conditions.
+fn temporal(chance: &mut random::Chance, atoms: &[&str], depth: usize) -> String {
+    if depth == 0 {
+        return format!("({})", atoms[chance.below(atoms.len() as u64) as usize]);
+    }
+    let operators = ["!", "X", "F", "G", "G F", "F G", "U", "R", "W", "&", "|", "->", "<->"];
+    let chosen = chance.below(operators.len() as u64) as usize;
+    let left = if chosen < 6 { String::new() } else { temporal(chance, atoms, depth - 1) };
+    format!("({left} {} {})", operators[chosen], temporal(chance, atoms, depth - 1))
+}
+
+/// A random system with pairs of equivalent properties, the second of each written in `ltl`.
+fn with_pairs(seed: u64) -> String {
+    let text = random::system(seed);
+    let (system, checks) = text.split_once("check {").expect("it has properties");
+    let atoms: Vec<&str> =
+        checks.lines().filter_map(|line| line.trim().splitn(4, ' ').nth(3)).take(3).collect();
+    let [p, q, r] = atoms[..] else { panic!("{checks}") };
+    let any = temporal(&mut random::Chance::new(seed), &atoms, 2 + seed as usize % 2);
+    let pairs = [
+        (format!("always {p}"), format!("G ({p})")),
+        (format!("eventually {q}"), format!("F ({q})")),
+        (format!("from ({p}) until (false), thereIs {r}"), format!("!({p}) W (({p}) & F ({r}))")),
+        (format!("from ({p}) until ({q}), always {r}"), format!("G (({p}) -> ({r}) W ({q}))")),
+        // `X` disables the reductions that skip states.
+        (format!("ltl {any}"), format!("{any} & X true")),
+    ];
+    let lines =
+        pairs.iter().enumerate().map(|(at, (one, other))| format!("A{at} = {one}\nB{at} = ltl {other}\n"));
+    format!("{system}check {{\n{}}}\n", lines.collect::<String>())
+}
+
+#[test]
+fn temporal_formulas_agree_with_other_modalities_and_the_rules() {
+    let mut agreed = [0, 0];
+    for seed in seeds(15, 100) {
+        let text = with_pairs(seed);
+        let what = format!("seed {seed}, {:?}\n{text}", rules(seed));
+        let loaded = |text: &str| load(text, &Parameters::new()).system.expect(&what);
+        let (system, printed) = (loaded(&text), loaded(&format(&text).expect(&what)));
+        assert!(
+            system.properties.iter().zip(&printed.properties).all(|(a, b)| a.modality == b.modality),
+            "{what}"
+        );
+        let reduction = Some(if seed % 2 == 0 { "all" } else { "messages" });
+        let options = Options { max_states: Some(5_000), reduction, ..Options::default() };
+        let Ok(decision) = decide(&system, &system.properties, rules(seed), &options) else { continue };
+        for (number, pair) in decision.results.chunks(2).enumerate() {
+            let holds = [&pair[0], &pair[1]].map(|result| {
+                match result.status.as_ref().unwrap_or_else(|bug| panic!("{what}pair {number}: {bug:?}")) {
+                    Status::Proved(_) => Some(true),
+                    Status::Violated(_) => Some(false),
+                    Status::Unknown(_) => None,
+                }
+            });
+            if let [Some(one), Some(other)] = holds {
+                assert_eq!(one, other, "{what}pair {number}");
+                agreed[usize::from(one)] += 1;
+            }
+        }
+    }
+    assert_enough!(agreed.iter().all(|count| *count > 10), "{agreed:?}");
+}

@@ -1,0 +1,33 @@
+//! LAbS: systems of agents as transition triples, and the engine that explores their packed states.
+//!
+//! A [`System`](paramcheck_labs_model::model::System) becomes [`triples`]. With the [`values`] that [`analysis`] finds for
+//! its cells, these become a machine with packed states. The [`engine`] hands that machine to the searches of
+//! `paramcheck_explicit`, and [`simulate`] generates random runs. A counterexample consists of steps and stores, so
+//! that it can be checked against `paramcheck_labs_model::semantics`, which shares only the model with this crate.
+
+pub mod analysis;
+mod atoms;
+mod code;
+mod compile;
+pub mod engine;
+mod evidence;
+mod initial;
+mod machine;
+mod monitors;
+pub mod program;
+pub mod reduce;
+pub mod simulate;
+mod slice;
+pub mod states;
+mod step;
+mod successors;
+mod tabulate;
+#[cfg(test)]
+mod tests;
+pub mod triples;
+mod unsupported;
+pub mod values;
+mod word;
+
+pub use engine::Engine;
+pub use unsupported::Unsupported;

@@ -1,0 +1,227 @@
+//! Random simulation, which checks properties on individual runs.
+//!
+//! The input is a compiled system, properties, a step bound and a seed. [`Simulator::judge`] returns the
+//! result of a run, and [`Simulator::record`] its steps. A run depends only on the seed and its number, so
+//! runs can be generated in parallel and reproduced. Each step is drawn uniformly from the enabled actions
+//! and messages, and then its choices are drawn uniformly. States are not packed.
+
+use std::ops::ControlFlow;
+use std::sync::OnceLock;
+
+use begin::InitialSampler;
+use paramcheck_labs_model::model::{Modality, Property};
+use paramcheck_labs_model::number::Fault;
+use paramcheck_labs_model::semantics::step::Label;
+use paramcheck_labs_model::semantics::store::Store;
+use paramcheck_temporal::letter::holds;
+use paramcheck_text::limits::Budget;
+use paramcheck_text::random::Random;
+pub use walk::End;
+use walk::Walker;
+
+use super::Unsupported;
+use super::atoms::{Atoms, CONDITION};
+use super::engine::Engine;
+use super::evidence::{Evidence, Step, store_of};
+use super::machine::{MAX_CHEAP_FORMULA, Machine};
+use super::monitors::{Phase, Scope};
+use super::step::Scratch;
+
+mod begin;
+mod walk;
+
+/// The number of steps between two budget checks.
+const PACE: u64 = 1 << 10;
+
+/// The maximum total number of values in the stores of a recorded run.
+const MAX_RECORDED: usize = 1 << 25;
+
+/// The result of a run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Judged {
+    /// The number of steps.
+    pub steps: u64,
+    /// The reason why the run ends.
+    pub end: End,
+    /// For each property, the number of steps after which it is known to be violated, if it is.
+    pub violated: Vec<Option<u64>>,
+    /// The first runtime error in a formula: the number of steps, the position of the property, and the
+    /// error.
+    pub without_value: Option<(u64, usize, Fault)>,
+}
+
+/// A generator of random runs.
+#[derive(Debug)]
+pub struct Simulator<'e, 'a> {
+    machine: &'e Machine<'a>,
+    judges: Vec<Judge>,
+    /// Whether the budget is checked at every step.
+    is_large: bool,
+    sampler: InitialSampler,
+    steps: u64,
+    seed: u64,
+    budget: Budget,
+    /// The budget for reproducing runs after the main budget is exhausted.
+    late: OnceLock<Budget>,
+}
+
+/// A monitor for one property.
+#[derive(Debug)]
+struct Judge {
+    atoms: Atoms,
+    modality: Modality,
+}
+
+/// The state of a run with respect to a property.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Standing {
+    /// The verdict is open. The phase matters only for scopes.
+    Open(Phase),
+    /// The run does not violate the property, whatever follows.
+    Settled,
+    /// The run violates the property after this number of steps.
+    Violated(u64),
+}
+
+impl Judge {
+    /// The standing after the state at position `step`. `end` is given in a second call for the last state.
+    fn next(&self, phase: Phase, step: u64, end: Option<&End>, fields: &[i64]) -> Result<Standing, Fault> {
+        let letter = || {
+            let mut letter = [0];
+            self.atoms.evaluate(fields, &mut letter).map(|()| letter)
+        };
+        let condition = || letter().map(|letter| holds(&letter, CONDITION));
+        let (open, violated) = (Standing::Open(phase), Standing::Violated(step));
+        Ok(match (&self.modality, end) {
+            // A run that ends in a runtime error is checked only up to that error.
+            (_, Some(End::Fault(..))) => open,
+            (Modality::Always, None) if !condition()? => violated,
+            (Modality::Eventually { is_finally: false }, None) if condition()? => Standing::Settled,
+            (Modality::Eventually { is_finally }, Some(_)) if !is_finally || !condition()? => violated,
+            (Modality::Scope { is_open, within, .. }, _) => {
+                let scope = Scope { is_open: *is_open, within };
+                match end {
+                    None => scope.next(phase, &letter()?).map_or(violated, Standing::Open),
+                    // A scope that is still open at the step bound is not a violation.
+                    Some(End::Stuck) if phase == Phase::Unsatisfied && scope.is_liveness() => violated,
+                    Some(_) => open,
+                }
+            }
+            _ => open,
+        })
+    }
+}
+
+impl<'a> Engine<'a> {
+    /// Prepares a simulator for runs of at most `steps` steps.
+    ///
+    /// # Errors
+    /// There is no initial state, or a property is not defined for bounded runs (such as
+    /// [`Modality::Fairly`]).
+    pub fn simulator<'e>(
+        &'e self,
+        properties: &[Property],
+        steps: u64,
+        seed: u64,
+        budget: &Budget,
+    ) -> Result<Simulator<'e, 'a>, Unsupported> {
+        let judges = properties.iter().map(|property| self.judge(property));
+        let judges: Vec<Judge> = judges.collect::<Result<_, _>>()?;
+        let machine = self.machine();
+        let parts: usize = judges.iter().map(|judge| judge.atoms.size()).sum();
+        let is_large = machine.is_large || parts > MAX_CHEAP_FORMULA;
+        let (sampler, budget) = (InitialSampler::new(machine, budget)?, budget.clone());
+        Ok(Simulator { machine, judges, is_large, sampler, steps, seed, budget, late: OnceLock::new() })
+    }
+
+    fn judge(&self, property: &Property) -> Result<Judge, Unsupported> {
+        if property.modality.is_unbounded() {
+            return Err(Unsupported::Unbounded);
+        }
+        Ok(Judge { atoms: self.atoms(property)?, modality: property.modality.clone() })
+    }
+}
+
+impl Simulator<'_, '_> {
+    /// Generates the run with this `number` and checks the properties on it.
+    ///
+    /// # Errors
+    /// No initial state was found, or a limit was reached.
+    pub fn judge(&self, number: u64) -> Result<Judged, Unsupported> {
+        let mut standings = vec![Standing::Open(Phase::Outside); self.judges.len()];
+        let (mut steps, mut without_value) = (0, None);
+        let mut look = |step: u64, end: Option<&End>, fields: &[i64]| {
+            for (property, (judge, standing)) in self.judges.iter().zip(&mut standings).enumerate() {
+                let Standing::Open(phase) = *standing else { continue };
+                *standing = judge.next(phase, step, end, fields).unwrap_or_else(|fault| {
+                    without_value.get_or_insert((step, property, fault));
+                    Standing::Settled
+                });
+            }
+        };
+        let (end, last) = self.walk(number, self.steps, &self.budget, &mut |step, _, fields| {
+            steps = step;
+            look(step, None, fields);
+        })?;
+        look(steps, Some(&end), &last.fields);
+        let violated = standings.iter().map(|standing| match standing {
+            Standing::Violated(step) => Some(*step),
+            Standing::Open(_) | Standing::Settled => None,
+        });
+        Ok(Judged { steps, end, violated: violated.collect(), without_value })
+    }
+
+    /// Reproduces the run with this `number` and records its steps.
+    ///
+    /// # Errors
+    /// As for [`Simulator::judge`], or the stores are too large to keep.
+    pub fn record(&self, number: u64) -> Result<(Evidence, End), Unsupported> {
+        self.record_first(number, self.steps)
+    }
+
+    /// Like [`Simulator::record`], but stops after `steps` steps.
+    ///
+    /// # Errors
+    /// As for [`Simulator::judge`], or the stores are too large to keep.
+    pub fn record_first(&self, number: u64, steps: u64) -> Result<(Evidence, End), Unsupported> {
+        let most = (MAX_RECORDED / Store::size(self.machine.system).max(1)) as u64;
+        let budget = match self.budget.check() {
+            Ok(()) => &self.budget,
+            Err(_) => self.late.get_or_init(|| self.budget.for_evidence()),
+        };
+        let mut evidence = Evidence::default();
+        let (end, _) = self.walk(number, steps.min(most), budget, &mut |_, label, fields| {
+            evidence.steps.push(Step { label, store: store_of(self.machine, fields) });
+        })?;
+        if let End::Fault(label, fault) = &end {
+            evidence.fault = Some((label.clone(), *fault));
+        }
+        if end == End::Bound && steps > most { Err(Unsupported::TooLarge) } else { Ok((evidence, end)) }
+    }
+
+    /// Generates a run, and calls `each` with the position, the last step and the fields of every state. Returns its
+    /// end and its last state.
+    fn walk(
+        &self,
+        number: u64,
+        steps: u64,
+        budget: &Budget,
+        each: &mut impl FnMut(u64, Option<Label>, &[i64]),
+    ) -> Result<(End, Scratch), Unsupported> {
+        // Scramble the seed and the number, so that consecutive seeds give unrelated runs.
+        let mut rng = Random::new(Random::new(self.seed).number() ^ Random::new(!number).number());
+        let fields = self.sampler.choose(self.machine, &mut rng, budget)?;
+        let mut walker = Walker::new(self.machine, fields, budget);
+        each(0, None, &walker.scratch.fields);
+        for step in 1..=steps {
+            if step % PACE == 0 || self.is_large {
+                budget.check()?;
+            }
+            match walker.step(&mut rng)? {
+                ControlFlow::Continue(label) => each(step, Some(label), &walker.scratch.fields),
+                ControlFlow::Break(end) => return Ok((end, walker.scratch)),
+            }
+        }
+        Ok((End::Bound, walker.scratch))
+    }
+}

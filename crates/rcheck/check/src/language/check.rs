@@ -1,0 +1,70 @@
+//! The engines for R-CHECK: the built-in search, and other verifiers.
+
+use paramcheck_dispatch::concrete::{fault_position, relevant_scope, to_result};
+use paramcheck_dispatch::verifiers::Verifier;
+use paramcheck_driver::text::plural;
+use paramcheck_interface::Options;
+use paramcheck_interface::{Checker, Decided, Detail, Failure, PropertyId};
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+
+use super::model::RcheckModel;
+use super::semantics::trace;
+use crate::verdict::{Foreign, Goal, Outcome, decide, started, unchecked_warning};
+
+/// An engine, applied to a model.
+struct Engine<'a> {
+    model: &'a RcheckModel,
+    options: Options<'a>,
+    /// The engine for programs, or `None` for explicit search.
+    verifier: Option<Verifier<'a>>,
+}
+
+/// Implements [`paramcheck_interface::Model::checker`].
+pub(super) fn checker<'a>(
+    model: &'a RcheckModel,
+    engine: &str,
+    options: &Options<'a>,
+) -> Result<Box<dyn Checker + 'a>, Failure> {
+    let verifier = paramcheck_dispatch::concrete::verifier(engine, options)?;
+    Ok(Box::new(Engine { model, options: *options, verifier }))
+}
+
+impl Checker for Engine<'_> {
+    fn decide(&mut self, ids: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
+        let RcheckModel { source, system, .. } = self.model;
+        let goals: Vec<Goal> = ids.iter().map(|id| self.model.goals[*id]).collect();
+        let outcomes = match &self.verifier {
+            None => decide(system, &goals, &self.options, budget)?,
+            Some(verifier) => {
+                let engine = started(system, &self.options, budget)?;
+                Foreign { verifier, name: &source.name, system, engine, budget }.decide(&goals).collect()
+            }
+        };
+        Ok(ids.iter().zip(outcomes).map(|(&id, outcome)| self.to_result(id, outcome, budget)).collect())
+    }
+}
+
+impl Engine<'_> {
+    fn to_result(&self, id: PropertyId, mut outcome: Outcome, budget: &Budget) -> Decided {
+        let (model, property, states) = (self.model, &self.model.properties[id.index()], outcome.states);
+        match (&self.verifier, model.goals[id]) {
+            (None, _) => {
+                outcome.details.push(Detail::verbose("states", plural(states, "state")).with_value(states))
+            }
+            (Some(_), Goal::Spec(position, _)) => {
+                outcome.warning = unchecked_warning(&model.system, &model.system.specs[position])
+            }
+            (Some(_), Goal::Deadlock | Goal::Fault) => {}
+        }
+        // A property from the command line has no position in the model's text.
+        if let Some(warning) = &mut outcome.warning {
+            warning.labels.retain(|label| label.span.end <= model.source.text.len());
+        }
+        let fault = outcome.violation().and_then(|found| Some(found.fault.as_ref()?.span));
+        outcome.remarks.extend(fault.map(|span| fault_position(&model.source, span)));
+        to_result(outcome, property, relevant_scope(model.scope(), property), budget, |found| {
+            trace(model, property, found)
+        })
+    }
+}

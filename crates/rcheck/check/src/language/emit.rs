@@ -1,0 +1,92 @@
+//! The output formats of R-CHECK.
+
+use paramcheck_dispatch::export;
+use paramcheck_emulation::program::Program;
+use paramcheck_emulation::writers::c::Shape;
+use paramcheck_interface::{About, Failure, Output};
+use paramcheck_rcheck_engine::program::{Integers, NotProgrammed, Sequential};
+use paramcheck_rcheck_engine::smv::smv;
+use paramcheck_rcheck_engine::triples;
+use paramcheck_reference::Schedule;
+use paramcheck_text::limits::Budget;
+
+use super::INFO;
+use super::model::RcheckModel;
+use crate::verdict::{Goal, started};
+
+pub(super) const FORMATS: &[Output] = &[
+    Output { help: "A model for NuSMV with every SPEC, or the selected ones", ..export::SMV },
+    Output { name: "smv-sequential", ..export::SMV },
+    export::PROMELA,
+    export::C,
+    export::C_STANDALONE,
+    export::CHC,
+    export::AIGER,
+    export::TRIPLES,
+    export::TRIPLES_DOT,
+    export::LTS,
+    export::LTS_DOT,
+    export::LTS_REDUCED,
+    export::LTS_REDUCED_DOT,
+];
+
+pub(super) fn emit(
+    model: &RcheckModel,
+    format: &str,
+    about: &About<'_>,
+    budget: &Budget,
+) -> Result<Vec<u8>, Failure> {
+    let (system, source) = (&model.system, &model.source);
+    let text = match format {
+        "triples" => Ok(triples::table(system, &source.text, budget)?),
+        "triples-dot" => Ok(triples::dot(system, &source.text, &source.name, budget)?),
+        "smv" if about.properties.is_empty() => {
+            smv(system, &Vec::from_iter(0..system.specs.len())).map_err(export::not_writable)
+        }
+        "smv" => {
+            let specs = about.properties.iter().map(|id| match model.goals[*id] {
+                Goal::Spec(position, _) => Ok(position),
+                _ => Err(Failure::invalid(
+                    "`--as smv` selects only among the SPECs",
+                    "use `--as smv-sequential`",
+                )),
+            });
+            smv(system, &specs.collect::<Result<Vec<_>, _>>()?).map_err(export::not_writable)
+        }
+        "smv-sequential" | "promela" | "c" | "c-standalone" | "chc" | "aiger" => {
+            let goal =
+                export::property(format, about, &model.properties)?.map_or(Goal::Fault, |id| model.goals[id]);
+            let engine = started(system, &about.options, budget)?;
+            let integers = if format == export::CHC.name { Integers::Unbounded } else { Integers::Bounded };
+            let Sequential { structure, query, .. } =
+                &Sequential::with_integers(&engine, goal, integers, budget).map_err(not_programmed)?;
+            let program = Program { model: &source.name, structure, query, schedule: Schedule::Any };
+            return export::program(
+                format.trim_end_matches("-sequential"),
+                &program,
+                Shape::Loop,
+                about.engine,
+                budget,
+            );
+        }
+        _ if export::is_lts(format) => {
+            let program = Sequential::new(&started(system, &about.options, budget)?, Goal::Deadlock, budget);
+            export::structure(
+                format,
+                &source.name,
+                &program.map_err(not_programmed)?.structure,
+                about,
+                budget,
+            )
+        }
+        _ => Err(INFO.no_such_output(format)),
+    };
+    text.map(Vec::from)
+}
+
+fn not_programmed(reason: NotProgrammed) -> Failure {
+    match reason {
+        NotProgrammed::Stopped(stop) => stop.into(),
+        reason => export::not_writable(reason),
+    }
+}

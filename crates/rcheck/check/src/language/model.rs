@@ -1,0 +1,191 @@
+//! A loaded R-CHECK system and its properties: each `SPEC`, `deadlock` and `fault`.
+
+use std::sync::Arc;
+
+use paramcheck_dispatch::verifiers::{
+    Counts, {self},
+};
+use paramcheck_dispatch::{counting, export, temporal_fairness};
+use paramcheck_driver::text::plural;
+use paramcheck_driver::{Declaration, Walk};
+use paramcheck_emulation::program::Program;
+use paramcheck_interface::{
+    About, Checker, Defined, Detail, Extent, Failure, Inclusion, Kind, Loaded, Model, Options, Property,
+    PropertyId, Scope, Settings, StateSpace, Summary, WithSimulator,
+};
+use paramcheck_rcheck_engine::program::Sequential;
+use paramcheck_rcheck_model::lower::Lowered;
+use paramcheck_rcheck_model::model::{Spec, System};
+use paramcheck_reference::Schedule;
+use paramcheck_text::index::IndexVec;
+use paramcheck_text::limits::{Budget, Instant};
+use paramcheck_text::source::{SourceFile, Span};
+
+use super::semantics::Rules;
+use super::{emit, parser_options};
+use crate::verdict::{Counted, Goal, count, started};
+
+/// An R-CHECK system under fixed settings.
+pub(super) struct RcheckModel {
+    pub(super) source: Arc<SourceFile>,
+    pub(super) system: System,
+    pub(super) settings: Settings,
+    pub(super) properties: Vec<Property>,
+    /// The meaning of each property.
+    pub(super) goals: IndexVec<PropertyId, Goal>,
+}
+
+pub(super) fn load(source: Arc<SourceFile>, settings: &Settings) -> Loaded {
+    let Lowered { system, diagnostics } =
+        paramcheck_rcheck_model::load(&source.text, parser_options(settings));
+    let model = system.map(|mut system| {
+        let (specs, settings) = (std::mem::take(&mut system.specs), settings.clone());
+        let mut model =
+            RcheckModel { source, system, settings, properties: Vec::new(), goals: IndexVec::new() };
+        // If the model has no SPEC, it is checked for runtime errors by default.
+        let faults = if specs.is_empty() { Inclusion::Default } else { Inclusion::IfViolated };
+        for spec in specs {
+            model.add_spec(spec.name(), Some(spec.span), spec);
+        }
+        model.add_error(Goal::Deadlock, "no step is enabled", Inclusion::OnRequest);
+        model.add_error(Goal::Fault, "a runtime error, such as an assignment out of range", faults);
+        Box::new(model) as Box<dyn Model>
+    });
+    Loaded { model, diagnostics, ..Loaded::default() }
+}
+
+impl RcheckModel {
+    fn add_spec(&mut self, name: String, span: Option<Span>, spec: Spec) -> PropertyId {
+        let inclusion = if span.is_some() { Inclusion::Default } else { Inclusion::OnRequest };
+        self.properties.push(Property { span, ..Property::new(name, Kind::Ltl, &spec.text, inclusion) });
+        self.system.specs.push(spec);
+        let fairness = temporal_fairness(self.settings.fairness.unwrap_or_default());
+        self.goals.push(Goal::Spec(self.system.specs.len() - 1, fairness))
+    }
+
+    fn add_error(&mut self, goal: Goal, formula: &str, inclusion: Inclusion) {
+        self.properties.push(Property::new(goal.name(), Kind::Error, formula, inclusion));
+        self.goals.push(goal);
+    }
+
+    pub(super) fn scope(&self) -> Scope {
+        Scope::new(Extent::System, &self.settings)
+    }
+
+    /// Counts the states by explicit search.
+    fn enumerate(&self, options: &Options<'_>, budget: &Budget) -> Result<StateSpace, Failure> {
+        let begin = Instant::now();
+        let Counted { counts, incomplete } = count(&self.system, options, budget)?;
+        let initial = Detail::new("initial", plural(counts.initial, "state")).with_value(counts.initial);
+        let faults =
+            Detail::new("faults", format!("a runtime error occurs in {}", plural(counts.faults, "state")));
+        Ok(StateSpace {
+            scope: self.scope(),
+            states: counts.states.to_string(),
+            transitions: Some(counts.transitions.to_string()),
+            deadlocks: Some(counts.deadlocks.to_string()),
+            depth: None,
+            incomplete,
+            details: vec![
+                Detail { is_verbose: counts.initial == 1, ..initial },
+                Detail { is_verbose: counts.faults == 0, ..faults.with_value(counts.faults) },
+            ],
+            elapsed: begin.elapsed(),
+        })
+    }
+
+    /// Counts the states by decision diagrams.
+    fn count(&self, options: &Options<'_>, budget: &Budget) -> Result<counting::Counted, Failure> {
+        let engine = started(&self.system, options, budget)?;
+        let made = Sequential::new(&engine, Goal::Deadlock, budget).map_err(export::not_writable)?;
+        let Sequential { structure, query, .. } = &made;
+        let program = Program { model: &self.source.name, structure, query, schedule: Schedule::Any };
+        let Counts { states, matching, .. } =
+            verifiers::count(&program, &made.state_variables(), options, budget)?;
+        let (states, deadlocks) = (states.observed.to_string(), Some(matching.observed.to_string()));
+        Ok(counting::Counted { states, deadlocks, details: Vec::new() })
+    }
+}
+
+impl Model for RcheckModel {
+    fn summary(&self) -> Summary {
+        Summary {
+            title: plural(self.system.instances.len(), "agent"),
+            scope: self.scope(),
+            details: Vec::new(),
+        }
+    }
+
+    fn properties(&self) -> &[Property] {
+        &self.properties
+    }
+
+    fn define(&mut self, text: &SourceFile, kind: Option<Kind>) -> Defined {
+        let declaration = Declaration::new(&text.text, "SPEC");
+        if let Some(rejected) = declaration.duplicate(&self.properties) {
+            return rejected;
+        }
+        let (before, after) = match kind {
+            Some(Kind::Error) => ("G !(", ")"),
+            Some(Kind::Invariant) => ("G (", ")"),
+            Some(Kind::Liveness | Kind::Ltl | Kind::Equivalence) | None => ("", ""),
+        };
+        let head = format!("{}\nSPEC {before}", self.source.text);
+        let longer = paramcheck_rcheck_model::load(
+            &format!("{head}{}{after}", declaration.formula),
+            parser_options(&self.settings),
+        );
+        // The formula refers to the system by indices, so the extended text must define the same system.
+        let spec = longer.system.and_then(|mut longer| {
+            let mut specs = std::mem::replace(&mut longer.specs, self.system.specs.clone());
+            specs.pop().filter(|_| longer == self.system)
+        });
+        let property = spec.map(|spec| {
+            if let Some(fault) = self.goals.iter().position(|goal| matches!(goal, Goal::Fault)) {
+                self.properties[fault].inclusion = Inclusion::IfViolated;
+            }
+            let mut spec = Spec { number: self.system.specs.len() + 1, ..spec };
+            while self.properties.iter().any(|property| property.name == spec.name()) {
+                spec.number += 1;
+            }
+            self.add_spec(declaration.name.map_or_else(|| spec.name(), str::to_owned), None, spec)
+        });
+        Defined { property, diagnostics: declaration.diagnostics(longer.diagnostics, head.len()) }
+    }
+
+    fn agents(&self) -> usize {
+        self.system.instances.len()
+    }
+
+    fn engines(&self) -> Vec<&'static str> {
+        verifiers::engine_names()
+    }
+
+    fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
+        super::check::checker(self, engine, options)
+    }
+
+    fn explore(
+        &self,
+        options: &Options<'_>,
+        budget: &Budget,
+        each: &mut dyn FnMut(StateSpace),
+    ) -> Result<(), Failure> {
+        let explicit = |options: &Options<'_>| self.enumerate(options, budget);
+        each(counting::state_space(self.agents(), options, explicit, |options| self.count(options, budget))?);
+        Ok(())
+    }
+
+    fn simulate(&self, budget: &Budget, with: WithSimulator<'_>) -> Result<(), Failure> {
+        with(&mut Walk::new(Rules::with_initial_values(self, budget)?, budget)?);
+        Ok(())
+    }
+
+    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<Vec<u8>, Failure> {
+        emit::emit(self, format, about, budget)
+    }
+
+    fn draw(&self, picture: &str, about: &About<'_>, _: &Budget) -> Result<String, Failure> {
+        super::pictures::draw(picture, &self.system, &self.source.text, about)
+    }
+}

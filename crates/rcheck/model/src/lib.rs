@@ -1,0 +1,61 @@
+//! The front end and reference semantics of R-CHECK, a language of reconfigurable communicating agents with
+//! LTL and LTOL properties.
+//!
+//! [`parser::parse`] turns source text in either syntax into a syntax tree. [`lower::lower`] turns the tree
+//! into a well-typed [`System`](model::System). [`load`] does both. [`print`](mod@print) and
+//! [`format`](mod@format) produce source text, and can convert the article's syntax to the current one.
+//! [`semantics`] implements the published rules directly. It is slow, and serves as the reference against
+//! which the engines are checked. [`constraint`] parses the conditions that a user types in the interpreter.
+//! [`published`] finds properties that the published tool would reject, and [`dialect`] implements the
+//! semantics of that tool's engine.
+//!
+//! Transition triples, packed states and programs for other verifiers belong to the crates `rcheck-engine`
+//! and `emulation`.
+//!
+//! Sources: the article *Language Support for Verifying Reconfigurable Interacting Systems*, and the grammar
+//! of the published tool. `docs/reference/rcheck.md` describes the language and lists where it differs from
+//! them.
+//!
+//! ```
+//! use paramcheck_rcheck_model::{load, parser::Options, semantics::{check, explore}};
+//! use paramcheck_text::limits::Budget;
+//!
+//! let text = "message-structure: N : bool
+//!     agent A local: x : bool init: !x repeat: ( on: {!x} *! (true)(N := true)[x := true] )
+//!     system = A(one, true)
+//!     SPEC F one-x";
+//! let system = load(text, Options::default()).system.ok_or("invalid model")?;
+//! let space = explore::explore(&system, 100, &Budget::unlimited()).map_err(|_| "too many states")?;
+//! assert_eq!((space.states.len(), space.transitions()), (2, 1));
+//! let result = check::check(&system, &space, &system.specs[0], check::Fairness::None);
+//! assert_eq!(result, check::CheckResult::Holds);
+//! # Ok::<(), &str>(())
+//! ```
+
+use paramcheck_text::diagnostic::Diagnostic;
+
+pub mod ast;
+pub mod codes;
+pub mod constraint;
+pub mod convert;
+pub mod dialect;
+pub mod format;
+pub mod lower;
+pub mod model;
+pub mod parser;
+pub mod print;
+pub mod published;
+pub mod semantics;
+pub mod vocabulary;
+
+/// Parses and lowers `text`. A text with syntax errors is not lowered, because the parts that the parser
+/// skipped would cause spurious errors about unknown names.
+pub fn load(text: &str, options: parser::Options) -> lower::Lowered {
+    let parsed = parser::parse(text, options);
+    if parsed.diagnostics.iter().any(Diagnostic::is_error) {
+        return lower::Lowered { system: None, diagnostics: parsed.diagnostics };
+    }
+    let mut lowered = lower::lower(&parsed.file, text, options.as_rcheck);
+    lowered.diagnostics.splice(0..0, parsed.diagnostics);
+    lowered
+}

@@ -1,0 +1,213 @@
+//! Lowering of observations, which are conditions on messages.
+
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::index::Idx;
+use paramcheck_text::reading::Ident;
+use paramcheck_text::source::Span;
+
+use super::context::Context;
+use super::names::{Global, Names};
+use super::scope::constant;
+use super::spec::{Bound, InstanceRef, constant_of, identity, instance_ref, no_value};
+use super::value::{Lowering, Scope, Value};
+use crate::ast::{Expr, ExprKind, Level, Operator, Word};
+use crate::codes::meaning as codes;
+use crate::model::{Action, MessageAtom, Observation, System, Type};
+
+/// Lowers `expr` as an observation.
+pub(super) fn lower(
+    context: &mut Context<'_>,
+    names: &Names<'_>,
+    system: &System,
+    bound: &Bound,
+    expr: &Expr,
+) -> Option<Observation> {
+    ObservationLowering { names, system, bound }.observation(context, expr, Nesting::Outside)
+}
+
+/// Whether a subexpression of an observation lies inside a quantifier over property variables.
+#[derive(Clone, Copy, PartialEq)]
+enum Nesting {
+    Outside,
+    Inside,
+}
+
+struct ObservationLowering<'a, 'f> {
+    names: &'a Names<'f>,
+    system: &'a System,
+    bound: &'a Bound,
+}
+
+impl ObservationLowering<'_, '_> {
+    /// Lowers a subexpression of an observation. The height of the tree bounds the recursion.
+    fn observation(&self, context: &mut Context<'_>, expr: &Expr, nesting: Nesting) -> Option<Observation> {
+        context.nodes += 1;
+        match &expr.kind {
+            ExprKind::Truth(truth) => Some(Observation::Truth(*truth)),
+            ExprKind::Parenthesized(inner) => self.observation(context, inner, nesting),
+            ExprKind::Not(inner) => {
+                Some(Observation::Not(Box::new(self.observation(context, inner, nesting)?)))
+            }
+            ExprKind::Addressed { is_universal, body } => {
+                let body = self.observation(context, body, Nesting::Inside)?;
+                if nesting == Nesting::Inside {
+                    return Some(body);
+                }
+                self.check_properties(context, &body, expr.span)?;
+                Some(Observation::Addressed { is_universal: *is_universal, body: Box::new(body) })
+            }
+            ExprKind::Chain(first, rest)
+                if rest
+                    .iter()
+                    .all(|(operator, _)| operator.level() < Level::Comparison && !operator.is_temporal()) =>
+            {
+                self.chain(context, first, rest, nesting)
+            }
+            _ => self.atom(context, expr, nesting),
+        }
+    }
+
+    fn chain(
+        &self,
+        context: &mut Context<'_>,
+        first: &Expr,
+        rest: &[(Operator, Expr)],
+        nesting: Nesting,
+    ) -> Option<Observation> {
+        let operands = std::iter::once(first).chain(rest.iter().map(|(_, operand)| operand));
+        let lowered: Vec<Option<Observation>> =
+            operands.map(|operand| self.observation(context, operand, nesting)).collect();
+        let lowered: Option<Vec<Observation>> = lowered.into_iter().collect();
+        let mut lowered = lowered?.into_iter();
+        Some(match rest.first().map_or(Level::And, |(operator, _)| operator.level()) {
+            Level::And => Observation::All(lowered.collect()),
+            Level::Or => Observation::Any(lowered.collect()),
+            Level::Implies => {
+                let last = lowered.next_back()?;
+                lowered.rfold(last, |right, left| {
+                    Observation::Any(vec![Observation::Not(Box::new(left)), right])
+                })
+            }
+            _ => {
+                let first = lowered.next()?;
+                lowered.fold(first, |left, right| Observation::Iff(Box::new(left), Box::new(right)))
+            }
+        })
+    }
+
+    fn atom(&self, context: &mut Context<'_>, expr: &Expr, nesting: Nesting) -> Option<Observation> {
+        let lowering = Lowering { names: self.names, system: self.system, scope: self };
+        let term = lowering.condition(context, expr)?;
+        let atom = Observation::Atom(term);
+        if nesting == Nesting::Inside || atom.properties().is_empty() {
+            return Some(atom);
+        }
+        self.check_properties(context, &atom, expr.span)?;
+        Some(Observation::Addressed { is_universal: true, body: Box::new(atom) })
+    }
+
+    /// Checks that the property variables in `body` and in all send guards have finite types, because
+    /// evaluation enumerates their values.
+    fn check_properties(&self, context: &mut Context<'_>, body: &Observation, span: Span) -> Option<()> {
+        let mut mentioned = body.properties();
+        for command in self.system.agents.iter().flat_map(|agent| &agent.commands) {
+            if let Action::Send { to, .. } = &command.action {
+                mentioned.extend(to.properties());
+            }
+        }
+        let infinite = mentioned.iter().filter_map(|id| self.system.properties.get(*id));
+        let Some(infinite) = infinite.into_iter().find(|variable| variable.ty == Type::Int) else {
+            return Some(());
+        };
+        let message = format!("`{}` has infinitely many values", infinite.name);
+        context.report(
+            Diagnostic::new(&codes::INT_PROPERTY, message, span, "this quantifies over all of them")
+                .help(format!("declare a range: `property-variables: {} : 0..10`", infinite.name)),
+        );
+        None
+    }
+}
+
+impl Scope for ObservationLowering<'_, '_> {
+    type Atom = MessageAtom;
+
+    fn name(&self, context: &mut Context<'_>, name: &str, span: Span, _: bool) -> Option<Value<MessageAtom>> {
+        if let Some(InstanceRef { instance, .. }) = instance_ref(self.names, self.system, self.bound, name) {
+            return Some(constant(instance.index(), Type::Location));
+        }
+        let global = self.names.global(name);
+        if let Some(value) = global.and_then(constant_of) {
+            return Some(value);
+        }
+        let atom = match (global, name) {
+            (Some(Global::Message(id)), _) => {
+                return Some(Value::atom(MessageAtom::Message(id), self.system.messages.get(id)?.ty));
+            }
+            (Some(Global::Property(_)), _) => return self.property(context, name, span),
+            (None, "supplier") => MessageAtom::Supplier,
+            (None, "producer") => MessageAtom::Producer,
+            (None, "initiator") => MessageAtom::Initiator,
+            (None, "p2p") => return Some(Value::atom(MessageAtom::PointToPoint, Type::Bool)),
+            _ => {
+                context.report(match global {
+                    Some(other) => {
+                        let message = format!("`{name}`, {}, cannot be used in an observation", other.what());
+                        Diagnostic::new(&codes::MISPLACED_NAME, message, span, "")
+                    }
+                    None => no_value(self.names, name, None, span),
+                });
+                return None;
+            }
+        };
+        Some(Value::atom(atom, Type::Location))
+    }
+
+    fn property(&self, context: &mut Context<'_>, name: &str, span: Span) -> Option<Value<MessageAtom>> {
+        let id = self.names.property(context, self.system, name, span)?;
+        Some(Value::atom(MessageAtom::Property(id), self.system.properties[id].ty))
+    }
+
+    fn word(&self, context: &mut Context<'_>, word: Word, span: Span) -> Option<Value<MessageAtom>> {
+        Some(match word {
+            Word::Chan => Value::atom(MessageAtom::Channel, Type::Channel),
+            Word::Sender => Value::atom(MessageAtom::Sender, Type::Location),
+            Word::Getter => Value::atom(MessageAtom::Getter, Type::Location),
+            Word::Star | Word::Myself => {
+                let message = "`myself` cannot be used in an observation";
+                context.report(Diagnostic::new(&codes::MISPLACED_NAME, message, span, ""));
+                return None;
+            }
+        })
+    }
+
+    fn qualified(&self, context: &mut Context<'_>, of: &Ident, field: &Ident) -> Option<Value<MessageAtom>> {
+        if of.text != "supplier" {
+            let instance_ref = instance_ref(self.names, self.system, self.bound, &of.text);
+            let identity =
+                instance_ref.and_then(|instance_ref| identity(self.names, instance_ref, &field.text));
+            return identity.or_else(|| self.location(context, of));
+        }
+        let id = self.names.property(context, self.system, &field.text, of.span.to(field.span))?;
+        Some(Value::atom(MessageAtom::SupplierProperty(id), self.system.properties[id].ty))
+    }
+
+    fn location(&self, context: &mut Context<'_>, of: &Ident) -> Option<Value<MessageAtom>> {
+        let message = "an observation cannot refer to the state of an instance";
+        context.report(Diagnostic::new(&codes::MISPLACED_NAME, message, of.span, "").help(format!(
+            "write `{0}-x & <<O>> φ` for the state before the step, or `<<O>> ({0}-x & φ)` for \
+             the state after it",
+            of.text
+        )));
+        None
+    }
+
+    fn other(&self, context: &mut Context<'_>, expr: &Expr) {
+        if let Some(what) = super::misplaced::what(&expr.kind) {
+            let message = format!("{what} is not allowed in an observation");
+            context.report(
+                Diagnostic::new(&codes::MISPLACED_OPERATOR, message, expr.span, "")
+                    .help("an observation describes a single message; move this after it, as in `<<O>> φ`"),
+            );
+        }
+    }
+}

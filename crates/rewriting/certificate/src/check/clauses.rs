@@ -1,0 +1,318 @@
+//! Checks a proof by clauses against the first-order theory of a model. It shares no code with the search.
+//!
+//! 1. **Start.** Every initial state in a clause's cube is in a start cube, and each of these has a certificate.
+//! 2. **Steps.** Every pre-image of every clause is covered by the clauses.
+//! 3. **Error.** The error states are covered. The splits help.
+//!
+//! `read` resolves names, `tableau` turns formulas into cubes, and `cover` decides whether clauses cover a cube.
+
+mod cover;
+mod read;
+mod tableau;
+
+use cover::Clauses;
+use itertools::Itertools;
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::logic::cube::{Cube, element};
+use paramcheck_rewriting_model::logic::formula::{Atom, FALSE, Formula, NONE, TRUE};
+use paramcheck_rewriting_model::logic::proof::{Cases, Proof, Split};
+use paramcheck_rewriting_model::logic::skeleton::Skeleton;
+use paramcheck_rewriting_model::logic::theory::{Goal, Step, Theory};
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_variables::plain::embed;
+use paramcheck_rewriting_variables::product;
+use paramcheck_rewriting_variables::theory::{NoTheory, Translation};
+use paramcheck_text::limits::Budget;
+use tableau::{Branch, Tableau};
+
+use self::read::reject;
+use super::{FORMAT, Rejection, compare};
+use crate::data::VERSION;
+use crate::data::clauses::{ClauseCertificate, KIND};
+
+/// The maximum number of nested splits on witness variables.
+const MAX_SPLITS: usize = 2;
+
+/// Clauses that hold in every reachable state of every instance.
+pub struct Invariant {
+    theory: Theory,
+    clauses: Clauses,
+    /// The certificate that has been accepted for them.
+    certificate: ClauseCertificate,
+}
+
+/// Checks that `certificate` proves that no instance of `theory` reaches `goal`, whose name is `name`.
+///
+/// # Errors
+/// A [`Rejection`] that names the first failure.
+pub fn check(
+    theory: &Theory,
+    name: &str,
+    goal: &Goal,
+    certificate: &ClauseCertificate,
+    budget: &Budget,
+) -> Result<(), Rejection> {
+    Invariant::check(theory, certificate, budget)?.excludes(name, goal, certificate, budget)
+}
+
+/// Like [`check`], for a system without variables. The certificate is about its embedding in the protocols.
+///
+/// # Errors
+/// A [`Rejection`] that names the first failure.
+pub fn check_system(
+    system: &System,
+    error: &NamedError,
+    certificate: &ClauseCertificate,
+    budget: &Budget,
+) -> Result<(), Rejection> {
+    let embedding = embed(system, &[&error.formula]);
+    let Some((protocol, Some(condition))) = embedding.as_ref().map(|own| (&own.protocol, &own.errors[0]))
+    else {
+        return reject("clauses do not apply to this system and error");
+    };
+    let goal = product::Goal::Condition(condition);
+    match Translation::new(protocol, budget).and_then(|mut own| Ok((own.goal(goal)?, own.theory))) {
+        Ok((goal, theory)) => check(&theory, &error.name, &goal, certificate, budget),
+        Err(NoTheory::Stopped(stop)) => Err(stop.into()),
+        Err(reason) => reject(reason.to_string()),
+    }
+}
+
+impl Invariant {
+    /// Checks the start and the steps.
+    ///
+    /// # Errors
+    /// A [`Rejection`] that names the first failure.
+    pub fn check(
+        theory: &Theory,
+        certificate: &ClauseCertificate,
+        budget: &Budget,
+    ) -> Result<Invariant, Rejection> {
+        let (theory, proof) = read::invariant(theory, certificate)?;
+        let skeleton = (!proof.starts.is_empty()).then(|| Skeleton::new(&theory));
+        for ((cube, start), skeleton) in
+            proof.starts.iter().zip(&certificate.start).zip(skeleton.iter().cycle())
+        {
+            super::check(&skeleton.system, &skeleton.error(&theory, cube), &start.certificate, budget)
+                .map_err(|reason| match reason {
+                    Rejection::Stopped(_) => reason,
+                    _ => Rejection::Safety { field: "start", reason: Box::new(reason) },
+                })?;
+        }
+        let clauses = Checker { tableau: Tableau { theory: &theory, budget } }.induction(&proof)?;
+        Ok(Invariant { theory, clauses, certificate: certificate.clone() })
+    }
+
+    /// Checks the error, for a certificate that has the same clauses. Properties that are proved together share them.
+    ///
+    /// # Errors
+    /// A [`Rejection`] that names the first failure.
+    pub fn excludes(
+        &self,
+        name: &str,
+        goal: &Goal,
+        certificate: &ClauseCertificate,
+        budget: &Budget,
+    ) -> Result<(), Rejection> {
+        compare([
+            ("format", certificate.format.clone(), FORMAT.to_owned()),
+            ("version", certificate.version.to_string(), VERSION.to_string()),
+            ("kind", certificate.kind.clone(), KIND.to_owned()),
+            ("error", certificate.error.clone(), name.to_owned()),
+        ])?;
+        let (own, other) = (&self.certificate, certificate);
+        if (&own.witnesses, &own.clauses, &own.start) != (&other.witnesses, &other.clauses, &other.start) {
+            return reject("the certificate has other clauses than those that were checked");
+        }
+        let splits: Vec<_> =
+            certificate.splits.iter().map(|split| read::split(&self.theory, split)).try_collect()?;
+        Checker { tableau: Tableau { theory: &self.theory, budget } }.error(
+            self.clauses.clone(),
+            goal,
+            &splits,
+        )
+    }
+}
+
+/// The extent of the search for splits on witness variables.
+#[derive(Clone, Copy)]
+struct Search {
+    /// The number of elements that may be their arguments.
+    anchors: usize,
+    /// The number of nested splits.
+    depth: usize,
+    /// Whether to try all of them, and not only those that the clauses force to be true.
+    is_thorough: bool,
+}
+
+struct Checker<'a> {
+    tableau: Tableau<'a>,
+}
+
+impl Checker<'_> {
+    /// Checks the start and the steps, and returns the clauses with the axioms of the witness variables.
+    fn induction(&self, proof: &Proof) -> Result<Clauses, Rejection> {
+        let Tableau { theory, .. } = self.tableau;
+        let axioms: Vec<Cube> = theory.fields.indices().flat_map(|field| theory.axioms(field)).collect();
+        let (starts, clauses) = (
+            Clauses::new(proof.starts.iter().chain(&axioms)),
+            Clauses::new(proof.clauses.iter().chain(&axioms)),
+        );
+        for (index, cube) in proof.clauses.iter().enumerate() {
+            if !self.covers(&starts, Branch::new(cube).with(cube.body()).with(theory.initial.clone()), 1)? {
+                return reject(format!("clause {index} may be false in an initial state"));
+            }
+            for step in &theory.steps {
+                if !self.preserves(&clauses, cube, step)? {
+                    return reject(format!("`{}` may violate clause {index}", step.name));
+                }
+            }
+        }
+        Ok(clauses)
+    }
+
+    fn error(&self, mut clauses: Clauses, goal: &Goal, splits: &[Split]) -> Result<(), Rejection> {
+        if !goal.is_deadlock && splits.iter().any(|split| matches!(split.by, Cases::Disabled(..))) {
+            return reject("a split assumes that a step is disabled, but the error is not a deadlock");
+        }
+        for (index, split) in splits.iter().enumerate() {
+            if !self.covers(
+                &clauses,
+                Branch::new(&split.cube).with(split.cube.body()).with(self.cases(&split.by)),
+                0,
+            )? {
+                return reject(format!("split {index} has a case that is not covered"));
+            }
+            clauses.push(&split.cube);
+        }
+        match self.covers(&clauses, Branch::default().with(goal.condition.clone()), MAX_SPLITS)? {
+            true => Ok(()),
+            false => reject("the clauses do not exclude the error"),
+        }
+    }
+
+    /// Returns a formula that holds in every state or, for a disabled step, in every deadlock.
+    fn cases(&self, cases: &Cases) -> Formula {
+        let theory = self.tableau.theory;
+        match cases {
+            Cases::Disabled(step, arguments) => {
+                let step = &theory.steps[*step];
+                let names: Vec<_> =
+                    step.parameters.iter().filter(|(_, sort)| theory.is_component(*sort)).collect();
+                step.enabled.negated().renamed(&|name| {
+                    names.iter().position(|own| own.0 == name).map_or(name, |own| arguments[own])
+                })
+            }
+            Cases::Values(atom) => match theory.definition(atom) {
+                Some(definition) => Formula::any([atom.within(FALSE), definition]),
+                None => {
+                    let named = Formula::Target(
+                        element(paramcheck_rewriting_model::logic::cube::MAX_ELEMENTS),
+                        atom.clone(),
+                        Formula::constant(true).into(),
+                    );
+                    Formula::any([atom.within(NONE), named])
+                }
+            },
+        }
+    }
+
+    /// Whether `clauses` cover the states from which `step` leads into `cube`.
+    fn preserves(&self, clauses: &Clauses, cube: &Cube, step: &Step) -> Result<bool, Rejection> {
+        let (body, before) = (cube.body(), self.tableau.before(step, &cube.body()));
+        if before == body {
+            return Ok(true);
+        }
+        for placed in self.tableau.place(Branch::new(cube), &step.parameters)? {
+            for branch in self.tableau.expand(placed.with(before.clone()))? {
+                // The states in the cube itself are covered by its clause.
+                if !self.tableau.implies(&branch, &body)
+                    && !self.covers(clauses, branch.with(step.guard.clone()), MAX_SPLITS)?
+                {
+                    return Ok(false);
+                }
+            }
+        }
+        Ok(true)
+    }
+
+    /// Whether `clauses` cover all cases of `branch`, with at most `depth` nested splits on witness variables.
+    fn covers(&self, clauses: &Clauses, branch: Branch, depth: usize) -> Result<bool, Rejection> {
+        for case in self.tableau.saturate(branch)? {
+            let anchors = case.sorts.len();
+            let search = Search { anchors, depth, is_thorough: false };
+            if !self.covers_case(clauses, case.clone(), search)?
+                && !self.covers_case(clauses, case, Search { is_thorough: true, ..search })?
+            {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    /// Like [`Checker::covers`] for a saturated branch.
+    ///
+    /// A witness variable can be assumed to be false once the cases in which it is true are covered.
+    fn covers_case(&self, clauses: &Clauses, mut branch: Branch, search: Search) -> Result<bool, Rejection> {
+        let tableau = &self.tableau;
+        'covering: while !clauses.cover(tableau, &branch)? {
+            let mut witnesses =
+                if search.depth == 0 { Vec::new() } else { self.witnesses(&branch, search.anchors) };
+            if !search.is_thorough {
+                witnesses = self.forced(clauses, &mut branch.clone(), &witnesses)?;
+            }
+            for (depth, witness) in (0..search.depth).cartesian_product(witnesses) {
+                let is_true = tableau.theory.definition(&witness).into_iter().chain([witness.within(TRUE)]);
+                let mut cases = tableau.saturate(branch.clone().with(Formula::all(is_true)))?.into_iter();
+                if cases
+                    .find_map(|case| {
+                        self.covers_case(clauses, case, Search { depth, ..search })
+                            .map(|is| (!is).then_some(()))
+                            .transpose()
+                    })
+                    .transpose()?
+                    .is_none()
+                {
+                    branch.assume_false(&witness);
+                    continue 'covering;
+                }
+            }
+            return Ok(false);
+        }
+        Ok(true)
+    }
+
+    /// Sets as many of `witnesses` to false as is possible without covering `branch`, and returns the others.
+    fn forced(
+        &self,
+        clauses: &Clauses,
+        branch: &mut Branch,
+        witnesses: &[Atom],
+    ) -> Result<Vec<Atom>, Rejection> {
+        let mut lowered = branch.clone();
+        witnesses.iter().for_each(|witness| lowered.assume_false(witness));
+        if witnesses.is_empty() || !clauses.cover(&self.tableau, &lowered)? {
+            *branch = lowered;
+            return Ok(Vec::new());
+        }
+        match witnesses.split_at(witnesses.len() / 2) {
+            ([], only) => Ok(only.to_vec()),
+            (first, second) => {
+                Ok([self.forced(clauses, branch, first)?, self.forced(clauses, branch, second)?].concat())
+            }
+        }
+    }
+
+    /// Returns the witness variables at the first elements of `branch` that it does not decide.
+    fn witnesses(&self, branch: &Branch, anchors: usize) -> Vec<Atom> {
+        let fields = self.tableau.theory.fields.enumerate().filter(|(_, field)| field.witness().is_some());
+        let atoms = fields.flat_map(|(id, field)| {
+            let tuples = (0..anchors).permutations(field.arguments.len());
+            let fits = |tuple: &Vec<usize>| {
+                tuple.iter().zip(&field.arguments).all(|(own, sort)| Some(branch.sorts[*own]) == *sort)
+            };
+            tuples.filter(fits).map(move |tuple| Atom::new(id, tuple.into_iter().map(element)))
+        });
+        atoms.filter(|atom| !branch.mentions(atom)).collect()
+    }
+}

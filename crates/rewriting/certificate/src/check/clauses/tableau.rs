@@ -1,0 +1,321 @@
+//! Splits formulas into cases, each of which is a cube. Every state that satisfies the formulas is in some case.
+//!
+//! An existential quantifier stands for one of the elements so far, or for a new one. A universal quantifier is
+//! required of the elements only, which can only make the cases larger.
+
+use std::rc::Rc;
+
+use itertools::Itertools;
+use paramcheck_rewriting_model::logic::cube::{Cube, position};
+use paramcheck_rewriting_model::logic::formula::{Atom, FALSE, Formula, Mask, Name, TRUE, Update, Values};
+use paramcheck_rewriting_model::logic::theory::{FieldId, SortId, Step, Theory};
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::{Budget, Stop};
+use rustc_hash::FxHashMap;
+
+use crate::check::rejection::Rejection;
+
+/// The maximum number of elements of a case. Bit `1 + i` of a mask is element `i`, and the higher bits are the others.
+const MAX_ELEMENTS: usize = 60;
+
+/// The maximum number of cases of one formula.
+const MAX_CASES: usize = 200_000;
+
+/// A field at some elements, which are packed into one byte each. The unused arguments are 0.
+pub(super) type Place = (FieldId, u32);
+
+/// The claim that the value of a place is in a mask.
+pub(super) type Fact = (Place, Mask);
+
+/// The elements that names denote, beyond those that a branch's elements have. A later entry hides an earlier one.
+type Names = Rc<[(Name, usize)]>;
+
+/// A case under construction: distinct elements, facts about them, and formulas that remain to be taken apart.
+#[derive(Clone, Default)]
+pub(super) struct Branch {
+    pub(super) sorts: Vec<SortId>,
+    facts: FxHashMap<Place, Mask>,
+    /// The parameters of the step.
+    parameters: Names,
+    open: Vec<(Formula, Names)>,
+    /// The universal formulas, each with the elements that it has been applied to.
+    universals: Vec<(Formula, Names, u64)>,
+    /// The elements to apply them to.
+    eligible: u64,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Tableau<'a> {
+    pub(super) theory: &'a Theory,
+    pub(super) budget: &'a Budget,
+}
+
+fn lookup(names: &[(Name, usize)], name: Name) -> usize {
+    names.iter().rfind(|(own, _)| *own == name).map_or_else(|| position(name), |(_, element)| *element)
+}
+
+fn bind(names: &Names, name: Name, element: usize) -> Names {
+    names.iter().copied().chain([(name, element)]).collect()
+}
+
+impl Branch {
+    /// Creates a branch with the elements of `cube`, but without its literals.
+    pub(super) fn new(cube: &Cube) -> Branch {
+        Branch { sorts: cube.sorts.clone(), ..Branch::default() }
+    }
+
+    /// Adds a formula about the elements and the parameters.
+    pub(super) fn with(mut self, formula: Formula) -> Branch {
+        self.open.insert(0, (formula, Rc::clone(&self.parameters)));
+        self
+    }
+
+    /// Returns the truth of a fact, if the branch decides it.
+    pub(super) fn decides(&self, theory: &Theory, (place, mask): Fact) -> Option<bool> {
+        let possible = self.facts.get(&place).copied().unwrap_or_else(|| theory.fields[place.0].range.all());
+        (possible & mask == 0 || possible & !mask == 0).then_some(possible & mask != 0)
+    }
+
+    /// Adds a fact that the branch does not contradict.
+    pub(super) fn assume(&mut self, theory: &Theory, (place, mask): Fact) {
+        *self.facts.entry(place).or_insert_with(|| theory.fields[place.0].range.all()) &= mask;
+    }
+
+    /// Returns the branch without its formulas.
+    pub(super) fn facts(&self) -> Branch {
+        Branch { facts: self.facts.clone(), ..Branch::default() }
+    }
+
+    pub(super) fn mentions(&self, witness: &Atom) -> bool {
+        self.facts.contains_key(&place(witness, position))
+    }
+
+    pub(super) fn assume_false(&mut self, witness: &Atom) {
+        self.facts.insert(place(witness, position), FALSE);
+    }
+}
+
+/// Returns the place of a binary field.
+pub(super) fn pair(field: FieldId, first: u8, second: u8) -> Place {
+    (field, u32::from_le_bytes([first, second, 0, 0]))
+}
+
+fn place(atom: &Atom, element: impl Fn(Name) -> usize) -> Place {
+    (atom.field, atom.arguments.iter().rfold(0, |packed, name| packed << 8 | element(*name) as u32))
+}
+
+impl Tableau<'_> {
+    /// Returns a literal as a fact, or its truth if the laws of the field decide it. Of the two ways to state an order,
+    /// the one with ascending arguments is used.
+    pub(super) fn fact(
+        &self,
+        atom: &Atom,
+        values: &Values,
+        element: impl Fn(Name) -> usize,
+    ) -> Result<Fact, bool> {
+        let listed = values.names.iter().fold(values.mask, |mask, name| mask | 2 << element(*name));
+        let (mask, (id, packed)) =
+            (if values.is_complement { !listed } else { listed }, place(atom, element));
+        let (field, arity, arguments) = (&self.theory.fields[id], atom.arguments.len(), packed.to_le_bytes());
+        if arity > 1
+            && field.is_irreflexive()
+            && (1..arity).any(|own| arguments[..own].contains(&arguments[own]))
+        {
+            Err(mask & FALSE != 0)
+        } else if arity == 2 && arguments[0] > arguments[1] && field.is_order() {
+            Ok((
+                pair(id, arguments[1], arguments[0]),
+                if mask & TRUE != 0 { FALSE } else { 0 } | if mask & FALSE != 0 { TRUE } else { 0 },
+            ))
+        } else {
+            Ok(((id, packed), mask))
+        }
+    }
+
+    /// Returns the truth of a formula without quantifiers, if the facts obviously decide it.
+    fn truth(&self, branch: &Branch, formula: &Formula, names: &[(Name, usize)]) -> Option<bool> {
+        match formula {
+            Formula::Test(atom, values) => self
+                .fact(atom, values, |name| lookup(names, name))
+                .map_or_else(Some, |fact| branch.decides(self.theory, fact)),
+            Formula::Same(left, right, is_equal) => {
+                Some((lookup(names, *left) == lookup(names, *right)) == *is_equal)
+            }
+            Formula::And(parts) | Formula::Or(parts) => {
+                let (decisive, mut result) =
+                    (matches!(formula, Formula::Or(_)), Some(matches!(formula, Formula::And(_))));
+                for part in parts.iter() {
+                    match self.truth(branch, part, names) {
+                        Some(truth) if truth == decisive => return Some(decisive),
+                        Some(_) => {}
+                        None => result = None,
+                    }
+                }
+                result
+            }
+            Formula::Target(..) | Formula::Exists(..) | Formula::Forall(..) => None,
+        }
+    }
+
+    pub(super) fn implies(&self, branch: &Branch, formula: &Formula) -> bool {
+        self.truth(branch, formula, &[]) == Some(true)
+    }
+
+    /// Returns each element of a sort with `branch`, and a new one with a larger branch.
+    fn choose(&self, branch: Branch, sort: SortId) -> Result<Vec<(usize, Branch)>, Rejection> {
+        let (mut all, mut larger) = (
+            branch.sorts.iter().positions(|own| *own == sort).map(|own| (own, branch.clone())).collect_vec(),
+            branch,
+        );
+        larger.sorts.push(sort);
+        let is_small = larger.sorts.len() <= MAX_ELEMENTS;
+        all.push((larger.sorts.len() - 1, larger));
+        if is_small { Ok(all) } else { Err(Rejection::Stopped(Stop::Work)) }
+    }
+
+    /// Returns one branch for each way to place the parameters of a step.
+    pub(super) fn place(
+        &self,
+        branch: Branch,
+        parameters: &[(Name, SortId)],
+    ) -> Result<Vec<Branch>, Rejection> {
+        parameters.iter().try_fold(vec![branch], |branches, &(name, sort)| {
+            let choices = branches.into_iter().map(|branch| self.choose(branch, sort)).flatten_ok();
+            let placed = choices
+                .map_ok(|(own, branch)| Branch { parameters: bind(&branch.parameters, name, own), ..branch });
+            let placed: Vec<_> = placed.take(MAX_CASES).try_collect()?;
+            if placed.len() < MAX_CASES { Ok(placed) } else { Err(Rejection::Stopped(Stop::Work)) }
+        })
+    }
+
+    /// Takes the open formulas apart. Universal formulas are only recorded.
+    pub(super) fn expand(&self, branch: Branch) -> Result<Vec<Branch>, Rejection> {
+        let (mut open, mut done) = (vec![branch], Vec::new());
+        while let Some(mut branch) = open.pop() {
+            let Some((formula, names)) = branch.open.pop() else {
+                self.budget
+                    .check()
+                    .and(if done.len() < MAX_CASES { Ok(()) } else { Err(Stop::Work) })
+                    .map_err(Rejection::Stopped)?;
+                done.push(branch);
+                continue;
+            };
+            let then = |mut branch: Branch, formula: &Formula, names: &Names| {
+                branch.open.push((formula.clone(), Rc::clone(names)));
+                branch
+            };
+            match (self.truth(&branch, &formula, &names), &formula) {
+                (Some(truth), _) => open.extend(truth.then_some(branch)),
+                (_, Formula::Same(..)) => unreachable!("equality is always decided"),
+                (_, Formula::Test(atom, values)) => {
+                    self.fact(atom, values, |name| lookup(&names, name))
+                        .into_iter()
+                        .for_each(|fact| branch.assume(self.theory, fact));
+                    open.push(branch);
+                }
+                (_, Formula::And(parts)) => {
+                    open.push(parts.iter().rfold(branch, |branch, part| then(branch, part, &names)))
+                }
+                (_, Formula::Or(parts)) => {
+                    self.budget.check().map_err(Rejection::Stopped)?;
+                    let possible = parts.iter().filter(|part| self.truth(&branch, part, &names).is_none());
+                    open.extend(possible.map(|part| then(branch.clone(), part, &names)));
+                }
+                (_, Formula::Exists(name, sort, body)) => {
+                    open.extend(
+                        self.choose(branch, *sort)?
+                            .into_iter()
+                            .map(|(own, branch)| then(branch, body, &bind(&names, *name, own))),
+                    );
+                }
+                (_, Formula::Target(name, atom, body)) => {
+                    let sort = self.theory.fields[atom.field]
+                        .range
+                        .sort()
+                        .unwrap_or_else(|| unreachable!("it is a reference"));
+                    // The name may occur in the atom, where it has its outer meaning.
+                    let target = place(atom, |name| lookup(&names, name));
+                    for (own, mut branch) in self.choose(branch, sort)? {
+                        if branch.decides(self.theory, (target, 2 << own)) != Some(false) {
+                            branch.assume(self.theory, (target, 2 << own));
+                            open.push(then(branch, body, &bind(&names, *name, own)));
+                        }
+                    }
+                }
+                (_, Formula::Forall(..)) => {
+                    branch.universals.push((formula, names, 0));
+                    open.push(branch);
+                }
+            }
+        }
+        Ok(done)
+    }
+
+    /// Takes the open formulas apart, and then applies the universal formulas to the elements. Those that this adds
+    /// are left out until the next call, so that it ends.
+    pub(super) fn saturate(&self, branch: Branch) -> Result<Vec<Branch>, Rejection> {
+        let (mut open, mut done) = (self.expand(branch)?, Vec::new());
+        open.iter_mut().for_each(|branch| branch.eligible = (1 << branch.sorts.len()) - 1);
+        while let Some(mut branch) = open.pop() {
+            for (formula, names, applied) in branch.universals.iter_mut().rev() {
+                let Formula::Forall(name, sort, body) = formula else { unreachable!("it is universal") };
+                let new = branch
+                    .sorts
+                    .iter()
+                    .positions(|own| own == sort)
+                    .filter(|own| (branch.eligible & !*applied) >> own & 1 == 1);
+                branch.open.extend(new.map(|own| (Formula::clone(body), bind(names, *name, own))));
+                *applied = branch.eligible;
+            }
+            match branch.open.is_empty() {
+                true if done.len() == MAX_CASES => return Err(Rejection::Stopped(Stop::Work)),
+                true => done.push(branch),
+                false => open.extend(self.expand(branch)?),
+            }
+        }
+        Ok(done)
+    }
+
+    /// Returns a formula that holds before `step` if `formula` holds after it. `formula` has no targets, and its
+    /// witness variables are false.
+    pub(super) fn before(&self, step: &Step, formula: &Formula) -> Formula {
+        formula.map_literals(&|literal| {
+            let Formula::Test(atom, values) = literal else { return literal.clone() };
+            match (self.theory.denial(atom), step.updates.get(&atom.field)) {
+                (Some(denial), _) if denial.atoms().any(|own| step.updates.contains_key(&own.field)) => {
+                    self.before(step, &denial)
+                }
+                (_, Some(update)) => {
+                    // The update names the field's arguments by their positions.
+                    let formal = Atom::new(atom.field, (0..atom.arguments.len()).map(Name::new));
+                    outcome(update, &formal, values)
+                        .renamed(&|name| atom.arguments.get(name.index()).copied().unwrap_or(name))
+                }
+                _ => literal.clone(),
+            }
+        })
+    }
+}
+
+/// Returns the condition under which `update` can give `atom` one of `values`.
+fn outcome(update: &Update, atom: &Atom, values: &Values) -> Formula {
+    let is_listed = |mask: Mask| mask != 0 && (mask & values.mask != 0) != values.is_complement;
+    match update {
+        Update::Keep => Formula::Test(atom.clone(), values.clone()),
+        Update::Copy(source) => Formula::Test(source.clone(), values.clone()),
+        Update::Any => Formula::constant(true),
+        Update::Constant(value) => Formula::constant(is_listed(*value)),
+        Update::Element(name) => Formula::junction(
+            values.is_complement,
+            values.names.iter().map(|own| Formula::same(*name, *own, !values.is_complement)),
+        ),
+        Update::Table(source, table) => {
+            source.within(table.iter().rfold(0, |mask, value| mask << 1 | Mask::from(is_listed(*value))))
+        }
+        Update::Choice(all) => Formula::any(all.iter().map(|own| outcome(own, atom, values))),
+        Update::If(condition, own) => Formula::all([condition.clone(), outcome(own, atom, values)]),
+        Update::Target(name, source, own) => {
+            Formula::target(*name, source.clone(), outcome(own, atom, values))
+        }
+    }
+}

@@ -1,0 +1,228 @@
+//! The reasons for rejecting a certificate.
+//!
+//! The types identify the failing part of the certificate and the kind of failure. The messages are for
+//! people and are not stable.
+
+use std::fmt;
+
+use paramcheck_text::limits::Stop;
+use thiserror::Error;
+
+use crate::data::ErrorState;
+
+/// The reason why a certificate was not accepted.
+#[derive(Clone, Debug, PartialEq, Eq, Error)]
+#[non_exhaustive]
+pub enum Rejection {
+    /// The check was cut short: nothing is known about the certificate.
+    #[error("the check was not finished: {0}")]
+    Stopped(Stop),
+    /// Certificates for such errors cannot be checked.
+    #[error("the checker does not support {what}")]
+    Unsupported {
+        /// The unsupported feature.
+        what: &'static str,
+    },
+    /// The certificate is about something else.
+    #[error("the certificate's {field} is `{found}`, but it should be `{expected}`")]
+    Header {
+        /// The name of the field that differs.
+        field: &'static str,
+        /// The actual value.
+        found: String,
+        /// The expected value.
+        expected: String,
+    },
+    /// The model itself is ill-formed. The parser never produces such a model.
+    #[error("the model is not well-formed at rule {rule}: {problem}")]
+    Model {
+        /// The rule's label.
+        rule: String,
+        /// A description of the problem.
+        problem: String,
+    },
+    /// A dropped interaction is not one of the model's, or given twice.
+    #[error("dropped interaction {index}: {problem}")]
+    Dropped {
+        /// Its position in the certificate.
+        index: usize,
+        /// A description of the problem.
+        problem: String,
+    },
+    /// The cases do not cover the error, or one of them is malformed.
+    #[error("case {index}: {problem}")]
+    Case {
+        /// Its position in the certificate.
+        index: usize,
+        /// The reason.
+        problem: String,
+    },
+    /// A lemma is malformed, or is not proved.
+    #[error("lemma {index}: {problem}")]
+    Lemma {
+        /// Its position in the certificate.
+        index: usize,
+        /// A description of the problem.
+        problem: String,
+    },
+    /// One of the proofs fails.
+    #[error("{section}: {fault}")]
+    Proof {
+        /// The failing proof.
+        section: Section,
+        /// The failure.
+        fault: Box<Fault>,
+    },
+    /// A proof by clauses is malformed or fails.
+    #[error("{0}")]
+    Clauses(String),
+    /// A network invariant is malformed or fails.
+    #[error("network invariant: {0}")]
+    Network(String),
+    /// A liveness proof assumes more fairness for a net transition than is granted.
+    #[error("the certificate assumes more fairness than is granted, for {transition} in rule {rule}")]
+    Fairness {
+        /// The rule's label.
+        rule: String,
+        /// The transitions of the participants.
+        transition: String,
+    },
+    /// A safety proof that another proof depends on fails.
+    #[error("{field}: {reason}")]
+    Safety {
+        /// `never_proof`, `ending` or `start`.
+        field: &'static str,
+        /// The failure.
+        reason: Box<Rejection>,
+    },
+    /// A rule produces a part of a limit that no configuration covers.
+    #[error("not closed under rule {rule}: it produces a limit that no configuration covers")]
+    LimitNotCovered {
+        /// The rule's label.
+        rule: String,
+    },
+    /// A configuration of the root is a whole limit, and nothing rules it out.
+    #[error("configurations[{configuration}] is a limit at the root, and none of its sets refutes it")]
+    LimitNotRefuted {
+        /// Its position.
+        configuration: usize,
+    },
+}
+
+impl From<Stop> for Rejection {
+    fn from(stop: Stop) -> Self {
+        Rejection::Stopped(stop)
+    }
+}
+
+/// One of the proofs of a certificate.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Section {
+    /// The proof that the error is not reached.
+    Main,
+    /// The proof that a dropped interaction (by position) never fires.
+    Dropped(usize),
+    /// The proof that a case of the error (by position) is not reached.
+    Case(usize),
+}
+
+impl Section {
+    /// The rejection of this proof.
+    pub(super) fn reject(self, fault: Fault) -> Rejection {
+        Rejection::Proof { section: self, fault: Box::new(fault) }
+    }
+
+    /// Reads each item of the list called `list`, and rejects the proof at the first malformed one.
+    pub(super) fn read_each<T, U>(
+        self,
+        list: &str,
+        items: impl IntoIterator<Item = T>,
+        mut read: impl FnMut(T) -> Result<U, String>,
+    ) -> Result<Vec<U>, Rejection> {
+        let malformed =
+            |at, problem| self.reject(Fault::Malformed { item: format!("{list}[{at}]"), problem });
+        items
+            .into_iter()
+            .enumerate()
+            .map(|(at, item)| read(item).map_err(|problem| malformed(at, problem)))
+            .collect()
+    }
+}
+
+impl fmt::Display for Section {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Section::Main => f.write_str("the proof"),
+            Section::Dropped(index) => write!(f, "the proof of dropped interaction {index}"),
+            Section::Case(index) => write!(f, "the proof of case {index}"),
+        }
+    }
+}
+
+/// The failure of a proof.
+#[derive(Clone, Debug, PartialEq, Eq, Error)]
+pub enum Fault {
+    /// An item is malformed for this model.
+    #[error("{item}: {problem}")]
+    Malformed {
+        /// The item, such as `configurations[3]`.
+        item: String,
+        /// A description of the problem.
+        problem: String,
+    },
+    /// A rule produces a marking that no configuration covers.
+    #[error("not closed under rule {rule}: {}", describe(.predicate, .places, .error, .nearest.as_ref()))]
+    NotClosed {
+        /// The rule's label.
+        rule: String,
+        /// Its head.
+        predicate: String,
+        /// The places of the head's parameters, as in `Node.busy`.
+        places: Vec<String>,
+        /// The error state.
+        error: ErrorState,
+        /// A configuration with these places and this error state, together with its invalid claims.
+        nearest: Option<Nearest>,
+    },
+    /// A configuration of the root is an error, and no set rules it out.
+    #[error("configurations[{configuration}] is an error at the root, and none of its sets refutes it")]
+    NotRefuted {
+        /// Its position.
+        configuration: usize,
+    },
+}
+
+/// The first of the configurations that came close to covering a marking.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Nearest {
+    /// Its position.
+    pub configuration: usize,
+    /// The positions in its `refuting` of the claims that do not follow; at least one.
+    pub unfounded: Vec<usize>,
+}
+
+fn describe(predicate: &str, places: &[String], error: &ErrorState, nearest: Option<&Nearest>) -> String {
+    let mut shown = Vec::new();
+    if error.live {
+        shown.push("live".to_owned());
+    }
+    if error.unfinished {
+        shown.push("unfinished".to_owned());
+    }
+    let patterns = error.patterns.iter().enumerate().filter(|(_, occurred)| **occurred);
+    shown.extend(patterns.map(|(bit, _)| format!("pattern {bit}")));
+    shown.extend(error.counts.iter().enumerate().map(|(index, sum)| format!("count {index} = {sum}")));
+    let shown = if shown.is_empty() { String::new() } else { format!(" with {}", shown.join(", ")) };
+    let marking = format!("{predicate}({}){shown}", places.join(", "));
+    match nearest {
+        None => format!("no configuration for {marking}"),
+        Some(Nearest { configuration, unfounded }) => {
+            let claims: Vec<String> = unfounded.iter().map(|claim| format!("refuting[{claim}]")).collect();
+            format!(
+                "no configuration for {marking} has only valid claims: \
+                 configurations[{configuration}] has {}",
+                claims.join(", ")
+            )
+        }
+    }
+}

@@ -1,0 +1,232 @@
+//! Indexes variables, types, definitions, actions and their expressions.
+//!
+//! Names are resolved as in the crate `protocol`, but the model may be incomplete or invalid. The recursion is
+//! safe because the parser limits the depth of expressions and blocks.
+
+use paramcheck_interface::editor::SymbolKind;
+use paramcheck_rewriting_model::syntax::ast::data::{
+    Behavior, Block, Definition, Expression, InitialValue, Kind, Operator, StatementKind, Type, TypeBody,
+    TypeDefinition, Variables,
+};
+use paramcheck_text::reading::{Ident, shortened};
+use paramcheck_text::source::Span;
+
+use super::environment::{Entity, STATE_VARIABLE, TypeName};
+use super::{
+    DATA_TYPE, DEFINITION, ERROR, FIELD, INVARIANT, Indexer, LINK, LOCAL, PARAMETER, SHARED, STATE, TYPE,
+    VALUE,
+};
+
+impl<'a> Indexer<'a> {
+    /// Indexes a `const` or a `def`.
+    pub(super) fn definition(&mut self, kind: SymbolKind, definition: &'a Definition) {
+        self.builder.declare(kind, "", &definition.name, definition.span);
+        for group in &definition.parameters {
+            self.bind_typed(PARAMETER, &group.names, &group.domain);
+        }
+        let ty = self.value(&definition.body);
+        self.environment.entities.insert(("", &definition.name.text), Entity::new(kind, ty));
+    }
+
+    pub(super) fn type_definition(&mut self, definition: &'a TypeDefinition) {
+        self.builder.declare(DATA_TYPE, "", &definition.name, definition.span);
+        let ty = match &definition.body {
+            TypeBody::Opaque | TypeBody::Ordered => Some(definition.name.text.as_str()),
+            TypeBody::Alias(alias) => self.written_type(alias, definition.span),
+        };
+        self.environment.types.insert(&definition.name.text, ty);
+    }
+
+    /// Indexes a `var` of the current component type, or a shared one.
+    pub(super) fn declare_variables(&mut self, variables: &'a Variables) {
+        let (owner, span) = (self.owner, variables.span);
+        let kind = if owner.is_empty() { SHARED } else { FIELD };
+        let ty = self.written_type(&variables.domain, span);
+        let written = self.text.get(span.start..span.end).and_then(|text| text.split_once(':'));
+        let signature = shortened(written.unwrap_or_default().1.trim());
+        for declared in &variables.declared {
+            // In the outline, the span of the whole declaration would nest its variables.
+            let symbol = self.builder.declare(kind, owner, &declared.name, declared.name.span);
+            self.builder.quote(symbol, span);
+            declared.indices.iter().for_each(|index| _ = self.written_type(index, span));
+            let entity = Entity { kind, ty, signature: signature.clone() };
+            self.environment.entities.insert((owner, &declared.name.text), entity);
+        }
+        self.compatible(ty, &variables.initial);
+    }
+
+    /// Indexes the initial values in the brackets after `component`.
+    pub(super) fn initial_values(&mut self, component: &'a Ident, values: &'a [InitialValue]) {
+        self.owner = &component.text;
+        for InitialValue { name, value } in values {
+            let ty = self.member(self.owner, name);
+            self.compatible(ty, [value]);
+        }
+        self.owner = "";
+    }
+
+    /// Indexes the parameters, the guard and the block. The parameters stay in scope.
+    pub(super) fn behavior(&mut self, behavior: &'a Behavior) {
+        for group in &behavior.parameters {
+            self.bind_typed(PARAMETER, &group.names, &group.domain);
+        }
+        self.values(&behavior.guard);
+        behavior.block.iter().for_each(|block| self.block(block));
+    }
+
+    /// Indexes a type in the declaration at `declaration`.
+    fn written_type(&mut self, ty: &'a Type, declaration: Span) -> TypeName<'a> {
+        match ty {
+            Type::Named(name) => {
+                self.first_declared(&[TYPE, DATA_TYPE], name);
+                return self.environment.resolve(&name.text);
+            }
+            Type::Range(bounds) => {
+                // The bounds are constants, so the variables of a component do not hide them.
+                let owner = std::mem::take(&mut self.owner);
+                self.values(bounds.iter());
+                self.owner = owner;
+            }
+            Type::Enumeration(values) => {
+                for value in values {
+                    let symbol = self.builder.define(VALUE, "", value);
+                    self.builder.quote(symbol, declaration);
+                    self.environment.entities.insert(("", &value.text), Entity::new(VALUE, None));
+                }
+            }
+        }
+        None
+    }
+
+    pub(super) fn bind_typed(&mut self, kind: SymbolKind, names: &'a [Ident], domain: &'a Type) {
+        let mut span = Span::covering(names.iter().map(|name| name.span)).to(domain.span());
+        let rest = self.text.get(span.end..).unwrap_or_default();
+        if let (Type::Enumeration(_), Some(after)) = (domain, rest.trim_start().strip_prefix('}')) {
+            span.end = self.text.len() - after.len();
+        }
+        let ty = self.written_type(domain, span);
+        names.iter().for_each(|name| self.bind_local(kind, name, ty, span));
+    }
+
+    fn bind_local(&mut self, kind: SymbolKind, name: &'a Ident, ty: TypeName<'a>, declaration: Span) {
+        let symbol = self.builder.bind(kind, name);
+        self.builder.quote(symbol, declaration);
+        self.local_types.extend(ty.map(|ty| (symbol, ty)));
+    }
+
+    fn block(&mut self, block: &'a Block) {
+        let scope = self.builder.enter();
+        for statement in &block.statements {
+            match &statement.kind {
+                StatementKind::Assign(sides) => _ = self.compatible(None, sides.iter()),
+                StatementKind::Let(name, value) => {
+                    let ty = self.value(value);
+                    self.bind_local(LOCAL, name, ty, statement.span);
+                }
+                StatementKind::If(branches, otherwise) => {
+                    self.values(branches.iter().map(|(condition, _)| condition));
+                    let blocks = branches.iter().map(|(_, block)| block).chain(otherwise);
+                    blocks.for_each(|block| self.block(block));
+                }
+                StatementKind::For(binder, body) => {
+                    let scope = self.builder.enter();
+                    self.bind_typed(LOCAL, &binder.names, &binder.domain);
+                    self.block(body);
+                    self.builder.leave(scope);
+                }
+            }
+        }
+        self.builder.leave(scope);
+    }
+
+    pub(super) fn values(&mut self, expressions: impl IntoIterator<Item = &'a Expression>) {
+        expressions.into_iter().for_each(|expression| _ = self.value(expression));
+    }
+
+    /// Indexes expressions that have a common type, which may be known to be `ty`, and returns that type. If
+    /// the type admits `none`, that word is the keyword even if an enumeration has a value of this name.
+    fn compatible(
+        &mut self,
+        ty: TypeName<'a>,
+        expressions: impl IntoIterator<Item = &'a Expression>,
+    ) -> TypeName<'a> {
+        let (nones, others): (Vec<_>, Vec<_>) =
+            expressions.into_iter().partition(|part| part.is_word("none"));
+        let ty = others.into_iter().fold(ty, |ty, other| ty.or(self.value(other)));
+        self.values(nones.into_iter().filter(|_| ty.is_none()));
+        ty
+    }
+
+    /// Indexes an expression, and returns its type.
+    fn value(&mut self, expression: &'a Expression) -> TypeName<'a> {
+        match &expression.kind {
+            Kind::Name(name) => return self.name(name),
+            Kind::Field(owner, name) => return self.value(owner).and_then(|owner| self.member(owner, name)),
+            Kind::Parenthesized(inner) => return self.value(inner),
+            Kind::Index(array, indices) => {
+                self.values(indices);
+                return self.value(array);
+            }
+            Kind::If(parts) => {
+                self.value(&parts[0]);
+                return self.compatible(None, &parts[1..]);
+            }
+            Kind::Call(name, arguments) if self.builder.has(DEFINITION, &name.text) => {
+                self.values(arguments);
+                return self.member("", name);
+            }
+            Kind::Call(name, arguments) | Kind::Closure(name, arguments) => {
+                self.first_declared(&[LINK], name);
+                self.values(arguments);
+            }
+            Kind::Quantified(_, binder, body) => {
+                let scope = self.builder.enter();
+                self.bind_typed(LOCAL, &binder.names, &binder.domain);
+                self.value(body);
+                self.builder.leave(scope);
+            }
+            Kind::Count(term) => self.state(term.component.as_ref(), &term.state),
+            Kind::Formula(formula) => self.expression(formula),
+            Kind::Binary(Operator::Related(relation), operands) => {
+                self.relation(relation);
+                self.values(operands.iter());
+            }
+            _ => _ = self.compatible(None, expression.operands()),
+        }
+        None
+    }
+
+    /// Records a name without a prefix, and returns its type. Words such as `self` are keywords only if the
+    /// model does not declare them.
+    fn name(&mut self, name: &'a Ident) -> TypeName<'a> {
+        let text = name.text.as_str();
+        if let Some(symbol) = self.builder.mention_bound(name) {
+            return self.local_types.get(&symbol).copied();
+        }
+        let mut owners = [self.owner, ""].into_iter();
+        if let Some(owner) = owners.find(|owner| self.environment.entity(owner, text).is_some()) {
+            return self.member(owner, name);
+        }
+        let mut parents = self.builder.parents(STATE, text).to_vec();
+        if parents.is_empty() {
+            self.first_declared(&[ERROR, INVARIANT], name);
+            return Some(self.owner).filter(|owner| text == "self" && !owner.is_empty());
+        }
+        if parents.iter().any(|parent| self.environment.exposed.contains(parent)) {
+            parents.retain(|parent| self.environment.exposed.contains(parent));
+        }
+        parents.into_iter().for_each(|parent| _ = self.builder.mention(STATE, parent, name));
+        None
+    }
+
+    /// Records a use of a variable of `owner`, or of a global entity if `owner` is empty. Returns its type.
+    fn member(&mut self, owner: &'a str, name: &'a Ident) -> TypeName<'a> {
+        let &Entity { kind, ty, .. } = self.environment.entity(owner, &name.text)?;
+        if name.text == STATE_VARIABLE && self.automata.contains(owner) {
+            self.environment.exposed.insert(owner);
+        } else {
+            self.builder.mention(kind, owner, name);
+        }
+        ty
+    }
+}

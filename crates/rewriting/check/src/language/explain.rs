@@ -1,0 +1,299 @@
+//! The explanation of a result for all sizes, for `--why` and the web page.
+
+mod invariants;
+
+pub(super) use invariants::{families, representative};
+use itertools::Itertools;
+use paramcheck_driver::text::plural;
+use paramcheck_interface::{CheckResult, Explanation, Failure, Picture, Selection};
+use paramcheck_picture::TooLarge;
+use paramcheck_rewriting_explanation::live::{
+    LivenessExplanation, {self},
+};
+use paramcheck_rewriting_explanation::{
+    Explained, ShownSet, {self as explanation},
+};
+use paramcheck_rewriting_instance::net::Marking;
+use paramcheck_rewriting_instance::term::print_term;
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_text::limits::Budget;
+
+use super::instance::Instance;
+use super::pictures::{
+    Scene, {self},
+};
+use super::{Evidence, sizes, words};
+use crate::verdict::advice::nearest;
+use crate::verdict::live::{LivenessUnknown, LivenessVerdict};
+use crate::verdict::{InvariantChoice, Proved, Status, Unresolved, Verdict, proof_by};
+
+/// Kinds of invariants that may give a simpler proof, in order of preference.
+const CLEAR: [&[InvariantKind]; 3] =
+    [&[InvariantKind::MUTEX], &[InvariantKind::SIPHON], &[InvariantKind::TRAP, InvariantKind::MUTEX]];
+
+/// The maximum number of join operations for each of these proofs.
+const MAX_EFFORT: u64 = 100_000;
+
+/// The maximum number of lines in the explanation of a liveness proof, and of the lemmas among them.
+const MAX_LINES: usize = 13;
+const MAX_LEMMAS: usize = 2;
+
+/// Implements [`paramcheck_interface::Family::explain`]. A counterexample needs no explanation.
+pub(super) fn explain(
+    system: &System,
+    result: &CheckResult,
+    shown: &Selection,
+    with_pictures: bool,
+    budget: &Budget,
+) -> Result<Explanation, Failure> {
+    let is_chosen = *shown != Selection::Typical;
+    let chosen = is_chosen.then(|| Instance::select(system, shown, budget)).transpose()?;
+    let explainer = Explainer { system, with_pictures, budget };
+    match Evidence::of(result) {
+        Some(Evidence::Safety(verdict)) => match &verdict.status {
+            Status::Proved(Proved { clauses: Some(proof), .. }) => {
+                Ok(Explanation { remarks: proof.invariant.clone(), ..Explanation::default() })
+            }
+            Status::Proved(proved) if !proved.network().is_empty() => Ok(network(proved)),
+            Status::Proved(_) => explainer.safety_proof(verdict, chosen),
+            Status::Unknown(unresolved) => Ok(explainer.potential_counterexample(verdict, unresolved)),
+            Status::Violated(_) => Ok(Explanation::default()),
+        },
+        Some(Evidence::Liveness(verdict)) => explainer.liveness(verdict, chosen),
+        None => Ok(Explanation::default()),
+    }
+}
+
+/// Describes a network invariant by the sizes of its automata.
+fn network(proved: &Proved) -> Explanation {
+    let sizes = proved.network().iter().filter(|own| !own.classes.is_empty()).map(|own| {
+        let (count, largest) =
+            (plural(own.classes.len(), "behavior"), own.classes.iter().map(Vec::len).fold(0, usize::max));
+        format!(
+            "every subtree of `{}` has one of {count}, with at most {}",
+            own.predicate,
+            plural(largest, "state")
+        )
+    });
+    let argument =
+        "every rule composes these behaviors to one of them, and none of the root allows the error";
+    Explanation { remarks: sizes.chain([argument.to_owned()]).collect(), ..Explanation::default() }
+}
+
+struct Explainer<'a> {
+    system: &'a System,
+    with_pictures: bool,
+    budget: &'a Budget,
+}
+
+impl Explainer<'_> {
+    /// An explanation in the instance of `tree`, without invariants or pictures.
+    fn within(&self, tree: &RewritingTree, remarks: Vec<String>) -> Explanation {
+        let (instance, size) = (Some(print_term(self.system, tree)), Some(tree.size()));
+        Explanation { instance, size, remarks, ..Explanation::default() }
+    }
+
+    fn picture(
+        &self,
+        kind: &str,
+        title: &str,
+        draw: impl FnOnce() -> Result<String, TooLarge>,
+    ) -> Option<Picture> {
+        self.with_pictures.then(|| Picture::new(kind, title, draw()))
+    }
+
+    /// The instance with the states of an invariant highlighted.
+    fn invariant_picture(&self, instance: &Instance, title: &str, weights: &[Vec<i64>]) -> Option<Picture> {
+        self.picture("proof", title, || {
+            let net = &instance.net;
+            pictures::invariant(Scene::new(self.system, net, &net.initial()), weights)
+        })
+    }
+
+    /// The initial state of an instance, for an explanation that has only remarks.
+    fn initial_picture(&self, instance: &Instance) -> Option<Picture> {
+        self.picture("architecture", "The instance", || {
+            let net = &instance.net;
+            pictures::framed(Scene::new(self.system, net, &net.initial()), &[])
+        })
+    }
+
+    fn safety_proof(&self, verdict: &Verdict, chosen: Option<Instance>) -> Result<Explanation, Failure> {
+        match explained(self.system, verdict, self.budget) {
+            Ok(explained) => self.invariants(&explained, chosen),
+            Err(reason) => {
+                let remarks = vec![format!("no explanation: {reason}")];
+                Ok(Explanation { remarks, ..Explanation::default() })
+            }
+        }
+    }
+
+    fn potential_counterexample(&self, verdict: &Verdict, unresolved: &Unresolved) -> Explanation {
+        let Some(potential_counterexample) = &unresolved.potential_counterexample else {
+            return Explanation::default();
+        };
+        let (system, net) = (self.system, &potential_counterexample.net);
+        let remark = format!(
+            "potential counterexample: the state {} satisfies `{}`, and no invariant found excludes it",
+            words::marking(system, net, &potential_counterexample.marking),
+            verdict.error.name,
+        );
+        let nearest = self.with_pictures.then(|| nearest(potential_counterexample, self.budget)).flatten();
+        let differing = nearest.as_ref().map_or(&[][..], |nearest| &nearest.differing);
+        let picture = |title, marking: &Marking| {
+            self.picture("architecture", title, || {
+                pictures::framed(Scene::new(system, net, marking), differing)
+            })
+        };
+        let reachable = nearest
+            .as_ref()
+            .and_then(|nearest| picture("The most similar reachable state", &nearest.marking));
+        let pictures = picture("The potential counterexample", &potential_counterexample.marking)
+            .into_iter()
+            .chain(reachable);
+        Explanation { pictures: pictures.collect(), ..self.within(net.tree(), vec![remark]) }
+    }
+
+    fn liveness(&self, verdict: &LivenessVerdict, chosen: Option<Instance>) -> Result<Explanation, Failure> {
+        let Explainer { system, budget, .. } = *self;
+        let proved = match &verdict.status {
+            Status::Proved(proved) => proved,
+            Status::Unknown(LivenessUnknown { limit: Some(limit), .. }) => {
+                let remark = "no invariant found excludes the potential counterexample";
+                let draw = || pictures::limit(system, &verdict.live, limit, false);
+                let pictures = Vec::from_iter(self.picture("limit", "The potential counterexample", draw));
+                return Ok(Explanation { pictures, ..self.within(&limit.tree, vec![remark.to_owned()]) });
+            }
+            _ => return Ok(Explanation::default()),
+        };
+        // An instance that violates the property under less fairness shows why fairness is needed.
+        let telling = verdict.fairness_levels.iter().rev().find_map(|(_, tree)| tree.as_ref());
+        let proved = live::Proved {
+            system,
+            translation: None,
+            violation: &verdict.live.form.violation(system),
+            fairness: &proved.fairness,
+            certificate: &proved.certificate,
+        };
+        let explained =
+            live::explain(proved, chosen.as_ref().map(|instance| &instance.tree).or(telling), budget)?;
+        let remarks = liveness_argument(
+            &explained,
+            explained.instance.as_ref().map(|tree| sizes::of_tree(system, tree)),
+            0,
+        );
+        let instance = match (chosen, &explained.instance) {
+            (Some(instance), _) => instance,
+            (None, Some(tree)) => {
+                Instance::select(system, &Selection::Tree(print_term(system, tree)), budget)?
+            }
+            (None, None) => return Ok(Explanation { remarks, ..Explanation::default() }),
+        };
+        let pictures = Vec::from_iter(self.initial_picture(&instance));
+        Ok(Explanation { pictures, ..self.within(&instance.tree, remarks) })
+    }
+}
+
+/// The invariants of a safety proof. They do not depend on the instance in which they are shown.
+pub(super) fn explained(system: &System, verdict: &Verdict, budget: &Budget) -> Result<Explained, String> {
+    if let Status::Proved(Proved { clauses: Some(_), .. }) = &verdict.status {
+        return Err("the proof consists of clauses, which `--why` prints".to_owned());
+    }
+    let Status::Proved(proved @ Proved { certificate: Some(certificate), .. }) = &verdict.status else {
+        return Err("only `--engine direct` reports invariants".to_owned());
+    };
+    let error = &verdict.error;
+    let mut best =
+        explanation::explain(system, error, certificate, budget).map_err(|reason| reason.to_string());
+    // Unless the user has chosen the invariants, another proof may be easier to follow.
+    let is_clear = proved.invariants.iter().all(|kind| *kind == InvariantKind::MUTEX);
+    if is_clear || verdict.allowed != InvariantChoice::default() {
+        return best;
+    }
+    for kinds in CLEAR.into_iter().take_while(|kinds| proved.invariants != *kinds) {
+        let Some(other) = proof_by(system, error, (kinds, MAX_EFFORT), budget) else { continue };
+        let is_new = |kind: &InvariantKind| {
+            !proved.invariants.contains(kind)
+                && other.proofs().flat_map(|proof| &proof.sets).any(|set| set.kind == kind.to_string())
+        };
+        if !kinds.iter().any(is_new) {
+            continue;
+        }
+        let Ok(mut other) = explanation::explain(system, error, &other, budget) else { continue };
+        if best.as_ref().map_or(true, |best| difficulty(&other) < difficulty(best)) {
+            other.explanation.instead = Some(kinds.iter().join(" and "));
+            best = Ok(other);
+        }
+    }
+    best
+}
+
+/// A measure of how hard an explanation is to follow: first the number of invariants, where a mutex counts
+/// half, then the number of terms and definitions.
+fn difficulty(explained: &Explained) -> (usize, usize) {
+    let reasons = || invariants::reasons(&explained.explanation);
+    let weight = |set: &ShownSet| {
+        let each = if set.kind == InvariantKind::MUTEX { 1 } else { 2 };
+        each * (1 + set.alike.len())
+    };
+    let sets = || reasons().flat_map(|reason| &reason.sets);
+    let others: usize = reasons().map(|reason| 2 * reason.enabled.len()).sum::<usize>()
+        + 2 * explained.explanation.lemmas.len();
+    (sets().map(weight).sum::<usize>() + others, sets().map(|set| set.nodes.len() + set.terms.len()).sum())
+}
+
+/// A sentence followed by a list, one item on each line.
+fn with_list(head: &str, items: impl IntoIterator<Item = impl AsRef<str>>) -> String {
+    let list: String =
+        items.into_iter().flat_map(|item| ["\n- ".to_owned(), item.as_ref().to_owned()]).collect();
+    if list.is_empty() { head.to_owned() } else { format!("{}:{list}", head.trim_end_matches(':')) }
+}
+
+/// The number of lines that a sentence takes in a report of the default width.
+pub(super) fn height(sentence: &str) -> usize {
+    sentence.chars().count().div_ceil(96)
+}
+
+/// The paragraphs of a liveness proof. `size` is the size of the example instance, unless it was too large to
+/// examine. `reserved` lines are left for other remarks.
+pub(super) fn liveness_argument(
+    explained: &LivenessExplanation,
+    size: Option<String>,
+    reserved: usize,
+) -> Vec<String> {
+    let LivenessExplanation { ending, lemmas, argument, is_whole, .. } = explained;
+    let mut remarks = Vec::from_iter(ending.as_ref().map(|ending| format!("finite runs: {ending}")));
+    let short = lemmas.iter().filter(|lemma| height(lemma) == 1).take(MAX_LEMMAS).cloned().collect_vec();
+    let more =
+        (short.len() < lemmas.len()).then(|| format!("{} in the certificate", plural(lemmas.len(), "lemma")));
+    remarks.extend((!lemmas.is_empty()).then(|| with_list("lemmas", short.iter().chain(&more))));
+    let Some(size) = size else {
+        remarks.push("note: the instance is too large to show the argument; select a smaller one".to_owned());
+        return remarks;
+    };
+    let room = MAX_LINES
+        - reserved
+        - remarks.iter().flat_map(|remark| remark.lines()).map(height).sum::<usize>()
+        - 2;
+    // The first assumption is typical of the others.
+    let first = 1 + argument.iter().skip(1).take_while(|sentence| sentence.depth > 0).count();
+    let line = |sentence: &live::Sentence| "- ".repeat(sentence.depth.saturating_sub(1)) + &sentence.text;
+    let mut sentences = argument.iter().take(first).map(line).collect_vec();
+    let is_long = |sentences: &[String], room| {
+        sentences.len() > 2 && sentences.iter().map(|own| height(own)).sum::<usize>() > room
+    };
+    let is_cut = is_long(&sentences, room);
+    while is_cut && is_long(&sentences, room - 1) {
+        sentences.remove(sentences.len() - 2);
+    }
+    if is_cut {
+        sentences.insert(sentences.len() - 1, "…".to_owned());
+    }
+    remarks.push(with_list(&format!("infinite runs, for example with {size}"), &sentences));
+    if !is_whole || first < argument.len() || is_cut {
+        remarks.push("note: some cases are omitted here; the certificate covers them".to_owned());
+    }
+    remarks
+}

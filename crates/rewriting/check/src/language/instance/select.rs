@@ -1,0 +1,317 @@
+//! The instances that a [`Selection`] denotes.
+
+use std::borrow::Cow;
+use std::ops::RangeInclusive;
+
+use paramcheck_driver::text::{grouped, plural};
+use paramcheck_interface::{Failure, Reason, Scope, Selection, Unknown};
+use paramcheck_rewriting_instance::enumerate::{
+    NotEven, Trees, most_even, nearest_sizes, smallest_size, trees_within,
+};
+use paramcheck_rewriting_instance::marking::Marking;
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::structure::Signature;
+use paramcheck_rewriting_instance::term::parse_term;
+use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::input::{NO_INSTANCE, NO_SUCH_TREE};
+use paramcheck_text::limits::Budget;
+
+use super::{Recorder, extent};
+use crate::language::loaded::Core;
+use crate::language::sizes;
+
+/// The largest size that is considered unless the user selects it.
+pub(in crate::language) const MAX_SIZE: usize = 1_000;
+/// The largest size that can be selected. A larger instance can be selected by its tree.
+const MAX_SELECTED: usize = 10_000;
+/// The smallest size at which a ring or a tree has a recognizable shape.
+const TYPICAL_SIZE: usize = 5;
+/// The maximum distance between a requested size and a suggested alternative.
+const MAX_DISTANCE: usize = 100;
+
+/// One instance of a system.
+#[derive(Clone, Debug)]
+pub(in crate::language) struct Instance {
+    pub tree: RewritingTree,
+    pub net: Net,
+    /// The state that the user has selected, which need not be reachable.
+    pub marking: Option<Marking>,
+}
+
+impl Instance {
+    /// Returns the selected instance. If several are selected, returns the most balanced one of the largest
+    /// size.
+    pub(in crate::language) fn select(
+        system: &System,
+        selection: &Selection,
+        budget: &Budget,
+    ) -> Result<Instance, Failure> {
+        Ok(Selected::new(system, selection, budget)?.one(system, budget)?.into_owned())
+    }
+
+    pub(super) fn recorder<'a>(&'a self, core: &'a Core) -> Recorder<'a> {
+        Recorder { system: &core.system, settings: &core.settings, tree: &self.tree, net: &self.net }
+    }
+
+    /// The scope of a result about this instance alone.
+    pub(in crate::language) fn scope(&self, core: &Core) -> Scope {
+        Scope::new(extent(&core.system, &self.tree), &core.settings)
+    }
+
+    /// Builds the instance of `tree`.
+    pub(in crate::language) fn unfold(
+        system: &System,
+        tree: RewritingTree,
+        budget: &Budget,
+    ) -> Result<Instance, NotUnfolded> {
+        let net = try_unfold(system, &tree, MAX_TRANSITIONS, budget)?;
+        Ok(Instance { tree, net, marking: None })
+    }
+}
+
+/// A nonempty set of instances.
+#[derive(Clone, Debug)]
+pub(in crate::language) enum Selected {
+    One(Box<Instance>),
+    Sizes(RangeInclusive<usize>),
+}
+
+impl Selected {
+    pub(in crate::language) fn new(
+        system: &System,
+        selection: &Selection,
+        budget: &Budget,
+    ) -> Result<Selected, Failure> {
+        let tree = match selection {
+            Selection::Sizes(sizes) => {
+                // If a limit is reached here, the search reports it later for each property.
+                return match largest_size(system, sizes, budget) {
+                    Ok(_) | Err(Failure::Stopped(_)) => Ok(Selected::Sizes(sizes.clone())),
+                    Err(failure) => Err(failure),
+                };
+            }
+            Selection::Typical => balanced(system, typical_size(system, budget)?, budget)?,
+            Selection::Numbered { size, number } => numbered(system, *size, *number, budget)?,
+            Selection::Tree(term) => parse_term(system, term).map_err(|errors| bad_tree(term, errors))?,
+        };
+        Ok(Selected::One(Box::new(Instance::unfold(system, tree, budget).map_err(not_unfolded)?)))
+    }
+
+    /// The smallest and the largest selected size.
+    pub(in crate::language) fn sizes(&self) -> RangeInclusive<usize> {
+        match self {
+            Selected::One(instance) => instance.tree.size()..=instance.tree.size(),
+            Selected::Sizes(sizes) => sizes.clone(),
+        }
+    }
+
+    /// The scope of a result about these instances.
+    pub(in crate::language) fn scope(&self, core: &Core) -> Scope {
+        match self {
+            Selected::One(instance) => instance.scope(core),
+            Selected::Sizes(range) => Scope::new(sizes::extent(&core.system, range.clone()), &core.settings),
+        }
+    }
+
+    /// The numbers of components, as in `up to 3 Phil and 3 Fork`.
+    pub(in crate::language) fn components(&self, system: &System) -> String {
+        match self {
+            Selected::One(instance) => sizes::of_net(system, &instance.net),
+            Selected::Sizes(range) => sizes::of_range(system, range),
+        }
+    }
+
+    /// The name of the system, with the numbers of components.
+    pub(in crate::language) fn title(&self, system: &System) -> String {
+        format!("{}, {}", system.name(), self.components(system))
+    }
+
+    /// The most balanced instance of the largest selected size.
+    pub(in crate::language) fn one(
+        &self,
+        system: &System,
+        budget: &Budget,
+    ) -> Result<Cow<'_, Instance>, Failure> {
+        match self {
+            Selected::One(instance) => Ok(Cow::Borrowed(instance)),
+            Selected::Sizes(sizes) => {
+                let tree = balanced(system, largest_size(system, sizes, budget)?, budget)?;
+                Instance::unfold(system, tree, budget).map(Cow::Owned).map_err(not_unfolded)
+            }
+        }
+    }
+
+    /// All selected instances, in order of size. Includes trees that differ only for properties with this
+    /// `signature`.
+    pub(in crate::language) fn all<'a>(
+        &'a self,
+        system: &'a System,
+        signature: Signature,
+    ) -> Enumeration<'a> {
+        let (single, sizes) = match self {
+            Selected::One(instance) => (Some(&**instance), None),
+            Selected::Sizes(sizes) => (None, Some(sizes.clone())),
+        };
+        Enumeration { system, signature, single, sizes, trees: None, size: 0 }
+    }
+}
+
+/// The instances of a [`Selected`], unfolded one at a time.
+pub(in crate::language) struct Enumeration<'a> {
+    system: &'a System,
+    signature: Signature,
+    single: Option<&'a Instance>,
+    /// The sizes that remain to be enumerated.
+    sizes: Option<RangeInclusive<usize>>,
+    trees: Option<Trees<'a>>,
+    /// The current size. All smaller selected instances have been returned.
+    pub size: usize,
+}
+
+impl<'a> Enumeration<'a> {
+    pub(in crate::language) fn next(
+        &mut self,
+        budget: &Budget,
+    ) -> Result<Option<Cow<'a, Instance>>, Unknown> {
+        self.advance(budget).map_err(not_enumerated)
+    }
+
+    fn advance(&mut self, budget: &Budget) -> Result<Option<Cow<'a, Instance>>, NotUnfolded> {
+        if let Some(instance) = self.single.take() {
+            self.size = instance.tree.size();
+            return Ok(Some(Cow::Borrowed(instance)));
+        }
+        loop {
+            if let Some(trees) = &mut self.trees
+                && let Some(tree) = trees.next_within(budget)?
+            {
+                return Ok(Some(Cow::Owned(Instance::unfold(self.system, tree, budget)?)));
+            }
+            let Some(size) = self.sizes.as_mut().and_then(Iterator::next) else { return Ok(None) };
+            self.size = size;
+            budget.check()?;
+            self.trees = Some(trees_within(self.system, size, budget)?.distinguished_by(&self.signature));
+        }
+    }
+}
+
+/// The sizes up to `max_size` for which an instance exists, in ascending order.
+pub(in crate::language) fn sizes(
+    system: &System,
+    max_size: usize,
+    budget: &Budget,
+) -> Result<Vec<usize>, Failure> {
+    let (mut sizes, mut size) = (Vec::new(), 0);
+    while let (_, Some(next)) = nearest_sizes(system, size, max_size.min(MAX_SIZE) - size, budget)? {
+        sizes.push(next);
+        size = next;
+    }
+    Ok(sizes)
+}
+
+fn typical_size(system: &System, budget: &Budget) -> Result<usize, Failure> {
+    let (smaller, larger) = nearest_sizes(system, TYPICAL_SIZE - 1, MAX_DISTANCE, budget)?;
+    match larger {
+        Some(size) => Ok(size),
+        None if smaller.is_some() => largest_size(system, &(1..=TYPICAL_SIZE), budget),
+        None => {
+            let smallest = usize::try_from(smallest_size(system)).unwrap_or(MAX_SIZE).min(MAX_SIZE);
+            largest_size(system, &(1..=smallest), budget)
+        }
+    }
+}
+
+/// The largest of `sizes` for which an instance exists.
+fn largest_size(system: &System, sizes: &RangeInclusive<usize>, budget: &Budget) -> Result<usize, Failure> {
+    let last = *sizes.end();
+    if last > MAX_SELECTED {
+        let message = format!("sizes above {MAX_SELECTED} cannot be selected");
+        return Err(Failure::invalid(message, "select a larger instance with --tree"));
+    }
+    let smaller = nearest_sizes(system, last + 1, last, budget)?.0;
+    if let Some(size) = smaller.filter(|size| sizes.contains(size)) {
+        return Ok(size);
+    }
+    let help = match (smaller, nearest_sizes(system, last, MAX_DISTANCE, budget)?.1) {
+        (Some(smaller), Some(larger)) => format!("the nearest sizes are {smaller} and {larger}"),
+        (Some(smaller), None) => format!("the nearest size is {smaller}"),
+        (None, _) => format!("the smallest instance has {} components", smallest_size(system)),
+    };
+    let message = format!("{} has no instance with {}", system.name(), describe_sizes(sizes));
+    Err(Failure::input(&NO_INSTANCE, message, help))
+}
+
+/// A phrase such as `up to 8 components`.
+pub(super) fn describe_sizes(sizes: &RangeInclusive<usize>) -> String {
+    let largest = plural(*sizes.end(), "component");
+    match *sizes.start() {
+        first if first == *sizes.end() => largest,
+        0 | 1 => format!("up to {largest}"),
+        first => format!("{first} to {largest}"),
+    }
+}
+
+/// The most balanced tree of a size, or the first tree if balancing is too expensive.
+fn balanced(system: &System, size: usize, budget: &Budget) -> Result<RewritingTree, Failure> {
+    match most_even(system, size, budget) {
+        Ok(Some(tree)) => Ok(tree),
+        Ok(None) | Err(NotEven::TooExpensive) => numbered(system, size, 1, budget),
+        Err(NotEven::Stopped(stop)) => Err(stop.into()),
+    }
+}
+
+/// The tree at position `number` among the trees of this `size`, counting from 1.
+fn numbered(system: &System, size: usize, number: usize, budget: &Budget) -> Result<RewritingTree, Failure> {
+    largest_size(system, &(size..=size), budget)?;
+    let mut trees = trees_within(system, size, budget)?;
+    let mut count = 0;
+    while count < number
+        && let Some(tree) = trees.next_within(budget)?
+    {
+        count += 1;
+        if count == number {
+            return Ok(tree);
+        }
+    }
+    let message =
+        format!("{} has no instance number {number} with {}", system.name(), plural(size, "component"));
+    let help = format!("`paramcheck instances FILE --size {size}` lists them, starting at 1");
+    Err(Failure::input(&NO_INSTANCE, message, help))
+}
+
+/// Reports the first error in a term. A failure cannot have labels in the term's text, so the message gives
+/// the column.
+fn bad_tree(term: &str, errors: Vec<Diagnostic>) -> Failure {
+    let Some(error) = errors.into_iter().next() else {
+        return Failure::input(&NO_SUCH_TREE, "invalid rewriting tree", "`paramcheck instances` lists trees");
+    };
+    let before = error.labels.first().and_then(|label| term.get(..label.span.start)).unwrap_or_default();
+    let message =
+        format!("invalid rewriting tree, at column {}: {}", before.chars().count() + 1, error.message);
+    Diagnostic { message, labels: Vec::new(), ..error }.into()
+}
+
+pub(super) fn too_large(max_transitions: usize) -> Failure {
+    let message = format!("the instance has more than {} transitions", grouped(max_transitions));
+    Failure::input(&NO_INSTANCE, message, "select a smaller instance")
+}
+
+pub(in crate::language) fn not_unfolded(reason: NotUnfolded) -> Failure {
+    match reason {
+        NotUnfolded::TooLarge => too_large(MAX_TRANSITIONS),
+        NotUnfolded::Stopped(stop) => stop.into(),
+    }
+}
+
+pub(super) fn not_enumerated(reason: NotUnfolded) -> Unknown {
+    match reason {
+        NotUnfolded::TooLarge => {
+            let text = format!("an instance has more than {} transitions", grouped(MAX_TRANSITIONS));
+            Unknown::new(Reason::StateLimit, text)
+        }
+        NotUnfolded::Stopped(stop) => stop.into(),
+    }
+}

@@ -1,0 +1,158 @@
+//! Placement of the boxes and junctions of an architecture. Several layouts are tried, and the least
+//! cluttered is chosen.
+
+use itertools::Itertools;
+use paramcheck_picture::font::Font;
+use paramcheck_picture::geometry::{Area, Point, point};
+use paramcheck_picture::layout::{
+    Edge, Graph, TreeNode, {self},
+};
+
+use super::diagram::{Diagram, Wire};
+
+/// The minimum visible length of a wire.
+const GAP: f64 = 64.0;
+
+pub(super) struct Placement {
+    /// The areas of the boxes, followed by the areas of the junctions.
+    pub areas: Vec<Area>,
+    /// For each wire, the index of its junction in `areas`, if it has one.
+    pub junctions: Vec<Option<usize>>,
+}
+
+fn label_width(wire: &Wire) -> f64 {
+    Font::LABEL.max_width(wire.ports.iter().flatten().chain(wire.links.iter().map(|(name, _)| name)))
+}
+
+impl Placement {
+    pub(super) fn new(diagram: &Diagram<'_>, sizes: Vec<Point>) -> Self {
+        // In `boxes`, a wire is a clique. In `whole`, it is a star around its junction.
+        let mut boxes = Graph { sizes, edges: Vec::new() };
+        let mut whole = boxes.clone();
+        let mut junctions = Vec::new();
+        for wire in &diagram.wires {
+            let (ends, gap) = (&wire.ends, GAP + label_width(wire));
+            boxes.edges.extend(ends.iter().array_combinations().map(|[&to, &from]| Edge { from, to, gap }));
+            if let [from, to] = ends[..] {
+                whole.edges.push(Edge { from, to, gap });
+                junctions.push(None);
+            } else {
+                let to = whole.sizes.len();
+                whole.sizes.push(point(8.0, 8.0));
+                whole.edges.extend(ends.iter().map(|&from| Edge { from, to, gap: gap * 0.55 }));
+                junctions.push(Some(to));
+            }
+        }
+        Placement { areas: whole.areas(&best_layout(diagram, &boxes, &whole)), junctions }
+    }
+
+    /// Places boxes that have no wires. They are on a circle if they can refer to each other, so that the arrows
+    /// have room. Otherwise, they are in rows.
+    pub(super) fn unconnected(diagram: &Diagram<'_>, sizes: Vec<Point>) -> Self {
+        const MAX_WIDTH: f64 = 1_000.0;
+        let count = sizes.len();
+        let edges = (0..count).map(|from| Edge { from, to: (from + 1) % count, gap: GAP }).collect();
+        let ring = Graph { sizes, edges };
+        let mut slots = diagram.boxes.iter().flat_map(|item| &item.rows.slots);
+        let has_references = diagram.scene.valuation.is_some_and(|valuation| {
+            slots.any(|slot| valuation.instance.slot_type(*slot).component().is_some())
+        });
+        let step = ring.max_size() + point(GAP, GAP) * if has_references { 1.0 } else { 0.5 };
+        let columns = count.div_ceil((step.x * count as f64 / MAX_WIDTH).ceil().max(1.0) as usize);
+        let cell = |index: usize| point(step.x * (index % columns) as f64, step.y * (index / columns) as f64);
+        let rows = (0..count).map(cell).collect_vec();
+        let circle = has_references.then(|| layout::circle(&ring, &rows, GAP * 0.5)).flatten();
+        Placement {
+            areas: ring.areas(&circle.map_or(rows, |circle| circle.positions)),
+            junctions: Vec::new(),
+        }
+    }
+}
+
+fn best_layout(diagram: &Diagram<'_>, boxes: &Graph, whole: &Graph) -> Vec<Point> {
+    let widest = diagram.wires.iter().map(label_width).fold(0.0, f64::max);
+    let tallest = diagram.wires.iter().flat_map(|wire| &wire.ports).map(Vec::len).max().unwrap_or(0);
+    let room = GAP + (widest - 32.0).max(0.0) + 11.0 * tallest.saturating_sub(1) as f64;
+    let has_junctions = whole.sizes.len() > boxes.sizes.len();
+    if !has_junctions && let Some(positions) = layout::snake(boxes, room) {
+        return positions;
+    }
+    let free = &layout::stress(whole)[..boxes.sizes.len()];
+    // Junctions lie between the boxes, and their labels need room.
+    let extra = if has_junctions { 22.0 } else { 0.0 };
+    let circle = layout::circle(boxes, free, room + extra);
+    let hubs = layout::two_hubs(boxes);
+    let level = boxes.max_size().y + room.max(34.0 * tallest as f64 + 10.0);
+    let is_ring = circle.as_ref().is_some_and(|circle| circle.is_ring);
+    // Each layout has a weight for its clutter. The hierarchy shows the structure best, so its clutter counts
+    // less.
+    let candidates = [
+        (hierarchy(diagram, boxes, point(room * 0.7, level)).filter(|_| !is_ring), 0.1),
+        (hubs.and_then(|hubs| layout::between_hubs(boxes, hubs, room * 0.7 + extra)), 1.0),
+        (circle.map(|circle| circle.positions), 1.0),
+        (rows_by_type(diagram, boxes, room).filter(|_| hubs.is_none()), 1.0),
+        (Some(layout::spread(boxes, free, room * 0.5)), 1.0),
+    ];
+    let (mut least, mut best) = (f64::INFINITY, Vec::new());
+    for (positions, weight) in candidates {
+        let Some(mut positions) = positions else { continue };
+        layout::place_junctions(whole, &mut positions);
+        let cost = layout::clutter(whole, &positions) * weight;
+        // Among nearly equal layouts, the first wins.
+        if best.is_empty() || cost + 0.05 < least {
+            (least, best) = (cost, positions);
+        }
+    }
+    best
+}
+
+/// A top-down layout that follows the rewriting tree, or `None` if it would be a chain or nearly a star.
+///
+/// To find a component's parent, walk up from its tree node to the first node that creates one of its
+/// neighbors. The parent is the first such neighbor. The rules of a protocol's `system tree` create neighbors in
+/// sibling nodes, so there the parent is the only earlier neighbor.
+fn hierarchy(diagram: &Diagram<'_>, boxes: &Graph, gap: Point) -> Option<Vec<Point>> {
+    let (tree, count) = (diagram.scene.tree, boxes.sizes.len());
+    let mut tree_parents = vec![None; tree.nodes.len()];
+    for (index, node) in tree.nodes.iter().enumerate() {
+        node.children.iter().for_each(|&child| tree_parents[child] = Some(index));
+    }
+    let tree_node = |index: usize| diagram.scene.net.components()[diagram.boxes[index].component].node;
+    // Node 0 is an invisible root above the boxes that have no parent.
+    let mut nodes = vec![TreeNode::default(); count + 1];
+    for (index, neighbors) in boxes.neighbors().iter().enumerate() {
+        let mut ancestors = std::iter::successors(Some(tree_node(index)), |&node| tree_parents[node]);
+        let parent = ancestors
+            .find_map(|node| neighbors.iter().find(|&&other| other < index && tree_node(other) == node));
+        let only_earlier = neighbors.iter().filter(|&&other| other < index).exactly_one().ok();
+        let parent = parent.or(only_earlier.filter(|_| diagram.scene.valuation.is_some()));
+        nodes[index + 1].width = boxes.sizes[index].x;
+        nodes[parent.map_or(0, |parent| parent + 1)].children.push(index + 1);
+    }
+    let degree = nodes[1..].iter().map(|node| node.children.len()).max()?;
+    // The links of a protocol have a direction, so only a proper star looks better around its center.
+    let max_degree = if diagram.scene.valuation.is_some() { count.saturating_sub(2) } else { count / 2 };
+    (2..=max_degree).contains(&degree).then(|| layout::tree(&nodes, gap.x, gap.y).split_off(1))
+}
+
+/// A layout with one row per component type. Returns `None` if there is only one type, or if a wire connects
+/// two components of the same type.
+fn rows_by_type(diagram: &Diagram<'_>, boxes: &Graph, room: f64) -> Option<Vec<Point>> {
+    let components = diagram.scene.net.components();
+    let type_of = |index: usize| components[diagram.boxes[index].component].component_type;
+    let types = components.iter().map(|component| component.component_type).unique().sorted();
+    if types.len() < 2 || boxes.edges.iter().any(|edge| type_of(edge.from) == type_of(edge.to)) {
+        return None;
+    }
+    let mut positions = vec![Point::default(); boxes.sizes.len()];
+    for (row, component_type) in types.enumerate() {
+        let members = (0..positions.len()).filter(|&index| type_of(index) == component_type).collect_vec();
+        let step = members.iter().map(|&index| boxes.sizes[index].x).fold(0.0, f64::max) + room;
+        let (middle, y) =
+            ((members.len() as f64 - 1.0) / 2.0, (boxes.max_size().y + room * 2.0) * row as f64);
+        for (column, index) in members.into_iter().enumerate() {
+            positions[index] = point(step * (column as f64 - middle), y);
+        }
+    }
+    Some(positions)
+}

@@ -1,0 +1,105 @@
+//! The values of a protocol's variables in one state, as pictures show them.
+
+use std::collections::BTreeSet;
+
+use itertools::Itertools;
+use paramcheck_interface::{About, Bug};
+use paramcheck_rewriting_instance::marking::Marking;
+use paramcheck_rewriting_instance::net::ComponentId;
+use paramcheck_rewriting_model::component::StateId;
+use paramcheck_rewriting_variables::instance::{Instance, SlotId};
+use paramcheck_rewriting_variables::model::Initial;
+use paramcheck_text::index::{Idx, IndexVec};
+use rustc_hash::FxHashMap;
+
+/// The value of a variable that has several initial values.
+pub(super) const ANY: &str = "any";
+
+/// A variable that refers to a component other than its owner.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::language) struct Pointer {
+    pub slot: SlotId,
+    pub target: ComponentId,
+}
+
+impl Pointer {
+    /// Returns `None` if `target` is the owner of the slot.
+    pub(in crate::language) fn new(
+        instance: &Instance<'_>,
+        slot: SlotId,
+        target: ComponentId,
+    ) -> Option<Self> {
+        (instance.slots[slot].owner != Some(target)).then_some(Pointer { slot, target })
+    }
+
+    /// The key of the arrow.
+    pub(in crate::language) fn key(self) -> String {
+        format!("reference-{}-{}", self.slot.index(), self.target.index())
+    }
+}
+
+/// An instance of a protocol with a value for each slot.
+pub(in crate::language) struct Valuation<'a> {
+    pub(super) instance: &'a Instance<'a>,
+    pub(super) values: IndexVec<SlotId, String>,
+    /// The slots that the last step has changed.
+    pub(super) changed: BTreeSet<SlotId>,
+    /// The references in this state or, for an animation, in any state of the trace.
+    pub(super) pointers: BTreeSet<Pointer>,
+    /// The slots of each component and the shared slots, without the control states.
+    slots: FxHashMap<Option<ComponentId>, Vec<SlotId>>,
+}
+
+impl<'a> Valuation<'a> {
+    /// The state that `about` selects on its trace, or else the initial values.
+    pub(in crate::language) fn new(instance: &'a Instance<'a>, about: &About<'_>) -> Result<Self, Bug> {
+        let initial = |slot: SlotId| match &instance.slots[slot].initial {
+            Initial::OneOf(values) if values.len() == 1 => {
+                instance.value_name(instance.slot_type(slot), values[0])
+            }
+            _ => ANY.to_owned(),
+        };
+        let mut values: IndexVec<SlotId, String> = instance.slots.indices().map(initial).collect();
+        let (mut changed, mut later) = (BTreeSet::new(), Vec::new());
+        if let Some(trace) = about.trace {
+            let changes = || trace.steps.iter().flat_map(|step| &step.changes);
+            if trace.initial.len() != values.len() || changes().any(|change| change.variable >= values.len())
+            {
+                return Err(Bug::new("the trace to draw is not a run of the instance"));
+            }
+            let position = super::position(trace, about);
+            values = trace.values_after(position).iter().map(ToString::to_string).collect();
+            let last = trace.steps[..position].last().into_iter().flat_map(|step| &step.changes);
+            changed.extend(last.map(|change| SlotId::new(change.variable)));
+            if about.is_animated {
+                later
+                    .extend(changes().map(|change| (SlotId::new(change.variable), change.value.to_string())));
+            }
+        }
+        let named: FxHashMap<&String, ComponentId> =
+            instance.net.components().enumerate().map(|(id, component)| (&component.name, id)).collect();
+        let all = values.enumerate().chain(later.iter().map(|(slot, value)| (*slot, value)));
+        let pointers =
+            all.filter_map(|(slot, value)| Pointer::new(instance, slot, *named.get(value)?)).collect();
+        let data = instance.slots.enumerate().filter(|(_, slot)| !instance.protocol.is_state(slot.variable));
+        let slots = data.map(|(id, slot)| (slot.owner, id)).into_group_map().into_iter().collect();
+        Ok(Valuation { instance, values, changed, pointers, slots })
+    }
+
+    /// The slots of a component or the shared slots, without the control state.
+    pub(super) fn slots(&self, owner: Option<ComponentId>) -> &[SlotId] {
+        self.slots.get(&owner).map_or(&[], Vec::as_slice)
+    }
+
+    /// The name of a component's control state; empty if its type has no states.
+    pub(super) fn state_name(&self, component: ComponentId) -> &str {
+        self.instance.state_slot(component).map_or("", |slot| &self.values[slot])
+    }
+
+    /// The state of each component in the architecture. An open choice counts as the first state.
+    pub(in crate::language) fn marking(&self) -> Marking {
+        let types = &self.instance.protocol.architecture.types;
+        let state = |id| types[self.instance.type_of(id)].state_named(self.state_name(id));
+        self.instance.net.components().indices().map(|id| state(id).unwrap_or(StateId::new(0))).collect()
+    }
+}

@@ -1,0 +1,92 @@
+//! Comparison of a protocol's results for all sizes with the exhaustive exploration of small instances.
+
+use paramcheck_interface::{
+    CheckResult, Comparison, Crosscheck, Extent, Options, PropertyId, Reason, SizeCount, Unknown, Verdict,
+};
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+
+use super::ProtocolModel;
+use super::check::Sweep;
+use crate::language::instance::{CROSSCHECK_STATES, Selected, describe};
+
+/// The results of exploration for one property.
+#[derive(Default)]
+struct Row {
+    by_size: Vec<Option<Verdict>>,
+    seen: crate::verdict::crosscheck::Seen,
+    /// A description of an internal error.
+    bug: Option<String>,
+}
+
+/// Implements [`paramcheck_interface::Family::crosscheck`].
+pub(super) fn crosscheck(
+    model: &ProtocolModel,
+    results: &[CheckResult],
+    max_size: usize,
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Crosscheck {
+    let sweep = Sweep { model, options: Options { reduction: None, ..*options }, prover: None };
+    let id = |result: &CheckResult| model.properties.iter().position(|own| own.name == result.property.name);
+    let mut rows: Vec<Row> = results.iter().map(|_| Row::default()).collect();
+    let (mut crosscheck, max_states) =
+        (Crosscheck::default(), options.max_states.unwrap_or(CROSSCHECK_STATES));
+    let mut left = max_states;
+    for size in 1..=max_size {
+        let tasks = results.iter().filter_map(|result| sweep.task(PropertyId::new(id(result)?)).ok());
+        let mut tasks: Vec<_> = tasks.collect();
+        let totals = match sweep.count(&Selected::Sizes(size..=size), left, &mut tasks, budget) {
+            Ok(totals) => totals,
+            Err(failure) => {
+                crosscheck.incomplete = Some(Unknown::new(Reason::RuntimeError, failure.to_string()));
+                break;
+            }
+        };
+        if let Some(limit) = totals.incomplete {
+            crosscheck.incomplete = Some(if limit.reason == Reason::StateLimit {
+                Unknown::state_limit(max_states)
+            } else {
+                limit
+            });
+            break;
+        }
+        left = left.saturating_sub(totals.states);
+        let (instances, states) = (totals.instances.to_string(), Some(totals.states.to_string()));
+        crosscheck.sizes.push(SizeCount { size, instances, states, nets: None });
+        for (row, task) in rows.iter_mut().zip(tasks) {
+            let verdict = match (task.result, task.limit) {
+                (Some(Ok(result)), _) => {
+                    row.seen.smallest =
+                        row.seen.smallest.or(result.trace().map(|trace| (size, trace.steps.len())));
+                    Verdict::Violated
+                }
+                (Some(Err(bug)), _) => {
+                    row.bug = Some(bug.message);
+                    Verdict::Unknown
+                }
+                (None, Some(_)) => Verdict::Unknown,
+                (None, None) => Verdict::Proved,
+            };
+            row.seen.holds_up_to +=
+                usize::from(verdict == Verdict::Proved && row.seen.holds_up_to + 1 == size);
+            row.by_size.push((totals.instances > 0).then_some(verdict));
+        }
+    }
+    crosscheck.comparisons =
+        results.iter().zip(rows).map(|(result, row)| compare(model, result, row)).collect();
+    crosscheck
+}
+
+fn compare(model: &ProtocolModel, result: &CheckResult, Row { by_size, seen, bug }: Row) -> Comparison {
+    let contradicts = match (result.verdict(), &result.scope.extent) {
+        (Verdict::Proved, _) => seen.smallest.is_some(),
+        (Verdict::Violated, Extent::Instance { size, .. }) => {
+            by_size.get(size - 1) == Some(&Some(Verdict::Proved))
+        }
+        _ => false,
+    };
+    let (agrees, property) = (!contradicts && bug.is_none(), result.property.name.clone());
+    let text = bug.unwrap_or_else(|| describe(&model.core.system, result, seen));
+    Comparison { property, verdict: result.verdict(), by_size, agrees, text }
+}

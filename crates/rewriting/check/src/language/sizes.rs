@@ -1,0 +1,143 @@
+//! Instance sizes as users count them: per component type, as in `3 Phil and 3 Fork`.
+//!
+//! Engines measure an instance by its total number of components. In most systems the total determines the number of
+//! components of each type. If it does not, as with independent numbers of readers and writers, the total is printed.
+
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+
+use itertools::Itertools;
+use paramcheck_driver::text::plural;
+use paramcheck_interface::Extent;
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_model::rule::Rule;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_text::index::Idx;
+
+/// The maximum number of additions in [`maximum_counts`].
+const MAX_WORK: usize = 500_000;
+
+/// A number of components for each component type.
+type Counts = Vec<usize>;
+
+/// For each total size, the maximum count of each type among the trees of that size.
+type Maxima = BTreeMap<usize, Counts>;
+
+/// The size of the instance of `tree`.
+pub(super) fn of_tree(system: &System, tree: &RewritingTree) -> String {
+    let counts = created_by(system, tree.nodes.iter().map(|node| &system.rules[node.rule]));
+    phrase(system, &counts, |position| counts[position] > 0)
+}
+
+/// The size of the instance whose net is `net`.
+pub(super) fn of_net(system: &System, net: &Net) -> String {
+    let mut counts = vec![0; system.types.len()];
+    net.components().iter().for_each(|component| counts[component.component_type.index()] += 1);
+    phrase(system, &counts, |position| counts[position] > 0)
+}
+
+/// The size of an instance of which only the `total` number of components is known.
+pub(super) fn of_total(system: &System, total: usize) -> String {
+    match per_type(system, total) {
+        Some(counts) => phrase(system, &counts, |position| counts[position] > 0),
+        None => plural(total, "component"),
+    }
+}
+
+/// The bound on the instances with at most `total` components, as in `up to 3 Phil and 3 Fork`.
+pub(super) fn up_to(system: &System, total: usize) -> String {
+    let Some(counts) = per_type(system, total) else {
+        return format!("up to {}", plural(total, "component"));
+    };
+    // A type that occurs only in larger instances is listed with 0, or it would seem unbounded.
+    let used =
+        created_by(system, system.rules.iter().filter(|rule| system.predicates[rule.head].is_reachable));
+    format!("up to {}", phrase(system, &counts, |position| used[position] > 0))
+}
+
+/// The extent of a result about all instances whose number of components is in `sizes`.
+pub(super) fn extent(system: &System, sizes: RangeInclusive<usize>) -> Extent {
+    Extent::Sizes { min_size: *sizes.start(), max_size: *sizes.end(), components: of_range(system, &sizes) }
+}
+
+/// The sizes of the instances whose number of components is in `sizes`.
+pub(super) fn of_range(system: &System, sizes: &RangeInclusive<usize>) -> String {
+    let (min_size, max_size) = (*sizes.start(), *sizes.end());
+    match min_size {
+        _ if min_size == max_size => of_total(system, max_size),
+        0 | 1 => up_to(system, max_size),
+        _ => format!("{min_size} to {max_size} components"),
+    }
+}
+
+/// The counts that bound exactly the instances with at most `total` components, if there are such counts.
+fn per_type(system: &System, total: usize) -> Option<Counts> {
+    if system.types.len() == 1 {
+        return Some(vec![total]);
+    }
+    maximum_counts(system, total).filter(|counts| counts.iter().sum::<usize>() <= total)
+}
+
+/// The maximum count of each type among the instances with at most `total` components, computed as a least fixpoint
+/// over the rules. Returns `None` if there is no such instance, or if the computation is too expensive.
+fn maximum_counts(system: &System, total: usize) -> Option<Counts> {
+    let mut maxima = vec![Maxima::new(); system.predicates.len()];
+    let (mut work, mut is_changed) = (MAX_WORK, true);
+    while std::mem::take(&mut is_changed) {
+        for rule in system.rules.iter() {
+            work = work.checked_sub(system.types.len())?;
+            let own = created_by(system, [rule]);
+            let mut sums = Maxima::from([(own.iter().sum(), own)]);
+            for call in rule.predicate_atoms() {
+                let below = &maxima[call.predicate.index()];
+                for ((size, counts), (more, added)) in
+                    std::mem::take(&mut sums).iter().cartesian_product(below)
+                {
+                    work = work.checked_sub(system.types.len())?;
+                    raise(
+                        &mut sums,
+                        size + more,
+                        counts.iter().zip(added).map(|(left, right)| left + right).collect(),
+                    );
+                }
+            }
+            for (size, counts) in sums.into_iter().filter(|(size, _)| *size <= total) {
+                is_changed |= raise(&mut maxima[rule.head.index()], size, counts);
+            }
+        }
+    }
+    maxima.swap_remove(system.root.index()).into_values().reduce(|left, right| maximum(&left, &right))
+}
+
+/// Raises the entry for `size` to at least `counts`. Returns whether it changed.
+fn raise(maxima: &mut Maxima, size: usize, counts: Counts) -> bool {
+    let known = maxima.remove(&size);
+    let raised = known.as_ref().map(|known| maximum(known, &counts)).unwrap_or(counts);
+    let is_changed = known.as_ref() != Some(&raised);
+    maxima.insert(size, raised);
+    is_changed
+}
+
+fn maximum(left: &[usize], right: &[usize]) -> Counts {
+    left.iter().zip(right).map(|(left, right)| *left.max(right)).collect()
+}
+
+/// The components that `rules` create directly.
+fn created_by<'a>(system: &System, rules: impl IntoIterator<Item = &'a Rule>) -> Counts {
+    let mut counts = vec![0; system.types.len()];
+    for atom in rules.into_iter().flat_map(|rule| rule.instance_atoms()) {
+        counts[atom.component.index()] += 1;
+    }
+    counts
+}
+
+/// Lists the counts of the types whose position satisfies `is_listed`.
+fn phrase(system: &System, counts: &[usize], is_listed: impl Fn(usize) -> bool) -> String {
+    let types = system.types.iter().zip(counts).enumerate().filter(|(position, _)| is_listed(*position));
+    let items = types.map(|(_, (definition, count))| format!("{count} {}", definition.name)).collect_vec();
+    match items.split_last() {
+        Some((last, others @ [_, ..])) => format!("{} and {last}", others.join(", ")),
+        _ => items.concat(),
+    }
+}

@@ -1,0 +1,132 @@
+//! Phrases for the states, interactions and instances of a rewriting system.
+
+use itertools::Itertools;
+use paramcheck_driver::text::plural;
+use paramcheck_interface::{Detail, Unknown};
+use paramcheck_rewriting_instance::net::{ComponentId, Marking, Net, NetTransition};
+use paramcheck_rewriting_instance::term::print_term;
+use paramcheck_rewriting_invariants::firing::InteractionFiring;
+use paramcheck_rewriting_model::component::{StateId, TransitionId, TypeId};
+use paramcheck_rewriting_model::quantified_interaction::Quantifier;
+use paramcheck_rewriting_model::quantified_interaction::print::print_interaction;
+use paramcheck_rewriting_model::rule::{InteractionId, RuleId};
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_model::tree::RewritingTree;
+use serde_json::json;
+
+use super::sizes;
+use crate::verdict::Explored;
+
+/// The maximum number of items that [`listed`] names.
+const MAX_LISTED: usize = 4;
+
+/// The maximum number of nodes of a tree that [`smallest`] prints.
+const MAX_NODES: usize = 1_000;
+
+/// Joins items as in `a, b and c` or `a, b, c, d and 3 more`.
+pub(super) fn listed(items: &[impl AsRef<str>]) -> String {
+    let joined = |items: &[_]| items.iter().map(AsRef::as_ref).join(", ");
+    match items {
+        [] | [_] => joined(items),
+        _ if items.len() > MAX_LISTED + 1 => {
+            format!("{} and {} more", joined(&items[..MAX_LISTED]), items.len() - MAX_LISTED)
+        }
+        [first @ .., last] => format!("{} and {}", joined(first), last.as_ref()),
+    }
+}
+
+/// The name of a component's state in `marking`.
+pub(super) fn state<'a>(system: &'a System, net: &Net, marking: &Marking, id: ComponentId) -> &'a str {
+    &system.types[net.components()[id].component_type].states[marking[id]].name
+}
+
+/// A list of states of one component type, each in backticks.
+pub(super) fn states(system: &System, component: TypeId, states: &[StateId]) -> String {
+    listed(
+        &states
+            .iter()
+            .map(|&state| format!("`{}`", system.types[component].states[state].name))
+            .collect_vec(),
+    )
+}
+
+/// A state of an instance, as in `Phil#1..#3 wait, Fork#1 busy`.
+pub(super) fn marking(system: &System, net: &Net, marking: &Marking) -> String {
+    let by_type = net.components().enumerate().sorted_by_key(|(_, component)| component.component_type);
+    let runs = by_type.chunk_by(|(id, component)| (component.component_type, marking[*id]));
+    let runs = runs.into_iter().filter_map(|(_, mut run)| {
+        let (id, first) = run.next()?;
+        let last = run.last().and_then(|(_, last)| last.name.rsplit_once('#'));
+        let range = last.map_or(String::new(), |(_, number)| format!("..#{number}"));
+        Some(format!("{}{range} {}", first.name, state(system, net, marking, id)))
+    });
+    itertools::join(runs, ", ")
+}
+
+/// A state of an instance as the value of `--marking`. Lists only the components that are not in their
+/// initial states.
+pub(super) fn marking_argument(system: &System, net: &Net, marking: &Marking) -> String {
+    let moved = net.components().enumerate().filter(|(id, component)| component.initial != marking[*id]);
+    moved.map(|(id, component)| format!("{}={}", component.name, state(system, net, marking, id))).join(", ")
+}
+
+/// An interaction, as in `` `out(x) in(y)` in rule Ring.1 ``.
+pub(super) fn interaction(system: &System, rule: RuleId, interaction: InteractionId) -> String {
+    let rule = &system.rules[rule];
+    format!("`{}` in rule {}", print_interaction(system, rule, &rule.interactions[interaction]), rule.label)
+}
+
+/// A transition, as in `` `Leaf work -up-> done` ``. If given, `port` replaces the name of the transition's
+/// port.
+pub(super) fn transition(
+    system: &System,
+    (component, id): (TypeId, TransitionId),
+    port: Option<&str>,
+) -> String {
+    let definition = &system.types[component];
+    let transition = &definition.transitions[id];
+    let port = port.or(transition.port.map(|port| system.ports[port].as_str()));
+    let arrow = port.map_or("->".to_owned(), |port| format!("-{port}->"));
+    let [from, to] = [transition.from, transition.to].map(|state| &definition.states[state].name);
+    format!("`{} {from} {arrow} {to}`", definition.name)
+}
+
+/// The transition of each participant of an interaction.
+pub(super) fn combination(system: &System, firing: &InteractionFiring) -> String {
+    firing.combination.iter().map(|&part| transition(system, part, None)).join(" with ")
+}
+
+/// An unknown result for all sizes, with its reason and the sizes that have no counterexample.
+pub(super) fn unknown(system: &System, unknown: &Unknown, explored: Explored) -> Unknown {
+    let text =
+        format!("{}; no counterexample with {}", unknown.text, sizes::up_to(system, explored.up_to_size));
+    if explored.instances == 0 { unknown.clone() } else { Unknown::new(unknown.reason, text) }
+}
+
+/// The moves of a step, as in `Node#1 busy -> idle, Node#2 idle -> busy`.
+pub(super) fn moves(system: &System, net: &Net, step: &NetTransition) -> String {
+    let mut moves = step.moves.iter().map(|taken| {
+        let component = &net.components()[taken.component];
+        let states = &system.types[component.component_type].states;
+        format!("{} {} -> {}", component.name, states[taken.from].name, states[taken.to].name)
+    });
+    moves.join(", ")
+}
+
+/// The detail that reports the extent of bounded exploration.
+pub(super) fn explored(Explored { up_to_size, instances, states }: Explored) -> Detail {
+    Detail::verbose("explored", format!("{}, {}", plural(instances, "instance"), plural(states, "state")))
+        .with_value(json!({ "max_size": up_to_size, "instances": instances, "states": states }))
+}
+
+/// The detail that reports the smallest instance of a system. Its tree is omitted if it is too long to read.
+pub(super) fn smallest(system: &System, tree: &RewritingTree) -> Detail {
+    let term = (tree.nodes.len() <= MAX_NODES).then(|| print_term(system, tree));
+    let text = [sizes::of_tree(system, tree)].iter().chain(&term).join(", ");
+    Detail::verbose("smallest-instance", text).with_value(json!({ "instance": term, "size": tree.size() }))
+}
+
+/// A participant of a quantified interaction, as in `write` or `all kill`.
+pub(super) fn participant(quantifier: Option<Quantifier>, port: &str) -> String {
+    quantifier.map_or_else(|| port.to_owned(), |quantifier| format!("{} {port}", quantifier.word()))
+}

@@ -1,0 +1,220 @@
+//! Differential checking of the engines for all sizes against the exhaustive exploration of small instances.
+//!
+//! [`sweep`] explores, and [`compare`] checks one verdict against the result; [`compare_liveness`] does both for a
+//! liveness property. Agreement proves nothing, but a contradiction is a bug. Exploration is not trusted either: a
+//! trace that would convict an engine is replayed first.
+
+use paramcheck_explicit::breadth_first::End;
+use paramcheck_explicit::result::Limits;
+use paramcheck_interface::Bug;
+use paramcheck_rewriting_engine::nets::sweep::{ExploredInstance, ReachedError, SizeTotal, Sweep};
+use paramcheck_rewriting_engine::nets::system::fair::{Outcome, StateSpace};
+use paramcheck_rewriting_engine::nets::system::search::{Reduction, Until, explore_net};
+use paramcheck_rewriting_engine::nets::system::trace::{Trace, replay};
+use paramcheck_rewriting_instance::marking::evaluate;
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_text::limits::Budget;
+
+use crate::verdict::live::{LivenessVerdict, granted, search_instance};
+use crate::verdict::{Reach, Status, Verdict};
+
+#[cfg(test)]
+mod tests;
+
+/// The bounds of an exploration.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Plan {
+    /// The largest number of components.
+    pub max_size: usize,
+    /// The maximum number of states of all instances together.
+    pub max_states: usize,
+    /// The number of threads.
+    pub threads: usize,
+}
+
+/// The result of [`sweep`].
+#[derive(Clone, Debug)]
+pub struct Observation {
+    /// The sizes, ascending and without gaps; all complete but perhaps the last.
+    pub sizes: Vec<SizeTotal>,
+    /// Per error an instance of the smallest size at which it was reached, of these one with a shortest
+    /// trace.
+    pub smallest: Vec<Option<Box<ReachedError>>>,
+    /// The reason why it ended; [`End::Exhausted`] if everything was explored.
+    pub end: End,
+}
+
+/// The result of exploration for one property.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Seen {
+    /// Every instance with up to this number of components has the property.
+    pub holds_up_to: usize,
+    /// The number of components and the number of steps of the smallest counterexample.
+    pub smallest: Option<(usize, usize)>,
+}
+
+impl Observation {
+    /// The result for the error condition at `position`.
+    pub fn seen(&self, position: usize) -> Seen {
+        let holds = |total: &&SizeTotal| total.is_complete && total.reached[position] == Reach::Unreached;
+        Seen {
+            holds_up_to: self.sizes.iter().take_while(holds).last().map_or(0, |total| total.size),
+            smallest: self.smallest[position]
+                .as_ref()
+                .map(|found| (found.tree.size(), found.trace.steps.len())),
+        }
+    }
+}
+
+/// Explores every instance of `system` with up to `plan.max_size` components completely, and finds out which
+/// reach which of `errors`.
+pub fn sweep(system: &System, errors: &[NamedError], plan: &Plan, budget: &Budget) -> Observation {
+    let formulas = errors.iter().map(|error| &error.formula).collect();
+    let mut sweep =
+        Sweep::new(system, formulas, 1..=plan.max_size, plan.max_states).with_threads(plan.threads);
+    let mut smallest: Vec<Option<Box<ReachedError>>> = errors.iter().map(|_| None).collect();
+    let length = |tree: &_, trace: &Trace| (RewritingTree::size(tree), trace.steps.len());
+    while let Some(instance) = sweep.next_within(budget) {
+        for (found, smallest) in instance.found.errors.into_iter().zip(&mut smallest) {
+            let Some(trace) = found.trace else { continue };
+            let (tree, net) = (&instance.tree, &instance.net);
+            let known = smallest.as_ref().map(|known| length(&known.tree, &known.trace));
+            if known.is_none_or(|known| length(tree, &trace) < known) {
+                let (tree, net) = (tree.clone(), net.clone());
+                *smallest = Some(Box::new(ReachedError { tree, net, trace, is_shortest: true }));
+            }
+        }
+    }
+    let end = sweep.end().unwrap_or(End::Exhausted);
+    Observation { sizes: sweep.into_sizes(), smallest, end }
+}
+
+/// Compares a verdict with `observed`, in which its error condition has the index `position`. The instance of a
+/// violation is explored once more, within `plan` and `budget`.
+///
+/// # Errors
+/// The first contradiction.
+pub fn compare(
+    system: &System,
+    verdict: &Verdict,
+    observed: &Observation,
+    position: usize,
+    plan: &Plan,
+    budget: &Budget,
+) -> Result<Seen, Bug> {
+    let (error, smallest) = (&verdict.error, verdict.smallest.size());
+    if let Some(reached) = &observed.smallest[position] {
+        check_trace(system, error, &reached.tree, &reached.trace)?;
+    }
+    let is_wrong = |total: &&SizeTotal| {
+        total.is_complete && if total.instances == 0 { total.size == smallest } else { total.size < smallest }
+    };
+    if let Some(SizeTotal { size, instances, .. }) = observed.sizes.iter().find(is_wrong) {
+        return Err(Bug::new(format!(
+            "the verdict gives the smallest size as {smallest}, but size {size} has {instances} instances"
+        )));
+    }
+    let claim = match &verdict.status {
+        Status::Proved(_) => Status::Proved(()),
+        Status::Violated(violated) => Status::Violated(violated.tree.size()),
+        Status::Unknown(unknown) => Status::Unknown(unknown.explored.up_to_size),
+    };
+    let seen = check_claim(&error.name, claim, observed.seen(position))?;
+    if let Status::Violated(violated) = &verdict.status
+        && violated.is_shortest
+        && violated.tree.size() <= plan.max_size
+    {
+        check_length(system, error, violated, plan, budget)?;
+    }
+    Ok(seen)
+}
+
+/// Searches the instances of `plan` for a counterexample, the smallest first, and compares the result with `verdict`.
+/// A proof is checked under its own fairness level, because it claims that no more fairness is needed.
+///
+/// # Errors
+/// They contradict each other, or a lasso fails its recheck.
+pub fn compare_liveness(
+    system: &System,
+    verdict: &LivenessVerdict,
+    plan: &Plan,
+    budget: &Budget,
+) -> Result<Seen, Bug> {
+    let (live, granted) = (&verdict.live, &granted(verdict.choice, &system.fairness));
+    let (claim, fairness) = match &verdict.status {
+        Status::Proved(proved) => (Status::Proved(()), &proved.fairness),
+        Status::Violated(violated) => (Status::Violated(violated.tree.size()), granted),
+        Status::Unknown(unknown) => (Status::Unknown(unknown.explored.up_to_size), granted),
+    };
+    let mut sweep = Sweep::new(system, Vec::new(), 1..=plan.max_size, plan.max_states);
+    while let Some(ExploredInstance { tree, net, .. }) = sweep.next_within(budget) {
+        let space = &mut StateSpace::new(system, &net, plan.max_states);
+        let smallest = match search_instance(system, &net, space, live, fairness, budget)? {
+            Outcome::Holds => continue,
+            Outcome::Violated(lasso) => Some((tree.size(), lasso.trace.steps.len())),
+            Outcome::Unknown(_) => None,
+        };
+        return check_claim(&live.name, claim, Seen { holds_up_to: tree.size() - 1, smallest });
+    }
+    let holds_up_to = match sweep.end() {
+        Some(End::Exhausted) => plan.max_size,
+        _ => sweep.sizes().iter().rfind(|total| total.is_complete).map_or(0, |total| total.size),
+    };
+    check_claim(&live.name, claim, Seen { holds_up_to, smallest: None })
+}
+
+/// Returns `seen` if it is consistent with a claim about the property `name`. A violation comes with its size, and an
+/// unknown result with the size up to which it excludes a counterexample.
+fn check_claim(name: &str, claim: Status<(), usize, usize>, seen: Seen) -> Result<Seen, Bug> {
+    Err(Bug::new(match (claim, seen.smallest) {
+        (Status::Proved(()), Some((size, _))) => {
+            format!("`{name}` is proved, but exploration finds a counterexample of size {size}")
+        }
+        (Status::Unknown(explored), Some((size, _))) if size <= explored => {
+            format!("`{name}` is reported to hold up to size {explored}, but it is violated at size {size}")
+        }
+        (Status::Violated(size), _) if size <= seen.holds_up_to => {
+            format!("`{name}` is violated at size {size}, but exploration finds no such counterexample")
+        }
+        _ => return Ok(seen),
+    }))
+}
+
+/// Replays a trace of exploration on the reference semantics, in a freshly unfolded net.
+fn check_trace(system: &System, error: &NamedError, tree: &RewritingTree, trace: &Trace) -> Result<(), Bug> {
+    let net = unfold(system, tree);
+    let why = match replay(&net, trace) {
+        Err(why) => why.to_string(),
+        Ok(end) if evaluate(system, &net, &error.formula, &end) != Some(false) => return Ok(()),
+        Ok(_) => "it does not end in the error".to_owned(),
+    };
+    Err(Bug::new(format!("the trace by which exploration reaches `{}` is invalid: {why}", error.name)))
+}
+
+/// Checks that the instance of a violation reaches the error, and in no fewer steps, unless a limit is reached.
+fn check_length(
+    system: &System,
+    error: &NamedError,
+    violated: &ReachedError,
+    plan: &Plan,
+    budget: &Budget,
+) -> Result<(), Bug> {
+    let (name, net, claimed) = (&error.name, unfold(system, &violated.tree), violated.trace.steps.len());
+    let limits = Limits { threads: plan.threads, max_states: plan.max_states, ..Limits::new(budget) };
+    let mut found =
+        explore_net(system, &net, &[&error.formula], Reduction::default(), &limits, Until::Reached);
+    let Some(trace) = found.errors.pop().and_then(|error| error.trace) else {
+        let unreached = || Bug::new(format!("the instance of the counterexample does not reach `{name}`"));
+        return if found.end == End::Exhausted { Err(unreached()) } else { Ok(()) };
+    };
+    check_trace(system, error, &violated.tree, &trace)?;
+    match trace.steps.len() {
+        shortest if shortest == claimed => Ok(()),
+        shortest => {
+            Err(Bug::new(format!("the trace to `{name}` has length {claimed} instead of {shortest}")))
+        }
+    }
+}

@@ -1,0 +1,48 @@
+//! The fairness under which a property is checked, and the weaker levels that are tried before it.
+
+use paramcheck_interface::Fairness as Level;
+use paramcheck_rewriting_model::live::{Fairness, Strength};
+
+/// The maximum number of idle actions that the remarks on a cycle name.
+pub const MAX_IDLE: usize = 3;
+
+/// The advice for a cycle that a union of actions would exclude.
+pub const UNITE: &str = "one of these actions is enabled in every state of the cycle; to be fair to them together, join them with `|`";
+
+/// Returns the advice for a cycle that fires the action of `step`, but only with other choices.
+pub fn divide(step: &str) -> String {
+    format!(
+        "the cycle never fires `{step}`, only other choices of the same action; to be fair to each choice, declare its port with `each`"
+    )
+}
+
+/// The fairness of each action, if the model declares `written` and the user asks for `choice`. Actions that
+/// are declared `unfair` stay so.
+pub fn granted(choice: Option<Level>, written: &Fairness) -> Fairness {
+    match choice {
+        None => written.clone(),
+        Some(Level::None) => written.at_most(Strength::Progress),
+        Some(Level::Weak) => written.throughout(Strength::Weak),
+        Some(Level::Strong) => written.throughout(Strength::Strong),
+    }
+}
+
+/// The levels that are tried before [`granted`], the weakest first. An explicit choice has none.
+pub fn below(choice: Option<Level>, written: &Fairness) -> Vec<Fairness> {
+    let weaker = [Strength::Progress, Strength::Weak].map(|most| written.at_most(most));
+    weaker.into_iter().filter(|level| choice.is_none() && level != written).collect()
+}
+
+/// The greatest strength of any action, and at least progress.
+pub fn strongest(fairness: &Fairness) -> Strength {
+    fairness.strengths().fold(Strength::Progress, Strength::max)
+}
+
+/// The fairness level that corresponds to a strength.
+pub fn level(strength: Strength) -> Level {
+    match strength {
+        Strength::Unfair | Strength::Progress => Level::None,
+        Strength::Weak => Level::Weak,
+        Strength::Strong => Level::Strong,
+    }
+}

@@ -1,0 +1,146 @@
+//! The search for a counterexample to one liveness property, in a sweep over all instances (smallest first)
+//! and in selected instances.
+//!
+//! A property that holds under some fairness also holds under stronger fairness. The fairness only increases,
+//! so the sweep resumes where it stopped. All limits count markings, so verdicts do not depend on the speed
+//! of the machine.
+
+use paramcheck_interface::Bug;
+use paramcheck_rewriting_engine::nets::system::fair::{Outcome, StateSpace};
+use paramcheck_rewriting_instance::enumerate::{Trees, trees_within};
+use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, try_unfold};
+use paramcheck_rewriting_model::live::{Fairness, NamedLiveness};
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_model::tree::RewritingTree;
+use rustc_hash::FxHashSet;
+
+use super::LivenessViolated;
+use super::instance::recheck;
+use crate::verdict::bounded_exploration::{STATES_PER_INSTANCE, Sizes};
+use crate::verdict::{Explored, Tuning};
+
+/// The number of steps, or of components, that cost as much as one marking.
+const PER_STATE: usize = 16;
+
+/// A search in progress.
+pub(super) struct Search<'a> {
+    system: &'a System,
+    live: &'a NamedLiveness,
+    options: &'a Tuning,
+    fairness: Fairness,
+    /// The smallest counterexample found under the current fairness.
+    found: Option<LivenessViolated>,
+    /// The instances outside the sweep that satisfy the property.
+    holding: FxHashSet<RewritingTree>,
+    sizes: Sizes<'a>,
+    /// The remaining trees of the current size: the tree at which the sweep was interrupted, and the rest.
+    next: Option<RewritingTree>,
+    trees: Option<Trees<'a>>,
+    /// The instances known to satisfy the property, with and without those of the current size.
+    begun: Explored,
+    pub(super) explored: Explored,
+}
+
+impl<'a> Search<'a> {
+    pub(super) fn new(system: &'a System, live: &'a NamedLiveness, options: &'a Tuning) -> Self {
+        Search {
+            system,
+            live,
+            options,
+            fairness: Fairness::default(),
+            found: None,
+            holding: FxHashSet::default(),
+            sizes: Sizes::new(system),
+            next: None,
+            trees: None,
+            begun: Explored::default(),
+            explored: Explored::default(),
+        }
+    }
+
+    /// Continues under `fairness`, which must be at least as strong as before for every transition.
+    pub(super) fn raise(&mut self, fairness: &Fairness) {
+        (self.fairness, self.found) = (fairness.clone(), None);
+    }
+
+    pub(super) fn is_violated(&self) -> bool {
+        self.found.is_some()
+    }
+
+    /// Rechecks and returns the counterexample, if one was found.
+    pub(super) fn violation(&mut self) -> Result<Option<LivenessViolated>, Bug> {
+        let Some(found) = self.found.take() else { return Ok(None) };
+        let Tuning { budget, .. } = self.options;
+        let checked = recheck(self.system, &found.net, self.live, &self.fairness, &found.lasso, budget)?;
+        Ok(checked.is_ok().then_some(found))
+    }
+
+    /// Searches at most `states` markings of one instance, and returns whether the property was shown to hold
+    /// in it.
+    pub(super) fn holds_in(&mut self, tree: &RewritingTree, states: usize) -> bool {
+        if tree.size() <= self.explored.up_to_size || self.holding.contains(tree) {
+            return true;
+        }
+        self.instance(tree, states.min(self.options.max_states)).is_some()
+            && self.holding.insert(tree.clone())
+    }
+
+    /// Continues the sweep for `states` markings, or until no instance can have a smaller counterexample.
+    pub(super) fn sweep(&mut self, states: usize) {
+        let mut left = states.min(self.options.sweep_states());
+        while let Some(tree) = self.next_tree() {
+            let Some((states, work)) = self.instance(&tree, left) else {
+                self.next = Some(tree);
+                return;
+            };
+            self.begun.instances += 1;
+            self.begun.states += states;
+            left = left.saturating_sub(work);
+        }
+    }
+
+    /// The next tree of the sweep. Also `None` if the budget is exhausted, which the caller can see from the
+    /// budget.
+    fn next_tree(&mut self) -> Option<RewritingTree> {
+        let Tuning { budget, max_size, .. } = self.options;
+        while self.next.is_none() {
+            if let Some(trees) = &mut self.trees {
+                self.next = trees.next_within(budget).ok()?;
+                if self.next.is_none() {
+                    (self.explored, self.trees) = (self.begun, None);
+                }
+                continue;
+            }
+            let size = self.sizes.next_within(budget).ok()??;
+            if size != self.begun.up_to_size + 1 || max_size.is_some_and(|most| size > most) {
+                // The sweep is over.
+                return None;
+            }
+            self.trees = Some(trees_within(self.system, size, budget).ok()?);
+            self.begun.up_to_size = size;
+        }
+        self.next.take()
+    }
+
+    /// Searches an instance, if it is smaller than the known counterexample. If the property holds, returns
+    /// the number of markings and the cost of the search in markings.
+    fn instance(&mut self, tree: &RewritingTree, max_states: usize) -> Option<(usize, usize)> {
+        if max_states == 0 || self.found.as_ref().is_some_and(|found| found.tree.size() <= tree.size()) {
+            return None;
+        }
+        let net = try_unfold(self.system, tree, MAX_TRANSITIONS, &self.options.budget).ok()?;
+        let mut space = StateSpace::new(self.system, &net, max_states);
+        match space.search(&self.live.form, &self.fairness, &self.options.budget) {
+            Outcome::Holds => {
+                // Each component may need a separate search.
+                let work = space.states().max(space.steps() / PER_STATE) * tree.size().div_ceil(PER_STATE);
+                return Some((space.states(), work + STATES_PER_INSTANCE + net.member_count()));
+            }
+            Outcome::Violated(lasso) => {
+                self.found = Some(LivenessViolated { tree: tree.clone(), net, lasso, more: None })
+            }
+            Outcome::Unknown(_) => {}
+        }
+        None
+    }
+}

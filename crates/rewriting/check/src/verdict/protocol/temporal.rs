@@ -1,0 +1,295 @@
+//! Temporal properties of one instance of a protocol.
+//!
+//! [`judge`] evaluates an obligation on a run by the definitions, and rechecks every counterexample of [`check`].
+
+use itertools::Itertools;
+use paramcheck_explicit::closed::closed_set;
+use paramcheck_explicit::ltl::ltl;
+use paramcheck_explicit::monitor::Avoids;
+use paramcheck_explicit::product::Product;
+use paramcheck_explicit::result::{CheckResult, Limits, Order};
+use paramcheck_interface::{Bug, Reason, Truth, Unknown};
+use paramcheck_reference::alphabet::{Alphabet, letter};
+use paramcheck_rewriting_engine::runs::Runs;
+use paramcheck_rewriting_engine::system::ProtocolSystem;
+use paramcheck_rewriting_instance::net::ComponentId;
+use paramcheck_rewriting_model::live::Strength;
+use paramcheck_rewriting_variables::instance::{Instance, State};
+use paramcheck_rewriting_variables::model::Expr;
+use paramcheck_rewriting_variables::semantics::{Interpreter, Step};
+use paramcheck_rewriting_variables::temporal::{Assumption, Atom, Demand, Obligation, numbered_atoms};
+use paramcheck_temporal::formula::{
+    Formula, {self},
+};
+use paramcheck_temporal::system::{End, Kind, Run};
+use paramcheck_text::limits::Stop;
+use rustc_hash::FxHashSet;
+
+use super::{Counterexample, incomplete, lift, not_built};
+use crate::verdict::Status;
+use crate::verdict::live::{MAX_IDLE, UNITE, divide};
+
+/// A run that violates a temporal property.
+#[derive(Clone, Debug)]
+pub struct Lasso {
+    /// The prefix, and then one round of the cycle.
+    pub run: Counterexample,
+    /// The length of the prefix; `None` if the run has no cycle.
+    pub loop_from: Option<usize>,
+}
+
+/// The result of [`check`].
+#[derive(Debug)]
+pub struct Checked {
+    /// The verdict.
+    pub status: Result<Status<(), Lasso, Unknown>, Bug>,
+    /// The number of states visited.
+    pub states: usize,
+    /// Whether a step with a fault was found. A run cannot continue through it.
+    pub has_fault: bool,
+}
+
+/// Decides an obligation on the runs that `assumption` allows. `system` must not be reduced.
+pub fn check(
+    instance: &Instance<'_>,
+    system: &ProtocolSystem,
+    obligation: &Obligation,
+    assumption: &Assumption,
+    limits: &Limits<'_>,
+) -> Checked {
+    let limits = &Limits { order: Order::NearestFirst, job: None, ..*limits };
+    let (formula, atoms) = match &obligation.demand {
+        Demand::Formula(formula) => numbered_atoms(formula),
+        Demand::Possible(goal) => numbered_atoms(&Formula::Atom(Atom::Condition(goal.clone()))),
+    };
+    let runs = match Runs::new(instance, system, &atoms, assumption, limits.budget) {
+        Ok(runs) => runs,
+        Err(reason) => {
+            return Checked { status: Ok(Status::Unknown(not_built(reason))), states: 0, has_fault: false };
+        }
+    };
+    let is_possibility = matches!(obligation.demand, Demand::Possible(_));
+    let report = match is_possibility {
+        true => closed_set(&Product::new(&runs, &Avoids(None)), formula::Atom(0), limits).report,
+        false => ltl(&runs, &formula, limits),
+    };
+    let has_fault = matches!(report.result, CheckResult::Fault(_));
+    let status = match report.result {
+        CheckResult::Fault(_) if is_possibility => {
+            Ok(Status::Unknown(Unknown::new(Reason::RuntimeError, "the model has a runtime error")))
+        }
+        CheckResult::Holds | CheckResult::Fault(_) => Ok(Status::Proved(())),
+        CheckResult::Unknown(reason) => Ok(Status::Unknown(incomplete(reason, limits.max_states))),
+        CheckResult::Violated(run) => {
+            let interpreter = Interpreter::new(instance, &limits.budget.for_evidence());
+            recheck(&interpreter, system, &runs.without_endings(run), obligation, assumption)
+                .unwrap_or_else(|stop| Ok(Status::Unknown(stop.into())))
+        }
+    };
+    Checked { status, states: report.states, has_fault }
+}
+
+fn recheck(
+    interpreter: &Interpreter<'_>,
+    system: &ProtocolSystem,
+    run: &paramcheck_explicit::result::Run,
+    obligation: &Obligation,
+    assumption: &Assumption,
+) -> Result<Result<Status<(), Lasso, Unknown>, Bug>, Stop> {
+    let loop_from = if let End::Loop(from) = run.end { Some(from) } else { None };
+    let lasso = match lift(interpreter, system, run)? {
+        Ok(run) => Lasso { run, loop_from },
+        Err(bug) => return Ok(Err(bug)),
+    };
+    Ok(match judge(interpreter, &lasso, obligation, assumption)? {
+        Truth::Violated => Ok(Status::Violated(lasso)),
+        Truth::NotViolated(why) | Truth::Undecided(why) => {
+            Err(Bug::new(format!("the counterexample is rejected: {why}")))
+        }
+    })
+}
+
+/// Evaluates an obligation on a run. A cycle must return to a state that is equivalent to its first.
+///
+/// # Errors
+/// The interpreter's budget is exhausted.
+pub fn judge(
+    interpreter: &Interpreter<'_>,
+    lasso: &Lasso,
+    obligation: &Obligation,
+    assumption: &Assumption,
+) -> Result<Truth, Stop> {
+    let (instance, Lasso { run, loop_from }) = (interpreter.instance, lasso);
+    let (formula, atoms) = match &obligation.demand {
+        Demand::Formula(formula) => numbered_atoms(formula),
+        Demand::Possible(goal) => return judge_possible(interpreter, run.last(), goal),
+    };
+    let states = run.states().take(run.steps.len() + usize::from(loop_from.is_none())).collect_vec();
+    let enabled: Vec<Vec<Step>> =
+        states.iter().map(|state| interpreter.steps(state, &interpreter.known(state))).try_collect()?;
+    let end = match *loop_from {
+        Some(from) => {
+            match unfair_cycle(instance, assumption, &states[from..], &enabled[from..], &run.steps[from..]) {
+                Some(step) => return Ok(Truth::NotViolated(format!("the cycle is not fair to `{step}`"))),
+                None => End::Loop(from),
+            }
+        }
+        None if enabled[run.steps.len()]
+            .iter()
+            .all(|step| assumption.is_unfair(instance, &step.label(instance))) =>
+        {
+            End::Stops
+        }
+        None => End::Open,
+    };
+    let mut positions = Vec::new();
+    for (at, state) in states.into_iter().enumerate() {
+        let selects = |selector, step: &Step| instance.selects(selector, &step.label(instance));
+        let in_state = |atom: &Atom| match atom {
+            Atom::Condition(condition) => interpreter.holds(condition, state).map(|holds| holds != Ok(false)),
+            Atom::Step(kind, selector) => {
+                Ok(*kind == Kind::State && enabled[at].iter().any(|step| selects(*selector, step)))
+            }
+            Atom::State(..) => unreachable!("an obligation has resolved its components"),
+        };
+        let values: Vec<bool> = atoms.iter().map(in_state).try_collect()?;
+        let of_step =
+            |step| {
+                letter(atoms.iter().map(
+                    |atom| matches!(atom, Atom::Step(Kind::Step | Kind::Last, own) if selects(*own, step)),
+                ))
+            };
+        positions.push((letter(values.into_iter()), run.steps.get(at).map(of_step)));
+    }
+    let alphabet = Alphabet::new(&atoms.iter().map(Atom::kind).collect_vec()).keeping_last();
+    Ok(match alphabet.value(&formula, &Run { positions, end }) {
+        Some(false) => Truth::Violated,
+        Some(true) | None => Truth::NotViolated("the run does not violate the property".to_owned()),
+    })
+}
+
+/// Returns the name of a step to whose unit a cycle is unfair, given the steps that are enabled and `taken` in each
+/// of its states.
+fn unfair_cycle(
+    instance: &Instance<'_>,
+    assumption: &Assumption,
+    states: &[&State],
+    enabled: &[Vec<Step>],
+    taken: &[Step],
+) -> Option<String> {
+    // No fairness is owed to a step with a fault.
+    let units = |step: &Step| {
+        step.target.iter().flat_map(|_| assumption.units(instance, &step.label(instance))).collect_vec()
+    };
+    let units_of = |step| units(step).into_iter().map(|(unit, _)| unit);
+    let by_state: Vec<FxHashSet<_>> =
+        enabled.iter().map(|steps| steps.iter().flat_map(units_of).collect()).collect();
+    // A trace does not distinguish steps with the same name and effect. They can take turns in successive rounds.
+    let alike = itertools::izip!(states, enabled, taken).flat_map(|(state, steps, own)| {
+        let looks = |step: &Step| (instance.step_name(state, step), step.label(instance).participants);
+        let twins = steps.iter().filter(move |step| step.target == own.target && looks(step) == looks(own));
+        twins.chain([own])
+    });
+    let taken: FxHashSet<_> = alike.flat_map(units_of).collect();
+    let is_starved = |(unit, strength): (_, Strength)| {
+        !taken.contains(&unit)
+            && (strength == Strength::Strong
+                || strength == Strength::Weak && by_state.iter().all(|own| own.contains(&unit)))
+    };
+    let mut steps =
+        states.iter().zip(enabled).flat_map(|(state, steps)| steps.iter().map(move |step| (state, step)));
+    steps
+        .find(|(_, step)| units(step).into_iter().any(is_starved))
+        .map(|(state, step)| instance.step_name(state, step))
+}
+
+/// Returns sentences that say why the cycle of a counterexample is fair to the actions of the `waiting` component, or
+/// else to all actions, and which finer or coarser actions would exclude it.
+///
+/// # Errors
+/// The interpreter's budget is exhausted.
+pub fn explain_cycle(
+    interpreter: &Interpreter<'_>,
+    lasso: &Lasso,
+    waiting: Option<ComponentId>,
+    assumption: &Assumption,
+) -> Result<Vec<String>, Stop> {
+    let (instance, Lasso { run, loop_from: Some(from) }) = (interpreter.instance, lasso) else {
+        return Ok(Vec::new());
+    };
+    let (states, taken) = (run.states().take(run.steps.len()).skip(*from).collect_vec(), &run.steps[*from..]);
+    let action = |step: &Step| assumption.units(instance, &step.label(instance)).remove(0);
+    let involves = |step: &Step, own| {
+        step.components(instance).contains(&own) || step.moves.iter().any(|(it, _)| it.component == own)
+    };
+    let mut enabled = Vec::new();
+    for state in &states {
+        let steps = interpreter
+            .steps(state, &interpreter.known(state))?
+            .into_iter()
+            .filter(|step| step.target.is_ok());
+        enabled.push(
+            steps
+                .map(|step| (action(&step), step))
+                .filter(|((_, strength), _)| *strength >= Strength::Weak)
+                .collect_vec(),
+        );
+    }
+    let fired: FxHashSet<_> = taken.iter().map(action).collect();
+    let own = || {
+        let all = states
+            .iter()
+            .zip(&enabled)
+            .flat_map(|(state, steps)| steps.iter().map(move |(action, step)| (*state, action, step)));
+        all.filter(|(_, _, step)| waiting.is_none_or(|own| involves(step, own)))
+    };
+    let idle = own()
+        .filter(|(_, action, _)| !fired.contains(action))
+        .unique_by(|(_, action, _)| *action)
+        .collect_vec();
+    let is_enabled = |at: usize, action| enabled[at % states.len()].iter().any(|(own, _)| own == action);
+    let sentences = idle.iter().filter_map(|&(state, action, step)| {
+        let at = (0..states.len()).find(|at| is_enabled(*at, action) && !is_enabled(at + 1, action))?;
+        let [name, blocker] = [instance.step_name(state, step), instance.step_name(states[at], &taken[at])];
+        Some(format!("the cycle is fair: `{name}` is disabled by step {}, `{blocker}`", from + at + 1))
+    });
+    let mut sentences = sentences.take(MAX_IDLE).collect_vec();
+    if waiting.is_some()
+        && (0..states.len()).all(|at| idle.iter().any(|(_, action, _)| is_enabled(at, action)))
+    {
+        sentences.push(UNITE.to_owned());
+    }
+    let leaves = |(_, action, step): &(_, &_, &Step)| {
+        fired.contains(action) && step.target.as_ref().is_ok_and(|target| !states.contains(&target))
+    };
+    let is_divisible =
+        |step: &Step| !step.moves.is_empty() && taken.iter().all(|own| own.moves != step.moves);
+    if let Some((state, _, step)) = own().filter(leaves).find(|(_, _, step)| is_divisible(step)) {
+        sentences.push(divide(&instance.step_name(state, step)));
+    } else if let Some((state, _, step)) = own().find(leaves) {
+        let name = instance.step_name(state, step);
+        sentences.push(format!(
+            "`{name}` could leave the cycle, but any step of its action satisfies fairness, whichever values it \
+             chooses and even if it changes nothing"
+        ));
+    }
+    Ok(sentences)
+}
+
+/// Checks that no state in `goal` is reachable from `last`.
+fn judge_possible(interpreter: &Interpreter<'_>, last: &State, goal: &Expr) -> Result<Truth, Stop> {
+    let (mut seen, mut open) = (FxHashSet::from_iter([interpreter.canonical(last)]), vec![last.clone()]);
+    while let Some(state) = open.pop() {
+        if interpreter.holds(goal, &state)? != Ok(false) {
+            return Ok(Truth::NotViolated("the goal is still reachable from the last state".to_owned()));
+        }
+        // Spreading the values out again leaves room for new ones between them.
+        let state = interpreter.spread(&state);
+        let targets = interpreter
+            .steps(&state, &interpreter.known(&state))?
+            .into_iter()
+            .filter_map(|step| step.target.ok());
+        open.extend(targets.filter(|target| seen.insert(interpreter.canonical(target))));
+    }
+    Ok(Truth::Violated)
+}

@@ -1,0 +1,43 @@
+//! The recheck of a counterexample: its trace is replayed on the reference semantics, and the error condition
+//! is evaluated in its last state.
+//!
+//! Every trace, whether from bounded exploration, exhaustive exploration or another verifier, goes through
+//! [`recheck`] before it is reported. The recheck uses no code of the search.
+
+use paramcheck_interface::Bug;
+use paramcheck_rewriting_certificate::check::Rejection;
+use paramcheck_rewriting_engine::nets::system::trace::{Trace, replay};
+use paramcheck_rewriting_instance::marking::evaluate;
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_text::limits::Stop;
+
+/// Checks that `trace` is a firing sequence of `net`, an instance of `system`, to a marking in `error`.
+///
+/// # Errors
+/// It is not.
+pub fn recheck(system: &System, net: &Net, error: &NamedError, trace: &Trace) -> Result<(), Bug> {
+    let invalid = |why: &str| Bug::new(format!("the trace to `{}` {why}", error.name));
+    let end = replay(net, trace).map_err(|why| invalid(&format!("does not replay: {why}")))?;
+    match evaluate(system, net, &error.formula, &end) {
+        Some(true) => Ok(()),
+        Some(false) => Err(invalid("replays, but does not end in the error")),
+        None => Err(invalid("replays, but the error condition is too expensive to evaluate at its end")),
+    }
+}
+
+/// Interprets the certificate checker's result for `property`: accepted, or stopped by a limit.
+///
+/// # Errors
+/// The checker has rejected the certificate.
+pub(crate) fn accepted(property: &str, checked: Result<(), Rejection>) -> Result<Result<(), Stop>, Bug> {
+    match checked {
+        Ok(()) => Ok(Ok(())),
+        Err(Rejection::Stopped(stop)) => Ok(Err(stop)),
+        Err(why) => Err(Bug::new(format!("the checker rejects the certificate of `{property}`: {why}"))),
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,172 @@
+//! The clause engine: infers inductive invariants that hold in all instances of a protocol.
+//!
+//! A *clause* says that a few components never look a certain way. The engine searches backward from the error states,
+//! generalizes each set of states that it meets as far as samples from small instances allow, and withdraws a guess
+//! when a real step refutes it. This is backward reachability with approximations (Conchon, Goel, Krstić, Mebsout and
+//! Zaïdi, FMCAD 2013), without restarts, and with relations and witness variables.
+//!
+//! [`prove`] takes the first-order theory of a protocol, and returns proofs and runs. Nothing here is trusted: the
+//! crate `certificate` checks the proofs, and the reference semantics replays the runs. `docs/internals/clauses.md`
+//! describes the method.
+//!
+//! Each module uses only those before it: `effort`, `cube`, `preimage`, `cover`, `samples`, `witnesses`, `search`,
+//! `strategy`. [`induction`], [`print`](mod@print) and [`smt`] present the results.
+
+mod cover;
+mod cube;
+mod effort;
+mod preimage;
+pub mod print;
+mod samples;
+mod search;
+pub mod smt;
+mod strategy;
+mod witnesses;
+
+use effort::Effort;
+use paramcheck_explicit::system::{Action, Packed};
+use paramcheck_rewriting_model::logic::cube::Cube;
+pub use paramcheck_rewriting_model::logic::proof::Depth;
+use paramcheck_rewriting_model::logic::proof::Proof;
+use paramcheck_rewriting_model::logic::theory::{Goal, StepId, Theory};
+use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_variables::instance::signature;
+use paramcheck_rewriting_variables::model::ActionId;
+use paramcheck_rewriting_variables::product;
+use paramcheck_rewriting_variables::theory::Translation;
+use paramcheck_text::limits::{Budget, Stop};
+use samples::Samples;
+pub use search::induction;
+use search::{Ending, Search};
+use strategy::Strategy;
+
+/// A safety property.
+#[derive(Clone, Debug)]
+pub struct Property<'a> {
+    /// The property in terms of the protocol.
+    pub source: product::Goal<'a>,
+    /// Its translation.
+    pub goal: Goal,
+    /// Whether its result is needed. Otherwise, it serves only as a lemma.
+    pub is_wanted: bool,
+}
+
+/// Decides claims about the initial states of all instances.
+pub trait TreeEngine {
+    /// Decides whether some instance starts in `cube`.
+    ///
+    /// # Errors
+    /// The budget is exhausted.
+    fn decide(&mut self, theory: &Theory, cube: &Cube) -> Result<Start, Stop>;
+}
+
+/// The result of [`TreeEngine::decide`].
+#[derive(Clone, Debug)]
+pub enum Start {
+    /// No instance starts in the cube.
+    Impossible,
+    /// This instance may.
+    Possible(RewritingTree),
+    /// The engine cannot tell.
+    Unknown,
+}
+
+/// The reason why the search has found no proof.
+#[derive(Clone, Debug)]
+pub enum Obstacle {
+    /// The error is reached if the guards of these steps are required of only a few components.
+    Blocked(Vec<StepId>),
+    /// The clauses grew, up to this cube.
+    Width(Cube),
+    /// No step is known to be enabled in some states.
+    Deadlock {
+        /// These states.
+        state: Cube,
+        /// Each step, with the reason why it is disabled, unless it needs components that `state` does not name.
+        steps: Vec<(StepId, Option<Disabled>)>,
+    },
+    /// A claim about the initial states or the architecture was neither proved nor refuted.
+    Start,
+    /// The search reached its limits on guesses and work.
+    Effort,
+}
+
+/// The reason why a step is disabled in the cube of an [`Obstacle::Deadlock`].
+#[derive(Clone, Debug)]
+pub struct Disabled {
+    /// The element for each parameter that is a component.
+    pub arguments: Vec<usize>,
+    /// A conjunct of the guard that is false, as the only literal of a cube with the same elements.
+    pub conjunct: Cube,
+}
+
+/// The result for one property.
+#[derive(Clone, Debug)]
+pub enum Outcome {
+    /// The property holds, if the proof is accepted.
+    Proved(Proof),
+    /// A random walk has violated the property.
+    Violated {
+        /// The instance.
+        tree: RewritingTree,
+        /// The states of its `ProtocolSystem`, each but the first with the command that leads to it.
+        run: Vec<(Option<Action>, Packed)>,
+    },
+    /// Neither was found.
+    Unknown(Obstacle, Option<induction::Induction>),
+}
+
+/// The results of [`prove`].
+#[derive(Clone, Debug)]
+pub struct Outcomes {
+    /// The theory, with the witness variables that the results refer to.
+    pub theory: Theory,
+    /// The result for each property.
+    pub outcomes: Vec<Outcome>,
+    /// The actions that were enabled in some sample.
+    pub enabled: Vec<ActionId>,
+    /// The size of the largest instance that was sampled.
+    pub size: usize,
+    /// The number of reachable samples.
+    pub samples: usize,
+}
+
+/// Tries to prove `properties` for all instances. Each serves as a lemma for the others. If the budget runs out, the
+/// results so far are returned.
+pub fn prove(
+    translation: &Translation<'_>,
+    properties: &[Property<'_>],
+    tree_engine: &mut dyn TreeEngine,
+    depth: Depth,
+    budget: &Budget,
+) -> Outcomes {
+    let conditions = properties
+        .iter()
+        .filter_map(|it| if let product::Goal::Condition(error) = it.source { Some(error) } else { None });
+    let samples = Samples::new(translation, signature(translation.protocol, conditions));
+    let mut strategy =
+        Strategy::new(Search::new(samples, properties, tree_engine, Effort::new(budget)), depth);
+    // The caller learns from the budget that it is exhausted.
+    let _ = strategy.run();
+    let (open, Strategy { mut search, endings, .. }) = (strategy.open(false), strategy);
+    let induction =
+        |position| open.contains(&position).then(|| search.induction(position, &open).ok()?).flatten();
+    let inductions: Vec<_> = (0..properties.len()).map(induction).collect();
+    let samples = &search.samples;
+    let outcome = |(ending, induction)| match ending {
+        Some(Ending::Proved(proof)) => Outcome::Proved(proof),
+        Some(Ending::Violated(hit)) => {
+            let instance = &samples.instances[hit.instance];
+            Outcome::Violated { tree: instance.net.tree().clone(), run: instance.run(hit.sample) }
+        }
+        Some(Ending::Failed(obstacle)) => Outcome::Unknown(obstacle, induction),
+        None => Outcome::Unknown(Obstacle::Effort, None),
+    };
+    Outcomes {
+        outcomes: endings.into_iter().zip(inductions).map(outcome).collect(),
+        enabled: samples.instances.iter().flat_map(|instance| instance.enabled_actions()).collect(),
+        size: samples.size,
+        samples: samples.instances.iter().map(|instance| instance.count()).sum(),
+        theory: search.theory,
+    }
+}

@@ -1,0 +1,371 @@
+//! Prints cubes and clauses in the model's language, so that a user can paste them into the model.
+//!
+//! The language has no quantifier over values, so a value is written as a variable that holds it.
+
+use std::ops::RangeFrom;
+
+use itertools::Itertools;
+use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
+use paramcheck_rewriting_model::logic::cube::{Cube, position};
+use paramcheck_rewriting_model::logic::formula::{Atom, FALSE, Mask, NONE, TRUE, Values};
+use paramcheck_rewriting_model::logic::proof::Proof;
+use paramcheck_rewriting_model::logic::theory::{FieldId, Meaning, Range, SortId, Theory};
+use paramcheck_rewriting_variables::model::{Domain, Relation};
+use paramcheck_rewriting_variables::theory::Translation;
+
+/// The names of components, in the order in which they are used. A name that the model uses gets a prime.
+const NAMES: [&str; 8] = ["x", "y", "z", "u", "v", "w", "s", "t"];
+
+/// Prints the cubes of one theory.
+#[derive(Clone, Copy)]
+pub struct Printer<'a> {
+    /// The correspondence with the model.
+    pub translation: &'a Translation<'a>,
+    /// The theory, with its witness variables.
+    pub theory: &'a Theory,
+}
+
+/// The literals of a cube that are about one subject.
+pub struct Facts {
+    /// A component with its type, `shared` or `relations`.
+    pub subject: String,
+    /// The literals.
+    pub literals: Vec<String>,
+}
+
+/// A condition, as a conjunct and as the disjunct that is its negation.
+struct Text {
+    holds: String,
+    fails: String,
+    /// Whether it belongs before the `=>` of a clause.
+    is_premise: bool,
+}
+
+impl Text {
+    fn new(holds: String, fails: String) -> Text {
+        Text { holds, fails, is_premise: true }
+    }
+
+    fn compare(left: &str, [holds, fails]: [&str; 2], right: &str) -> Text {
+        Text::new(format!("{left} {holds} {right}"), format!("{left} {fails} {right}"))
+    }
+
+    fn negated_if(self, is_negated: bool) -> Text {
+        if is_negated { Text { holds: self.fails, fails: self.holds, ..self } } else { self }
+    }
+}
+
+fn joined(mut parts: impl Iterator<Item = String>, operator: &str, if_empty: &str) -> String {
+    Some(parts.join(operator)).filter(|text| !text.is_empty()).unwrap_or_else(|| if_empty.to_owned())
+}
+
+/// Writes the claim that `place` has one of the values in `mask`.
+fn membership(place: &str, names: &[String], mask: Mask, is_range: bool) -> String {
+    let (inside, outside): (Vec<_>, Vec<_>) = (0..names.len()).partition(|bit| mask >> bit & 1 == 1);
+    match (&inside[..], &outside[..]) {
+        ([only], _) => format!("{place} == {}", names[*only]),
+        (_, [only]) => format!("{place} != {}", names[*only]),
+        ([.., last], [first, ..]) if is_range && last < first => format!("{place} <= {}", names[*last]),
+        ([first, ..], [.., last]) if is_range && last < first => format!("{place} >= {}", names[*first]),
+        _ => format!("{place} in {{{}}}", inside.iter().map(|bit| &names[*bit]).format(", ")),
+    }
+}
+
+impl Printer<'_> {
+    /// Returns the clauses of a proof as invariants that can be pasted into the model. Other lines are comments.
+    /// The invariants take their names from `numbers`, so that those of several proofs can be pasted together.
+    pub fn proof(&self, proof: &Proof, numbers: &mut RangeFrom<usize>) -> Vec<String> {
+        let (clauses, shapes): (Vec<_>, Vec<_>) =
+            proof.clauses.iter().partition(|cube| self.has_variable(cube));
+        let (expressible, others): (Vec<_>, Vec<_>) =
+            clauses.into_iter().partition(|cube| self.is_expressible(cube));
+        let numbered = self.invariants(expressible).into_iter().zip(numbers);
+        let mut lines =
+            numbered.map(|(text, number)| format!("invariant why{number} = {text};")).collect_vec();
+        lines.extend(self.invariants(others).into_iter().map(|text| format!("// {text}")));
+        let noun = if shapes.len() == 1 { "clause" } else { "clauses" };
+        lines.extend((!shapes.is_empty()).then(|| {
+            format!("// and {} {noun} about the topology, proved by the tree engine", shapes.len())
+        }));
+        lines.extend(
+            lines.is_empty().then(|| "the property holds in every state, reachable or not".to_owned()),
+        );
+        lines
+    }
+
+    /// Groups the literals of a cube: by component, then those about shared variables, then the others. `used`
+    /// components have a name.
+    pub fn facts(&self, cube: &Cube, used: usize) -> Vec<Facts> {
+        let names = self.names(cube, &[], 0);
+        let typed = |own: usize| format!("{}: {}", names[own], self.theory.sorts[cube.sorts[own]].name);
+        let subject = |atom: &Atom| match (&self.theory.fields[atom.field].meaning, atom.arguments.first()) {
+            (Meaning::Variable { .. }, Some(owner)) => typed(position(*owner)),
+            (Meaning::Variable { .. }, None) => "shared".to_owned(),
+            _ => "relations".to_owned(),
+        };
+        let texts = cube.literals.iter().filter_map(|(atom, values)| {
+            Some((subject(atom), self.literal(atom, values, &names, used)?.holds))
+        });
+        let mut groups = texts.into_group_map();
+        let components = (0..names.len()).filter(|own| self.theory.is_component(cube.sorts[*own])).map(typed);
+        let others =
+            ["shared", "relations"].into_iter().filter(|own| groups.contains_key(*own)).map(str::to_owned);
+        let subjects = components.chain(others).collect_vec();
+        subjects
+            .into_iter()
+            .map(|subject| Facts { literals: groups.remove(&subject).unwrap_or_default(), subject })
+            .collect()
+    }
+
+    fn has_variable(&self, cube: &Cube) -> bool {
+        cube.literals.iter().any(|(atom, _)| match &self.theory.fields[atom.field].meaning {
+            Meaning::Witness(cubes) => cubes.iter().any(|cube| self.has_variable(cube)),
+            meaning => matches!(meaning, Meaning::Variable { .. }),
+        })
+    }
+
+    /// Whether the model's language can test every field of `cube`. It cannot test for an interaction of a rule.
+    fn is_expressible(&self, cube: &Cube) -> bool {
+        cube.literals.iter().all(|(atom, _)| match &self.theory.fields[atom.field].meaning {
+            Meaning::Witness(cubes) => cubes.iter().all(|cube| self.is_expressible(cube)),
+            Meaning::Bound(_) | Meaning::CreatedBy(_) => {
+                self.translation.relations.values().contains(&atom.field)
+            }
+            _ => true,
+        })
+    }
+
+    /// Returns the names of the elements. The first ones have `given` names, and `used` components have a name already.
+    /// A value that no variable holds is named after its type.
+    pub fn names(&self, cube: &Cube, given: &[String], used: usize) -> Vec<String> {
+        let mut free = (used..).map(|number| {
+            let mut name = NAMES[number % NAMES.len()].to_owned() + &"'".repeat(number / NAMES.len());
+            while self.translation.protocol.declares(&name) {
+                name.push_str("''");
+            }
+            name
+        });
+        let new = cube.sorts.iter().enumerate().skip(given.len()).map(|(own, sort)| {
+            let name = self.theory.is_component(*sort).then(|| free.next()).flatten();
+            name.unwrap_or_else(|| format!("{}#{own}", self.theory.sorts[*sort].name))
+        });
+        let mut names = given.iter().cloned().chain(new).collect_vec();
+        for value in (given.len()..names.len()).filter(|own| !self.theory.is_component(cube.sorts[*own])) {
+            if let Some(holder) = holder(cube, value) {
+                names[value] = self.place(holder, &names);
+            }
+        }
+        names
+    }
+
+    /// Writes a variable or an array element.
+    fn place(&self, atom: &Atom, names: &[String]) -> String {
+        let (protocol, source) = (self.translation.protocol, &self.translation.sources[&atom.field]);
+        let (variable, mut arguments) =
+            (&protocol.variables[source.variable], atom.arguments.iter().map(|name| &names[position(*name)]));
+        let owner = variable.owner.and_then(|_| arguments.next()).map(|owner| format!("{owner}."));
+        let mut indices = source.indices.iter().zip(&variable.indices).filter_map(|(index, ty)| {
+            index.map(|index| protocol.constant_name(ty, index)).or_else(|| arguments.next().cloned())
+        });
+        let indices = (!source.indices.is_empty()).then(|| format!("[{}]", indices.join(", ")));
+        owner.into_iter().chain([variable.name.clone()]).chain(indices).collect()
+    }
+
+    fn relation(&self, field: FieldId, arguments: &[&str]) -> Text {
+        let (own, protocol) = (&self.theory.fields[field], self.translation.protocol);
+        let relations = self
+            .translation
+            .relations
+            .iter()
+            .filter(|(_, own)| **own == field)
+            .map(|(relation, _)| *relation);
+        let holds = match (&own.meaning, relations.min(), arguments) {
+            (Meaning::Less, _, [x, y]) => return Text::compare(x, ["<", ">"], y),
+            (Meaning::Tree(TreeRelation::Left), _, [x, y]) => {
+                return Text::compare(x, ["left of", "right of"], y);
+            }
+            (Meaning::Tree(_), _, [x, y]) => {
+                return Text::new(format!("{x} {} {y}", own.name), format!("!({x} {} {y})", own.name));
+            }
+            (_, Some(Relation::Link(link)), _) => {
+                format!("{}({})", protocol.links[link].name, arguments.join(", "))
+            }
+            (_, Some(Relation::Closure(link)), _) => {
+                format!("{}+({})", protocol.links[link].name, arguments.join(", "))
+            }
+            _ => format!("{}({})", own.name, arguments.join(", ")),
+        };
+        Text::new(holds.clone(), format!("!{holds}"))
+    }
+
+    /// Writes a literal. `used` components have a name.
+    fn literal(&self, atom: &Atom, values: &Values, names: &[String], used: usize) -> Option<Text> {
+        let field = &self.theory.fields[atom.field];
+        let arguments = atom.arguments.iter().map(|name| names[position(*name)].as_str()).collect_vec();
+        let text = match (&field.meaning, &field.range) {
+            (Meaning::Witness(cubes), _) => {
+                let anchors = arguments.iter().map(|name| (*name).to_owned()).collect_vec();
+                let some = joined(
+                    cubes.iter().map(|cube| format!("({})", self.exists(cube, &anchors, used))),
+                    " | ",
+                    "false",
+                );
+                let none = if cubes.len() == 1 { format!("!{some}") } else { format!("!({some})") };
+                return Some(
+                    Text { holds: none, fails: some, is_premise: false }.negated_if(values.bits() == TRUE),
+                );
+            }
+            (Meaning::Variable { .. }, Range::Finite(all)) => {
+                let variable =
+                    &self.translation.protocol.variables[self.translation.sources[&atom.field].variable];
+                let (place, is_range) =
+                    (self.place(atom, names), matches!(variable.ty.domain, Domain::Range { .. }));
+                match variable.ty.domain {
+                    Domain::Bool => {
+                        Text::new(place.clone(), format!("!{place}")).negated_if(values.bits() == FALSE)
+                    }
+                    _ => Text::new(
+                        membership(&place, all, values.bits(), is_range),
+                        membership(&place, all, !values.bits(), is_range),
+                    ),
+                }
+            }
+            (Meaning::Variable { .. }, &Range::Reference { is_optional, .. }) => {
+                let (place, targets) = (
+                    self.place(atom, names),
+                    values.names.iter().map(|name| names[position(*name)].as_str()),
+                );
+                if targets.clone().eq([place.as_str()]) && !values.is_complement {
+                    return is_optional.then(|| Text::compare(&place, ["!=", "=="], "none"));
+                }
+                let listed = (is_optional && values.mask == NONE)
+                    .then_some("none")
+                    .into_iter()
+                    .chain(targets)
+                    .collect_vec();
+                let is_one = joined(listed.iter().map(|own| format!("{place} == {own}")), " | ", "false");
+                let is_none = joined(listed.iter().map(|own| format!("{place} != {own}")), " & ", "true");
+                Text::new(if listed.len() > 1 { format!("({is_one})") } else { is_one }, is_none)
+                    .negated_if(values.is_complement)
+            }
+            _ => return Some(self.relation(atom.field, &arguments).negated_if(values.bits() == FALSE)),
+        };
+        Some(Text { is_premise: atom.arguments.first().is_some_and(|name| position(*name) == 0), ..text })
+    }
+
+    /// Returns the conjuncts of a cube. Its first `given` elements are known to be distinct.
+    fn conjuncts(&self, cube: &Cube, names: &[String], given: usize, used: usize) -> Vec<Text> {
+        let is_separated = |[first, second]: [usize; 2]| {
+            cube.literals.iter().any(|(atom, values)| {
+                let (field, mut arguments) =
+                    (&self.theory.fields[atom.field], atom.arguments.iter().map(|name| position(*name)));
+                let is_strict = field.is_order()
+                    || field.is_irreflexive() && field.witness().is_none() && values.bits() == TRUE;
+                is_strict && arguments.clone().contains(&first) && arguments.contains(&second)
+            })
+        };
+        let pairs = (0..names.len())
+            .array_combinations()
+            .filter(|&[x, y]| y >= given && cube.sorts[x] == cube.sorts[y]);
+        let distinct = pairs
+            .filter(|pair| !is_separated(*pair))
+            .map(|[x, y]| Text::compare(&names[x], ["!=", "=="], &names[y]));
+        distinct
+            .chain(cube.literals.iter().filter_map(|(atom, values)| self.literal(atom, values, names, used)))
+            .collect()
+    }
+
+    /// Writes the quantifiers over the components from position `first` on.
+    fn quantifiers(&self, word: &str, sorts: &[SortId], names: &[String], first: usize) -> String {
+        let components =
+            sorts.iter().zip(names).skip(first).filter(|(sort, _)| self.theory.is_component(**sort));
+        let groups = components.chunk_by(|(sort, _)| **sort);
+        let groups = groups.into_iter().map(|(sort, own)| {
+            format!("{word} {} in {}: ", own.map(|(_, name)| name).format(", "), self.theory.sorts[sort].name)
+        });
+        groups.collect()
+    }
+
+    fn exists(&self, cube: &Cube, anchors: &[String], used: usize) -> String {
+        let names = self.names(cube, anchors, used);
+        let conjuncts = self.conjuncts(cube, &names, anchors.len(), used).into_iter().map(|text| text.holds);
+        self.quantifiers("exists", &cube.sorts, &names, anchors.len()) + &joined(conjuncts, " & ", "true")
+    }
+
+    /// Writes the components of a cube with their types, as in `x, y: Node`.
+    pub fn components(&self, cube: &Cube) -> String {
+        let components = cube
+            .sorts
+            .iter()
+            .zip(self.names(cube, &[], 0))
+            .filter(|(sort, _)| self.theory.is_component(**sort));
+        let groups = components.chunk_by(|(sort, _)| **sort);
+        groups
+            .into_iter()
+            .map(|(sort, own)| {
+                format!("{}: {}", own.map(|(_, name)| name).format(", "), self.theory.sorts[sort].name)
+            })
+            .join("; ")
+    }
+
+    /// Writes the literals of a cube, whose elements are taken to be distinct. `used` components have a name.
+    pub fn literals(&self, cube: &Cube, used: usize) -> String {
+        let conjuncts = self.conjuncts(cube, &self.names(cube, &[], 0), cube.sorts.len(), used);
+        joined(conjuncts.into_iter().map(|text| text.holds), " & ", "true")
+    }
+
+    /// Like [`Printer::literals`], but names the elements as `whole` does.
+    pub fn literals_in(&self, cube: &Cube, whole: &Cube) -> String {
+        let conjuncts = self.conjuncts(cube, &self.names(whole, &[], 0), cube.sorts.len(), whole.sorts.len());
+        joined(conjuncts.into_iter().map(|text| text.holds), " & ", "true")
+    }
+
+    /// Writes clauses as invariants. Those with the same premises become one.
+    pub fn invariants<'c>(&self, clauses: impl IntoIterator<Item = &'c Cube>) -> Vec<String> {
+        let mut groups = indexmap::IndexMap::<String, Vec<String>>::new();
+        for cube in clauses {
+            let (names, width) = (
+                self.names(cube, &[], 0),
+                cube.sorts.iter().filter(|sort| self.theory.is_component(**sort)).count(),
+            );
+            let conjuncts = self.conjuncts(cube, &names, 0, width);
+            let (mut premises, mut rest): (Vec<_>, Vec<_>) =
+                conjuncts.into_iter().partition(|text| text.is_premise);
+            if rest.is_empty() {
+                // The negation of an order is strict, so it would be wrong for equal elements.
+                let last = premises
+                    .iter()
+                    .rposition(|text| !text.holds.contains(" of ") && !text.holds.contains(['<', '>']));
+                rest.extend(last.map(|last| premises.remove(last)));
+            }
+            let premises =
+                (!premises.is_empty()).then(|| premises.iter().map(|text| &text.holds).join(" & ") + " => ");
+            let head =
+                [self.quantifiers("forall", &cube.sorts, &names, 0)].into_iter().chain(premises).collect();
+            groups.entry(head).or_default().push(joined(
+                rest.into_iter().map(|text| text.fails),
+                " | ",
+                "false",
+            ));
+        }
+        let conjunct = |own: &String, is_alone| {
+            if is_alone || !own.contains(" | ") { own.clone() } else { format!("({own})") }
+        };
+        groups
+            .iter()
+            .map(|(head, all)| {
+                format!("{head}{}", all.iter().map(|own| conjunct(own, all.len() == 1)).format(" & "))
+            })
+            .collect()
+    }
+}
+
+/// Returns a variable that holds the element `value`.
+fn holder(cube: &Cube, value: usize) -> Option<&Atom> {
+    let holds = |values: &Values| {
+        !values.is_complement
+            && values.mask == 0
+            && values.names.iter().map(|name| position(*name)).eq([value])
+    };
+    cube.literals.iter().find(|(_, values)| holds(values)).map(|(atom, _)| atom)
+}

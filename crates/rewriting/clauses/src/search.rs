@@ -1,0 +1,495 @@
+//! The backward search: it keeps guessed clauses and the duties that they bring, until every duty is covered.
+//!
+//! A *duty* is a set of states that the clauses must cover: the error states of a property, the initial states in a
+//! clause's cube, or a pre-image of that cube. This file does the bookkeeping. `discharge` handles one duty,
+//! `generalize` turns an uncovered part into a clause, and `deadlock` has what only a deadlock needs. `induction`
+//! examines a property that has not been proved.
+
+mod deadlock;
+mod discharge;
+mod generalize;
+pub mod induction;
+
+use std::cmp::Reverse;
+use std::collections::{BTreeSet, BinaryHeap};
+
+use itertools::Itertools;
+use paramcheck_rewriting_model::logic::formula::{FALSE, Formula, Name};
+use paramcheck_rewriting_model::logic::proof::{Cases, Proof, Split};
+use paramcheck_rewriting_model::logic::theory::{FieldId, SortId, StepId, Theory};
+use paramcheck_text::define_index;
+use paramcheck_text::graph::reachable;
+use paramcheck_text::index::IndexVec;
+use paramcheck_text::limits::Stop;
+
+use crate::cover::{ClauseId, Cover};
+use crate::cube::{Cube, Elements, Literal, Pattern};
+use crate::effort::Effort;
+use crate::preimage::{Expander, Region, Scope};
+use crate::samples::{Among, Hit, Samples};
+use crate::witnesses::blockers;
+use crate::{Obstacle, Property, TreeEngine};
+
+/// The number of steps of all walks above which growing clauses cause no further walks.
+const MAX_STEPS: usize = 50_000;
+
+/// The maximum number of steps that each instance gets after a wrong guess.
+const MAX_EXTRA_STEPS: usize = 150;
+
+/// The work that is allowed between two attempts.
+const MIN_WORK: u64 = 100_000_000;
+
+define_index! {
+    struct DutyId;
+}
+
+/// The parameters of one search.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Attempt {
+    /// The witness variables that new clauses may use.
+    pub(crate) witnesses: Vec<FieldId>,
+    pub(crate) max_guesses: usize,
+    pub(crate) max_ghosts: Option<usize>,
+    pub(crate) max_work: u64,
+    /// The number of components above which a clause ends the attempt, or is avoided if `is_bounded`.
+    pub(crate) max_width: usize,
+    pub(crate) is_bounded: bool,
+}
+
+/// The result of an attempt for one property.
+#[derive(Clone, Debug)]
+pub(crate) enum Ending {
+    Proved(Proof),
+    /// A reachable sample violates the property.
+    Violated(Hit),
+    Failed(Obstacle),
+}
+
+/// The reason why the work on a duty ends before it is covered.
+enum Interrupt {
+    /// A new sample refutes the clause that the duty belongs to.
+    Refuted,
+    /// The properties that need the duty end like this.
+    Ends(Box<Ending>),
+    Stopped(Stop),
+}
+
+impl From<Stop> for Interrupt {
+    fn from(stop: Stop) -> Self {
+        Interrupt::Stopped(stop)
+    }
+}
+
+impl From<Obstacle> for Interrupt {
+    fn from(obstacle: Obstacle) -> Self {
+        Interrupt::Ends(Box::new(Ending::Failed(obstacle)))
+    }
+}
+
+/// The claim of a [`Clause`] about its cube.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Role {
+    /// Nothing. This entry only owns the duties of the property at this position.
+    Property(usize),
+    /// No reachable state is in it.
+    Invariant,
+    /// No initial state is in it, as the tree engine has shown.
+    Start,
+    /// It is empty by the definition of a witness variable.
+    Axiom,
+    /// No reachable state is in it, by a case distinction and by these clauses. If that involves enabled cubes, the claim
+    /// is only about deadlocks.
+    Split(Cases, Vec<ClauseId>),
+}
+
+struct Clause {
+    role: Role,
+    cube: Cube,
+    pattern: Pattern,
+    /// The duties, once the clause has been needed.
+    duties: Option<Vec<DutyId>>,
+    /// Whether the duties of some property depend on it.
+    is_needed: bool,
+    is_proved: bool,
+    is_refuted: bool,
+}
+
+/// The origin of a duty.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Origin {
+    /// The error states of the property at this position.
+    Error(usize),
+    Start,
+    Step(StepId),
+}
+
+struct Duty {
+    owner: ClauseId,
+    origin: Origin,
+    region: Region,
+    /// The components that are the parameters of the step.
+    arguments: Elements,
+    /// The clauses that cover it; `None` while it is open.
+    used: Option<Vec<ClauseId>>,
+}
+
+/// The state that all attempts share.
+pub(crate) struct Search<'a> {
+    /// The theory, with the witness variables so far.
+    pub(crate) theory: Theory,
+    pub(crate) effort: Effort,
+    pub(crate) samples: Samples<'a>,
+    /// The relations with which an uncovered cube is completed.
+    pub(crate) relations: Vec<FieldId>,
+    pub(crate) properties: &'a [Property<'a>],
+    tree_engine: &'a mut dyn TreeEngine,
+    clauses: IndexVec<ClauseId, Clause>,
+    duties: IndexVec<DutyId, Duty>,
+    /// The invariants and the axioms that covers may use.
+    live: Vec<ClauseId>,
+    starts: Vec<ClauseId>,
+    /// The splits that the cover of an error may use.
+    splits: Vec<ClauseId>,
+    /// The properties of the attempt that have not ended.
+    roots: Vec<ClauseId>,
+    /// The open duties, by their numbers of components, elements and literals.
+    queue: BinaryHeap<Reverse<([usize; 3], DutyId)>>,
+    attempt: Attempt,
+    guesses: usize,
+    /// The step whose guard was ignored, for each ghost of the attempt that comes from a reachable sample.
+    pub(crate) forced: Vec<StepId>,
+}
+
+impl<'a> Search<'a> {
+    pub(crate) fn new(
+        samples: Samples<'a>,
+        properties: &'a [Property<'a>],
+        tree_engine: &'a mut dyn TreeEngine,
+        effort: Effort,
+    ) -> Self {
+        Search {
+            theory: samples.translation.theory.clone(),
+            effort,
+            samples,
+            relations: Vec::new(),
+            properties,
+            tree_engine,
+            clauses: IndexVec::new(),
+            duties: IndexVec::new(),
+            live: Vec::new(),
+            starts: Vec::new(),
+            splits: Vec::new(),
+            roots: Vec::new(),
+            queue: BinaryHeap::new(),
+            attempt: Attempt::default(),
+            guesses: 0,
+            forced: Vec::new(),
+        }
+    }
+
+    pub(crate) fn expander(&self) -> Expander<'_> {
+        Expander { theory: &self.theory, effort: &self.effort }
+    }
+
+    /// Returns the cubes of the proved clauses.
+    fn proved(&self) -> impl Iterator<Item = &Cube> {
+        self.live
+            .iter()
+            .map(|id| &self.clauses[*id])
+            .filter(|clause| clause.is_proved)
+            .map(|clause| &clause.cube)
+    }
+
+    fn add(&mut self, role: Role, cube: Cube) -> ClauseId {
+        let pattern = Pattern::new(&self.theory, &cube);
+        self.clauses.push(Clause {
+            role,
+            cube,
+            pattern,
+            duties: None,
+            is_needed: false,
+            is_proved: false,
+            is_refuted: false,
+        })
+    }
+
+    /// Returns cubes that imply `formula`, each with the elements of `parameters`. In them, a universal formula becomes
+    /// the claim that its witness variable is false. A case without such a variable is left out.
+    fn cubes_with_witnesses(
+        &mut self,
+        formula: &Formula,
+        parameters: &[(Name, SortId)],
+    ) -> Result<Vec<(Scope, Cube)>, Stop> {
+        let (blockers, mut all) =
+            (blockers(&mut self.theory, &self.effort, formula, parameters)?, Vec::new());
+        for (scope, region) in self.expander().placings(&Cube::default(), parameters)? {
+            for Region { mut cube, universals, .. } in
+                self.expander().expand(vec![region], formula, &scope)?
+            {
+                let is_expressed = universals.iter().all(|universal| {
+                    let Some(blocker) = blockers.iter().find(|own| own.formula == universal.formula) else {
+                        return false;
+                    };
+                    let anchors = blocker.anchors.iter().map(|name| universal.scope.get(*name)).collect_vec();
+                    Literal::new(&self.theory, blocker.witness, &anchors, FALSE)
+                        .is_ok_and(|it| cube.restrict(&self.theory, it))
+                });
+                all.extend(is_expressed.then(|| (scope.clone(), cube)));
+            }
+        }
+        Ok(all)
+    }
+
+    fn cover<'c>(&self, cube: &Cube, clauses: impl Iterator<Item = &'c ClauseId> + Clone) -> Cover {
+        // A clause that is needed anyway brings no new duties.
+        let all = clauses.map(|id| (*id, &self.clauses[*id]));
+        let is_free = |(_, clause): &(ClauseId, &Clause)| clause.is_needed || clause.is_proved;
+        let ordered = all.clone().filter(is_free).chain(all.filter(move |own| !is_free(own)));
+        Cover::new(&self.theory, &self.effort, cube, ordered.map(|(id, clause)| (id, &clause.pattern)))
+    }
+
+    /// Searches for proofs of the properties at these positions. Keeps what earlier attempts have proved.
+    ///
+    /// # Errors
+    /// The budget is exhausted.
+    pub(crate) fn attempt(
+        &mut self,
+        positions: &[usize],
+        attempt: Attempt,
+    ) -> Result<Vec<(usize, Ending)>, Stop> {
+        self.begin(attempt);
+        self.roots =
+            positions.iter().map(|position| self.add(Role::Property(*position), Cube::default())).collect();
+        let (roots, mut endings) = (self.roots.clone(), Vec::new());
+        match self.run(&mut endings) {
+            Ok(()) => {}
+            Err(Stop::Work) => self.effort.budget.check()?,
+            Err(stop) => return Err(stop),
+        }
+        // The proofs and the preparation of the next attempt get a new allowance.
+        self.effort.allow(self.attempt.max_work.max(MIN_WORK));
+        for root in self.roots.clone() {
+            let support = self.support(root);
+            let is_closed = |id: &ClauseId| {
+                self.clauses[*id]
+                    .duties
+                    .as_ref()
+                    .is_some_and(|all| all.iter().all(|it| self.duties[*it].used.is_some()))
+            };
+            if support.iter().all(is_closed) {
+                support.iter().for_each(|id| self.clauses[*id].is_proved = true);
+                endings.push((root, Ending::Proved(self.proof(&support)?)));
+            } else {
+                endings.push((root, Ending::Failed(Obstacle::Effort)));
+            }
+        }
+        let position =
+            |root| roots.iter().zip(positions).find(|(own, _)| **own == root).map(|(_, position)| *position);
+        Ok(endings.into_iter().filter_map(|(root, ending)| Some((position(root)?, ending))).collect())
+    }
+
+    /// Forgets the guesses and the ghosts of the last attempt.
+    fn begin(&mut self, mut attempt: Attempt) {
+        self.samples.instances.iter_mut().for_each(|instance| instance.forget_ghosts());
+        self.live.retain(|id| self.clauses[*id].is_proved && self.clauses[*id].role == Role::Invariant);
+        let known = self
+            .live
+            .iter()
+            .flat_map(|id| &self.clauses[*id].cube.literals)
+            .map(|literal| literal.place.field());
+        let known = known.filter(|field| self.theory.fields[*field].witness().is_some());
+        attempt.witnesses = known.chain(attempt.witnesses).unique().collect();
+        for &witness in &attempt.witnesses {
+            for axiom in self.theory.axioms(witness).collect_vec() {
+                let id = self.add(Role::Axiom, Cube::import(&self.theory, &axiom));
+                self.live.push(id);
+            }
+        }
+        self.splits.clear();
+        self.forced.clear();
+        self.effort.allow(attempt.max_work);
+        (self.attempt, self.guesses) = (attempt, 0);
+    }
+
+    fn run(&mut self, endings: &mut Vec<(ClauseId, Ending)>) -> Result<(), Stop> {
+        self.schedule()?;
+        while let Some(Reverse((_, id))) = self.queue.pop() {
+            let mut is_stale = true;
+            match self.discharge(id) {
+                Ok(used) => {
+                    self.duties[id].used = Some(used.clone());
+                    is_stale = self.purge();
+                    if !is_stale {
+                        self.need(used)?;
+                    }
+                }
+                Err(Interrupt::Refuted) => {
+                    self.samples.explore(|steps| (steps / 50).min(MAX_EXTRA_STEPS), &self.effort)?;
+                    self.purge();
+                }
+                Err(Interrupt::Ends(ending)) if self.has_second_thoughts(id, &ending)? => {}
+                Err(Interrupt::Ends(ending)) => {
+                    let is_hit = |root: &mut ClauseId| self.support(*root).contains(&self.duties[id].owner);
+                    let mut roots = self.roots.clone();
+                    endings.extend(roots.extract_if(.., is_hit).map(|root| (root, Ending::clone(&ending))));
+                    self.roots = roots;
+                    self.purge();
+                }
+                Err(Interrupt::Stopped(stop)) => return Err(stop),
+            }
+            if is_stale {
+                self.schedule()?;
+            }
+        }
+        Ok(())
+    }
+
+    /// If clauses have grown, walks some more, because a wrong guess may be the cause. Returns whether that has refuted a
+    /// clause that led to this duty.
+    fn has_second_thoughts(&mut self, id: DutyId, ending: &Ending) -> Result<bool, Stop> {
+        let steps: usize = self.samples.instances.iter().map(|instance| instance.steps).sum();
+        if !matches!(ending, Ending::Failed(Obstacle::Width(_))) || steps > MAX_STEPS {
+            return Ok(false);
+        }
+        self.samples.explore(|steps| 2 * steps, &self.effort)?;
+        self.purge();
+        self.schedule()?;
+        Ok(!self.clauses[self.duties[id].owner].is_needed)
+    }
+
+    /// Returns the clauses that `id` relies on directly.
+    fn used_by(&self, id: ClauseId) -> impl Iterator<Item = ClauseId> {
+        let clause = &self.clauses[id];
+        let duties = clause.duties.iter().flatten().filter_map(|duty| self.duties[*duty].used.as_ref());
+        duties
+            .chain(if let Role::Split(_, used) = &clause.role { Some(used) } else { None })
+            .flatten()
+            .copied()
+    }
+
+    /// Returns `root` and all clauses that it relies on.
+    fn support(&self, root: ClauseId) -> BTreeSet<ClauseId> {
+        reachable([root], |id| self.used_by(id)).into_iter().collect()
+    }
+
+    /// Rebuilds the queue from the clauses that the properties still need.
+    fn schedule(&mut self) -> Result<(), Stop> {
+        self.queue.clear();
+        self.clauses.iter_mut().for_each(|clause| clause.is_needed = false);
+        self.need(self.roots.clone())
+    }
+
+    /// Marks clauses and all that they rely on as needed, and queues their open duties.
+    fn need(&mut self, mut open: Vec<ClauseId>) -> Result<(), Stop> {
+        while let Some(id) = open.pop() {
+            self.effort.count(1);
+            if self.clauses[id].is_needed || self.clauses[id].is_proved {
+                continue;
+            } else if self.clauses[id].duties.is_none() {
+                let duties = self.new_duties(id)?.into_iter().map(|duty| self.duties.push(duty));
+                self.clauses[id].duties = Some(duties.collect());
+            }
+            self.clauses[id].is_needed = true;
+            open.extend(self.used_by(id).filter(|used| !self.clauses[*used].is_needed));
+            for &duty in
+                self.clauses[id].duties.iter().flatten().filter(|it| self.duties[**it].used.is_none())
+            {
+                let Duty { origin, region: Region { cube, .. }, .. } = &self.duties[duty];
+                let size = [cube.width(&self.theory), cube.sorts.len(), cube.literals.len()];
+                self.queue.push(Reverse((if *origin == Origin::Start { [0; 3] } else { size }, duty)));
+            }
+        }
+        Ok(())
+    }
+
+    fn new_duties(&self, id: ClauseId) -> Result<Vec<Duty>, Stop> {
+        let (Clause { role, cube, .. }, expander) = (&self.clauses[id], self.expander());
+        let (origin, formula) = match role {
+            Role::Property(position) => {
+                (Origin::Error(*position), &self.properties[*position].goal.condition)
+            }
+            Role::Invariant => (Origin::Start, &self.theory.initial),
+            Role::Start | Role::Axiom | Role::Split(..) => return Ok(Vec::new()),
+        };
+        let duty = |origin, region, arguments| Duty { owner: id, origin, region, arguments, used: None };
+        let mut duties = expander
+            .satisfying(cube, formula)?
+            .into_iter()
+            .map(|region| duty(origin, region, Elements::new()))
+            .collect_vec();
+        for (step, own) in self.theory.steps.enumerate().filter(|_| origin == Origin::Start) {
+            let components = own.parameters.iter().filter(|(_, sort)| self.theory.is_component(*sort));
+            for (scope, region) in expander.preimage(cube, own)? {
+                duties.push(duty(
+                    Origin::Step(step),
+                    region,
+                    components.clone().map(|(name, _)| scope.get(*name)).collect(),
+                ));
+            }
+        }
+        Ok(duties)
+    }
+
+    /// Removes the guesses that new samples refute, and reopens the duties that used them. Returns whether there were
+    /// any.
+    fn purge(&mut self) -> bool {
+        let before = self.live.len();
+        for instance in &mut self.samples.instances {
+            let rows = instance.rows(Among::Untested);
+            instance.set_tested();
+            self.live.retain(|id| {
+                let clause = &mut self.clauses[*id];
+                let is_guess = clause.role == Role::Invariant && !clause.is_proved && !rows.is_empty();
+                clause.is_refuted =
+                    is_guess && instance.contains(&self.theory, &clause.pattern, &rows, &self.effort);
+                !clause.is_refuted
+            });
+        }
+        if self.live.len() == before {
+            return false;
+        }
+        // A split relies only on earlier ones.
+        for &id in &self.splits {
+            let is_refuted = self.used_by(id).any(|used| self.clauses[used].is_refuted);
+            self.clauses[id].is_refuted = is_refuted;
+        }
+        self.splits.retain(|id| !self.clauses[*id].is_refuted);
+        for &duty in
+            self.live.iter().chain(&self.roots).flat_map(|id| self.clauses[*id].duties.iter().flatten())
+        {
+            self.effort.count(1);
+            self.duties[duty].used.take_if(|used| used.iter().any(|id| self.clauses[*id].is_refuted));
+        }
+        true
+    }
+
+    /// Returns the proof that consists of these clauses, without the invariants that the others cover.
+    fn proof(&self, support: &BTreeSet<ClauseId>) -> Result<Proof, Stop> {
+        let with_role = |role: Role| support.iter().copied().filter(move |id| self.clauses[*id].role == role);
+        let axioms = self.live.iter().filter(|id| matches!(self.clauses[**id].role, Role::Axiom));
+        let mut invariants = with_role(Role::Invariant).collect_vec();
+        let size = |id: &ClauseId| {
+            Reverse((self.clauses[*id].cube.sorts.len(), self.clauses[*id].cube.literals.len()))
+        };
+        for id in with_role(Role::Invariant).sorted_by_key(size) {
+            let (cube, others) = (&self.clauses[id].cube, invariants.iter().filter(|other| **other != id));
+            let others = others.copied().chain(axioms.clone().copied()).collect_vec();
+            let cover = self.cover(cube, others.iter());
+            if cover.solve(&self.theory, &self.effort, cube)?.is_ok() {
+                invariants.retain(|other| *other != id);
+            }
+        }
+        let split = |id: &ClauseId| match &self.clauses[*id] {
+            Clause { role: Role::Split(by, _), cube, .. } => {
+                Some(Split { cube: cube.export(), by: by.clone() })
+            }
+            _ => None,
+        };
+        let export = |id: ClauseId| self.clauses[id].cube.export();
+        Ok(Proof {
+            clauses: invariants.into_iter().map(export).collect(),
+            starts: with_role(Role::Start).map(export).collect(),
+            splits: support.iter().filter_map(split).collect(),
+        })
+    }
+}

@@ -1,0 +1,412 @@
+//! Covers one duty, with new clauses if necessary, or else refutes the clause that it belongs to.
+
+use itertools::Itertools;
+use paramcheck_rewriting_model::logic::formula::{FALSE, Formula, TRUE};
+use paramcheck_rewriting_model::logic::proof::Cases;
+use paramcheck_rewriting_model::logic::theory::{Meaning, StepId};
+use paramcheck_rewriting_variables::product::Goal;
+use paramcheck_rewriting_variables::semantics::Interpreter;
+use paramcheck_text::limits::Stop;
+
+use super::generalize::Leaf;
+use super::{DutyId, Ending, Interrupt, Origin, Role, Search};
+use crate::cover::{ClauseId, Cover, Escape};
+use crate::cube::{Cube, Literal, OTHER, Pattern, Place, set_of};
+use crate::preimage::{Region, Scope};
+use crate::samples::{Among, Hit, SampleId, Sampled};
+use crate::witnesses::landmarks;
+use crate::{Obstacle, Start};
+
+/// The maximum number of nested splits on witness variables. The checker searches as deep.
+pub(super) const MAX_SPLITS: usize = 2;
+
+/// The number of variables of an error state whose values a split may name.
+const MAX_NAMED: usize = 6;
+
+/// The number of samples in a duty in which its step is tried.
+const MAX_HITS: usize = 12;
+
+/// The number of walks from a new ghost.
+const GHOST_WALKS: usize = 3;
+
+/// The part of a duty that is being covered.
+#[derive(Clone, Copy)]
+pub(super) struct Context {
+    duty: DutyId,
+    owner: ClauseId,
+    pub(super) origin: Origin,
+    pub(super) is_deadlock: bool,
+    /// Whether the splits become a part of the proof. They may then also name the targets of references.
+    has_splits: bool,
+    /// The number of elements that may be arguments of a witness variable.
+    anchors: usize,
+    /// The number of further nested splits.
+    pub(super) depth: usize,
+    /// Whether the search may add clauses and samples.
+    may_guess: bool,
+}
+
+impl Search<'_> {
+    /// Returns the clauses that cover a duty.
+    pub(super) fn discharge(&mut self, id: DutyId) -> Result<Vec<ClauseId>, Interrupt> {
+        let (owner, origin, mut region) =
+            (self.duties[id].owner, self.duties[id].origin, self.duties[id].region.clone());
+        let is_deadlock =
+            matches!(origin, Origin::Error(position) if self.properties[position].goal.is_deadlock);
+        let has_splits = is_deadlock || matches!(origin, Origin::Error(_)) && region.universals.is_empty();
+        let mut context = Context {
+            duty: id,
+            owner,
+            origin,
+            is_deadlock,
+            has_splits,
+            anchors: region.cube.sorts.len(),
+            depth: MAX_SPLITS,
+            may_guess: true,
+        };
+        if origin == Origin::Start {
+            return self.start(owner, &region);
+        } else if is_deadlock {
+            self.add_enabled_cubes()?;
+            region.universals.clear();
+            (context.anchors, context.depth) = (usize::MAX, super::deadlock::MAX_SPLITS);
+        }
+        let used = self
+            .close(context, region)?
+            .unwrap_or_else(|| unreachable!("guessing covers the duty or interrupts"));
+        Ok(used.into_iter().unique().collect())
+    }
+
+    /// Shows that no instance starts in `region`, which is a part of the cube of `owner`. If it says that some kind of
+    /// component is missing, the proof may name one that every instance has.
+    fn start(&mut self, owner: ClauseId, region: &Region) -> Result<Vec<ClauseId>, Interrupt> {
+        let has_witness =
+            region.cube.literals.iter().any(|it| self.theory.fields[it.place.field()].witness().is_some());
+        match self.start_without_split(owner, &region.cube) {
+            Err(Interrupt::Ends(_)) if has_witness => {}
+            result => return result,
+        }
+        for landmark in landmarks(&mut self.theory, &self.effort)? {
+            let literal = Literal { place: Place::new(&self.theory, landmark, []), mask: FALSE };
+            let cases = self.cases(region, literal.negated())?.into_iter().map(|case| case.cube);
+            let parts = cases.chain(region.cube.with(&self.theory, literal)).collect_vec();
+            match parts.iter().map(|cube| self.start_without_split(owner, cube)).flatten_ok().collect() {
+                Err(Interrupt::Ends(_)) => {}
+                result => return result,
+            }
+        }
+        Err(Obstacle::Start.into())
+    }
+
+    fn start_without_split(&mut self, owner: ClauseId, cube: &Cube) -> Result<Vec<ClauseId>, Interrupt> {
+        let axioms = self.live.iter().filter(|id| matches!(self.clauses[**id].role, Role::Axiom));
+        if let Ok(used) =
+            self.cover(cube, self.starts.iter().chain(axioms)).solve(&self.theory, &self.effort, cube)?
+        {
+            return Ok(used);
+        }
+        let theory = &self.theory;
+        let components_first = cube.components(theory).chain(cube.elements()).unique().collect_vec();
+        let whole = cube.select(theory, &components_first);
+        // The other literals hold in all initial states, or the tree engine cannot use them.
+        let is_relevant = |literal: &Literal| match &theory.fields[literal.place.field()].meaning {
+            Meaning::Variable { overrides, .. } => !overrides.is_empty() && !literal.place.is_reference(),
+            Meaning::Witness(_) => literal.mask == FALSE,
+            _ => true,
+        };
+        let claim = cube.filtered(is_relevant).without(theory, 0);
+        for is_last in [false, true] {
+            self.samples.construct(&self.theory, &whole, true, &self.effort)?;
+            if !self
+                .samples
+                .hits(&self.theory, &self.clauses[owner].pattern, Among::Untested, 1, &self.effort)
+                .is_empty()
+            {
+                return Err(Interrupt::Refuted);
+            } else if !is_last && let Some(start) = self.exclude(claim.clone())? {
+                return Ok(vec![start]);
+            }
+        }
+        Err(Obstacle::Start.into())
+    }
+
+    /// Asks the tree engine whether an instance starts in `cube`. Returns the new clause if none does, and `None` if a
+    /// new instance that may do so has been opened.
+    pub(super) fn exclude(&mut self, cube: Cube) -> Result<Option<ClauseId>, Interrupt> {
+        self.effort.spend(100_000)?;
+        match self.tree_engine.decide(&self.theory, &cube.export())? {
+            Start::Impossible => {
+                let id = self.add(Role::Start, cube);
+                self.starts.push(id);
+                Ok(Some(id))
+            }
+            Start::Possible(tree) if self.samples.open(&tree, &self.effort)? => Ok(None),
+            Start::Possible(_) | Start::Unknown => Err(Obstacle::Start.into()),
+        }
+    }
+
+    /// Returns the clauses that cover `region`, or `None` if that would take a guess and none is allowed.
+    fn close(&mut self, context: Context, mut region: Region) -> Result<Option<Vec<ClauseId>>, Interrupt> {
+        let (mut used, mut is_first) = (Vec::new(), true);
+        loop {
+            let splits = self.splits.iter().filter(|_| context.has_splits);
+            let cover = self.cover(&region.cube, self.live.iter().chain(splits));
+            let escape = match cover.solve(&self.theory, &self.effort, &region.cube)? {
+                Ok(last) => return Ok(Some([used, last].concat())),
+                Err(_) if !context.may_guess && context.depth == 0 => return Ok(None),
+                Err(escape) => escape,
+            };
+            if context.may_guess && std::mem::take(&mut is_first) {
+                self.fire(context, &region.cube.without(&self.theory, 0))?;
+            }
+            let (escape, forced) = self.without_witnesses(context.anchors, &region.cube, &cover, escape)?;
+            // Only the last split may take a guess.
+            let depth = if context.is_deadlock { context.depth.min(1) } else { context.depth };
+            let mut covered = None;
+            let witnesses = forced.iter().map(|&place| Literal { place, mask: TRUE });
+            for literal in witnesses.chain(self.unnamed_values(context, &region.cube)).filter(|_| depth > 0) {
+                covered = self
+                    .split(Context { may_guess: false, depth, ..context }, &region, literal)?
+                    .map(|used| (literal, used));
+                if covered.is_some() {
+                    break;
+                }
+            }
+            let (literal, own) = match covered {
+                Some(covered) => covered,
+                None if !context.may_guess => return Ok(None),
+                None => match self.progress(context, &region, escape, &forced)? {
+                    Some(literal) => {
+                        (literal, self.split(context, &region, literal)?.into_iter().flatten().collect())
+                    }
+                    None => continue,
+                },
+            };
+            used.extend(own);
+            if !region.cube.restrict(&self.theory, literal.negated()) {
+                return Ok(Some(used));
+            }
+        }
+    }
+
+    /// Returns the claims that a variable of an error state has a value that `cube` does not name. Naming it can make a
+    /// lemma about that variable apply.
+    fn unnamed_values(&self, context: Context, cube: &Cube) -> Vec<Literal> {
+        let holds_value = |field: &_| {
+            self.theory.fields[*field].range.sort().is_some_and(|sort| !self.theory.is_component(sort))
+        };
+        let lemmas = self.proved().filter(|_| context.has_splits && !context.is_deadlock);
+        let fields = lemmas
+            .flat_map(|lemma| &lemma.literals)
+            .map(|literal| literal.place.field())
+            .filter(holds_value)
+            .unique();
+        let places = fields
+            .flat_map(|field| cube.places(&self.theory, field))
+            .filter(|place| cube.get(*place) & OTHER != 0);
+        places
+            .map(|place| Literal { place, mask: cube.values(&self.theory, place)[0] })
+            .take(MAX_NAMED)
+            .collect()
+    }
+
+    /// Sets the witness variables to false, except for those that the clauses then force to be true. Returns the new
+    /// escape and those variables. Only the first `anchors` elements count as their arguments.
+    pub(super) fn without_witnesses(
+        &self,
+        anchors: usize,
+        cube: &Cube,
+        cover: &Cover,
+        mut escape: Escape,
+    ) -> Result<(Escape, Vec<Place>), Stop> {
+        let (theory, scope) = (&self.theory, Scope::of(cube));
+        let is_open = |place: &Place| {
+            let has_witness = |definition| self.expander().implies(cube, &definition, &scope, true);
+            place.arguments().all(|anchor| usize::from(anchor) < anchors)
+                && cube.get(*place) == u64::MAX
+                && !theory.definition(&place.atom()).is_some_and(has_witness)
+        };
+        let places = self
+            .attempt
+            .witnesses
+            .iter()
+            .flat_map(|witness| cube.places(theory, *witness))
+            .filter(is_open)
+            .collect_vec();
+        let (mut current, mut forced, mut open) = (cube.clone(), Vec::new(), vec![&places[..]]);
+        while let Some(some) = open.pop().filter(|some| !some.is_empty()) {
+            let mut next = current.clone();
+            next.literals.extend(some.iter().map(|&place| Literal { place, mask: FALSE }));
+            next.literals.sort_unstable();
+            match (cover.solve(theory, &self.effort, &next)?, some) {
+                (Err(own), _) => (current, escape) = (next, own),
+                (Ok(_), &[only]) => forced.push(only),
+                (Ok(_), _) => open.extend([&some[some.len() / 2..], &some[..some.len() / 2]]),
+            }
+        }
+        Ok((escape, forced))
+    }
+
+    /// Returns the cases of `region` in which `literal` holds, each with a name for the witness or the target.
+    pub(super) fn cases(&self, region: &Region, literal: Literal) -> Result<Vec<Region>, Stop> {
+        let (mut region, atom, expander) = (region.clone(), literal.place.atom(), self.expander());
+        if !region.cube.restrict(&self.theory, literal) {
+            return Ok(Vec::new());
+        }
+        let (scope, first) = (Scope::of(&region.cube), region.cube.elements().end);
+        let named = || {
+            Formula::Target(
+                paramcheck_rewriting_model::logic::cube::element(first.into()),
+                atom.clone(),
+                Formula::constant(true).into(),
+            )
+        };
+        expander.instantiate(
+            expander.expand(vec![region], &self.theory.definition(&atom).unwrap_or_else(named), &scope)?,
+            first,
+        )
+    }
+
+    /// Covers the part of `region` in which `literal` holds, case by case.
+    fn split(
+        &mut self,
+        context: Context,
+        region: &Region,
+        literal: Literal,
+    ) -> Result<Option<Vec<ClauseId>>, Interrupt> {
+        let mut used = Vec::new();
+        for case in self.cases(region, literal)? {
+            let Some(own) = self.close(Context { depth: context.depth - 1, ..context }, case)? else {
+                return Ok(None);
+            };
+            used.extend(own);
+        }
+        if let Some(cube) = region.cube.with(&self.theory, literal).filter(|_| context.has_splits) {
+            let id = self.add(Role::Split(Cases::Values(literal.place.atom()), used), cube);
+            self.splits.push(id);
+            return Ok(Some(vec![id]));
+        }
+        Ok(Some(used))
+    }
+
+    /// Deals with an escape from `region`. Either adds a clause or an instance, or returns the literal to split on.
+    fn progress(
+        &mut self,
+        context: Context,
+        region: &Region,
+        escape: Escape,
+        forced: &[Place],
+    ) -> Result<Option<Literal>, Interrupt> {
+        let Some(leaf) = self.complete(&region.cube, escape)? else { return Ok(None) };
+        let pattern = Pattern::new(&self.theory, &leaf.cube);
+        let Some(hit) = self.samples.hits(&self.theory, &pattern, Among::All, 1, &self.effort).pop() else {
+            return self.guess(context, &leaf).map(|()| None);
+        };
+        self.fire(context, &leaf.cube)?;
+        if context.is_deadlock {
+            return self.deadlock_split(context, &leaf, &hit, forced).map(Some);
+        }
+        // Some other component blocks the step, or the sample is a ghost. A split may name a component that
+        // contradicts the duty.
+        let mut best = None;
+        for &place in forced.iter().filter(|_| context.depth > 0) {
+            let literal = Literal { place, mask: TRUE };
+            let cases =
+                self.cases(region, literal)?.into_iter().map(|case| case.cube.without(&self.theory, 0));
+            let sampled = cases
+                .filter(|cube| self.samples.intersect(&self.theory, cube, Among::All, &self.effort))
+                .count();
+            best = best.filter(|(least, _)| *least <= sampled).or(Some((sampled, literal)));
+        }
+        best.map(|(_, literal)| Some(literal)).ok_or_else(|| self.haunt(context, &hit, &leaf))
+    }
+
+    /// Interrupts if a reachable sample in `cube` violates the duty's property, or has a successor in the duty's clause.
+    fn fire(&mut self, context: Context, cube: &Cube) -> Result<(), Interrupt> {
+        let hits = self.samples.hits(
+            &self.theory,
+            &Pattern::new(&self.theory, cube),
+            Among::Reachable,
+            MAX_HITS,
+            &self.effort,
+        );
+        for hit in hits.into_iter().unique_by(|hit| (hit.instance, hit.sample)) {
+            match context.origin {
+                Origin::Error(position) if self.violates(position, &hit)? => {
+                    return Err(Interrupt::Ends(Box::new(Ending::Violated(hit))));
+                }
+                Origin::Step(step) => self.step(context.owner, step, &hit)?,
+                Origin::Error(_) | Origin::Start => {}
+            }
+        }
+        Ok(())
+    }
+
+    fn is_in(&self, owner: ClauseId, instance: &Sampled, sample: SampleId) -> bool {
+        instance.contains(
+            &self.theory,
+            &self.clauses[owner].pattern,
+            &instance.rows(Among::One(sample)),
+            &self.effort,
+        )
+    }
+
+    /// Fires `step` in a sample, and interrupts if that refutes `owner`.
+    fn step(&mut self, owner: ClauseId, step: StepId, hit: &Hit) -> Result<(), Interrupt> {
+        let action = self.samples.translation.actions[step];
+        let successors = self.samples.instances[hit.instance].fire(hit.sample, action, &self.effort);
+        let instance = &self.samples.instances[hit.instance];
+        let Some(sample) = successors.into_iter().find(|sample| self.is_in(owner, instance, *sample)) else {
+            return Ok(());
+        };
+        self.samples.instances[hit.instance].walk(sample, &mut self.samples.random, &self.effort);
+        self.samples.instances[hit.instance].retest(sample);
+        Err(Interrupt::Refuted)
+    }
+
+    /// Whether a reachable sample violates a property, according to the reference semantics.
+    fn violates(&self, position: usize, hit: &Hit) -> Result<bool, Stop> {
+        let own = &self.samples.instances[hit.instance];
+        if self.properties[position].goal.is_deadlock && !own.is_dead(hit.sample) {
+            return Ok(false);
+        }
+        let (instance, state) =
+            (own.instance(self.samples.translation, &self.effort)?, own.system.unpack(own.state(hit.sample)));
+        let interpreter = Interpreter::new(&instance, &self.effort.budget);
+        Ok(match self.properties[position].source {
+            Goal::Condition(error) => interpreter.holds(error, &state)? != Ok(false),
+            Goal::Fault => {
+                interpreter.steps(&state, &interpreter.known(&state))?.iter().any(|step| step.target.is_err())
+            }
+        })
+    }
+
+    /// Gives up on the duty's clause although a sample in `cube` is blocked: strikes out the other components, and
+    /// fires the step. Returns the interrupt.
+    pub(super) fn haunt(&mut self, context: Context, hit: &Hit, leaf: &Leaf) -> Interrupt {
+        let (theory, effort, pattern) = (&self.theory, &self.effort, &self.clauses[context.owner].pattern);
+        let instance = &mut self.samples.instances[hit.instance];
+        let mut forced = instance.forced(hit.sample);
+        if let Origin::Step(step) = context.origin {
+            let present = set_of(hit.image[..leaf.cube.width(theory)].iter().copied());
+            let arguments = self.duties[context.duty]
+                .arguments
+                .iter()
+                .flat_map(|own| leaf.elements.iter().positions(move |it| it == own));
+            let arguments = arguments.map(|position| hit.image[position]).collect_vec();
+            let is_wanted =
+                |own: &Sampled, sample| own.contains(theory, pattern, &own.rows(Among::One(sample)), effort);
+            if let Some(ghost) =
+                instance.force(self.samples.translation, hit.sample, step, &arguments, present, &is_wanted)
+            {
+                instance.retest(ghost);
+                (0..GHOST_WALKS).for_each(|_| instance.walk_ghost(ghost, &mut self.samples.random, effort));
+                // A step from another ghost says nothing about its own guard.
+                self.forced.extend(forced.is_empty().then_some(step));
+                return Interrupt::Refuted;
+            }
+            forced.insert(0, step);
+        }
+        Obstacle::Blocked(forced).into()
+    }
+}

@@ -1,0 +1,262 @@
+//! Writes the obligations of a proof by clauses in SMT-LIB, so that a solver can confirm them.
+//!
+//! Each `check-sat` must be `unsat`. The script assumes that no instance starts in a start cube; the tree engine proves
+//! that. Values of finite types are integers, and all components have one sort.
+
+use std::fmt::Write;
+
+use itertools::Itertools;
+use paramcheck_rewriting_model::logic::cube::{Cube, element};
+use paramcheck_rewriting_model::logic::formula::{Atom, Formula, Mask, NONE, Name, Update, Values};
+use paramcheck_rewriting_model::logic::proof::Proof;
+use paramcheck_rewriting_model::logic::theory::{FieldId, Goal, Range, SortId, Step, Theory};
+use paramcheck_text::index::Idx;
+
+use crate::cube::bits;
+
+/// Writes formulas about the state before a step or, if there is one, after it.
+#[derive(Clone, Copy)]
+struct Writer<'a> {
+    theory: &'a Theory,
+    after: Option<&'a Step>,
+}
+
+fn name(name: Name) -> String {
+    format!("x{}", name.index())
+}
+
+/// Applies an operator, or returns `neutral` if there are no operands.
+fn apply(operator: &str, neutral: &str, operands: impl IntoIterator<Item = String>) -> String {
+    match operands.into_iter().collect_vec()[..] {
+        [] => neutral.to_owned(),
+        ref all => format!("({operator} {})", all.join(" ")),
+    }
+}
+
+impl Writer<'_> {
+    /// Returns the SMT sort of some elements; `None` stands for any component.
+    fn sort(&self, sort: Option<SortId>) -> String {
+        sort.filter(|sort| !self.theory.is_component(*sort))
+            .map_or("Component".to_owned(), |sort| format!("Value{}", sort.index()))
+    }
+
+    /// Returns the claim that `term` is an element of a sort.
+    fn member(&self, term: &str, sort: Option<SortId>) -> String {
+        let is_element = format!("(distinct {term} none{})", self.sort(sort));
+        match sort.filter(|sort| self.theory.is_component(*sort)) {
+            Some(sort) => format!("(and {is_element} (= (type {term}) {}))", sort.index()),
+            None => is_element,
+        }
+    }
+
+    fn forall(&self, bound: &[(Name, Option<SortId>)], body: String) -> String {
+        let declared =
+            bound.iter().map(|(own, sort)| format!("({} {})", name(*own), self.sort(*sort))).join(" ");
+        let members = apply("and", "true", bound.iter().map(|(own, sort)| self.member(&name(*own), *sort)));
+        if bound.is_empty() { body } else { format!("(forall ({declared}) (=> {members} {body}))") }
+    }
+
+    fn function(&self, field: FieldId) -> String {
+        let is_new = self.after.is_some_and(|step| step.updates.contains_key(&field));
+        format!("|{}{}|", self.theory.fields[field].name, if is_new { " after" } else { " " })
+    }
+
+    fn term(&self, atom: &Atom) -> String {
+        apply(
+            &self.function(atom.field),
+            &self.function(atom.field),
+            atom.arguments.iter().copied().map(name),
+        )
+    }
+
+    /// Returns the claim that `term`, a value of `field`, is in `mask`.
+    fn within(&self, term: &str, field: FieldId, mask: Mask) -> String {
+        match self.theory.fields[field].range {
+            Range::Reference { sort, .. } if mask & NONE != 0 => {
+                format!("(= {term} none{})", self.sort(Some(sort)))
+            }
+            Range::Reference { .. } => "false".to_owned(),
+            ref range => {
+                apply("or", "false", bits(mask & range.all()).map(|value| format!("(= {term} {value})")))
+            }
+        }
+    }
+
+    fn formula(&self, formula: &Formula) -> String {
+        match formula {
+            Formula::And(parts) => apply("and", "true", parts.iter().map(|part| self.formula(part))),
+            Formula::Or(parts) => apply("or", "false", parts.iter().map(|part| self.formula(part))),
+            Formula::Test(atom, values @ Values { mask, names, is_complement }) => {
+                match self.theory.definition(atom) {
+                    Some(definition) => self.formula(&definition.negated_if(values.bits() & 1 == 1)),
+                    None => {
+                        let (term, operator) = (self.term(atom), if *is_complement { "not" } else { "and" });
+                        let listed = names.iter().map(|own| format!("(= {term} {})", name(*own)));
+                        format!(
+                            "({operator} {})",
+                            apply("or", "false", listed.chain([self.within(&term, atom.field, *mask)]))
+                        )
+                    }
+                }
+            }
+            Formula::Same(left, right, is_equal) => {
+                format!("({} {} {})", if *is_equal { "=" } else { "distinct" }, name(*left), name(*right))
+            }
+            Formula::Target(own, atom, body) => self.target(*own, atom, &self.formula(body)),
+            Formula::Forall(own, sort, body) => self.forall(&[(*own, Some(*sort))], self.formula(body)),
+            Formula::Exists(own, sort, body) => format!(
+                "(not {})",
+                self.forall(&[(*own, Some(*sort))], format!("(not {})", self.formula(body)))
+            ),
+        }
+    }
+
+    fn target(&self, own: Name, atom: &Atom, body: &str) -> String {
+        let term = self.term(atom);
+        format!("(and (not {}) (let (({} {term})) {body}))", self.within(&term, atom.field, NONE), name(own))
+    }
+
+    /// Returns the claim that `new` is a possible result of `update` for `atom`.
+    fn update(&self, update: &Update, atom: &Atom, new: &str) -> String {
+        match update {
+            Update::Keep => format!("(= {new} {})", self.term(atom)),
+            Update::Copy(source) => format!("(= {new} {})", self.term(source)),
+            Update::Any => "true".to_owned(),
+            Update::Constant(value) => self.within(new, atom.field, *value),
+            Update::Element(own) => format!("(= {new} {})", name(*own)),
+            Update::Table(source, table) => {
+                let row = |(from, to): (usize, &Mask)| {
+                    format!("(and (= {} {from}) {})", self.term(source), self.within(new, atom.field, *to))
+                };
+                apply("or", "false", table.iter().enumerate().map(row))
+            }
+            Update::Choice(all) => apply("or", "false", all.iter().map(|own| self.update(own, atom, new))),
+            Update::If(condition, own) => {
+                format!("(and {} {})", self.formula(condition), self.update(own, atom, new))
+            }
+            Update::Target(bound, source, own) => self.target(*bound, source, &self.update(own, atom, new)),
+        }
+    }
+
+    /// Returns a field at the first names, and these names with their sorts.
+    fn generic(&self, field: FieldId) -> (Atom, Vec<(Name, Option<SortId>)>) {
+        let bound =
+            (0..).map(Name::new).zip(self.theory.fields[field].arguments.iter().copied()).collect_vec();
+        (Atom::new(field, bound.iter().map(|(own, _)| *own)), bound)
+    }
+
+    /// Declares a field, and asserts its range and its laws.
+    fn declare(&self, id: FieldId) -> String {
+        let (field, (atom, bound)) = (&self.theory.fields[id], self.generic(id));
+        let (term, arguments) =
+            (self.term(&atom), field.arguments.iter().map(|sort| self.sort(*sort)).join(" "));
+        let (sort, range) = match field.range {
+            Range::Reference { sort, .. } => (
+                self.sort(Some(sort)),
+                format!(
+                    "(or {} {})",
+                    self.member(&term, Some(sort)),
+                    self.within(&term, id, field.range.all())
+                ),
+            ),
+            Range::Finite(_) => ("Int".to_owned(), self.within(&term, id, Mask::MAX)),
+        };
+        let mut laws = vec![self.forall(&bound, range)];
+        if field.is_irreflexive() && bound.len() > 1 {
+            laws.push(self.forall(
+                &bound,
+                format!("(or (= {term} 0) (distinct {}))", bound.iter().map(|(own, _)| name(*own)).join(" ")),
+            ));
+        }
+        if field.is_order() {
+            let [xy, yx, yz, xz] = [[0, 1], [1, 0], [1, 2], [0, 2]]
+                .map(|pair| format!("(= {} 1)", self.term(&Atom::new(id, pair.map(Name::new)))));
+            laws.push(self.forall(&bound, format!("(or (= x0 x1) {xy} {yx})")));
+            laws.push(self.forall(
+                &[bound[0], bound[1], (Name::new(2), bound[0].1)],
+                format!("(=> (and {xy} {yz}) {xz})"),
+            ));
+        }
+        format!(
+            "(declare-fun {} ({arguments}) {sort})\n{}",
+            self.function(id),
+            laws.iter().map(|law| format!("(assert {law})\n")).format("")
+        )
+    }
+
+    fn excluded(&self, cubes: &[Cube]) -> String {
+        let clause = |cube: &Cube| {
+            let bound = cube
+                .sorts
+                .iter()
+                .enumerate()
+                .map(|(position, sort)| (element(position), Some(*sort)))
+                .collect_vec();
+            let pairs = bound.iter().array_combinations().filter(|[x, y]| x.1 == y.1);
+            let body = Formula::all(pairs.map(|[x, y]| Formula::same(x.0, y.0, false)).chain([cube.body()]));
+            format!("\n  {}", self.forall(&bound, format!("(not {})", self.formula(&body))))
+        };
+        apply("and", "true", cubes.iter().map(clause))
+    }
+}
+
+/// Returns a script with one query for the initial states, one for each step, and one for the goal.
+pub fn obligations(theory: &Theory, goal: &Goal, proof: &Proof) -> String {
+    let now = Writer { theory, after: None };
+    let mut script =
+        "; The proof obligations of a clause invariant. Each query must be unsatisfiable.\n".to_owned();
+    for sort in theory.sorts.indices().map(|sort| now.sort(Some(sort))).unique() {
+        script += &format!("(declare-sort {sort} 0)\n(declare-const none{sort} {sort})\n");
+    }
+    script += "(declare-fun type (Component) Int)\n";
+    script.extend(
+        theory
+            .fields
+            .enumerate()
+            .filter(|(_, field)| field.witness().is_none())
+            .map(|(id, _)| now.declare(id)),
+    );
+    script += &format!("(define-fun invariant () Bool {})\n", now.excluded(&proof.clauses));
+    let mut query = |title: &str, declarations: String, claims: Vec<String>| {
+        let claims = claims.iter().map(|claim| format!("(assert {claim})\n")).format("");
+        let _ = write!(script, "\n; {title}\n(push)\n{declarations}{claims}(check-sat)\n(pop)\n");
+    };
+    let claims =
+        vec![now.formula(&theory.initial), now.excluded(&proof.starts), "(not invariant)".to_owned()];
+    query("the initial states, given the claims that the tree engine has proved", String::new(), claims);
+    let parameters =
+        |step: &Step| step.parameters.iter().map(|(own, sort)| (*own, Some(*sort))).collect_vec();
+    for step in &theory.steps {
+        let (next, parameters) = (Writer { theory, after: Some(step) }, parameters(step));
+        let constants = parameters
+            .iter()
+            .map(|(own, sort)| format!("(declare-const {} {})\n", name(*own), now.sort(*sort)));
+        let updates = step.updates.iter().map(|(field, update)| {
+            let (atom, bound) = now.generic(*field);
+            now.forall(&bound, now.update(update, &atom, &next.term(&atom)))
+        });
+        let claims = parameters.iter().map(|(own, sort)| now.member(&name(*own), *sort)).chain(updates);
+        let claims = claims.chain([
+            "invariant".to_owned(),
+            now.formula(&step.guard),
+            format!("(not {})", next.excluded(&proof.clauses)),
+        ]);
+        query(
+            &step.name,
+            constants.chain(step.updates.keys().map(|field| next.declare(*field))).collect(),
+            claims.collect(),
+        );
+    }
+    let disabled = theory.steps.iter().filter(|_| goal.is_deadlock).map(|step| {
+        let components = parameters(step)
+            .into_iter()
+            .filter(|(_, sort)| sort.is_some_and(|sort| theory.is_component(sort)));
+        now.forall(&components.collect_vec(), format!("(not {})", now.formula(&step.enabled)))
+    });
+    query(
+        "the error",
+        String::new(),
+        ["invariant".to_owned(), now.formula(&goal.condition)].into_iter().chain(disabled).collect(),
+    );
+    script
+}

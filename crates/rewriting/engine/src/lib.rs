@@ -1,0 +1,16 @@
+//! Instances of protocols, prepared for the searches of the crate `explore`.
+//!
+//! [`ground`] expands the parameters, quantifiers and references of an instance into guarded commands over the
+//! expressions of the crate `emulation`, with one variable per slot. [`system`] runs these commands on packed states.
+//! [`runs`] adds the atoms and the fairness of temporal properties.
+//! [`triples`] encodes them for other verifiers.
+//! An instance without variables has a faster encoding as a Petri net: see [`nets`] and [`export`].
+//!
+//! Nothing here is trusted: the crate `verdict` replays every counterexample on the reference semantics.
+
+pub mod export;
+pub mod ground;
+pub mod nets;
+pub mod runs;
+pub mod system;
+pub mod triples;

@@ -1,0 +1,55 @@
+//! The safety properties that a liveness certificate relies on, in sentences.
+
+use itertools::Itertools;
+use paramcheck_rewriting_certificate::data::LemmaProof;
+use paramcheck_rewriting_certificate::data::live::{Exclusion, LivenessCertificate};
+use paramcheck_rewriting_model::live::violation::Violation;
+
+use crate::sentence::{either, in_rule};
+
+/// Returns the reason why no finite run violates the property. There is none for `terminates`.
+pub(super) fn ending(violation: &Violation, certificate: &LivenessCertificate) -> Option<String> {
+    let condition =
+        if violation.waiting.is_some() { "while a component waits" } else { "in violation of the property" };
+    let kinds = match certificate.ending.as_ref()? {
+        LemmaProof::Clauses(_) => "clause".to_owned(),
+        LemmaProof::Sets(proof) => {
+            let kinds = proof.proofs().flat_map(|proof| &proof.sets).map(|set| set.kind.as_str()).unique();
+            kinds.chain(proof.lemmas.first().map(|_| "clause")).join(" and ")
+        }
+    };
+    Some(match kinds.as_str() {
+        "" => format!("no run ends {condition}, because every such state has an enabled step"),
+        kinds => format!("no run ends {condition}, by {kinds} invariants"),
+    })
+}
+
+/// Returns a sentence for each lemma.
+pub fn lemmas(certificate: &LivenessCertificate) -> Vec<String> {
+    let sentence = |never: &Exclusion| match never {
+        Exclusion::Local { rule, conditions } => {
+            let parts =
+                conditions.iter().map(|(variable, states)| (format!("`{variable}`"), either(states.iter())));
+            in_rule(rule, &parts.collect_vec())
+        }
+        Exclusion::Pair { first, second, is_ordered } => {
+            let other = if *is_ordered { "one to its right" } else { "another" };
+            format!(
+                "no component is in {} while {other} is in {}",
+                either(first.iter()),
+                either(second.iter())
+            )
+        }
+        Exclusion::Alone { own: None, others } => {
+            format!("the components are never all in {}", either(others.iter()))
+        }
+        Exclusion::Alone { own: Some(own), others } => {
+            format!(
+                "no component is in {} while all others are in {}",
+                either(own.iter()),
+                either(others.iter())
+            )
+        }
+    };
+    certificate.lemmas.iter().map(|lemma| sentence(&lemma.never)).collect()
+}

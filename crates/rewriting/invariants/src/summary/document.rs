@@ -1,0 +1,111 @@
+//! Converts summaries to and from certificates, which list keys by name and values as numbers
+//! (`docs/internals/certificates.md`).
+
+use paramcheck_rewriting_certificate::data::{Choices, PredicateSet, Values};
+use paramcheck_rewriting_model::quantified_interaction::{Beyond, Side};
+use paramcheck_rewriting_model::rule::PredicateId;
+
+use super::Summary;
+use super::plan::{Key, Plan};
+use super::selection::{Purpose, Term};
+use super::values::{Algebra, Measure, Value, ValuesId};
+use crate::firing::menu;
+use crate::kind::InvariantKind;
+
+impl Plan<'_> {
+    /// The interior and the pending values of a summary of `predicate`. Keys without a value are left out.
+    pub(crate) fn write(
+        &self,
+        algebra: &Algebra,
+        predicate: PredicateId,
+        summary: &[ValuesId],
+    ) -> [Vec<Values>; 2] {
+        let mut lists = [Vec::new(), Vec::new()];
+        for ((purpose, key), &values) in self.keys[predicate].values().iter().zip(summary) {
+            let (measure, values) = algebra.get(values);
+            if !values.is_empty() {
+                let values = values.iter().map(|&value| numbers(measure, value)).collect();
+                let (list, heading) = self.heading(*purpose, key);
+                lists[list].push(Values { values, ..heading });
+            }
+        }
+        lists
+    }
+
+    /// The summary of a set of `predicate` in a certificate that the checker has accepted.
+    pub fn read(
+        &self,
+        algebra: &mut Algebra,
+        kind: InvariantKind,
+        predicate: PredicateId,
+        set: &PredicateSet,
+    ) -> Summary {
+        let summary = self.keys[predicate].values().iter().map(|(purpose, key)| {
+            let (list, heading) = self.heading(*purpose, key);
+            let listed = [&set.interior, &set.pending][list].iter();
+            let listed =
+                listed.filter(|entry| (&entry.terms, &entry.named) == (&heading.terms, &heading.named));
+            let values = listed.flat_map(|entry| &entry.values).filter_map(|numbers| match numbers[..] {
+                [picked, post] => Some((picked, 0, post)),
+                [picked, pre, post] => Some((picked, pre, post)),
+                _ => None,
+            });
+            let values = values.map(|(picked, pre, post)| Value {
+                picked: picked as u16,
+                pre: pre as i16,
+                post: post as i16,
+            });
+            algebra.intern(Measure::Set(kind), values.collect())
+        });
+        summary.collect()
+    }
+
+    /// Returns the index of the list that a key belongs to, and its entry without values.
+    fn heading(&self, purpose: Purpose, key: &Key) -> (usize, Values) {
+        let of = match purpose {
+            Purpose::Step => None,
+            Purpose::Suspect => Some(Choices::Suspect),
+            Purpose::Dropped => Some(Choices::Dropped),
+        };
+        let (list, terms, named) = match key {
+            Key::Interior(terms) => (0, terms.iter().map(|term| self.term(term)).collect(), Vec::new()),
+            Key::Pending { terms, named } => (
+                1,
+                terms.iter().map(|(term, beyond)| self.term(term) + &self.beyond(*beyond)).collect(),
+                named.clone(),
+            ),
+        };
+        (list, Values { of, terms, named, values: Vec::new() })
+    }
+
+    fn term(&self, term: &Term) -> String {
+        let system = self.system;
+        let text = match term.pick {
+            0 => format!("all {}", system.ports[term.port]),
+            pick => format!("some({pick}) {}", system.ports[term.port]),
+        };
+        if term.menu == menu(system, system.types.indices(), term.port) {
+            return text;
+        }
+        let moves = term.menu.iter().map(|&(component, id)| {
+            let transition = &system.types[component].transitions[id];
+            let to = &system.types[component].states[transition.to].name;
+            format!("{} -> {to}", system.state_name(component, transition.from))
+        });
+        format!("{text} [{}]", moves.collect::<Vec<_>>().join(", "))
+    }
+
+    fn beyond(&self, beyond: Beyond) -> String {
+        let side = beyond.side.map_or("", |side| if side == Side::Left { " left" } else { " right" });
+        let within = beyond.within.map(|end| format!(" within {}", self.system.predicates[end].name));
+        format!("{side}{}", within.unwrap_or_default())
+    }
+}
+
+fn numbers(measure: Measure, Value { picked, pre, post }: Value) -> Vec<i64> {
+    match measure {
+        Measure::Ready => vec![picked.into(), pre.into()],
+        Measure::Set(kind) if kind.is_relative() => vec![picked.into(), post.into()],
+        Measure::Set(_) => vec![picked.into(), pre.into(), post.into()],
+    }
+}

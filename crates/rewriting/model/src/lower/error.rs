@@ -1,0 +1,546 @@
+//! Lowers error conditions: `error` items, `critical` items and pattern groups. References to other error
+//! conditions are inlined.
+
+use std::collections::BTreeMap;
+
+use itertools::Itertools;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::reading::Ident;
+use paramcheck_text::source::Span;
+use rustc_hash::FxHashMap;
+
+use super::component::Components;
+use super::draft::{Draft, FORBIDDEN, forbids, group_name};
+use super::exclusion::excluding;
+use super::link::{report_cycle, used_first};
+use super::names::{Report, defined_twice, listed, with_help};
+use super::resolve::find_places;
+use super::wsks::{lower_arrangement, lower_wsks};
+use crate::codes::{errors, warnings};
+use crate::component::{StateId, TypeId};
+use crate::error::{Comparison, Count, ErrorFormula, NamedError};
+use crate::syntax::ast::{self, CountTerm, ErrorExpression};
+use crate::system::System;
+
+/// The maximum nesting depth of a formula after inlining. It bounds the only recursion in lowering.
+pub(super) const MAX_FORMULA_DEPTH: usize = 200;
+
+/// The maximum number of subformulas in a formula after inlining.
+pub(super) const MAX_FORMULA_SIZE: usize = 100_000;
+
+/// The maximum number of subformulas in all formulas of a model together.
+const MAX_TOTAL_SIZE: usize = 1_000_000;
+
+/// The maximum number of error conditions for which a hint lists the known names.
+const MAX_SORTED: usize = 100;
+
+const DEADLOCK: &str = "deadlock";
+const CRITICAL: &str = "critical";
+
+/// Lowers an error condition that is given separately from the model, such as on the command line. Returns it
+/// with its warnings, whose spans refer to the text of the *definition*.
+///
+/// # Errors
+/// The definition is invalid, for example because it uses unknown names, or because its own name is reserved
+/// or already defined. These spans also refer to the text of the definition.
+pub fn lower_error(
+    system: &System,
+    definition: &ast::ErrorDefinition,
+) -> Result<(NamedError, Vec<Diagnostic>), Vec<Diagnostic>> {
+    let mut report = Report::default();
+    check_external_name(system, &definition.name, &mut report);
+    let (formula, warnings) = lower_reporting(system, &definition.body, report)?;
+    Ok((NamedError { name: definition.name.text.clone(), formula }, warnings))
+}
+
+/// Like [`lower_error`], for a formula without a name.
+///
+/// # Errors
+/// The formula is invalid.
+pub fn lower_formula(
+    system: &System,
+    formula: &ErrorExpression,
+) -> Result<(ErrorFormula, Vec<Diagnostic>), Vec<Diagnostic>> {
+    lower_reporting(system, formula, Report::default())
+}
+
+fn lower_reporting(
+    system: &System,
+    formula: &ErrorExpression,
+    mut report: Report,
+) -> Result<(ErrorFormula, Vec<Diagnostic>), Vec<Diagnostic>> {
+    let components = Components::of_system(system);
+    let formula = Lowerer::of_system(system, &components).formula(formula, &mut report);
+    super::structure::check(system, &mut report);
+    match formula {
+        Some(formula) if !report.has_errors() => Ok((formula, report.into_diagnostics())),
+        _ => Err(report.into_diagnostics()),
+    }
+}
+
+/// Lowers the error conditions of a model, in source order. Patterns refer to the groups of `draft`.
+pub(super) fn lower_errors<'a>(
+    model: &'a ast::Model,
+    draft: &Draft<'a>,
+    report: &mut Report,
+) -> Vec<NamedError> {
+    let definitions = definitions(model, draft, report);
+    let mut lowerer = Lowerer { components: &draft.components, known: FxHashMap::default() };
+    let critical = lowerer.critical(model, report);
+    if let Some(critical) = critical {
+        lowerer.known.insert(CRITICAL, Some(Measured::leaf(critical)));
+    }
+    for group in draft.groups.groups.indices() {
+        let lowered = Measured::leaf(ErrorFormula::Pattern(group));
+        lowerer.known.insert(draft.groups.groups[group].0, Some(lowered));
+    }
+    // A definition that is still `None` when it is used is part of a cycle.
+    for name in definitions.keys().copied() {
+        lowerer.known.entry(name).or_insert(None);
+    }
+    let mut total = 0;
+    for definition in in_order(&definitions, report) {
+        let lowered = lowerer.expression(&definition.body, 1, report);
+        total += lowered.as_ref().map_or(0, |lowered| lowered.size);
+        if total > MAX_TOTAL_SIZE {
+            too_large(Some(definition.span), report);
+            break;
+        }
+        lowerer.known.insert(&definition.name.text, lowered);
+    }
+    in_source_order(model, &lowerer.known)
+}
+
+/// Collects the `error` items by name, and reports duplicate and reserved names.
+fn definitions<'a>(
+    model: &'a ast::Model,
+    draft: &Draft<'a>,
+    report: &mut Report,
+) -> FxHashMap<&'a str, &'a ast::ErrorDefinition> {
+    let mut definitions: FxHashMap<&str, &ast::ErrorDefinition> = FxHashMap::default();
+    for item in &model.items {
+        let ast::Item::Error(definition) = item else { continue };
+        let name = &definition.name;
+        check_name(name, report);
+        let first = definitions.get(name.text.as_str()).map(|first| first.name.span);
+        let group = draft.groups.named.get(name.text.as_str()).map(|&group| draft.groups.groups[group].1);
+        let group = group.filter(|_| !is_reserved(&name.text));
+        if let Some(first) = first {
+            report.add(defined_twice(
+                &errors::DUPLICATE_DEFINITION,
+                &format!("error condition `{}`", name.text),
+                name.span,
+                first,
+            ));
+        } else if let Some(group) = group {
+            report.add(
+                Diagnostic::new(
+                    &errors::DUPLICATE_DEFINITION,
+                    format!("`{}` is defined by both `error` and `forbid`", name.text),
+                    name.span,
+                    "defined by `error` here",
+                )
+                .label(group, "defined by `forbid` here")
+                .help("a named `forbid` defines an error condition too, so rename one of them"),
+            );
+        }
+        definitions.entry(&name.text).or_insert(definition);
+    }
+    for name in model.items.iter().flat_map(forbids).filter_map(|forbid| forbid.name.as_ref()) {
+        check_name(name, report);
+    }
+    definitions
+}
+
+/// Whether `name` is the name of a built-in error condition.
+pub(super) fn is_reserved(name: &str) -> bool {
+    [DEADLOCK, CRITICAL, FORBIDDEN].contains(&name)
+}
+
+/// Reports an error if the name of a separately given property is reserved or already defined in `system`.
+pub(super) fn check_external_name(system: &System, name: &Ident, report: &mut Report) {
+    check_name(name, report);
+    let is_error = system.errors.iter().any(|error| error.name == name.text) && !is_reserved(&name.text);
+    if is_error || system.live_named(&name.text).is_some() {
+        let what = if is_error { "an error condition" } else { "a liveness property" };
+        let message = format!("the model already has {what} named `{}`", name.text);
+        report.add(
+            Diagnostic::new(&errors::DUPLICATE_DEFINITION, message, name.span, "name already in use")
+                .help("to check the existing property, pass only its name; otherwise choose another name"),
+        );
+    }
+}
+
+/// Reports an error if `name` is reserved.
+pub(super) fn check_name(name: &Ident, report: &mut Report) {
+    if !is_reserved(&name.text) {
+        return;
+    }
+    let help = match name.text.as_str() {
+        DEADLOCK => "`deadlock` is built in and needs no definition",
+        CRITICAL => "write `critical s, t;`, or choose another name",
+        _ => "`forbidden` refers to all unnamed `forbid` patterns; choose another name",
+    };
+    report.add(
+        Diagnostic::new(
+            &errors::RESERVED_NAME,
+            format!("the name `{}` is reserved", name.text),
+            name.span,
+            "name of a built-in error condition",
+        )
+        .help(help),
+    );
+}
+
+/// Sorts the definitions so that each comes after those that it refers to. Cycles are reported.
+fn in_order<'a>(
+    definitions: &FxHashMap<&'a str, &'a ast::ErrorDefinition>,
+    report: &mut Report,
+) -> Vec<&'a ast::ErrorDefinition> {
+    let names = definitions.keys().copied().sorted_by_key(|name| definitions[name].span);
+    let uses = |name: &'a str| {
+        names_in(&definitions[name].body).into_iter().rev().filter(|used| definitions.contains_key(used))
+    };
+    let on_cycle = |cycle: Vec<&str>| {
+        let names: Vec<&Ident> = cycle.into_iter().map(|name| &definitions[name].name).collect();
+        report_cycle("error condition", &errors::CYCLIC_ERROR, &names, report);
+    };
+    used_first(names, uses, on_cycle).into_iter().map(|name| definitions[name]).collect()
+}
+
+/// Returns the names that a definition refers to, in reverse order.
+fn names_in(body: &ErrorExpression) -> Vec<&str> {
+    let mut names = Vec::new();
+    let mut waiting = vec![body];
+    while let Some(expression) = waiting.pop() {
+        match expression {
+            ErrorExpression::Name(name) => names.push(name.text.as_str()),
+            ErrorExpression::Not(inner, _) => waiting.push(inner),
+            ErrorExpression::And(parts) | ErrorExpression::Or(parts) => waiting.extend(parts),
+            ErrorExpression::Deadlock(_)
+            | ErrorExpression::Count(_)
+            | ErrorExpression::Wsks(_)
+            | ErrorExpression::Arrangement(_) => {}
+        }
+    }
+    names
+}
+
+/// Returns the error conditions in the order of their first occurrence in the source.
+fn in_source_order(model: &ast::Model, known: &FxHashMap<&str, Option<Measured>>) -> Vec<NamedError> {
+    let mut found = Vec::new();
+    let mut seen = rustc_hash::FxHashSet::default();
+    for item in &model.items {
+        let names: Vec<&str> = match item {
+            ast::Item::Error(definition) => vec![&definition.name.text],
+            ast::Item::Critical(_) => vec![CRITICAL],
+            other => forbids(other).into_iter().map(|forbid| group_name(forbid).0).collect(),
+        };
+        for name in names {
+            if let Some(Some(lowered)) = known.get(name)
+                && seen.insert(name)
+            {
+                found.push(NamedError { name: name.to_owned(), formula: lowered.formula.clone() });
+            }
+        }
+    }
+    found
+}
+
+/// A lowered formula with its size and depth.
+#[derive(Clone)]
+struct Measured {
+    formula: ErrorFormula,
+    size: usize,
+    depth: usize,
+}
+
+impl Measured {
+    /// Measures a formula, which must be within the nesting limit.
+    fn of(formula: ErrorFormula) -> Self {
+        fn measure(formula: &ErrorFormula) -> (usize, usize) {
+            let parts = match formula {
+                ErrorFormula::Not(inner) => std::slice::from_ref(&**inner),
+                ErrorFormula::And(parts) | ErrorFormula::Or(parts) => parts.as_slice(),
+                _ => &[],
+            };
+            let measures = parts.iter().map(measure);
+            let (size, depth) =
+                measures.fold((0, 0), |all, part| (all.0 + part.0, usize::max(all.1, part.1)));
+            (size + own_size(formula), depth + 1)
+        }
+        let (size, depth) = measure(&formula);
+        Measured { formula, size, depth }
+    }
+
+    /// Measures a formula that has no operands.
+    fn leaf(formula: ErrorFormula) -> Self {
+        Measured { size: own_size(&formula), formula, depth: 1 }
+    }
+}
+
+/// Returns the size of a formula, excluding its operands.
+fn own_size(formula: &ErrorFormula) -> usize {
+    match formula {
+        ErrorFormula::Count(count) => 1 + count.weights.len(),
+        ErrorFormula::Components(formula) => formula.parts().len(),
+        ErrorFormula::Structure(formula) => formula.subformulas.len(),
+        _ => 1,
+    }
+}
+
+/// The context for lowering formulas. `known` maps each name to its formula, or to `None` if its definition
+/// is invalid.
+pub(super) struct Lowerer<'c, 'n, 'a> {
+    components: &'c Components<'a>,
+    known: FxHashMap<&'n str, Option<Measured>>,
+}
+
+impl<'c, 'n, 'a> Lowerer<'c, 'n, 'a> {
+    /// Creates the context for a separately given formula, in which the error conditions of `system` are in
+    /// scope.
+    pub(super) fn of_system(system: &'n System, components: &'c Components<'a>) -> Self {
+        let known = system
+            .errors
+            .iter()
+            .chain(&system.definitions)
+            .map(|error| (error.name.as_str(), Some(Measured::of(error.formula.clone()))));
+        Lowerer { components, known: known.collect() }
+    }
+}
+
+impl Lowerer<'_, '_, '_> {
+    /// Lowers a formula.
+    pub(super) fn formula(&self, expression: &ErrorExpression, report: &mut Report) -> Option<ErrorFormula> {
+        self.expression(expression, 1, report).map(|lowered| lowered.formula)
+    }
+
+    /// Lowers a formula at the given nesting depth.
+    fn expression(
+        &self,
+        expression: &ErrorExpression,
+        depth: usize,
+        report: &mut Report,
+    ) -> Option<Measured> {
+        if depth > MAX_FORMULA_DEPTH {
+            too_large(span_of(expression), report);
+            return None;
+        }
+        match expression {
+            ErrorExpression::Deadlock(_) => Some(Measured::leaf(ErrorFormula::Deadlock)),
+            ErrorExpression::Count(count) => self.count(count, report).map(Measured::leaf),
+            ErrorExpression::Wsks(wsks) => lower_wsks(self.components, wsks, report).map(Measured::leaf),
+            ErrorExpression::Arrangement(arrangement) => {
+                lower_arrangement(self.components, arrangement, report).map(Measured::leaf)
+            }
+            ErrorExpression::Name(name) => {
+                let lowered = self.name(name, report)?;
+                if depth + lowered.depth > MAX_FORMULA_DEPTH {
+                    too_large(Some(name.span), report);
+                    return None;
+                }
+                Some(lowered.clone())
+            }
+            ErrorExpression::Not(inner, _) => {
+                let inner = self.expression(inner, depth + 1, report)?;
+                Some(Measured::of(inner.formula.negated()))
+            }
+            ErrorExpression::And(parts) => {
+                let lowered = self.parts(parts, depth, ErrorFormula::And, report)?;
+                if let ErrorFormula::And(formulas) = &lowered.formula {
+                    warn_of_exclusion(parts, formulas, report);
+                }
+                Some(lowered)
+            }
+            ErrorExpression::Or(parts) => self.parts(parts, depth, ErrorFormula::Or, report),
+        }
+    }
+
+    /// Lowers the operands of a conjunction or disjunction.
+    fn parts(
+        &self,
+        parts: &[ErrorExpression],
+        depth: usize,
+        join: fn(Vec<ErrorFormula>) -> ErrorFormula,
+        report: &mut Report,
+    ) -> Option<Measured> {
+        let mut formulas = Vec::new();
+        let (mut size, mut deepest) = (1, 0);
+        let mut is_broken = false;
+        for part in parts {
+            let Some(lowered_part) = self.expression(part, depth + 1, report) else {
+                is_broken = true;
+                continue;
+            };
+            size += lowered_part.size;
+            deepest = deepest.max(lowered_part.depth);
+            if size > MAX_FORMULA_SIZE {
+                too_large(span_of(part), report);
+                return None;
+            }
+            formulas.push(lowered_part.formula);
+        }
+        (!is_broken).then(|| Measured { formula: join(formulas), size, depth: deepest + 1 })
+    }
+
+    /// Looks up an error condition by name. Returns `None` if its definition is invalid, or after reporting
+    /// an unknown name.
+    fn name(&self, name: &Ident, report: &mut Report) -> Option<&Measured> {
+        if let Some(lowered) = self.known.get(name.text.as_str()) {
+            return lowered.as_ref();
+        }
+        if !report.is_first(&errors::UNKNOWN_ERROR, &name.text) {
+            return None;
+        }
+        let help = match name.text.as_str() {
+            CRITICAL => Some("declare the critical states: `critical s, t;`".to_owned()),
+            FORBIDDEN => Some("no rule has an unnamed `forbid`".to_owned()),
+            _ if self.components.states_named.contains_key(name.text.as_str()) => Some(format!(
+                "`{}` is a state; to count the components in it, write `#{} >= 1`",
+                name.text, name.text
+            )),
+            text => {
+                let near = report.did_you_mean(text, self.known.keys().copied().chain([DEADLOCK]));
+                near.or_else(|| {
+                    if self.known.len() > MAX_SORTED {
+                        return None;
+                    }
+                    let mut names: Vec<&str> = self.known.keys().copied().collect();
+                    names.sort_unstable();
+                    listed("error condition", "error conditions", std::iter::once(DEADLOCK).chain(names))
+                })
+            }
+        };
+        let diagnostic = Diagnostic::new(
+            &errors::UNKNOWN_ERROR,
+            format!("unknown error condition `{}`", name.text),
+            name.span,
+            "not defined by `error` or `forbid`",
+        );
+        report.add(with_help(diagnostic, help));
+        None
+    }
+
+    /// Lowers a comparison.
+    fn count(&self, count: &ast::Count, report: &mut Report) -> Option<ErrorFormula> {
+        let weights = self.sum(&count.terms, report)?;
+        if let Some(holds) = constant(count.comparison, count.bound, weights.values().copied()) {
+            report.add(Diagnostic::new(
+                &warnings::CONSTANT_COMPARISON,
+                format!("this comparison is always {holds}"),
+                count.span,
+                if holds { "always true" } else { "always false" },
+            ));
+        }
+        let weights = weights.into_iter().map(|((component, state), weight)| (component, state, weight));
+        Some(ErrorFormula::Count(Count {
+            weights: weights.collect(),
+            comparison: count.comparison,
+            bound: count.bound,
+        }))
+    }
+
+    /// Returns the weight of every state in a sum, or `None` after reporting an invalid term.
+    fn sum(&self, terms: &[CountTerm], report: &mut Report) -> Option<BTreeMap<(TypeId, StateId), u64>> {
+        let mut weights = BTreeMap::new();
+        let mut is_broken = false;
+        for term in terms {
+            let Some(states) = self.states(term, report) else {
+                is_broken = true;
+                continue;
+            };
+            for state in states {
+                let weight: &mut u64 = weights.entry(state).or_default();
+                *weight = weight.saturating_add(1);
+            }
+        }
+        (!is_broken).then_some(weights)
+    }
+
+    /// Returns the states that a term denotes, or `None` after reporting that there are none.
+    fn states(&self, term: &CountTerm, report: &mut Report) -> Option<Vec<(TypeId, StateId)>> {
+        find_places(self.components, term.component.as_ref(), &term.state, report)
+    }
+
+    /// Builds the error condition `critical`: at least two components are in states listed in `critical`
+    /// items.
+    fn critical(&self, model: &ast::Model, report: &mut Report) -> Option<ErrorFormula> {
+        let mut weights = BTreeMap::new();
+        for item in &model.items {
+            let ast::Item::Critical(critical) = item else { continue };
+            for states in critical.states.iter().filter_map(|term| self.states(term, report)) {
+                weights.extend(states.into_iter().map(|state| (state, 1)));
+            }
+        }
+        let weights: Vec<_> =
+            weights.into_iter().map(|((component, state), weight)| (component, state, weight)).collect();
+        (!weights.is_empty()).then_some(ErrorFormula::Count(Count {
+            weights,
+            comparison: Comparison::AtLeast,
+            bound: 2,
+        }))
+    }
+}
+
+/// Returns the truth value of a comparison if it is the same for all counts with these weights.
+fn constant(comparison: Comparison, bound: u64, weights: impl Iterator<Item = u64>) -> Option<bool> {
+    let divisor = weights.fold(0, gcd);
+    let is_hit = bound.is_multiple_of(divisor);
+    match comparison {
+        Comparison::AtLeast if bound == 0 => Some(true),
+        Comparison::Less if bound == 0 => Some(false),
+        Comparison::Equal if !is_hit => Some(false),
+        Comparison::NotEqual if !is_hit => Some(true),
+        _ => None,
+    }
+}
+
+/// Returns the greatest common divisor.
+fn gcd(mut a: u64, mut b: u64) -> u64 {
+    while b != 0 {
+        (a, b) = (b, a % b);
+    }
+    a
+}
+
+/// Warns if operands of a conjunction contradict each other, so that no global state satisfies it.
+fn warn_of_exclusion(parts: &[ErrorExpression], formulas: &[ErrorFormula], report: &mut Report) {
+    let Some(positions) = excluding(formulas) else { return };
+    let mut spans = positions.iter().filter_map(|&position| span_of(parts.get(position)?));
+    let Some(first) = spans.next() else { return };
+    let message = "these conditions contradict each other";
+    let diagnostic = Diagnostic::new(&warnings::EXCLUDED, message, first, "this condition");
+    let diagnostic = spans
+        .fold(diagnostic, |diagnostic, span| diagnostic.label(span, "cannot hold together with this one"));
+    report.add(diagnostic.help("no state satisfies the conjunction, so it is trivially unreachable"));
+}
+
+/// Returns a representative span of a formula.
+fn span_of(expression: &ErrorExpression) -> Option<Span> {
+    let mut expression = expression;
+    loop {
+        match expression {
+            ErrorExpression::Deadlock(span) | ErrorExpression::Not(_, span) => return Some(*span),
+            ErrorExpression::Name(name) => return Some(name.span),
+            ErrorExpression::Count(count) => return Some(count.span),
+            ErrorExpression::Wsks(wsks) => return Some(wsks.span),
+            ErrorExpression::Arrangement(arrangement) => return Some(arrangement.span),
+            ErrorExpression::And(parts) | ErrorExpression::Or(parts) => expression = parts.first()?,
+        }
+    }
+}
+
+/// Reports that a formula is too large, at most once per model.
+pub(super) fn too_large(span: Option<Span>, report: &mut Report) {
+    if report.is_first(&errors::TOO_LARGE, "formula") {
+        report.add(
+            Diagnostic::new(
+                &errors::TOO_LARGE,
+                "this formula is too large after its names are expanded",
+                span.unwrap_or_default(),
+                format!("more than {MAX_FORMULA_DEPTH} levels or {MAX_FORMULA_SIZE} subformulas"),
+            )
+            .help("split it into smaller properties and check them separately"),
+        );
+    }
+}

@@ -1,0 +1,241 @@
+//! The syntax tree of liveness properties and fairness declarations.
+
+use std::fmt;
+
+use paramcheck_text::reading::Ident;
+use paramcheck_text::source::Span;
+
+use super::data::{Binder, Expression, Kind};
+
+/// `live NAME = …;`
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LivenessDefinition {
+    /// The name of the property.
+    pub name: Ident,
+    /// The syntactic form of the property.
+    pub form: Form,
+    /// The states on the left of `~>`. The list is empty unless the form has a left side.
+    pub from: Vec<States>,
+    /// The target states. The list is empty if and only if the form is [`Form::Terminates`].
+    pub to: Vec<States>,
+    /// The span of the item, excluding the `;`.
+    pub span: Span,
+}
+
+impl LivenessDefinition {
+    /// Reads `a ~> b` as a property about conditions, if `is_condition` accepts one of the names.
+    pub fn as_response(&self, is_condition: impl Fn(&str) -> bool) -> Option<ResponseDefinition> {
+        let ([States::Named(None, from)], [States::Named(None, to)]) = (&self.from[..], &self.to[..]) else {
+            return None;
+        };
+        let applies = self.form == Form::Response && (is_condition(&from.text) || is_condition(&to.text));
+        let [from, to] =
+            [from, to].map(|name| Expression { kind: Kind::Name(name.clone()), span: name.span });
+        applies.then(|| ResponseDefinition {
+            name: self.name.clone(),
+            binder: None,
+            from,
+            to,
+            span: self.span,
+        })
+    }
+}
+
+/// `live NAME = forall c in T: A ~> B;`, in which the quantifier is optional and the sides are conditions.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ResponseDefinition {
+    /// The name of the property.
+    pub name: Ident,
+    /// The components that the property is about, each by itself.
+    pub binder: Option<Binder>,
+    /// The condition with which a wait begins.
+    pub from: Expression,
+    /// The condition with which it ends.
+    pub to: Expression,
+    /// The span of the item, excluding the `;`.
+    pub span: Span,
+}
+
+/// The syntactic forms of a liveness property.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Form {
+    /// `terminates`
+    Terminates,
+    /// `s ~> t`
+    Response,
+    /// `s ~> some t`
+    ResponseBySome,
+    /// `always eventually t`
+    AlwaysEach,
+    /// `always eventually some t`
+    AlwaysSome,
+    /// `true ~> some t`
+    LeadsToSome,
+    /// `eventually some t`
+    EventuallySome,
+    /// `possible t`
+    PossibleEach,
+    /// `possible some t`
+    PossibleSome,
+}
+
+impl Form {
+    /// The forms that consist of keywords followed by states. If one form is a prefix of another, the longer
+    /// one comes first.
+    pub const PREFIXED: [Form; 6] = [
+        Form::AlwaysSome,
+        Form::AlwaysEach,
+        Form::LeadsToSome,
+        Form::EventuallySome,
+        Form::PossibleSome,
+        Form::PossibleEach,
+    ];
+
+    /// Returns the keywords that precede the target states.
+    pub fn words(self) -> &'static str {
+        match self {
+            Form::Terminates => "terminates",
+            Form::Response => "~>",
+            Form::ResponseBySome => "~> some",
+            Form::AlwaysEach => "always eventually",
+            Form::AlwaysSome => "always eventually some",
+            Form::LeadsToSome => "true ~> some",
+            Form::EventuallySome => "eventually some",
+            Form::PossibleEach => "possible",
+            Form::PossibleSome => "possible some",
+        }
+    }
+}
+
+/// An entry in the list of states of a liveness property.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum States {
+    /// `Type.s`, or an unqualified `s`, which denotes that state in every type that has it.
+    Named(Option<Ident>, Ident),
+    /// `Type.*`
+    All(Ident),
+}
+
+impl States {
+    /// Returns the span of the names.
+    pub fn span(&self) -> Span {
+        match self {
+            States::Named(component, state) => component.as_ref().unwrap_or(state).span.to(state.span),
+            States::All(component) => component.span,
+        }
+    }
+}
+
+/// The fairness assumed for an action, from weakest to strongest.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Strength {
+    /// No assumption: a run may end while the action is enabled.
+    Unfair,
+    /// A run does not end while the action is enabled.
+    #[default]
+    Progress,
+    /// If the action is continuously enabled from some point on, it eventually fires.
+    Weak,
+    /// If the action is enabled infinitely often, it fires infinitely often.
+    Strong,
+}
+
+/// Returns the keywords that start a declaration of this strength. `progress` is used only in output, and is
+/// not part of the language.
+pub fn declaration(strength: Strength) -> &'static str {
+    match strength {
+        Strength::Unfair => "unfair",
+        Strength::Progress => "progress",
+        Strength::Weak => "fair weak",
+        Strength::Strong => "fair strong",
+    }
+}
+
+/// `fair weak …;`, `fair strong …;` or `unfair …;`
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FairnessDeclaration {
+    /// The declared strength. It is never [`Strength::Progress`], which needs no declaration.
+    pub strength: Strength,
+    /// The entries. There is at least one.
+    pub items: Vec<FairItem>,
+    /// The span of the item, excluding the `;`.
+    pub span: Span,
+}
+
+/// An entry in a fairness declaration: `p`, `each p` or `p | q`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FairItem {
+    /// The position of `each`, if it precedes the names.
+    pub each: Option<Span>,
+    /// The names that `|` joins. There is at least one.
+    pub members: Vec<Transitions>,
+}
+
+impl FairItem {
+    /// Returns the span of the entry.
+    pub fn span(&self) -> Span {
+        Span::covering(self.each.into_iter().chain(self.members.iter().map(Transitions::span)))
+    }
+}
+
+impl fmt::Display for FairItem {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "{}{}",
+            if self.each.is_some() { "each " } else { "" },
+            itertools::join(&self.members, " | ")
+        )
+    }
+}
+
+/// A name in a fairness declaration. An unqualified one applies to every type.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Transitions {
+    /// `*`: all transitions that no other entry covers.
+    Others(Span),
+    /// `Type.port`, `port`
+    Port(Option<Ident>, Ident),
+    /// `Type ->`: all internal transitions of the type.
+    AllInternal(Ident),
+    /// `Type.from -> to`, `from -> to`
+    Internal(Option<Ident>, Ident, Ident),
+}
+
+impl Transitions {
+    /// Returns the span of the names.
+    pub fn span(&self) -> Span {
+        match self {
+            Transitions::Others(span) => *span,
+            Transitions::Port(component, port) => component.as_ref().unwrap_or(port).span.to(port.span),
+            Transitions::AllInternal(component) => component.span,
+            Transitions::Internal(component, from, to) => component.as_ref().unwrap_or(from).span.to(to.span),
+        }
+    }
+}
+
+fn qualified(component: Option<&Ident>, name: &Ident) -> String {
+    component.map_or_else(|| name.text.clone(), |component| format!("{}.{}", component.text, name.text))
+}
+
+impl fmt::Display for States {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            States::Named(component, state) => f.write_str(&qualified(component.as_ref(), state)),
+            States::All(component) => write!(f, "{}.*", component.text),
+        }
+    }
+}
+
+impl fmt::Display for Transitions {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Transitions::Others(_) => f.write_str("*"),
+            Transitions::Port(component, port) => f.write_str(&qualified(component.as_ref(), port)),
+            Transitions::AllInternal(component) => write!(f, "{} ->", component.text),
+            Transitions::Internal(component, from, to) => {
+                write!(f, "{} -> {}", qualified(component.as_ref(), from), to.text)
+            }
+        }
+    }
+}

@@ -1,0 +1,653 @@
+//! Resolves the names in expressions, and expands definitions. The typing of operators is in `operators`.
+
+use itertools::Itertools;
+use paramcheck_rewriting_model::codes::errors;
+use paramcheck_rewriting_model::component::TypeId;
+use paramcheck_rewriting_model::error::ErrorFormula;
+use paramcheck_rewriting_model::lower::{lower_formula, named_invariant};
+use paramcheck_rewriting_model::syntax::ast::data::{Binder, Definition, Expression, Kind};
+use paramcheck_rewriting_model::syntax::ast::{Comparison, Count, ErrorExpression};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::index::Idx;
+use paramcheck_text::reading::Ident;
+use paramcheck_text::source::Span;
+
+use super::declarations::{field, hidden, resolve, resolve_finite};
+use super::{Global, NamedCondition, did_you_mean};
+use crate::codes;
+use crate::model::{
+    Domain, Expr, ExprKind, Local, LocalId, NONE, Place, Protocol, Quantifier, Relation, SafetyKind, Type,
+    VariableId,
+};
+
+/// The maximum depth of an expression, and the maximum number of names in scope, after definitions are expanded.
+const MAX_DEPTH: usize = 200;
+
+/// The maximum number of subexpressions that definitions may add to a model.
+const MAX_EXPANSION: usize = 1_000_000;
+
+pub(super) type Lowering<T> = Result<T, Diagnostic>;
+
+/// The kind of item that is being lowered, which determines the operands that it may use.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Context {
+    /// An action, a transition without a port, an initial value or an `init` condition.
+    Step,
+    /// A transition with a port.
+    Port,
+    /// A property.
+    Property,
+    /// A `def`, which is checked once by itself. Its errors stay at their positions.
+    Definition,
+}
+
+/// A name in scope.
+pub(super) struct Binding {
+    pub(super) name: Ident,
+    /// The expression that replaces the name.
+    pub(super) value: Expr,
+    /// Whether `other` excludes this value. It does not exclude the names that `let` binds.
+    pub(super) is_excluded: bool,
+}
+
+/// The state of lowering within one item.
+pub(super) struct Scope<'a> {
+    pub(super) protocol: &'a Protocol,
+    pub(super) context: Context,
+    /// The type of `self`, inside a component. Then local 0 is `self`.
+    pub(super) owner: Option<TypeId>,
+    pub(super) bindings: Vec<Binding>,
+    /// The places that the block has assigned so far.
+    pub(super) written: Vec<Place>,
+    pub(super) warnings: Vec<Diagnostic>,
+    /// The number of bindings that the innermost definition cannot see.
+    hidden: usize,
+    /// The definitions and properties that are being expanded, by the spans of their bodies.
+    expanding: Vec<Span>,
+    locals: usize,
+    depth: usize,
+    /// The number of subexpressions that expansion has added, in all items so far.
+    expansion: usize,
+}
+
+impl<'a> Scope<'a> {
+    pub(super) fn new(protocol: &'a Protocol) -> Self {
+        Scope {
+            protocol,
+            context: Context::Step,
+            owner: None,
+            bindings: Vec::new(),
+            written: Vec::new(),
+            warnings: Vec::new(),
+            hidden: 0,
+            expanding: Vec::new(),
+            locals: 0,
+            depth: 0,
+            expansion: 0,
+        }
+    }
+
+    /// Starts a new item.
+    pub(super) fn enter(&mut self, context: Context) {
+        let warnings = std::mem::take(&mut self.warnings);
+        *self = Scope { context, warnings, expansion: self.expansion, ..Scope::new(self.protocol) };
+    }
+
+    /// Starts a transition of `owner`, and returns its parameter `self`.
+    pub(super) fn enter_component(&mut self, context: Context, owner: TypeId, span: Span) -> Local {
+        self.enter(context);
+        self.owner = Some(owner);
+        self.add_local(&Ident { text: "self".to_owned(), span }, Domain::Component(owner).into(), true)
+    }
+
+    fn add_local(&mut self, name: &Ident, ty: Type, is_excluded: bool) -> Local {
+        let id = LocalId::new(self.locals);
+        self.locals += 1;
+        let value = Expr { kind: ExprKind::Local(id), ty: ty.clone(), span: name.span };
+        self.bindings.push(Binding { name: name.clone(), value, is_excluded });
+        Local { id, name: name.text.clone(), ty }
+    }
+
+    /// Declares a parameter or a quantified name.
+    pub(super) fn bind(&mut self, name: &Ident, ty: Type) -> Lowering<Local> {
+        self.check_fresh(name)?;
+        Ok(self.add_local(name, ty, true))
+    }
+
+    /// Declares the name of a `let`.
+    pub(super) fn bind_value(&mut self, name: &Ident, ty: Type) -> Lowering<Local> {
+        self.check_fresh(name)?;
+        Ok(self.add_local(name, ty, false))
+    }
+
+    fn check_fresh(&self, name: &Ident) -> Lowering<()> {
+        if self.bindings.len() >= MAX_DEPTH {
+            return Err(too_large(format!("more than {MAX_DEPTH} names are in scope"), name.span));
+        }
+        let local = self.binding(&name.text).map(|binding| binding.name.span);
+        let own = self.own_variable(&name.text).map(|id| self.protocol.variables[id].span);
+        let global = self.protocol.names.globals.get(&name.text).map(|(_, span)| *span);
+        local.or(own).or(global).map_or(Ok(()), |first| Err(hidden(name, first)))
+    }
+
+    pub(super) fn binding(&self, name: &str) -> Option<&Binding> {
+        self.bindings[self.hidden..].iter().find(|binding| binding.name.text == name)
+    }
+
+    /// The type whose variables need no prefix. Definitions do not see them.
+    fn visible_owner(&self) -> Option<TypeId> {
+        self.owner.filter(|_| self.expanding.is_empty())
+    }
+
+    fn own_variable(&self, name: &str) -> Option<VariableId> {
+        field(self.protocol, self.visible_owner()?, name)
+    }
+
+    /// Whether the model declares `word`, so that it is a name and not a keyword.
+    pub(super) fn is_declared(&self, word: &str) -> bool {
+        self.binding(word).is_some()
+            || self.own_variable(word).is_some()
+            || self.protocol.names.globals.contains_key(word)
+    }
+
+    /// Lowers a Boolean expression.
+    pub(super) fn condition(&mut self, expression: &Expression) -> Lowering<Expr> {
+        self.compatible(expression, &Type::BOOL)
+    }
+
+    /// Lowers an expression of any type.
+    pub(super) fn value(&mut self, expression: &Expression) -> Lowering<Expr> {
+        let span = expression.span;
+        self.charge(1, 1, span)?;
+        self.depth += 1;
+        let lowered = match &expression.kind {
+            Kind::Number(number) => Ok(constant(*number, Type::range(*number, *number), span)),
+            Kind::Parenthesized(inner) => self.value(inner),
+            Kind::Name(name) => self.name(name),
+            Kind::Field(..) | Kind::Index(..) => self.read(expression),
+            Kind::Call(name, arguments) => self.call(name, arguments, span),
+            Kind::Closure(name, arguments) => self.link(name, arguments, Relation::Closure, span),
+            Kind::Quantified(quantifier, binder, body) => self.quantified(*quantifier, binder, body, span),
+            Kind::Formula(formula) => self.error_formula(formula, span),
+            Kind::Count(term) => {
+                let count =
+                    Count { terms: vec![term.clone()], comparison: Comparison::AtLeast, bound: 1, span };
+                let ExprKind::Formula(ErrorFormula::Count(count)) =
+                    self.error_formula(&ErrorExpression::Count(count), span)?.kind
+                else {
+                    unreachable!("a count is lowered to a count")
+                };
+                let places = count.weights.iter().map(|&(component, state, _)| (component, state)).collect();
+                Ok(Expr { kind: ExprKind::Count(places), ty: Type::range(0, i32::MAX.into()), span })
+            }
+            _ => self.operation(expression),
+        };
+        self.depth -= 1;
+        lowered
+    }
+
+    /// Accounts for an expression with `size` nodes and this `height` at the current position.
+    fn charge(&mut self, size: usize, height: usize, span: Span) -> Lowering<()> {
+        self.expansion += if self.expanding.is_empty() { 0 } else { size };
+        if self.depth + height > MAX_DEPTH || self.expansion > MAX_EXPANSION {
+            return Err(too_large("this expression is too large once its definitions are expanded", span));
+        }
+        Ok(())
+    }
+
+    /// Returns a copy of an expression that has already been lowered.
+    pub(super) fn copy(&mut self, expression: &Expr, span: Span) -> Lowering<Expr> {
+        fn height(expression: &Expr) -> usize {
+            1 + expression.operands().into_iter().map(height).max().unwrap_or(0)
+        }
+        expression.visit(&mut |_| self.expansion += 1);
+        self.charge(0, height(expression), span)?;
+        Ok(expression.clone())
+    }
+
+    fn name(&mut self, name: &Ident) -> Lowering<Expr> {
+        let (protocol, span) = (self.protocol, name.span);
+        if let Some(value) = self.binding(&name.text).map(|binding| binding.value.clone()) {
+            return match value.kind {
+                ExprKind::Local(_) => Ok(Expr { span, ..value }),
+                _ => self.copy(&value, span),
+            };
+        }
+        match protocol.names.globals.get(&name.text).filter(|_| self.own_variable(&name.text).is_none()) {
+            Some((Global::Constant(value), _)) => Ok(constant(*value, Type::range(*value, *value), span)),
+            Some((Global::Symbol(symbol), _)) => {
+                let value = symbol.index() as i64;
+                Ok(constant(value, Domain::Enumeration([value].into()).into(), span))
+            }
+            Some((Global::Definition(definition), _)) => self.expand(definition, &[], span),
+            _ if self.is_declared(&name.text) => {
+                self.read(&Expression { kind: Kind::Name(name.clone()), span })
+            }
+            _ => self.word(name),
+        }
+    }
+
+    /// Lowers a name that no variable, value or definition has: a keyword, or the name of a property.
+    fn word(&mut self, name: &Ident) -> Lowering<Expr> {
+        let (protocol, span) = (self.protocol, name.span);
+        let misplaced =
+            |message: &str, help: &str| Diagnostic::new(&codes::MISPLACED, message, span, "").help(help);
+        match (name.text.as_str(), protocol.names.errors.get(&name.text)) {
+            ("true" | "false", _) => Ok(constant(i64::from(name.text == "true"), Type::BOOL, span)),
+            ("none", _) => Ok(constant(NONE, Domain::Empty.into(), span)),
+            ("self", _) => {
+                Err(misplaced("`self` is available only inside a component", "use a parameter instead"))
+            }
+            ("any", _) => Err(misplaced(
+                "`any` must be a whole right-hand side",
+                "use a parameter, and constrain it in the guard",
+            )),
+            ("deadlock", _) => {
+                self.only_in_properties(span).map(|()| Expr::condition(ExprKind::Deadlock, span))
+            }
+            (_, Some(named)) => {
+                self.only_in_properties(span)?;
+                // Unlike a definition, a property means the same everywhere, so `other` ignores the names here.
+                let outer = (std::mem::take(&mut self.bindings), std::mem::take(&mut self.hidden));
+                let condition = self.named_condition(name, named);
+                (self.bindings, self.hidden) = outer;
+                condition
+            }
+            (_, None) => Err(self.unknown(name)),
+        }
+    }
+
+    fn named_condition(&mut self, name: &Ident, named: &NamedCondition) -> Lowering<Expr> {
+        match named {
+            NamedCondition::Formula(formula) => {
+                Ok(Expr::condition(ExprKind::Formula(formula.clone()), name.span))
+            }
+            NamedCondition::Counts(formula) => {
+                // Such a formula has no span of its own, so its address identifies it.
+                let address = std::ptr::from_ref(formula).addr();
+                self.within(name, Span::new(address, address), Vec::new(), |scope| {
+                    scope.error_formula(formula, name.span)
+                })
+            }
+            NamedCondition::Expression(safety) => {
+                let body =
+                    self.within(name, safety.body.span, Vec::new(), |scope| scope.condition(&safety.body))?;
+                if safety.kind == SafetyKind::Error {
+                    return Ok(body);
+                }
+                self.warnings.extend(self.expanding.is_empty().then(|| named_invariant(name)));
+                Ok(body.negated())
+            }
+        }
+    }
+
+    fn unknown(&self, name: &Ident) -> Diagnostic {
+        let (protocol, text) = (self.protocol, &name.text);
+        let own = protocol
+            .variables
+            .iter()
+            .filter(|variable| variable.owner.is_some() && variable.owner == self.visible_owner());
+        let known = self.bindings[self.hidden..].iter().map(|binding| &binding.name.text);
+        let known = known.chain(own.map(|variable| &variable.name)).chain(protocol.names.globals.keys());
+        let owner = protocol.names.fields.get(text).and_then(|named| protocol.variables[named[0]].owner);
+        let help = match owner {
+            Some(owner) => format!(
+                "`{text}` is a variable of `{}`; name the component, as in `p.{text}`",
+                protocol.architecture.types[owner].name
+            ),
+            None if protocol.names.types.contains_key(text) => {
+                format!("`{text}` is a type; bind a name to it, as in `exists p in {text}: …`")
+            }
+            None => did_you_mean(text, known.map(String::as_str).chain(["true", "false", "none"]))
+                .unwrap_or_else(|| "declare it with `var`, `const` or `def`, or as a parameter".to_owned()),
+        };
+        Diagnostic::new(&codes::UNKNOWN_NAME, format!("unknown name `{text}`"), name.span, "not declared")
+            .help(help)
+    }
+
+    fn only_in_properties(&self, span: Span) -> Lowering<()> {
+        if matches!(self.context, Context::Property | Context::Definition) {
+            return Ok(());
+        }
+        let help = "a step can test other components with `forall` and `exists`";
+        Err(Diagnostic::new(&codes::MISPLACED, "this operand is allowed only in a property", span, "")
+            .help(help))
+    }
+
+    /// Lowers a condition in the grammar of counts.
+    pub(super) fn error_formula(&mut self, formula: &ErrorExpression, span: Span) -> Lowering<Expr> {
+        self.only_in_properties(span)?;
+        self.charge(1, 1, span)?;
+        self.depth += 1;
+        let kind = match formula {
+            ErrorExpression::Deadlock(_) => ExprKind::Deadlock,
+            ErrorExpression::Name(name) => {
+                self.condition(&Expression { kind: Kind::Name(name.clone()), span: name.span })?.kind
+            }
+            ErrorExpression::Not(inner, _) => self.error_formula(inner, span)?.negated().kind,
+            ErrorExpression::And(parts) => {
+                ExprKind::And(parts.iter().map(|part| self.error_formula(part, span)).try_collect()?)
+            }
+            ErrorExpression::Or(parts) => {
+                ExprKind::Or(parts.iter().map(|part| self.error_formula(part, span)).try_collect()?)
+            }
+            _ => {
+                let first_error = |all: Vec<Diagnostic>| all.into_iter().find(Diagnostic::is_error);
+                let (formula, warnings) = lower_formula(&self.protocol.architecture, formula)
+                    .map_err(|all| first_error(all).unwrap_or_else(|| unreachable!("lowering has failed")))?;
+                self.warnings.extend(warnings.into_iter().filter(|_| self.expanding.is_empty()));
+                ExprKind::Formula(formula)
+            }
+        };
+        self.depth -= 1;
+        Ok(Expr::condition(kind, span))
+    }
+
+    fn read(&mut self, expression: &Expression) -> Lowering<Expr> {
+        let place = self.place(expression)?;
+        self.check_unwritten(&place)?;
+        Ok(Expr {
+            ty: self.protocol.variables[place.variable].ty.clone(),
+            span: place.span,
+            kind: ExprKind::Read(place),
+        })
+    }
+
+    /// Lowers a variable or an array element.
+    pub(super) fn place(&mut self, expression: &Expression) -> Lowering<Place> {
+        let (protocol, span) = (self.protocol, expression.span);
+        let (base, written) = match &expression.kind {
+            Kind::Index(base, indices) => (&**base, &indices[..]),
+            _ => (expression, &[][..]),
+        };
+        let (variable, owner) = match &base.kind {
+            Kind::Field(owner, name) => {
+                let owner = self.value(owner)?;
+                (self.field(&owner, name)?, Some(Box::new(owner)))
+            }
+            Kind::Name(name) => self.unprefixed(name)?,
+            _ => return Err(not_a_variable(base.span)),
+        };
+        if self.context == Context::Port
+            && !owner.as_ref().is_some_and(|owner| owner.is_local(LocalId::new(0)))
+        {
+            let message = "a transition with a port can use only the variables of its own component";
+            let help =
+                "move this to an action with the port, as in `action step(p: Proc) <port(p)> when … { … }`";
+            return Err(Diagnostic::new(&codes::PORT_NOT_LOCAL, message, span, "").help(help));
+        }
+        let declared = &protocol.variables[variable];
+        if declared.indices.len() != written.len() {
+            let message = format!(
+                "`{}` takes {} indices, but is given {}",
+                declared.name,
+                declared.indices.len(),
+                written.len()
+            );
+            let help = "arrays are read and assigned by element, as in `seen[j]` or `grid[i, j]`";
+            return Err(Diagnostic::new(
+                &codes::WRONG_TYPE,
+                message.replace(" 1 indices", " 1 index"),
+                span,
+                "",
+            )
+            .help(help));
+        }
+        let indices = written
+            .iter()
+            .zip(&declared.indices)
+            .map(|(index, ty)| self.assignable(index, ty))
+            .try_collect()?;
+        Ok(Place { variable, owner, indices, span })
+    }
+
+    fn unprefixed(&self, name: &Ident) -> Lowering<(VariableId, Option<Box<Expr>>)> {
+        match (self.own_variable(&name.text), self.protocol.names.globals.get(&name.text)) {
+            (Some(own), Some((_, other))) => {
+                let diagnostic = Diagnostic::new(
+                    &codes::HIDDEN_NAME,
+                    format!("`{}` is ambiguous", name.text),
+                    name.span,
+                    "",
+                );
+                Err(diagnostic
+                    .label(self.protocol.variables[own].span, "a variable of this component")
+                    .label(*other, "also declared here")
+                    .help(format!("rename one of them, or write `self.{}`", name.text)))
+            }
+            (Some(own), None) => {
+                Ok((own, Some(Box::new(Expr { span: name.span, ..self.bindings[0].value.clone() }))))
+            }
+            (None, Some((Global::Variable(shared), _))) => Ok((*shared, None)),
+            _ if self.is_declared(&name.text) => Err(not_a_variable(name.span)),
+            _ => Err(self.unknown(name)),
+        }
+    }
+
+    fn field(&self, owner: &Expr, name: &Ident) -> Lowering<VariableId> {
+        let component = self.component_type(owner)?;
+        known_field(self.protocol, component, name)
+    }
+
+    /// Returns the type of the components that `reference` refers to.
+    pub(super) fn component_type(&self, reference: &Expr) -> Lowering<TypeId> {
+        reference.ty.component().ok_or_else(|| {
+            let message = format!(
+                "expected a component, found a value of type `{}`",
+                self.protocol.type_name(&reference.ty)
+            );
+            let help = "use a parameter or a variable whose type is a component type";
+            Diagnostic::new(&codes::WRONG_TYPE, message, reference.span, "").help(help)
+        })
+    }
+
+    fn call(&mut self, name: &Ident, arguments: &[Expression], span: Span) -> Lowering<Expr> {
+        match self.protocol.names.globals.get(&name.text) {
+            Some((Global::Definition(definition), _)) => self.expand(definition, arguments, span),
+            _ => self.link(name, arguments, Relation::Link, span),
+        }
+    }
+
+    /// Lowers a link, or its closure.
+    fn link(
+        &mut self,
+        name: &Ident,
+        arguments: &[Expression],
+        relation: fn(crate::model::LinkId) -> Relation,
+        span: Span,
+    ) -> Lowering<Expr> {
+        let protocol = self.protocol;
+        let Some(&id) = protocol.names.links.get(&name.text) else {
+            let definitions = protocol
+                .names
+                .globals
+                .iter()
+                .filter(|(_, (global, _))| matches!(global, Global::Definition(_)));
+            let known = protocol.names.links.keys().chain(definitions.map(|(name, _)| name));
+            let help = did_you_mean(&name.text, known.map(String::as_str)).unwrap_or_else(|| {
+                "declare it with `link` or `def`; arrays are indexed with `[…]`".to_owned()
+            });
+            let message = format!("unknown link or definition `{}`", name.text);
+            return Err(Diagnostic::new(&codes::UNKNOWN_NAME, message, name.span, "not declared").help(help));
+        };
+        let (ports, relation) = (&protocol.links[id].ports, relation(id));
+        check_arity(name, ports.len(), arguments.len(), span)?;
+        if matches!(relation, Relation::Closure(_)) && ports.len() != 2 {
+            let message = "only a link with two parameters has a transitive closure";
+            return Err(Diagnostic::new(&errors::ARITY, message, span, "").help("remove the `+`"));
+        }
+        let system = &protocol.architecture;
+        let rules = system.rules.iter().filter(|rule| system.predicates[rule.head].is_reachable);
+        let mut first_ports = rules
+            .flat_map(|rule| &rule.interactions)
+            .filter_map(|interaction| interaction.participants.first());
+        if !first_ports.any(|(port, _)| ports.first() == Some(port)) {
+            let message = format!("the link `{}` never holds, because no rule applies it", name.text);
+            let help =
+                format!("use it in a rule or in the shape, as in `system ring many Node by {};`", name.text);
+            return Err(Diagnostic::new(&codes::LINK_NEVER_HOLDS, message, span, "always false").help(help));
+        }
+        self.related(relation, arguments.iter(), span)
+    }
+
+    pub(super) fn related<'e>(
+        &mut self,
+        relation: Relation,
+        arguments: impl Iterator<Item = &'e Expression>,
+        span: Span,
+    ) -> Lowering<Expr> {
+        let arguments: Vec<Expr> = arguments.map(|argument| self.value(argument)).try_collect()?;
+        arguments.iter().try_for_each(|argument| self.component_type(argument).map(drop))?;
+        Ok(Expr::condition(ExprKind::Related(relation, arguments), span))
+    }
+
+    /// Replaces a use of `definition` by its body.
+    fn expand(&mut self, definition: &Definition, arguments: &[Expression], span: Span) -> Lowering<Expr> {
+        let parameters = definition
+            .parameters
+            .iter()
+            .flat_map(|group| group.names.iter().map(|name| (name, &group.domain)));
+        let name = Ident { text: definition.name.text.clone(), span };
+        check_arity(&name, parameters.clone().count(), arguments.len(), span)?;
+        let mut bindings = Vec::new();
+        for ((name, domain), argument) in parameters.zip(arguments) {
+            let declared = resolve(self.protocol, domain)?;
+            let mut value = self.compatible(argument, &declared)?;
+            // The body was checked for the declared type, so a narrower one must not make it invalid.
+            value.ty = value.ty.join(&declared).unwrap_or_else(|| unreachable!("the types are compatible"));
+            bindings.push(Binding { name: name.clone(), value, is_excluded: true });
+        }
+        self.within(&name, definition.body.span, bindings, |scope| scope.value(&definition.body))
+    }
+
+    /// Runs `lower` on the body of the definition or property `name`, in a scope that has only `bindings`.
+    pub(super) fn within(
+        &mut self,
+        name: &Ident,
+        body: Span,
+        bindings: Vec<Binding>,
+        lower: impl FnOnce(&mut Self) -> Lowering<Expr>,
+    ) -> Lowering<Expr> {
+        if self.expanding.contains(&body) {
+            let message = format!("`{}` is defined in terms of itself", name.text);
+            let help = "a definition is expanded where it is used; for a chain of links, write `next+(x, y)`";
+            return Err(Diagnostic::new(&codes::RECURSIVE, message, name.span, "").help(help));
+        }
+        let (outer, count) = (self.hidden, self.bindings.len());
+        self.hidden = count;
+        self.bindings.extend(bindings);
+        self.expanding.push(body);
+        let lowered = lower(self);
+        self.expanding.pop();
+        self.bindings.truncate(count);
+        self.hidden = outer;
+        // The body is valid by itself, so the use is at fault. It may also be in another text.
+        lowered.map_err(|error| match self.context {
+            Context::Definition => error,
+            _ => Diagnostic {
+                help: error.help,
+                ..Diagnostic::new(error.code, error.message, name.span, "in this definition")
+            },
+        })
+    }
+
+    /// Binds the names of `binder`, and returns each with the condition under which `other` includes its value.
+    pub(super) fn binder(&mut self, binder: &Binder, what: &str) -> Lowering<Vec<(Local, Option<Expr>)>> {
+        let ty = resolve_finite(self.protocol, &binder.domain, what)?;
+        let bind = |name: &Ident| {
+            let outer = self
+                .bindings
+                .iter()
+                .filter(|outer| binder.is_other && outer.is_excluded && outer.value.ty.domain == ty.domain);
+            let outer = outer.map(|outer| outer.value.clone()).collect_vec();
+            let local = self.bind(name, ty.clone())?;
+            let own = Expr { kind: ExprKind::Local(local.id), ty: ty.clone(), span: name.span };
+            let differs = |outer| {
+                Ok(Expr::condition(
+                    ExprKind::Compare(
+                        Comparison::NotEqual,
+                        Box::new([own.clone(), self.copy(outer, name.span)?]),
+                    ),
+                    name.span,
+                ))
+            };
+            let conjuncts: Vec<Expr> = outer.iter().map(differs).collect::<Lowering<_>>()?;
+            Ok((local, (!conjuncts.is_empty()).then(|| Expr::condition(ExprKind::And(conjuncts), name.span))))
+        };
+        binder.names.iter().map(bind).collect()
+    }
+
+    fn quantified(
+        &mut self,
+        quantifier: Quantifier,
+        binder: &Binder,
+        written: &Expression,
+        span: Span,
+    ) -> Lowering<Expr> {
+        let count = self.bindings.len();
+        let bound = self.binder(binder, "a quantifier")?;
+        self.depth += 2 * bound.len();
+        let mut body = self.condition(written)?;
+        self.depth -= 2 * bound.len();
+        self.bindings.truncate(count);
+        if quantifier == Quantifier::Forall
+            && self.expanding.len() == usize::from(self.context == Context::Definition)
+        {
+            self.warnings.extend(super::warnings::swallowed(binder, written));
+        }
+        for (local, is_included) in bound.into_iter().rev() {
+            let kind = match (is_included, quantifier) {
+                (None, _) => body.kind,
+                (Some(is_included), Quantifier::Forall) => ExprKind::Or(vec![is_included.negated(), body]),
+                (Some(is_included), Quantifier::Exists) => ExprKind::And(vec![is_included, body]),
+            };
+            body = Expr::condition(
+                ExprKind::Quantified(quantifier, local, Box::new(Expr::condition(kind, written.span))),
+                span,
+            );
+        }
+        Ok(body)
+    }
+}
+
+/// Looks up a variable of a component type, which must exist.
+pub(super) fn known_field(protocol: &Protocol, component: TypeId, name: &Ident) -> Lowering<VariableId> {
+    field(protocol, component, &name.text).ok_or_else(|| {
+        let ty = &protocol.architecture.types[component];
+        let own = protocol.variables.iter().filter(|variable| variable.owner == Some(component));
+        let own = own.map(|variable| variable.name.as_str());
+        let help = match ty.state_named(&name.text) {
+            Some(_) => format!("`{0}` is a state; test it with `.state == {0}`", name.text),
+            None => did_you_mean(&name.text, own)
+                .unwrap_or_else(|| format!("declare it in `{}` with `var`", ty.name)),
+        };
+        let message = format!("`{}` has no variable `{}`", ty.name, name.text);
+        Diagnostic::new(&codes::UNKNOWN_NAME, message, name.span, "unknown variable").help(help)
+    })
+}
+
+pub(super) fn constant(value: i64, ty: Type, span: Span) -> Expr {
+    Expr { kind: ExprKind::Constant(value), ty, span }
+}
+
+pub(super) fn too_large(message: impl Into<String>, span: Span) -> Diagnostic {
+    Diagnostic::new(&errors::TOO_LARGE, message, span, "").help("simplify it, or split it into several parts")
+}
+
+fn not_a_variable(span: Span) -> Diagnostic {
+    let help =
+        "only variables can be assigned or indexed; an array with two dimensions is indexed as `grid[i, j]`";
+    Diagnostic::new(&codes::NOT_ASSIGNABLE, "this is not a variable", span, "").help(help)
+}
+
+fn check_arity(name: &Ident, expected: usize, given: usize, span: Span) -> Lowering<()> {
+    if expected == given {
+        return Ok(());
+    }
+    let message = format!(
+        "`{}` takes {expected} argument{}, but is given {given}",
+        name.text,
+        if expected == 1 { "" } else { "s" }
+    );
+    Err(Diagnostic::new(&errors::ARITY, message, span, "").help("pass one argument for each parameter"))
+}

@@ -1,0 +1,444 @@
+//! Lowers the initial values, actions, transitions and properties of a protocol whose declarations are complete.
+
+use itertools::Itertools;
+use paramcheck_rewriting_model::codes::errors;
+use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
+use paramcheck_rewriting_model::error::print::print_formula;
+use paramcheck_rewriting_model::syntax::ast::data::{self, Behavior, Expression, Parameters, Variables};
+use paramcheck_rewriting_model::syntax::ast::{self, Atom, ComponentItem, Item, Model, StateSet};
+use paramcheck_rewriting_model::syntax::print;
+use paramcheck_text::comparison::Comparison;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_text::reading::Ident;
+use paramcheck_text::source::Span;
+use rustc_hash::FxHashMap;
+
+use super::architecture::{atom_marker, atoms};
+use super::declarations::{defined_twice, field, resolve};
+use super::expression::{Context, Lowering, Scope, constant, known_field};
+use super::{Global, did_you_mean, items};
+use crate::codes;
+use crate::model::{
+    Action, Arrow, Body, Domain, Expr, ExprKind, Initial, Local, LocalId, Override, Place, PortTransition,
+    Protocol, Safety, SafetyKind, Statement, States, Type, VariableId,
+};
+
+/// Checks each `def` by itself, so that its errors are reported once and at their own positions.
+pub(super) fn check_definitions(model: &Model, protocol: &Protocol, report: &mut Vec<Diagnostic>) {
+    let mut scope = Scope::new(protocol);
+    for definition in items!(model, Definition) {
+        scope.enter(Context::Definition);
+        let checked = parameters(&mut scope, &definition.parameters).and_then(|_| {
+            let bindings = std::mem::take(&mut scope.bindings);
+            scope.within(&definition.name, definition.body.span, bindings, |scope| {
+                scope.value(&definition.body)
+            })
+        });
+        report.extend(checked.err());
+    }
+    report.extend(scope.warnings);
+}
+
+/// Fills in everything that the declarations of `protocol` leave open.
+pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Diagnostic>) {
+    let declarations = protocol.clone();
+    let ports = declarations.architecture.ports.enumerate().map(|(id, name)| (name.as_str(), id)).collect();
+    let mut lowerer =
+        Lowerer { scope: Scope::new(&declarations), ports, protocol, actions: FxHashMap::default() };
+    let mut types = declarations.architecture.types.indices();
+    for item in &model.items {
+        let Item::Component(component) = item else {
+            report.extend(lowerer.item(item).err());
+            continue;
+        };
+        let Some(owner) = types.next() else { unreachable!("the architecture has every component type") };
+        lowerer.states(owner, component, report);
+        report.extend(component.items.iter().filter_map(|item| lowerer.statement(owner, item).err()));
+    }
+    report.extend(atoms(model).unique_by(|atom| atom.span).filter_map(|atom| lowerer.atom(atom).err()));
+    let system = &declarations.architecture;
+    for error in &system.errors {
+        let span =
+            items!(model, Critical).next().filter(|_| error.name == "critical").map(|critical| critical.span);
+        lowerer.protocol.properties.push(Safety {
+            name: error.name.clone(),
+            kind: SafetyKind::Error,
+            text: print_formula(system, &error.formula),
+            error: Expr::condition(ExprKind::Formula(error.formula.clone()), span.unwrap_or_default()),
+            span,
+        });
+    }
+    lowerer.protocol.properties.sort_by_key(|property| property.span);
+    report.extend(lowerer.scope.warnings);
+}
+
+/// Lowers an invariant or an error condition.
+pub(super) fn safety(scope: &mut Scope<'_>, safety: &data::Safety) -> Lowering<Safety> {
+    scope.enter(Context::Property);
+    let (kind, condition) = (safety.kind, scope.condition(&safety.body)?);
+    let error = if kind == SafetyKind::Invariant { condition.negated() } else { condition };
+    Ok(Safety {
+        name: safety.name.text.clone(),
+        kind,
+        text: print::one_line(&safety.body),
+        error,
+        span: Some(safety.span),
+    })
+}
+
+fn parameters(scope: &mut Scope<'_>, written: &[Parameters]) -> Lowering<Vec<Local>> {
+    let mut locals = Vec::new();
+    for group in written {
+        let ty = resolve(scope.protocol, &group.domain)?;
+        for name in &group.names {
+            locals.push(scope.bind(name, ty.clone())?);
+        }
+    }
+    Ok(locals)
+}
+
+struct Lowerer<'a> {
+    scope: Scope<'a>,
+    ports: FxHashMap<&'a str, PortId>,
+    /// The protocol that is being completed.
+    protocol: &'a mut Protocol,
+    /// The position of each action's name.
+    actions: FxHashMap<String, Span>,
+}
+
+/// A transition or a `guard` statement, as written.
+struct WrittenTransition<'a> {
+    from: &'a StateSet,
+    port: Option<&'a Ident>,
+    to: Option<&'a Ident>,
+    behavior: &'a Behavior,
+    span: Span,
+}
+
+impl<'a> Lowerer<'a> {
+    fn item(&mut self, item: &Item) -> Lowering<()> {
+        self.scope.enter(Context::Step);
+        match item {
+            Item::Variables(variables) => self.variables(None, variables)?,
+            Item::Action(action) => self.action(action)?,
+            Item::Initial(initial) => self.protocol.initial.push(self.scope.condition(&initial.condition)?),
+            Item::Safety(written) => self.protocol.properties.push(safety(&mut self.scope, written)?),
+            Item::Error(ast::ErrorDefinition { name, body, span }) => {
+                self.scope.enter(Context::Property);
+                let (error, text) = (self.scope.error_formula(body, *span)?, print::expression(body));
+                self.protocol.properties.push(Safety {
+                    name: name.text.clone(),
+                    kind: SafetyKind::Error,
+                    text,
+                    error,
+                    span: Some(*span),
+                });
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Sets the initial values of a type's `state`.
+    fn states(&mut self, owner: TypeId, component: &ast::Component, report: &mut Vec<Diagnostic>) {
+        let mut sets = component
+            .items
+            .iter()
+            .filter_map(|item| if let ComponentItem::Init(set) = item { Some(set) } else { None });
+        let initial = sets
+            .next()
+            .map(|set| self.state_values(owner, set))
+            .transpose()
+            .map_err(|error| report.push(error));
+        if let (Some(states), Ok(initial)) = (&self.scope.protocol.states[owner], initial) {
+            self.protocol.variables[states.variable].initial = initial.unwrap_or(Initial::OneOf(Vec::new()));
+        }
+        report.extend(sets.next().map(|_| {
+            let message = format!("`{}` has more than one `init` statement", component.name.text);
+            let error = Diagnostic::new(&errors::DUPLICATE_DEFINITION, message, component.name.span, "");
+            error.help("list all the states in a single `init` statement")
+        }));
+    }
+
+    fn statement(&mut self, owner: TypeId, item: &ComponentItem) -> Lowering<()> {
+        match item {
+            ComponentItem::Variables(variables) => self.variables(Some(owner), variables),
+            ComponentItem::Transition(ast::Transition { from, port, to, behavior, span }) => self.transition(
+                owner,
+                &WrittenTransition { from, port: port.as_ref(), to: Some(to), behavior, span: *span },
+            ),
+            ComponentItem::Guard(ast::Guard { port, states, condition, span }) => {
+                let behavior = &Behavior { guard: condition.clone(), ..Behavior::default() };
+                self.transition(
+                    owner,
+                    &WrittenTransition { from: states, port: Some(port), to: None, behavior, span: *span },
+                )
+            }
+            ComponentItem::Final(set) => self.state_set(owner, set).map(drop),
+            ComponentItem::States(_) | ComponentItem::Init(_) => Ok(()),
+        }
+    }
+
+    fn variables(&mut self, owner: Option<TypeId>, variables: &Variables) -> Lowering<()> {
+        let declarations = self.scope.protocol;
+        for data::Declared { name, .. } in &variables.declared {
+            let id = match (owner, declarations.names.globals.get(&name.text)) {
+                (Some(owner), _) => known_field(declarations, owner, name)?,
+                (None, Some((Global::Variable(id), _))) => *id,
+                (None, _) => unreachable!("every shared variable has been declared"),
+            };
+            let Some(value) = &variables.initial else {
+                let example = match &declarations.variables[id].ty {
+                    Type { is_optional: true, .. } => "`= none`, or ".to_owned(),
+                    Type { domain: Domain::Bool, .. } => "`= false`, or ".to_owned(),
+                    Type { domain: Domain::Range { low, .. }, .. } => format!("`= {low}`, or "),
+                    Type { domain: Domain::Enumeration(values), .. } => {
+                        format!("`= {}`, or ", declarations.symbol(values[0]))
+                    }
+                    _ => String::new(),
+                };
+                let error = Diagnostic::new(
+                    &codes::BAD_INITIAL_VALUE,
+                    format!("`{}` has no initial value", name.text),
+                    variables.span,
+                    "",
+                );
+                return Err(error.help(format!("add {example}`= any` for every value of the type")));
+            };
+            self.protocol.variables[id].initial = self.initial_value(id, value)?;
+        }
+        Ok(())
+    }
+
+    fn initial_value(&mut self, variable: VariableId, value: &Expression) -> Lowering<Initial> {
+        let declared = &self.scope.protocol.variables[variable];
+        match declared.owner {
+            Some(owner) => drop(self.scope.enter_component(Context::Step, owner, value.span)),
+            None => self.scope.enter(Context::Step),
+        }
+        if value.is_word("any") && !self.scope.is_declared("any") {
+            return Ok(Initial::Any);
+        }
+        match self.scope.assignable(value, &declared.ty)?.kind {
+            ExprKind::Constant(value) if declared.ty.contains(value) => Ok(Initial::OneOf(vec![value])),
+            ExprKind::Local(_) => Ok(Initial::Owner),
+            _ => {
+                let message = "an initial value must be a constant of its type, `self`, `none` or `any`";
+                let help =
+                    "write `= any`, and constrain the variable with a condition such as `init x == y;`";
+                Err(Diagnostic::new(&codes::BAD_INITIAL_VALUE, message, value.span, "").help(help))
+            }
+        }
+    }
+
+    /// Lowers the brackets of an atom, and checks that its component has an initial state.
+    fn atom(&mut self, atom: &Atom) -> Lowering<()> {
+        let declarations = self.scope.protocol;
+        let Some(owner) = declarations.names.types.get(&atom.name.text).and_then(Type::component) else {
+            let message = format!("`{}` is a predicate, so it cannot have initial values", atom.name.text);
+            let error = Diagnostic::new(&errors::INITIAL_OF_PREDICATE, message, atom.span, "");
+            return if atom.values.is_empty() {
+                Ok(())
+            } else {
+                Err(error.help("give them where the component is created"))
+            };
+        };
+        let mut values: Vec<(VariableId, Initial)> = Vec::new();
+        if let Some(set) = &atom.initial {
+            values.push((self.states_of(owner, atom.span)?.variable, self.state_values(owner, set)?));
+        }
+        for data::InitialValue { name, value } in &atom.values {
+            let variable = known_field(declarations, owner, name)?;
+            if values.iter().any(|(earlier, _)| *earlier == variable) {
+                return Err(defined_twice("the initial value of", name, atom.name.span));
+            }
+            values.push((variable, self.initial_value(variable, value)?));
+        }
+        if let Some(state) =
+            field(declarations, owner, "state").filter(|state| values.iter().all(|(own, _)| own != state))
+            && self.protocol.variables[state].initial == Initial::OneOf(Vec::new())
+        {
+            let error = Diagnostic::new(
+                &errors::NO_INITIAL_STATE,
+                format!("this `{}` has no initial state", atom.name.text),
+                atom.span,
+                "",
+            );
+            return Err(error
+                .help(format!("add `init …;` to `{}`, or give the state here in brackets", atom.name.text)));
+        }
+        let port = atom_marker(atom).and_then(|marker| self.ports.get(marker.as_str()).copied());
+        self.protocol.overrides.extend(port.map(|port| Override { port, values }));
+        Ok(())
+    }
+
+    fn states_of(&self, owner: TypeId, span: Span) -> Lowering<&'a States> {
+        let declarations = self.scope.protocol;
+        declarations.states[owner].as_ref().ok_or_else(|| {
+            let message =
+                format!("component type `{}` has no states", declarations.architecture.types[owner].name);
+            Diagnostic::new(&errors::NO_STATES, message, span, "")
+                .help("add `states …;` to the component type")
+        })
+    }
+
+    fn state(&self, owner: TypeId, name: &Ident) -> Lowering<StateId> {
+        self.states_of(owner, name.span)?;
+        let ty = &self.scope.protocol.architecture.types[owner];
+        ty.state_named(&name.text).ok_or_else(|| {
+            let help = did_you_mean(&name.text, ty.states.iter().map(|state| state.name.as_str()));
+            let message = format!("`{}` has no state `{}`", ty.name, name.text);
+            Diagnostic::new(&errors::UNKNOWN_STATE, message, name.span, "unknown state")
+                .help(help.unwrap_or_else(|| "add it to the `states` statement".to_owned()))
+        })
+    }
+
+    fn state_set(&self, owner: TypeId, set: &StateSet) -> Lowering<Vec<StateId>> {
+        match set {
+            StateSet::All(span) => Ok(self.states_of(owner, *span)?.values.indices().collect()),
+            StateSet::Names(names) => {
+                let states: Vec<_> = names.iter().map(|name| self.state(owner, name)).try_collect()?;
+                Ok(states.into_iter().sorted().dedup().collect())
+            }
+        }
+    }
+
+    fn state_values(&self, owner: TypeId, set: &StateSet) -> Lowering<Initial> {
+        let states = self.state_set(owner, set)?;
+        let values: &IndexVec<_, _> = &self.states_of(owner, Span::default())?.values;
+        Ok(Initial::OneOf(states.into_iter().map(|state| values[state]).sorted().collect()))
+    }
+
+    fn body(&mut self, behavior: &Behavior, span: Span) -> Lowering<Body> {
+        let guard = behavior.guard.as_ref().map(|guard| self.scope.condition(guard)).transpose()?;
+        let block = behavior.block.as_ref().map(|block| self.scope.block(block)).transpose()?;
+        Ok(Body {
+            guard: guard.unwrap_or_else(|| constant(1, Type::BOOL, span)),
+            block: block.unwrap_or_default(),
+        })
+    }
+
+    fn transition(&mut self, owner: TypeId, written: &WrittenTransition<'_>) -> Lowering<()> {
+        let WrittenTransition { port, behavior, span, .. } = *written;
+        let (from, to) =
+            (self.state_set(owner, written.from)?, written.to.map(|to| self.state(owner, to)).transpose()?);
+        if let (Some(_), Some(first)) = (port, behavior.parameters.first()) {
+            let error = Diagnostic::new(
+                &codes::PORT_NOT_LOCAL,
+                "a transition with a port cannot have parameters",
+                first.names[0].span,
+                "",
+            );
+            return Err(error.help("declare an action with this port and these parameters"));
+        }
+        let context = if port.is_some() { Context::Port } else { Context::Step };
+        let mut locals = vec![self.scope.enter_component(context, owner, span)];
+        locals.extend(parameters(&mut self.scope, &behavior.parameters)?);
+        let Body { guard, mut block } = self.body(behavior, span)?;
+
+        let (states, declarations) = (self.states_of(owner, span)?, self.scope.protocol);
+        let ty = &declarations.variables[states.variable].ty;
+        let own = Expr { kind: ExprKind::Local(LocalId::new(0)), ty: locals[0].ty.clone(), span };
+        let place =
+            Place { variable: states.variable, owner: Some(Box::new(own)), indices: Vec::new(), span };
+        let value = |state: StateId| {
+            constant(states.values[state], Domain::Enumeration([states.values[state]].into()).into(), span)
+        };
+        let current = Expr { kind: ExprKind::Read(place.clone()), ty: ty.clone(), span };
+        let is_in = |state: &StateId| {
+            Expr::condition(
+                ExprKind::Compare(Comparison::Equal, Box::new([current.clone(), value(*state)])),
+                span,
+            )
+        };
+        let is_source = Expr::condition(ExprKind::Or(from.iter().map(is_in).collect()), span);
+        block.splice(0..0, to.map(|to| Statement::Assign { place, value: Some(value(to)) }));
+        let body = Body { guard: Expr::condition(ExprKind::And(vec![is_source, guard]), span), block };
+
+        let (guard, block) = (
+            behavior.guard.as_ref().map(|guard| guard.span),
+            behavior.block.as_ref().map(|block| block.span),
+        );
+        let arrow = Arrow { owner, from, to, guard, block };
+        if let Some(port) = port {
+            self.protocol.port_transitions.push(PortTransition {
+                port: self.ports[port.text.as_str()],
+                arrow,
+                body,
+                span,
+            });
+            return Ok(());
+        }
+        let sources = match written.from {
+            StateSet::All(_) => "*".to_owned(),
+            StateSet::Names(names) => names.iter().map(|name| &name.text).join(", "),
+        };
+        let name = format!("{sources} -> {}", written.to.iter().map(|to| &to.text).format(""));
+        self.protocol.actions.push(Action {
+            name,
+            arrow: Some(arrow),
+            parameters: locals,
+            ports: Vec::new(),
+            body,
+            span,
+        });
+        Ok(())
+    }
+
+    fn action(&mut self, action: &data::Action) -> Lowering<()> {
+        let data::Action { name, behavior, span, .. } = action;
+        if let Some(first) = self.actions.insert(name.text.clone(), name.span) {
+            return Err(defined_twice("action", name, first));
+        }
+        let parameters = parameters(&mut self.scope, &behavior.parameters)?;
+        let mut ports: Vec<(PortId, LocalId)> = Vec::new();
+        for atom in &action.ports {
+            let (port, parameter) = self.port(atom, &parameters)?;
+            if ports.iter().any(|(_, earlier)| *earlier == parameter) {
+                let message = format!("`{}` has two ports in this action", atom.arguments[0].text);
+                return Err(Diagnostic::new(&errors::REPEATED_VARIABLE, message, atom.span, "")
+                    .help("a component takes one transition per step"));
+            }
+            ports.push((port, parameter));
+        }
+        let body = self.body(behavior, *span)?;
+        self.protocol.actions.push(Action {
+            name: name.text.clone(),
+            arrow: None,
+            parameters,
+            ports,
+            body,
+            span: *span,
+        });
+        Ok(())
+    }
+
+    fn port(&self, atom: &ast::PortAtom, parameters: &[Local]) -> Lowering<(PortId, LocalId)> {
+        let argument = &atom.arguments[0];
+        let parameter = parameters.iter().find(|parameter| parameter.name == argument.text);
+        let Some((parameter, owner)) =
+            parameter.and_then(|parameter| Some((parameter.id, parameter.ty.component()?)))
+        else {
+            let message = format!("`{}` is not a component parameter of this action", argument.text);
+            let help = format!("add a parameter such as `{}: Proc`", argument.text);
+            return Err(Diagnostic::new(&codes::UNKNOWN_NAME, message, argument.span, "").help(help));
+        };
+        let system = &self.scope.protocol.architecture;
+        let has_port = |port: &PortId| system.types[owner].transitions_on(*port).next().is_some();
+        match self.ports.get(atom.name.text.as_str()).copied().filter(has_port) {
+            Some(port) => Ok((port, parameter)),
+            None => {
+                let message = format!("`{}` has no port `{}`", system.types[owner].name, atom.name.text);
+                let own = system
+                    .ports
+                    .enumerate()
+                    .filter(|(port, _)| has_port(port))
+                    .map(|(_, name)| name.as_str());
+                let help = did_you_mean(&atom.name.text, own)
+                    .unwrap_or_else(|| "add a transition with this port".to_owned());
+                Err(Diagnostic::new(&errors::PORT_OF_OTHER_TYPE, message, atom.span, "").help(help))
+            }
+        }
+    }
+}

@@ -1,0 +1,189 @@
+//! Lowers fairness declarations and temporal properties. They can name an action wherever they can name a port.
+
+use itertools::Itertools;
+use paramcheck_rewriting_model::codes::errors;
+use paramcheck_rewriting_model::component::TypeId;
+use paramcheck_rewriting_model::live::Fairness;
+use paramcheck_rewriting_model::live::fairness::Subject;
+use paramcheck_rewriting_model::lower::fairness::{Declarations, Resolved, unused};
+use paramcheck_rewriting_model::property::{Component, Owner};
+use paramcheck_rewriting_model::syntax::ast::Model;
+use paramcheck_rewriting_model::syntax::ast::live::{ResponseDefinition, Transitions};
+use paramcheck_rewriting_model::syntax::ast::property::{self as written, PropertyAtom, PropertyDefinition};
+use paramcheck_rewriting_model::syntax::print;
+use paramcheck_temporal::formula::Formula;
+use paramcheck_temporal::system::Kind;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::index::Idx;
+use paramcheck_text::reading::Ident;
+
+use super::did_you_mean;
+use super::expression::{Context, Lowering, Scope};
+use crate::model::{ActionId, Arrow, Expr, ExprKind, Protocol, Type};
+use crate::temporal::{Atom, Ltl, Response, Selector};
+
+/// Combines the fairness declarations of a model whose actions have been lowered.
+pub(super) fn fairness(model: &Model, protocol: &Protocol, report: &mut Vec<Diagnostic>) -> Fairness {
+    let mut unresolved = Vec::new();
+    let resolve = |item: &Transitions| subjects(protocol, item).map_err(|error| unresolved.push(error)).ok();
+    let declarations = Declarations::new(model, resolve, report);
+    report.extend(
+        unresolved.into_iter().chain(declarations.check(&protocol.architecture)).chain(unused(model)),
+    );
+    declarations.fairness
+}
+
+/// Returns the subjects of an item other than `*`.
+fn subjects(protocol: &Protocol, item: &Transitions) -> Lowering<Resolved> {
+    let action = |id: ActionId| {
+        let first = protocol.actions[id].parameters.iter().find_map(|own| own.ty.component());
+        (Subject::Action(id.index()), first)
+    };
+    let port_of = |owner: TypeId, port| {
+        protocol.transitions_on(owner, port).next().map(|_| (Subject::Port(owner, port), Some(owner)))
+    };
+    let system = &protocol.architecture;
+    let arrows = |owner: Option<TypeId>, test: &dyn Fn(&Arrow) -> bool| {
+        let is_named = |arrow: &Arrow| owner.is_none_or(|owner| owner == arrow.owner) && test(arrow);
+        let actions =
+            protocol.actions.enumerate().filter(|(_, action)| action.arrow.as_ref().is_some_and(is_named));
+        actions.map(|(id, _)| action(id)).collect_vec()
+    };
+    let owner = |name: &Option<Ident>| name.as_ref().map(|name| component_type(protocol, name)).transpose();
+    let keys = match item {
+        Transitions::Others(_) => return Ok(Vec::new()),
+        Transitions::AllInternal(name) => arrows(Some(component_type(protocol, name)?), &|_| true),
+        Transitions::Internal(name, from, to) => arrows(owner(name)?, &|arrow| {
+            let state = |name: &Ident| system.types[arrow.owner].state_named(&name.text);
+            state(from).is_some_and(|from| arrow.from.contains(&from)) && state(to) == arrow.to
+        }),
+        Transitions::Port(name, port) => {
+            match selector(protocol, owner(name)?.map_or(Owner::Any, Owner::Type), port)? {
+                Selector::Port(Owner::Type(owner), port) => Vec::from_iter(port_of(owner, port)),
+                Selector::Port(_, port) => {
+                    // An action may have the name of a port.
+                    let ports = system.types.indices().filter_map(|owner| port_of(owner, port));
+                    ports.chain(action_named(protocol, &system.ports[port]).map(action)).collect()
+                }
+                Selector::Action(_, id) => vec![action(id)],
+                Selector::Any => unreachable!("a name selects a port or an action"),
+            }
+        }
+    };
+    if keys.is_empty() {
+        let error = Diagnostic::new(
+            &errors::NO_INTERNAL_TRANSITION,
+            format!("`{item}` matches no transition"),
+            item.span(),
+            "",
+        );
+        return Err(error.help("name a transition without a port by its arrow, and any other by its port"));
+    }
+    Ok(keys)
+}
+
+fn action_named(protocol: &Protocol, name: &str) -> Option<ActionId> {
+    protocol.actions.enumerate().find(|(_, action)| action.name == name).map(|(id, _)| id)
+}
+
+fn component_type(protocol: &Protocol, name: &Ident) -> Lowering<TypeId> {
+    protocol.names.types.get(&name.text).and_then(Type::component).ok_or_else(|| {
+        let help = did_you_mean(&name.text, protocol.architecture.types.iter().map(|ty| ty.name.as_str()));
+        Diagnostic::new(
+            &errors::UNKNOWN_ATOM,
+            format!("unknown component type `{}`", name.text),
+            name.span,
+            "",
+        )
+        .help(help.unwrap_or_else(|| "declare it with `component`".to_owned()))
+    })
+}
+
+/// Resolves the name of a port, or else of an action.
+fn selector(protocol: &Protocol, owner: Owner, name: &Ident) -> Lowering<Selector> {
+    let ports = || protocol.architecture.ports.enumerate().filter(|(port, _)| !protocol.is_marker(*port));
+    let port = ports().find(|(_, own)| **own == name.text).map(|(port, _)| Selector::Port(owner, port));
+    port.or_else(|| Some(Selector::Action(owner, action_named(protocol, &name.text)?))).ok_or_else(|| {
+        let actions =
+            protocol.actions.iter().filter(|action| action.arrow.is_none()).map(|action| &action.name);
+        let help = did_you_mean(&name.text, ports().map(|(_, own)| own).chain(actions).map(String::as_str));
+        Diagnostic::new(
+            &errors::UNKNOWN_PORT,
+            format!("unknown action or port `{}`", name.text),
+            name.span,
+            "",
+        )
+        .help(help.unwrap_or_else(|| "use the name of an `action` or of a port".to_owned()))
+    })
+}
+
+/// Lowers a liveness property whose sides are conditions.
+///
+/// # Errors
+/// The property is invalid.
+pub fn lower_response(protocol: &Protocol, definition: &ResponseDefinition) -> Result<Response, Diagnostic> {
+    let mut scope = Scope::new(protocol);
+    scope.enter(Context::Property);
+    let bound = definition
+        .binder
+        .iter()
+        .map(|binder| scope.binder(binder, "a quantifier"))
+        .collect::<Lowering<Vec<_>>>()?;
+    let (locals, guards): (Vec<_>, Vec<_>) = bound.into_iter().flatten().unzip();
+    let from = scope.condition(&definition.from)?;
+    let from = guards
+        .into_iter()
+        .flatten()
+        .fold(from, |from, guard| Expr::condition(ExprKind::And(vec![guard, from]), definition.span));
+    let (name, text) = (definition.name.text.clone(), print::response(definition));
+    Ok(Response { name, text, locals, from, to: scope.condition(&definition.to)?, span: None })
+}
+
+/// Lowers an LTL property. Its atoms can be the names of definitions, Boolean variables and properties.
+///
+/// # Errors
+/// The property is invalid. The spans refer to its own text.
+pub fn lower_ltl(protocol: &Protocol, definition: &PropertyDefinition) -> Result<Ltl, Diagnostic> {
+    let component = |own: &written::Component| {
+        Ok::<_, Diagnostic>(Component {
+            component_type: component_type(protocol, &own.component_type)?,
+            number: own.number,
+            span: own.span,
+        })
+    };
+    let step = |kind, port: &written::Port| {
+        let owner = match &port.owner {
+            written::Owner::Any => Owner::Any,
+            written::Owner::Type(name) => Owner::Type(component_type(protocol, name)?),
+            written::Owner::Component(own) => Owner::Component(component(own)?),
+        };
+        Ok(Atom::Step(kind, selector(protocol, owner, &port.name)?))
+    };
+    let atom = |atom: &PropertyAtom| match atom {
+        PropertyAtom::Error(formula) => {
+            let mut scope = Scope::new(protocol);
+            scope.enter(Context::Property);
+            scope.error_formula(formula, definition.name.span).map(Atom::Condition)
+        }
+        PropertyAtom::State(own, name) => {
+            let own = component(own)?;
+            let ty = &protocol.architecture.types[own.component_type];
+            ty.state_named(&name.text).map(|state| Atom::State(own, state)).ok_or_else(|| {
+                Diagnostic::new(
+                    &errors::UNKNOWN_STATE,
+                    format!("`{}` has no state `{}`", ty.name, name.text),
+                    name.span,
+                    "",
+                )
+                .help("to test variables, name a condition with `def` in the model, and use that name")
+            })
+        }
+        PropertyAtom::Did(port) => step(Kind::Last, port),
+        PropertyAtom::Can(port) => step(Kind::State, port),
+        PropertyAtom::Fires(port) => step(Kind::Step, port),
+        PropertyAtom::FiresAny => Ok(Atom::Step(Kind::Step, Selector::Any)),
+    };
+    let formula =
+        definition.formula.try_map(&mut |own| atom(own).map(Formula::Atom), &mut |own| atom(own))?;
+    Ok(Ltl { name: definition.name.text.clone(), text: definition.text.clone(), formula })
+}

@@ -1,0 +1,187 @@
+//! Typed expressions and statements.
+//!
+//! Lowering has removed the derived forms: `=>`, `<=>`, `in`, the sign, `other`, `right of` and `below`.
+
+use paramcheck_rewriting_model::error::ErrorFormula;
+use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
+use paramcheck_rewriting_model::live::Places;
+use paramcheck_text::comparison::Comparison;
+use paramcheck_text::source::Span;
+
+use super::{Arithmetic, LinkId, LocalId, Quantifier, Type, VariableId};
+
+/// An expression with its type.
+#[derive(Clone, Debug)]
+pub struct Expr {
+    /// The operator and its operands.
+    pub kind: ExprKind,
+    /// A type that contains every value of the expression. So arithmetic never overflows.
+    pub ty: Type,
+    /// The position in the text.
+    pub span: Span,
+}
+
+/// The forms of an [`Expr`].
+#[derive(Clone, Debug)]
+pub enum ExprKind {
+    /// A value.
+    Constant(i64),
+    /// A parameter, a quantified name or a name bound by `let`.
+    Local(LocalId),
+    /// The value of a variable or an array element.
+    Read(Place),
+    /// A negation.
+    Not(Box<Expr>),
+    /// A conjunction. Evaluation goes from left to right, and stops at the first false operand.
+    And(Vec<Expr>),
+    /// A disjunction. Evaluation stops at the first true operand.
+    Or(Vec<Expr>),
+    /// A computation. The divisor of `%` is a positive constant.
+    Arithmetic(Arithmetic, Box<[Expr; 2]>),
+    /// A comparison of two integers, whatever they encode.
+    Compare(Comparison, Box<[Expr; 2]>),
+    /// A condition and two branches, of which only one is evaluated.
+    If(Box<[Expr; 3]>),
+    /// A quantifier over a finite type or a component type. Its body is evaluated for every value.
+    Quantified(Quantifier, Local, Box<Expr>),
+    /// A relation that no step changes. It is false if an argument is `none`.
+    Related(Relation, Vec<Expr>),
+    /// The number of components that are in one of these states. Only in properties.
+    Count(Places),
+    /// A condition on the components' states that does not contain `deadlock`. Only in properties.
+    Formula(ErrorFormula),
+    /// No step is enabled or has a fault, and some component is not in a final state. Only in properties.
+    Deadlock,
+}
+
+/// A relation between components.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Relation {
+    /// `left of`, `above` or `within P`.
+    Tree(TreeRelation),
+    /// A link.
+    Link(LinkId),
+    /// The transitive closure of a link with two parameters.
+    Closure(LinkId),
+}
+
+/// A variable or an array element. It has a fault if its owner is `none`, or an index is outside its type.
+#[derive(Clone, Debug)]
+pub struct Place {
+    /// The variable.
+    pub variable: VariableId,
+    /// The component that has the variable; `None` if the variable is shared.
+    pub owner: Option<Box<Expr>>,
+    /// One index for each dimension of the variable.
+    pub indices: Vec<Expr>,
+    /// The position in the text.
+    pub span: Span,
+}
+
+/// The declaration of a parameter, a quantified name or a name bound by `let`.
+#[derive(Clone, Debug)]
+pub struct Local {
+    /// The id.
+    pub id: LocalId,
+    /// The name.
+    pub name: String,
+    /// The type.
+    pub ty: Type,
+}
+
+/// A statement of a block.
+#[derive(Clone, Debug)]
+pub enum Statement {
+    /// An assignment. It has a fault if the value is outside the variable's type.
+    Assign {
+        /// The target.
+        place: Place,
+        /// The value; `None` for `any`.
+        value: Option<Expr>,
+    },
+    /// Evaluates an expression, and binds it for the rest of the block.
+    Let(Local, Expr),
+    /// A condition and two blocks.
+    If(Expr, Vec<Statement>, Vec<Statement>),
+    /// A loop over a finite type or a component type. Different rounds assign different places.
+    For(Local, Vec<Statement>),
+}
+
+impl Place {
+    /// Returns the owner, if there is one, and then the indices.
+    pub fn operands(&self) -> impl Iterator<Item = &Expr> {
+        self.owner.as_deref().into_iter().chain(&self.indices)
+    }
+}
+
+impl Expr {
+    /// Creates a Boolean expression.
+    pub fn condition(kind: ExprKind, span: Span) -> Expr {
+        Expr { kind, ty: Type::BOOL, span }
+    }
+
+    /// Returns the negation of a Boolean expression.
+    #[must_use]
+    pub fn negated(self) -> Expr {
+        let span = self.span;
+        Expr::condition(ExprKind::Not(Box::new(self)), span)
+    }
+
+    /// Returns the direct subexpressions, in the order of evaluation.
+    pub fn operands(&self) -> Vec<&Expr> {
+        match &self.kind {
+            ExprKind::Constant(_)
+            | ExprKind::Local(_)
+            | ExprKind::Count(_)
+            | ExprKind::Formula(_)
+            | ExprKind::Deadlock => Vec::new(),
+            ExprKind::Read(place) => place.operands().collect(),
+            ExprKind::Not(inner) | ExprKind::Quantified(_, _, inner) => vec![inner],
+            ExprKind::And(all) | ExprKind::Or(all) | ExprKind::Related(_, all) => all.iter().collect(),
+            ExprKind::Arithmetic(_, both) | ExprKind::Compare(_, both) => both.iter().collect(),
+            ExprKind::If(three) => three.iter().collect(),
+        }
+    }
+
+    /// Calls `each` on the expression and all its subexpressions, in preorder.
+    pub fn visit<'a>(&'a self, each: &mut impl FnMut(&'a Expr)) {
+        each(self);
+        self.operands().into_iter().for_each(|operand| operand.visit(each));
+    }
+
+    /// Whether some subexpression, or the expression itself, satisfies `test`.
+    pub fn contains(&self, test: &impl Fn(&Expr) -> bool) -> bool {
+        test(self) || self.operands().into_iter().any(|operand| operand.contains(test))
+    }
+
+    /// Whether the expression is exactly this local name.
+    pub fn is_local(&self, local: LocalId) -> bool {
+        matches!(self.kind, ExprKind::Local(id) if id == local)
+    }
+}
+
+impl Statement {
+    /// Returns the expressions that the statement evaluates, excluding those of nested blocks.
+    pub fn expressions(&self) -> Vec<&Expr> {
+        match self {
+            Statement::Assign { place, value } => place.operands().chain(value).collect(),
+            Statement::Let(_, expression) | Statement::If(expression, ..) => vec![expression],
+            Statement::For(..) => Vec::new(),
+        }
+    }
+
+    /// Calls `each` on every statement of `block` and of its nested blocks, in source order.
+    pub fn visit<'a>(block: &'a [Statement], each: &mut impl FnMut(&'a Statement)) {
+        for statement in block {
+            each(statement);
+            match statement {
+                Statement::Assign { .. } | Statement::Let(..) => {}
+                Statement::If(_, then, otherwise) => {
+                    Statement::visit(then, each);
+                    Statement::visit(otherwise, each);
+                }
+                Statement::For(_, body) => Statement::visit(body, each),
+            }
+        }
+    }
+}

@@ -1,0 +1,274 @@
+//! Builds the error conditions of a product.
+//!
+//! The participants of a link become a local pattern. Whether the other participants exist is a matching problem,
+//! which Hall's theorem reduces to counts. A condition is over-approximated if it depends on positions, if a pattern
+//! and a count could share a component, or if it is a fault of a quantified interaction.
+
+use std::collections::BTreeSet;
+
+use indexmap::IndexMap;
+use itertools::Itertools;
+use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
+use paramcheck_rewriting_model::error::{Comparison, Count, ErrorFormula};
+use paramcheck_rewriting_model::live::Places;
+use paramcheck_rewriting_model::rule::{Pattern, RuleId, VariableId};
+use rustc_hash::FxBuildHasher;
+
+use super::cases::{Behavior, Case, Moves};
+use super::evaluate::{Purpose, SHARED};
+use super::rules::Builder;
+use super::{Goal, NoProduct};
+
+/// The conditions of a local pattern, with its rule.
+type Placed = (RuleId, Vec<(VariableId, Places)>);
+
+/// A disjunction of error conditions.
+#[derive(Default)]
+struct Union {
+    plain: Vec<ErrorFormula>,
+    /// For each formula, the patterns of which one must match as well.
+    patterns: IndexMap<ErrorFormula, Vec<Placed>, FxBuildHasher>,
+    is_weakened: bool,
+}
+
+/// Returns the conjunction (`is_all`) or the disjunction of `parts`, without constants or repetitions.
+fn junction(is_all: bool, parts: impl IntoIterator<Item = ErrorFormula>) -> ErrorFormula {
+    let flat = parts.into_iter().flat_map(|part| match (part, is_all) {
+        (ErrorFormula::And(parts), true) | (ErrorFormula::Or(parts), false) => parts,
+        (part, _) => vec![part],
+    });
+    let mut parts = flat.unique().collect_vec();
+    match (parts.contains(&constant(!is_all)), parts.len()) {
+        (true, _) => constant(!is_all),
+        (false, 1) => parts.swap_remove(0),
+        _ if is_all => ErrorFormula::And(parts),
+        _ => ErrorFormula::Or(parts),
+    }
+}
+
+fn all(parts: impl IntoIterator<Item = ErrorFormula>) -> ErrorFormula {
+    junction(true, parts)
+}
+
+fn any(parts: impl IntoIterator<Item = ErrorFormula>) -> ErrorFormula {
+    junction(false, parts)
+}
+
+fn constant(truth: bool) -> ErrorFormula {
+    if truth { ErrorFormula::And(Vec::new()) } else { ErrorFormula::Or(Vec::new()) }
+}
+
+fn not(formula: ErrorFormula) -> ErrorFormula {
+    [true, false]
+        .into_iter()
+        .find(|truth| formula == constant(!truth))
+        .map_or_else(|| formula.negated(), constant)
+}
+
+/// Returns the comparison of the number of components in `places` with `bound`. A place may be repeated.
+fn count(
+    places: impl IntoIterator<Item = (TypeId, StateId)>,
+    comparison: Comparison,
+    bound: u64,
+) -> ErrorFormula {
+    let weights = places.into_iter().sorted().dedup_with_count();
+    let weights = weights.map(|(weight, (ty, state))| (ty, state, weight as u64)).collect_vec();
+    if weights.is_empty() {
+        constant(comparison.holds(0, bound))
+    } else {
+        ErrorFormula::Count(Count { weights, comparison, bound })
+    }
+}
+
+fn sources(ty: TypeId, moves: &Moves) -> impl Iterator<Item = (TypeId, StateId)> {
+    moves.iter().map(move |(from, _)| (ty, *from))
+}
+
+/// Returns the condition that there are distinct components, one in each of `sets`, which include all the components in
+/// `banned`. A matching that does both exists if there is one for each (Mendelsohn and Dulmage, 1958).
+fn matching(sets: &[BTreeSet<(TypeId, StateId)>], banned: &BTreeSet<(TypeId, StateId)>) -> ErrorFormula {
+    let mut parts = Vec::new();
+    for subset in sets.iter().powerset() {
+        // The condition for a subset follows from smaller ones if a member overlaps with no other.
+        let overlaps = |set: &&BTreeSet<_>| subset.iter().filter(|other| !set.is_disjoint(other)).count() > 1;
+        if subset.len() == 1 || (subset.len() > 1 && subset.iter().all(overlaps)) {
+            let union = subset.iter().copied().flatten().copied().unique();
+            parts.push(count(union, Comparison::AtLeast, subset.len() as u64));
+        }
+    }
+    let useful = sets.iter().filter(|set| !set.is_disjoint(banned)).collect_vec();
+    for subset in useful.iter().powerset() {
+        let left = banned.iter().copied().filter(|place| subset.iter().all(|set| !set.contains(place)));
+        parts.push(count(left, Comparison::AtMost, (useful.len() - subset.len()) as u64));
+    }
+    all(parts)
+}
+
+impl Builder<'_> {
+    /// Returns the condition that the start step, if there is one, has been taken.
+    pub(super) fn started(&self, behavior: &Behavior) -> ErrorFormula {
+        let shared = self.splitter.layout.shared;
+        all(behavior.start.iter().map(|_| count(sources(shared, &self.running()), Comparison::AtLeast, 1)))
+    }
+
+    /// Returns the error condition for `goal`.
+    pub(super) fn error(&mut self, goal: Goal<'_>, behavior: &Behavior) -> Result<ErrorFormula, NoProduct> {
+        let cases = match goal {
+            Goal::Condition(condition) => {
+                let cases = self
+                    .splitter
+                    .cases(Purpose::Error, "the property", |run| run.satisfy(condition, true))?;
+                [cases.regular, cases.faulty].concat()
+            }
+            Goal::Fault => Vec::new(),
+        };
+        let mut formulas = cases.iter().flat_map(|case| &case.premises.formulas);
+        let mut faults = Union::default();
+        if matches!(goal, Goal::Fault) || formulas.any(|(formula, _)| *formula == ErrorFormula::Deadlock) {
+            for case in behavior.actions.iter().flat_map(|cases| &cases.faulty) {
+                self.add_condition(case, Vec::new(), &mut faults)?;
+            }
+            self.add_port_faults(behavior, &mut faults);
+        }
+        let (is_exact, fault) = (!faults.is_weakened, self.finish(faults));
+        // A step with a fault does not fire in the product, but it prevents a deadlock.
+        let deadlock = |truth| match truth {
+            true => all([ErrorFormula::Deadlock].into_iter().chain(is_exact.then(|| not(fault.clone())))),
+            false => any([not(ErrorFormula::Deadlock), fault.clone()]),
+        };
+        let mut union = Union::default();
+        for case in &cases {
+            let formulas = case.premises.formulas.iter().map(|(formula, truth)| match formula {
+                ErrorFormula::Deadlock => Ok(deadlock(*truth)),
+                _ => self.translate(formula).map(|formula| if *truth { formula } else { not(formula) }),
+            });
+            let formulas = formulas.try_collect()?;
+            self.add_condition(case, formulas, &mut union)?;
+        }
+        let error = if matches!(goal, Goal::Fault) { fault } else { self.finish(union) };
+        Ok(all([error, self.started(behavior)]))
+    }
+
+    /// Translates a formula about the states of the architecture.
+    fn translate(&self, formula: &ErrorFormula) -> Result<ErrorFormula, NoProduct> {
+        let unsupported =
+            || NoProduct::Unsupported("the property has a large or structural `wsks` formula".to_owned());
+        let each = |parts: &[ErrorFormula]| {
+            parts.iter().map(|part| self.translate(part)).collect::<Result<Vec<_>, _>>()
+        };
+        Ok(match formula {
+            ErrorFormula::Count(Count { weights, comparison, bound }) => {
+                let places =
+                    weights.iter().flat_map(|&(ty, state, weight)| (0..weight).map(move |_| (ty, state)));
+                count(places.flat_map(|place| self.copies(place)), *comparison, *bound)
+            }
+            ErrorFormula::Pattern(_) => formula.clone(),
+            // Counts ignore the hidden component, which a quantifier would include.
+            ErrorFormula::Components(_) => {
+                self.translate(&*formula.counting().map_err(|_| unsupported())?)?
+            }
+            ErrorFormula::Not(inner) => not(self.translate(inner)?),
+            ErrorFormula::And(parts) => all(each(parts)?),
+            ErrorFormula::Or(parts) => any(each(parts)?),
+            ErrorFormula::Structure(_) | ErrorFormula::Deadlock => return Err(unsupported()),
+        })
+    }
+
+    /// Adds the condition that `case` applies and the `formulas` hold.
+    fn add_condition(
+        &mut self,
+        case: &Case,
+        mut formulas: Vec<ErrorFormula>,
+        union: &mut Union,
+    ) -> Result<(), NoProduct> {
+        let linked =
+            case.premises.link.iter().flat_map(|(_, arguments)| arguments.iter().copied().chain([SHARED]));
+        let (linked, is_free) = (linked.collect_vec(), case.named[SHARED].moves == self.running());
+        let counted =
+            (0..case.named.len()).filter(|who| !linked.contains(who) && (*who != SHARED || !is_free));
+        for ty in counted
+            .map(|who| case.named[who].ty)
+            .chain(case.rest.iter().map(|party| party.ty))
+            .sorted()
+            .dedup()
+        {
+            union.is_weakened |= linked.iter().any(|who| case.named[*who].ty == ty);
+            let named = case.named.iter().filter(|party| party.ty == ty);
+            let sets = named.map(|party| sources(ty, &party.moves).collect()).sorted().collect_vec();
+            let rest = case.rest.iter().find(|party| party.ty == ty);
+            let is_banned =
+                |state: &StateId| rest.is_some_and(|rest| !rest.moves.contains(&(*state, *state)));
+            let banned = self.splitter.states(ty).filter(is_banned).map(|state| (ty, state)).collect();
+            self.splitter.spend(self.splitter.states(ty).count() << sets.len())?;
+            formulas.push(matching(&sets, &banned));
+        }
+        union.is_weakened |= case.premises.is_weakened;
+        if linked.is_empty() {
+            union.plain.push(all(formulas));
+            return Ok(());
+        }
+        let patterns = union.patterns.entry(all(formulas)).or_default();
+        for site in self.sites(case)? {
+            let variables = site.variables.iter().filter(|(who, _)| *who != SHARED || !is_free);
+            let places = |who: usize| sources(case.named[who].ty, &case.named[who].moves).collect();
+            patterns.push((site.rule, variables.map(|&(who, variable)| (variable, places(who))).collect()));
+        }
+        Ok(())
+    }
+
+    /// Adds the conditions that a participant of a rule's interaction has a fault, and the named ones are ready.
+    fn add_port_faults(&self, behavior: &Behavior, union: &mut Union) {
+        let places = |port: PortId, is_ready: bool| -> Places {
+            let own = behavior.ports.iter().filter(|own| own.port == port);
+            let moves = own.flat_map(|own| {
+                sources(own.ty, &own.faulty).chain(sources(own.ty, &own.moves).filter(move |_| is_ready))
+            });
+            moves.sorted().dedup().collect()
+        };
+        let is_written =
+            |port: &PortId| self.splitter.layout.protocol.architecture.ports.get(*port).is_some();
+        for (id, rule) in self.system.rules.enumerate() {
+            for interaction in &rule.interactions {
+                let named =
+                    interaction.participants.iter().filter(|(port, _)| is_written(port)).collect_vec();
+                let ports = named
+                    .iter()
+                    .map(|(port, _)| *port)
+                    .chain(interaction.quantified.iter().map(|own| own.port));
+                for (culprit, port) in ports.enumerate().filter(|(_, port)| !places(*port, false).is_empty())
+                {
+                    let condition = |(at, &&(port, variable)): (usize, &&(PortId, VariableId))| {
+                        let mut places = places(port, at != culprit);
+                        places.retain(|(ty, _)| rule.variables[variable].types.contains(ty));
+                        (variable, places)
+                    };
+                    let formula =
+                        all((culprit >= named.len())
+                            .then(|| count(places(port, false), Comparison::AtLeast, 1)));
+                    let conditions = named.iter().enumerate().map(condition).collect_vec();
+                    union.is_weakened |= interaction.is_quantified();
+                    if conditions.is_empty() {
+                        union.plain.push(formula);
+                    } else if conditions.iter().all(|(_, places)| !places.is_empty()) {
+                        union.patterns.entry(formula).or_default().push((id, conditions));
+                    }
+                }
+            }
+        }
+    }
+
+    /// Adds the patterns of `union` to the rules, and returns its formula.
+    fn finish(&mut self, union: Union) -> ErrorFormula {
+        self.is_exact &= !union.is_weakened;
+        let mut parts = union.plain;
+        for (formula, patterns) in union.patterns.into_iter().filter(|(_, patterns)| !patterns.is_empty()) {
+            let group =
+                self.system.pattern_groups.push(format!("case/{}", self.system.pattern_groups.len() + 1));
+            for (rule, conditions) in patterns.into_iter().unique() {
+                self.system.rules[rule].patterns.push(Pattern { group, conditions });
+            }
+            parts.push(all([ErrorFormula::Pattern(group), formula]));
+        }
+        any(parts)
+    }
+}

@@ -1,0 +1,435 @@
+//! The reference semantics of an instance: a plain interpreter on unpacked states.
+//!
+//! A state gives a concrete number to every opaque or ordered value, so a value keeps its identity along a run.
+//! Two states are equivalent if [`Interpreter::canonical`] maps them to the same state. A step that chooses such a
+//! value tries the values in use, and one new value for each way in which it can relate to them.
+
+mod evaluate;
+mod names;
+
+use std::cell::Cell;
+
+use evaluate::{Evaluator, Write};
+use itertools::Itertools;
+use paramcheck_rewriting_instance::net::ComponentId;
+use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::source::Span;
+
+use crate::instance::{Instance, InteractionId, Participant, SlotId, State, component, reference};
+use crate::model::{ActionId, Body, Expr, Initial, NONE, PortTransitionId, SortId, Type};
+use crate::temporal::Label;
+
+/// The distance between the first values of a sort. The values between them are fractions.
+pub const UNIT: i64 = 1 << 32;
+
+/// The value of a slot whose initial value has not been chosen.
+pub const UNSET: i64 = i64::MIN;
+
+/// The maximum number of steps from one state, and of values for one choice.
+const MAX_STEPS: usize = 1 << 20;
+
+/// A runtime error of the model.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Fault {
+    /// The position of the variable that is read or assigned.
+    pub span: Span,
+    /// The problem, as a phrase such as `Thread#1.next is none`.
+    pub problem: String,
+}
+
+/// The reason why an expression has no value.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Halt {
+    /// The expression has a fault.
+    Fault(Fault),
+    /// The expression depends on a slot that is [`UNSET`].
+    Unset,
+    /// The budget is exhausted. [`Stop::Work`] also means that there are too many steps to list.
+    Stopped(Stop),
+}
+
+impl From<Stop> for Halt {
+    fn from(stop: Stop) -> Self {
+        Halt::Stopped(stop)
+    }
+}
+
+/// The declaration that a step comes from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Origin {
+    /// An action, or a transition without a port.
+    Action(ActionId),
+    /// An interaction of a rule.
+    Interaction(InteractionId),
+}
+
+/// An enabled step with one of its outcomes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Step {
+    /// The action or the interaction.
+    pub origin: Origin,
+    /// The value of each parameter of an action.
+    pub arguments: Vec<i64>,
+    /// The participants, each with the transition that it takes. Empty if the action's guard has a fault.
+    pub moves: Vec<(Participant, PortTransitionId)>,
+    /// The next state, or the fault that prevents the step from firing.
+    pub target: Result<State, Fault>,
+}
+
+impl Step {
+    /// Returns the identity of the step.
+    pub fn label(&self, instance: &Instance<'_>) -> Label {
+        let (participants, transitions) =
+            self.moves.iter().map(|&(participant, id)| (participant, Some(id))).unzip();
+        Label { origin: self.origin, arguments: self.components(instance), participants, transitions }
+    }
+
+    /// Returns the arguments that are components.
+    pub fn components(&self, instance: &Instance<'_>) -> Vec<ComponentId> {
+        let Origin::Action(action) = self.origin else { return Vec::new() };
+        let pairs = instance.protocol.actions[action].parameters.iter().zip(&self.arguments);
+        pairs.filter_map(|(parameter, value)| parameter.ty.component().and(component(*value))).collect()
+    }
+}
+
+/// The interpreter of an instance.
+pub struct Interpreter<'a> {
+    /// The instance.
+    pub instance: &'a Instance<'a>,
+    budget: Budget,
+    /// The number of operations since the budget was checked.
+    work: Cell<u32>,
+}
+
+/// The values of each sort that a choice must take into account, with repetitions.
+pub type Known = IndexVec<SortId, Vec<i64>>;
+
+impl<'a> Interpreter<'a> {
+    /// Creates an interpreter whose operations stop once `budget` is exhausted.
+    pub fn new(instance: &'a Instance<'a>, budget: &Budget) -> Self {
+        Interpreter { instance, budget: budget.clone(), work: Cell::new(0) }
+    }
+
+    fn tick(&self) -> Result<(), Stop> {
+        self.work.set((self.work.get() + 1) % 4_096);
+        if self.work.get() == 0 { self.budget.check() } else { Ok(()) }
+    }
+
+    /// Returns the values of each sort in `state`.
+    pub fn known(&self, state: &State) -> Known {
+        let mut known: Known = self.instance.protocol.sorts.iter().map(|_| Vec::new()).collect();
+        for (slot, &value) in state.enumerate() {
+            note(&mut known, self.instance.slot_type(slot), value);
+        }
+        known
+    }
+
+    /// Returns the representative of a state's equivalence class. It numbers opaque values by their first
+    /// occurrence and ordered values by their rank, starting at 0.
+    pub fn canonical(&self, state: &State) -> State {
+        let order = |(sort, values): (SortId, &Vec<i64>)| match self.instance.protocol.sorts[sort].is_ordered
+        {
+            true => values.iter().copied().sorted().dedup().collect_vec(),
+            false => values.iter().copied().unique().collect_vec(),
+        };
+        let orders: Known = self.known(state).enumerate().map(order).collect();
+        let rank =
+            |slot, value| orders[self.instance.slot_type(slot).sort()?].iter().position(|own| *own == value);
+        state.enumerate().map(|(slot, &value)| rank(slot, value).map_or(value, |rank| rank as i64)).collect()
+    }
+
+    /// Returns an equivalent state whose opaque and ordered values are the first multiples of [`UNIT`].
+    pub fn spread(&self, state: &State) -> State {
+        let is_sorted = |slot, rank| self.instance.slot_type(slot).sort().is_some() && rank != NONE;
+        self.canonical(state)
+            .enumerate()
+            .map(|(slot, &rank)| if is_sorted(slot, rank) { (rank + 1) * UNIT } else { rank })
+            .collect()
+    }
+
+    /// Returns the values that a choice of type `ty` tries.
+    fn choices(&self, ty: &Type, known: &Known) -> Result<Vec<i64>, Stop> {
+        let mut values = self.instance.values(ty).take(MAX_STEPS + 1).collect_vec();
+        if let Some(sort) = ty.sort() {
+            let used = known[sort].iter().copied().sorted().dedup().collect_vec();
+            for (below, &value) in [0].iter().chain(&used).zip(&used) {
+                if self.instance.protocol.sorts[sort].is_ordered {
+                    // After 32 bisections of the same interval, there is no room for a new value.
+                    values.push(
+                        Some(below.midpoint(value)).filter(|between| between != below).ok_or(Stop::Work)?,
+                    );
+                }
+                values.push(value);
+            }
+            values.push((used.last().unwrap_or(&0) / UNIT + 1) * UNIT);
+        }
+        if values.len() > MAX_STEPS { Err(Stop::Work) } else { Ok(values) }
+    }
+
+    /// Calls `each` with every way to choose a value for each of `types`, and with the values known then.
+    fn choose(
+        &self,
+        types: &[&Type],
+        known: &Known,
+        each: &mut impl FnMut(&[i64], &Known) -> Result<(), Stop>,
+    ) -> Result<(), Stop> {
+        let mut open = vec![(Vec::new(), known.clone())];
+        while let Some((chosen, known)) = open.pop() {
+            self.tick()?;
+            let Some(ty) = types.get(chosen.len()) else {
+                each(&chosen, &known)?;
+                continue;
+            };
+            for value in self.choices(ty, &known)?.into_iter().rev() {
+                let mut known = known.clone();
+                note(&mut known, ty, value);
+                open.push(([&chosen[..], &[value]].concat(), known));
+            }
+            if open.len().saturating_mul(chosen.len()) > 16 * MAX_STEPS {
+                return Err(Stop::Work);
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the state in which every slot is [`UNSET`], unless it has only one initial value.
+    pub fn partial(&self) -> State {
+        let only = |initial: &Initial| match initial {
+            Initial::OneOf(values) if values.len() == 1 => values[0],
+            _ => UNSET,
+        };
+        self.instance.slots.iter().map(|slot| only(&slot.initial)).collect()
+    }
+
+    /// Returns the initial values that `slot` can have in `partial`, regardless of the `init` conditions.
+    ///
+    /// # Errors
+    /// There are too many values.
+    pub fn initial_values(&self, slot: SlotId, partial: &State) -> Result<Vec<i64>, Stop> {
+        match &self.instance.slots[slot].initial {
+            Initial::OneOf(values) => Ok(values.clone()),
+            _ => self.choices(self.instance.slot_type(slot), &self.known(partial)),
+        }
+    }
+
+    /// Whether the slots of `partial` that are set leave room for the `init` conditions to hold.
+    ///
+    /// # Errors
+    /// An `init` condition has a fault, or the budget is exhausted.
+    pub fn may_be_initial(&self, partial: &State) -> Result<bool, Halt> {
+        match Evaluator::new(self, partial, &[]).conjunction(&self.instance.protocol.initial) {
+            Err(Halt::Unset) => Ok(true),
+            other => other,
+        }
+    }
+
+    /// Calls `each` with every initial state that completes `partial`, until it returns `false`. Equivalent states
+    /// may be repeated.
+    ///
+    /// # Errors
+    /// An `init` condition has a fault, or the budget is exhausted.
+    pub fn initial_states(&self, partial: &State, each: &mut dyn FnMut(State) -> bool) -> Result<(), Halt> {
+        let unset = partial.indices().filter(|slot| partial[*slot] == UNSET).collect_vec();
+        // For each slot that has been set, its remaining values.
+        let (mut state, mut remaining) = (partial.clone(), Vec::new());
+        loop {
+            let is_possible = self.may_be_initial(&state)?;
+            match unset.get(remaining.len()) {
+                _ if !is_possible => {}
+                Some(&slot) => remaining.push(self.initial_values(slot, &state)?.into_iter()),
+                None if !each(state.clone()) => return Ok(()),
+                None => {}
+            }
+            loop {
+                self.tick()?;
+                let Some(next) = remaining.last_mut().map(Iterator::next) else { return Ok(()) };
+                state[unset[remaining.len() - 1]] = next.unwrap_or(UNSET);
+                if next.is_some() {
+                    break;
+                }
+                remaining.pop();
+            }
+        }
+    }
+
+    /// Whether `state`, whose values have the types of their slots, is an initial state.
+    ///
+    /// # Errors
+    /// An `init` condition has a fault, or the budget is exhausted.
+    pub fn is_initial(&self, state: &State) -> Result<bool, Halt> {
+        let fits = |(slot, value): (SlotId, &i64)| match &self.instance.slots[slot].initial {
+            Initial::OneOf(values) => values.contains(value),
+            _ => self.instance.slot_type(slot).contains(*value),
+        };
+        Ok(state.enumerate().all(fits)
+            && Evaluator::new(self, state, &[]).conjunction(&self.instance.protocol.initial)?)
+    }
+
+    /// Returns the enabled steps, including those that have a fault. Choices of opaque and ordered values take
+    /// `known` into account, which must include [`Interpreter::known`] of `state`.
+    ///
+    /// # Errors
+    /// There are too many steps, or the budget is exhausted.
+    pub fn steps(&self, state: &State, known: &Known) -> Result<Vec<Step>, Stop> {
+        let (instance, mut steps) = (self.instance, Vec::new());
+        for (id, action) in instance.protocol.actions.enumerate() {
+            let types = action.parameters.iter().map(|parameter| &parameter.ty).collect_vec();
+            self.choose(&types, known, &mut |arguments, known| {
+                let participant = |&(port, parameter): &(_, crate::model::LocalId)| {
+                    Some(Participant { component: component(arguments[parameter.index()])?, port })
+                };
+                let participants = action.ports.iter().filter_map(participant).collect_vec();
+                if !participants.iter().map(|participant| participant.component).all_unique() {
+                    return Ok(());
+                }
+                let attempt =
+                    Attempt { origin: Origin::Action(id), arguments, body: Some(&action.body), state, known };
+                self.attempt(&attempt, &participants, &mut steps)
+            })?;
+        }
+        for (id, interaction) in instance.interactions.enumerate() {
+            let attempt =
+                Attempt { origin: Origin::Interaction(id), arguments: &[], body: None, state, known };
+            self.attempt(&attempt, &interaction.participants, &mut steps)?;
+        }
+        Ok(steps)
+    }
+
+    /// Adds the steps of one choice of arguments.
+    fn attempt(
+        &self,
+        attempt: &Attempt<'_>,
+        participants: &[Participant],
+        steps: &mut Vec<Step>,
+    ) -> Result<(), Stop> {
+        let Attempt { origin, arguments, body, state, known } = *attempt;
+        let mut add = |moves: &[(Participant, PortTransitionId)], target| {
+            steps.push(Step { origin, arguments: arguments.to_vec(), moves: moves.to_vec(), target });
+            let is_too_large =
+                steps.len() > MAX_STEPS || steps.len().saturating_mul(state.len()) > 64 * MAX_STEPS;
+            if is_too_large { Err(Stop::Work) } else { Ok(()) }
+        };
+        let guard = |body: &Body, arguments: &[i64]| {
+            faulty(Evaluator::new(self, state, arguments).holds(&body.guard))
+        };
+        match body.map_or(Ok(Ok(true)), |body| guard(body, arguments))? {
+            Ok(true) => {}
+            Ok(false) => return Ok(()),
+            Err(fault) => return add(&[], Err(fault)),
+        }
+        // A transition whose guard has a fault counts as ready, so that the fault appears once its partners are.
+        let mut ready = Vec::new();
+        for &participant in participants {
+            let mut own = Vec::new();
+            for (id, transition) in self
+                .instance
+                .protocol
+                .transitions_on(self.instance.type_of(participant.component), participant.port)
+            {
+                if guard(&transition.body, &[reference(participant.component)])? != Ok(false) {
+                    own.push((participant, id));
+                }
+            }
+            ready.push(own);
+        }
+        for moves in ready.into_iter().multi_cartesian_product() {
+            let writes = match faulty(self.writes(attempt, &moves))? {
+                Ok(writes) => writes,
+                Err(fault) => {
+                    add(&moves, Err(fault))?;
+                    continue;
+                }
+            };
+            // The last assignment to each slot takes effect.
+            let (mut target, mut open) = (state.clone(), Vec::new());
+            for Write { slot, value } in writes.into_iter().rev().unique_by(|write| write.slot) {
+                match value {
+                    Some(value) => target[slot] = value,
+                    None => open.insert(0, slot),
+                }
+            }
+            let types = open.iter().map(|slot| self.instance.slot_type(*slot)).collect_vec();
+            self.choose(&types, known, &mut |values, _| {
+                open.iter().zip(values).for_each(|(slot, value)| target[*slot] = *value);
+                add(&moves, Ok(target.clone()))
+            })?;
+        }
+        Ok(())
+    }
+
+    /// Returns the assignments of the ports' transitions, then those of the action.
+    fn writes(
+        &self,
+        attempt: &Attempt<'_>,
+        moves: &[(Participant, PortTransitionId)],
+    ) -> Result<Vec<Write>, Halt> {
+        let mut writes = Vec::new();
+        for (participant, transition) in moves {
+            let body = &self.instance.protocol.port_transitions[*transition].body;
+            let mut evaluator = Evaluator::new(self, attempt.state, &[reference(participant.component)]);
+            evaluator.holds(&body.guard)?;
+            evaluator.execute(&body.block, &mut writes)?;
+        }
+        if let Some(body) = attempt.body {
+            Evaluator::new(self, attempt.state, attempt.arguments).execute(&body.block, &mut writes)?;
+        }
+        Ok(writes)
+    }
+
+    /// Whether every component is in a final state. A type without states is final if the model uses
+    /// `final` at all.
+    pub fn is_final(&self, state: &State) -> bool {
+        let protocol = self.instance.protocol;
+        self.instance.marking(state).enumerate().all(|(component, &own)| {
+            let ty = self.instance.type_of(component);
+            protocol.architecture.types[ty].states[own].is_final
+        })
+    }
+
+    /// Evaluates a condition without free names.
+    ///
+    /// # Errors
+    /// The budget is exhausted. The inner error is the condition's fault, which counts as a violation of a property.
+    pub fn holds(&self, condition: &Expr, state: &State) -> Result<Result<bool, Fault>, Stop> {
+        faulty(Evaluator::new(self, state, &[]).holds(condition))
+    }
+
+    /// Returns the values of the quantified names that make an error condition true, as in `i = Cache#1`, and the
+    /// components that it counts.
+    ///
+    /// # Errors
+    /// The budget is exhausted.
+    pub fn witnesses(&self, error: &Expr, state: &State) -> Result<Vec<String>, Stop> {
+        let mut witnesses = Vec::new();
+        let found = faulty(Evaluator::new(self, state, &[]).witnesses(error, true, &mut witnesses))?;
+        Ok(found.map_or(Vec::new(), |()| witnesses.into_iter().unique().collect()))
+    }
+}
+
+/// One choice of arguments for an action, or an interaction, in a state.
+struct Attempt<'a> {
+    origin: Origin,
+    arguments: &'a [i64],
+    /// The guard and the block of an action.
+    body: Option<&'a Body>,
+    state: &'a State,
+    known: &'a Known,
+}
+
+/// Adds `value` to the known values, if it is a value of a sort.
+fn note(known: &mut Known, ty: &Type, value: i64) {
+    if let Some(sort) = ty.sort().filter(|_| value > NONE) {
+        known[sort].push(value);
+    }
+}
+
+/// Separates a limit from a fault, for an evaluation in a complete state.
+fn faulty<T>(result: Result<T, Halt>) -> Result<Result<T, Fault>, Stop> {
+    match result {
+        Ok(value) => Ok(Ok(value)),
+        Err(Halt::Fault(fault)) => Ok(Err(fault)),
+        Err(Halt::Stopped(stop)) => Err(stop),
+        Err(Halt::Unset) => unreachable!("every slot has a value"),
+    }
+}

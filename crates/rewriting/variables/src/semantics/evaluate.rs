@@ -1,0 +1,260 @@
+//! Evaluates expressions and blocks in one state.
+
+use paramcheck_rewriting_instance::marking::evaluate;
+use paramcheck_rewriting_instance::net::ComponentId;
+use paramcheck_rewriting_model::error::ErrorFormula;
+use paramcheck_rewriting_model::live::Places;
+use paramcheck_text::comparison::Comparison;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Stop;
+
+use super::{Fault, Halt, Interpreter, UNSET};
+use crate::instance::{SlotId, State, component};
+use crate::model::{Expr, ExprKind, Local, Place, Quantifier, Statement};
+
+/// An assignment that a block has executed.
+pub(super) struct Write {
+    pub(super) slot: SlotId,
+    /// The value; `None` for `any`.
+    pub(super) value: Option<i64>,
+}
+
+/// A state, and the values of the local names.
+pub(super) struct Evaluator<'a> {
+    interpreter: &'a Interpreter<'a>,
+    state: &'a State,
+    locals: Vec<i64>,
+}
+
+impl<'a> Evaluator<'a> {
+    pub(super) fn new(interpreter: &'a Interpreter<'a>, state: &'a State, arguments: &[i64]) -> Self {
+        Evaluator { interpreter, state, locals: arguments.to_vec() }
+    }
+
+    fn bind(&mut self, local: &Local, value: i64) {
+        self.locals.resize(self.locals.len().max(local.id.index() + 1), UNSET);
+        self.locals[local.id.index()] = value;
+    }
+
+    pub(super) fn holds(&mut self, condition: &Expr) -> Result<bool, Halt> {
+        Ok(self.value(condition)? != 0)
+    }
+
+    pub(super) fn conjunction(&mut self, operands: &[Expr]) -> Result<bool, Halt> {
+        self.junction(operands, false)
+    }
+
+    /// Evaluates operands from left to right, until one has the `decisive` value. In a partial state, a later
+    /// operand can decide the result although an earlier one is unknown.
+    fn junction(&mut self, operands: &[Expr], decisive: bool) -> Result<bool, Halt> {
+        let mut result = Ok(!decisive);
+        for operand in operands {
+            match self.holds(operand) {
+                Ok(value) if value == decisive => return Ok(decisive),
+                Ok(_) => {}
+                Err(Halt::Unset) => result = Err(Halt::Unset),
+                Err(Halt::Fault(_)) if result.is_err() => break,
+                Err(halt) => return Err(halt),
+            }
+        }
+        result
+    }
+
+    fn quantified(&mut self, quantifier: Quantifier, local: &Local, body: &Expr) -> Result<bool, Halt> {
+        let decisive = quantifier == Quantifier::Exists;
+        let mut result = Ok(!decisive);
+        for value in self.interpreter.instance.values(&local.ty) {
+            self.bind(local, value);
+            match self.holds(body) {
+                Ok(value) if value == decisive => result = Ok(decisive),
+                Err(Halt::Unset) if result != Ok(decisive) => result = Err(Halt::Unset),
+                Ok(_) | Err(Halt::Unset) => {}
+                Err(halt) => return Err(halt),
+            }
+        }
+        result
+    }
+
+    fn value(&mut self, expression: &Expr) -> Result<i64, Halt> {
+        let (interpreter, instance) = (self.interpreter, self.interpreter.instance);
+        interpreter.tick()?;
+        Ok(match &expression.kind {
+            ExprKind::Constant(value) => *value,
+            ExprKind::Local(local) => self.locals[local.index()],
+            ExprKind::Read(place) => {
+                Some(self.state[self.slot(place)?]).filter(|value| *value != UNSET).ok_or(Halt::Unset)?
+            }
+            ExprKind::Not(inner) => i64::from(!self.holds(inner)?),
+            ExprKind::And(operands) => i64::from(self.junction(operands, false)?),
+            ExprKind::Or(operands) => i64::from(self.junction(operands, true)?),
+            ExprKind::Arithmetic(operator, both) => operator
+                .apply(self.value(&both[0])?, self.value(&both[1])?)
+                .unwrap_or_else(|| unreachable!("the types exclude an overflow")),
+            ExprKind::Compare(comparison, both) => {
+                let (left, right) = (self.value(&both[0])?, self.value(&both[1])?);
+                i64::from(match comparison {
+                    Comparison::Equal => left == right,
+                    Comparison::NotEqual => left != right,
+                    Comparison::Less => left < right,
+                    Comparison::AtMost => left <= right,
+                    Comparison::Greater => left > right,
+                    Comparison::AtLeast => left >= right,
+                })
+            }
+            ExprKind::If(parts) => {
+                let branch = if self.holds(&parts[0])? { &parts[1] } else { &parts[2] };
+                self.value(branch)?
+            }
+            ExprKind::Quantified(quantifier, local, body) => {
+                i64::from(self.quantified(*quantifier, local, body)?)
+            }
+            ExprKind::Related(relation, arguments) => {
+                let references =
+                    arguments.iter().map(|argument| self.value(argument)).collect::<Result<Vec<_>, _>>()?;
+                let components: Option<Vec<_>> = references.into_iter().map(component).collect();
+                i64::from(components.is_some_and(|components| instance.holds(*relation, &components)))
+            }
+            ExprKind::Count(places) => self.counted(places).len() as i64,
+            ExprKind::Formula(formula) => {
+                let holds = evaluate(
+                    &instance.protocol.architecture,
+                    instance.net,
+                    formula,
+                    &instance.marking(self.state),
+                );
+                i64::from(holds.ok_or(Stop::Work)?)
+            }
+            ExprKind::Deadlock => i64::from(
+                !interpreter.is_final(self.state)
+                    && interpreter.steps(self.state, &interpreter.known(self.state))?.is_empty(),
+            ),
+        })
+    }
+
+    /// Returns the components that are in one of these states.
+    fn counted(&self, places: &Places) -> Vec<ComponentId> {
+        let instance = self.interpreter.instance;
+        let marking = instance.marking(self.state);
+        marking
+            .indices()
+            .filter(|&component| places.contains(&(instance.type_of(component), marking[component])))
+            .collect()
+    }
+
+    fn slot(&mut self, place: &Place) -> Result<SlotId, Halt> {
+        let instance = self.interpreter.instance;
+        let mut owner = None;
+        if let Some(reference) = &place.owner {
+            owner = component(self.value(reference)?);
+            if owner.is_none() {
+                let name = match &reference.kind {
+                    ExprKind::Read(inner) => instance.slot_name(self.slot(inner)?),
+                    _ => "the reference".to_owned(),
+                };
+                return Err(fault(place, format!("{name} is none")));
+            }
+        }
+        let mut indices = Vec::new();
+        for (index, ty) in place.indices.iter().zip(&instance.protocol.variables[place.variable].indices) {
+            let value = self.value(index)?;
+            if !ty.contains(value) {
+                let (value, ty) = (instance.value_name(&index.ty, value), instance.protocol.type_name(ty));
+                return Err(fault(place, format!("the index {value} is not in {ty}")));
+            }
+            indices.push(value);
+        }
+        Ok(instance
+            .slot(place.variable, owner, &indices)
+            .unwrap_or_else(|| unreachable!("the indices are in their types")))
+    }
+
+    /// Appends the assignments of `block` to `writes`, in the order of execution.
+    pub(super) fn execute(&mut self, block: &[Statement], writes: &mut Vec<Write>) -> Result<(), Halt> {
+        let instance = self.interpreter.instance;
+        for statement in block {
+            match statement {
+                Statement::Assign { place, value: None } => {
+                    writes.push(Write { slot: self.slot(place)?, value: None })
+                }
+                Statement::Assign { place, value: Some(expression) } => {
+                    let (slot, value) = (self.slot(place)?, self.value(expression)?);
+                    let ty = instance.slot_type(slot);
+                    if !ty.contains(value) {
+                        let (value, ty) =
+                            (instance.value_name(&expression.ty, value), instance.protocol.type_name(ty));
+                        return Err(fault(place, format!("the assigned value {value} is not in {ty}")));
+                    }
+                    writes.push(Write { slot, value: Some(value) });
+                }
+                Statement::Let(local, expression) => {
+                    let value = self.value(expression)?;
+                    self.bind(local, value);
+                }
+                Statement::If(condition, then, otherwise) => {
+                    let branch = if self.holds(condition)? { then } else { otherwise };
+                    self.execute(branch, writes)?;
+                }
+                Statement::For(local, body) => {
+                    for value in instance.values(&local.ty) {
+                        self.interpreter.tick()?;
+                        self.bind(local, value);
+                        self.execute(body, writes)?;
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Appends the reasons why `condition` has the value `truth`.
+    pub(super) fn witnesses(
+        &mut self,
+        condition: &Expr,
+        truth: bool,
+        found: &mut Vec<String>,
+    ) -> Result<(), Halt> {
+        let instance = self.interpreter.instance;
+        let name = |component: ComponentId| instance.net.components()[component].name.clone();
+        match &condition.kind {
+            ExprKind::Not(inner) => self.witnesses(inner, !truth, found)?,
+            ExprKind::And(operands) | ExprKind::Or(operands) => {
+                let needs_all = truth == matches!(condition.kind, ExprKind::And(_));
+                for operand in operands {
+                    if self.holds(operand)? == truth {
+                        self.witnesses(operand, truth, found)?;
+                        if !needs_all {
+                            break;
+                        }
+                    }
+                }
+            }
+            ExprKind::Quantified(quantifier, local, body) if truth == (*quantifier == Quantifier::Exists) => {
+                for value in instance.values(&local.ty) {
+                    self.bind(local, value);
+                    if self.holds(body)? == truth {
+                        found.push(format!("{} = {}", local.name, instance.value_name(&local.ty, value)));
+                        return self.witnesses(body, truth, found);
+                    }
+                }
+            }
+            ExprKind::Compare(..) | ExprKind::Arithmetic(..) => {
+                for operand in
+                    condition.operands().into_iter().filter(|operand| operand.ty != crate::model::Type::BOOL)
+                {
+                    self.witnesses(operand, truth, found)?;
+                }
+            }
+            ExprKind::Count(places) => found.extend(self.counted(places).into_iter().map(name)),
+            ExprKind::Formula(ErrorFormula::Count(count)) => {
+                let places = count.weights.iter().map(|&(component, state, _)| (component, state)).collect();
+                found.extend(self.counted(&places).into_iter().map(name));
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+}
+
+fn fault(place: &Place, problem: String) -> Halt {
+    Halt::Fault(Fault { span: place.span, problem })
+}

@@ -1,0 +1,167 @@
+//! The paper's engine: encodes queries as WSκS formulas and decides them with MONA.
+//!
+//! Each query, with some kinds of invariants, is one formula (Theorem 1). If it is unsatisfiable, no instance
+//! has such a marking. Otherwise its model is an instance with a marking. The order of queries comes from the
+//! same [strategy](paramcheck_rewriting_invariants::strategy) as in the direct engine. Nothing is learned between
+//! formulas. Proofs trust MONA: there is no certificate, only a record of the queries ([`QueryRecord`]).
+//!
+//! See [`query`](crate::query) for formulas, [`crate::mona`] for automata, and the crate `verdict` for the
+//! handling of potential counterexamples.
+
+use std::time::Duration;
+
+use paramcheck_rewriting_invariants::firing::InteractionFiring;
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_invariants::outcome::{BoundedExplorer, MonaFailure, Outcome, Unfinished};
+use paramcheck_rewriting_invariants::record::{Automaton, Finding, QueryRecord};
+use paramcheck_rewriting_invariants::strategy::{CheckResult, InvariantChoice, Prover, Subject, run};
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_text::limits::{Instant, Phase};
+
+use crate::encoding::EncodeError;
+use crate::mona::{self, Means, Undecided};
+use crate::print::Summaries;
+use crate::query::{Goal, Query, query};
+use crate::tracks::DecodeError;
+
+/// The maximum length of a subformula's text in a record, in characters.
+const SUMMARY_WIDTH: usize = 80;
+
+/// The engine for one system.
+#[derive(Debug)]
+pub struct Wsks<'a> {
+    system: &'a System,
+    means: &'a Means,
+    queries: Vec<QueryRecord>,
+}
+
+/// The reason why a query has no result.
+enum Obstacle {
+    /// The system or the error has no formula.
+    NoFormula(EncodeError),
+    /// MONA failed, at this subformula.
+    Failed(MonaFailure, Option<String>),
+    /// MONA's model is not an instance, which is a bug.
+    Model(DecodeError),
+}
+
+impl<'a> Wsks<'a> {
+    /// Prepares the engine for `system`.
+    pub fn new(system: &'a System, means: &'a Means) -> Self {
+        Wsks { system, means, queries: Vec::new() }
+    }
+
+    /// The formulas decided so far.
+    pub fn into_queries(self) -> Vec<QueryRecord> {
+        self.queries
+    }
+
+    /// Decides whether some instance has a marking that is an error and satisfies all allowed invariants.
+    /// Invariants are tried in the order of [`InvariantChoice::attempts_by_formulas`], until an attempt
+    /// succeeds or `bounded_exploration` finds an instance that reaches the error.
+    ///
+    /// # Errors
+    /// MONA's model of a formula is not an instance with a marking, which is a bug.
+    pub fn decide(
+        &mut self,
+        error: &NamedError,
+        invariants: &InvariantChoice,
+        bounded_exploration: &mut dyn BoundedExplorer,
+    ) -> Result<Outcome<()>, DecodeError> {
+        self.means.budget.progress.enter(Phase::Proving);
+        let system = self.system;
+        let mut session = Session { engine: self, error, dropped: Vec::new() };
+        let (proved, findings) =
+            run(&mut session, system, &invariants.attempts_by_formulas(), bounded_exploration);
+        let dropped = session.dropped;
+        Ok(match proved {
+            Ok(Some((invariants, ()))) => {
+                Outcome::Proved { invariants, dropped: dropped.len(), evidence: () }
+            }
+            Ok(None) => findings.without_proof(dropped),
+            Err(Obstacle::NoFormula(error)) => Outcome::Unsupported(error.to_string()),
+            Err(Obstacle::Failed(what, at)) => {
+                let reason = match what.stop() {
+                    Some(stop) if at.is_none() => Unfinished::Stopped(stop),
+                    _ => Unfinished::Mona { what, at },
+                };
+                findings.unfinished(reason, dropped)
+            }
+            Err(Obstacle::Model(error)) => return Err(error),
+        })
+    }
+}
+
+/// The queries for one error.
+struct Session<'s, 'a> {
+    engine: &'s mut Wsks<'a>,
+    error: &'s NamedError,
+    dropped: Vec<InteractionFiring>,
+}
+
+impl Prover for Session<'_, '_> {
+    type Proof = ();
+    type Failure = Obstacle;
+
+    fn check_subject(
+        &mut self,
+        subject: &Subject,
+        kinds: &[InvariantKind],
+        _: u64,
+    ) -> Result<CheckResult<()>, Obstacle> {
+        let begin = Instant::now();
+        let goal = match subject {
+            Subject::Error => Goal::Error(&self.error.formula),
+            Subject::Enabled(firing) => Goal::Enabled(firing),
+        };
+        let Wsks { system, means, .. } = *self.engine;
+        let query = query(system, goal, kinds, &self.dropped).map_err(Obstacle::NoFormula)?.simplified();
+        let request = mona::Query { store: &query.store, formula: query.formula, successors: query.kappa };
+        let decision = mona::decide(&request, means);
+        let mut summaries = Summaries::new(&query.store, query.formula, &query.definitions);
+        let (result, finding, built) = match decision {
+            Ok(mona::Decision { result: mona::CheckResult::Unsatisfiable, built }) => {
+                (Ok(CheckResult::Proved(())), Finding::Unsatisfiable, built)
+            }
+            Ok(mona::Decision { result: mona::CheckResult::Satisfiable(witness), built }) => {
+                let found = query.decode(&witness.sets());
+                let result = found.map(|(tree, marking)| CheckResult::PotentialCounterexample(tree, marking));
+                (result.map_err(Obstacle::Model), Finding::Satisfiable, built)
+            }
+            Err(Undecided { what, at, built }) => {
+                let at = at.map(|at| summaries.of(at, SUMMARY_WIDTH));
+                (Err(Obstacle::Failed(what.clone(), at)), Finding::Failed(what), built)
+            }
+        };
+        self.engine.queries.push(QueryRecord {
+            subject: subject.clone(),
+            kinds: kinds.to_vec(),
+            dropped: self.dropped.len(),
+            subformulas: query.store.parts_of(query.formula).len(),
+            finding,
+            automata: automata(&query, &mut summaries, &built),
+            time: begin.elapsed(),
+        });
+        result
+    }
+
+    fn drop_dead(&mut self, firing: InteractionFiring, (): ()) {
+        self.dropped.push(firing);
+    }
+}
+
+fn automata(query: &Query, summaries: &mut Summaries<'_>, built: &[mona::Built]) -> Vec<Automaton> {
+    built
+        .iter()
+        .map(|built| Automaton {
+            subformula: built
+                .formula
+                .filter(|&formula| formula != query.formula)
+                .map(|formula| summaries.of(formula, SUMMARY_WIDTH)),
+            states: built.states,
+            nodes: built.nodes,
+            time: Duration::from_micros(built.micros),
+        })
+        .collect()
+}

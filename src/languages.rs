@@ -1,0 +1,14 @@
+//! The built-in languages.
+
+use paramcheck_interface::Language;
+
+/// All languages. The first is the default for files with an unknown extension.
+pub static ALL: &[&dyn Language] = &[
+    &paramcheck_rewriting_check::Rewriting,
+    &paramcheck_ccs_check::CCS,
+    &paramcheck_ccs_check::CHOREOGRAPHY,
+    &paramcheck_labs_check::Labs,
+    &paramcheck_rcheck_check::Rcheck,
+    &paramcheck_rewriting_check::Cubicle,
+    &paramcheck_dispatch::Aldebaran,
+];
