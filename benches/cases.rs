@@ -16,14 +16,16 @@ pub fn queries(folder: &str) {
             let run = || measure::run(&["-", "--property", error, "--quiet"], &text);
             let mut runs: Vec<_> = (0..15).map(|_| run()).collect();
             runs.sort_by_key(|run| run.time);
-            let (time, peak) = (runs[7].time, runs[7].peak_kib);
+            let time = runs[7].time;
+            let peak = runs[7].peak_kib;
             let millis = time.as_secs_f64() * 1e3;
             println!("{model:<34} {error:<10} {millis:>10.1} {peak:>9} {:>5}", runs[7].code);
             times.push(time);
         }
     }
     times.sort();
-    let (middle, last) = (times[times.len() / 2], times[times.len() - 1]);
+    let middle = times[times.len() / 2];
+    let last = times[times.len() - 1];
     println!("{} properties: median {middle:.1?}, slowest {last:.1?}", times.len());
 }
 
@@ -32,7 +34,8 @@ pub fn growth(family: fn(usize) -> String, error: &str, sizes: impl Iterator<Ite
     for n in sizes {
         let arguments = ["-", "--error", error, "--quiet", "--time-limit", seconds, "--memory-limit", "8192"];
         let run = measure::run(&arguments, &family(n));
-        let (millis, mib) = (run.time.as_secs_f64() * 1e3, run.peak_kib / 1024);
+        let millis = run.time.as_secs_f64() * 1e3;
+        let mib = run.peak_kib / 1024;
         println!("  {n:>5}  {millis:>10.1} ms  {mib:>6} MiB  exit {}", run.code);
         if run.code != 0 {
             break;

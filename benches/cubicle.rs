@@ -35,7 +35,8 @@ fn main() {
         let best = best
             .filter(|_| expected["note"].is_null())
             .map_or("no verdict".to_owned(), |seconds| format!("{seconds:.2}"));
-        let (seconds, memory) = (run.time.as_secs_f64(), run.peak_kib / 1024);
+        let seconds = run.time.as_secs_f64();
+        let memory = run.peak_kib / 1024;
         println!("| `{}` | {verdict} | {seconds:.2} | {memory} | {best} |", file.trim_end_matches(".cub"));
     }
     fs::remove_dir_all(folder).expect("the folder can be removed");

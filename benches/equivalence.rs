@@ -27,7 +27,8 @@ mod models;
 /// Returns the least CPU time of three runs in seconds, and a result.
 fn fastest<I, T>(input: impl Fn() -> I, work: impl Fn(I) -> T) -> (f64, T) {
     let runs = (0..3).map(|_| {
-        let (input, begin) = (input(), clock_gettime(ClockId::ProcessCPUTime));
+        let input = input();
+        let begin = clock_gettime(ClockId::ProcessCPUTime);
         let result = work(input);
         let time = clock_gettime(ClockId::ProcessCPUTime) - begin;
         (time.tv_sec as f64 + time.tv_nsec as f64 / 1e9, result)
@@ -36,7 +37,8 @@ fn fastest<I, T>(input: impl Fn() -> I, work: impl Fn(I) -> T) -> (f64, T) {
 }
 
 fn minimization() {
-    let (budget, system) = (&Budget::unlimited(), load(&models::scheduler(14), Language::Ccs).system);
+    let budget = &Budget::unlimited();
+    let system = load(&models::scheduler(14), Language::Ccs).system;
     let whole = explore(&system.expect("the model is valid"), usize::MAX, budget).lts;
     println!(
         "| Scheduler of 14 cells | Classes | Ours, with the check | MERC | Ratio |\n| --- | ---: | ---: | ---: | ---: |"
@@ -44,7 +46,8 @@ fn minimization() {
     for (title, hides_ends) in [("all actions", false), ("only the starts", true)] {
         let mut lts = Lts::default();
         lts.append(&whole, |label| if hides_ends && label.starts_with('b') { "tau" } else { label });
-        let (colors, text) = (vec![0; lts.states()], lts.to_aut(budget).expect("there is no limit"));
+        let colors = vec![0; lts.states()];
+        let text = lts.to_aut(budget).expect("there is no limit");
         let (own, minimal) = fastest(|| (), |()| minimize(&lts, &colors, Bisimulation::Branching, budget));
         let (peer, reduced) = fastest(
             || merc_lts::read_mcrl2_aut(text.as_bytes()).expect("MERC reads it"),
@@ -72,7 +75,8 @@ fn composition() {
         [("100 buffers", &[&*path.to_string_lossy()][..]), ("500 philosophers", &philosophers)]
     {
         let cells = ["compositional", "explicit", "bdd"].map(|engine| {
-            let (mut command, before) = (Command::new(measure::program()), measure::time_of_children());
+            let mut command = Command::new(measure::program());
+            let before = measure::time_of_children();
             command
                 .args(arguments)
                 .args(["--engine", engine, "--time-limit", "5"])

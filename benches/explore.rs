@@ -67,7 +67,9 @@ fn main() {
 
 /// Measures one instance.
 fn row(name: &str, system: &System, net: &Net) {
-    let (mut ours, mut spin, mut stateright) = (f64::MAX, None::<f64>, None::<f64>);
+    let mut ours = f64::MAX;
+    let mut spin = None::<f64>;
+    let mut stateright = None::<f64>;
     let found = explore(system, net, usize::MAX);
     let others = found.states <= MAX_STATES_FURTHER;
     let spins =
@@ -123,7 +125,8 @@ fn explore(system: &System, net: &Net, max_states: usize) -> NetExploration {
 
 /// Returns the minimum time of one or more runs.
 fn least_time(work: impl Fn()) -> f64 {
-    let (mut least, mut all) = (f64::MAX, 0.0);
+    let mut least = f64::MAX;
+    let mut all = 0.0;
     while all < SHORT {
         let seconds = cpu_time(&work);
         least = least.min(seconds);
@@ -168,8 +171,10 @@ impl Packed {
             initial.map(|(id, component)| (component.initial.index() as u64) << shifts[id.index()]).sum();
         let transitions = net.transitions().iter().map(|transition| {
             transition.moves.iter().fold((0, 0, 0), |(mask, value, change), m| {
-                let (component, shift) = (m.component.index(), shifts[m.component.index()]);
-                let (from, to) = (m.from.index() as u64, m.to.index() as u64);
+                let component = m.component.index();
+                let shift = shifts[m.component.index()];
+                let from = m.from.index() as u64;
+                let to = m.to.index() as u64;
                 (mask | field(component), value | from << shift, change | (from ^ to) << shift)
             })
         });
@@ -235,8 +240,8 @@ impl Spin {
         let script = format!("TIMEFORMAT='%3U %3S'; time ./pan -E -m{} -w{lines}", states + 10);
         let output = Command::new("bash").args(["-c", &script]).current_dir(&self.folder).output();
         let output = output.expect("bash runs");
-        let (text, times) =
-            (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+        let text = String::from_utf8_lossy(&output.stdout);
+        let times = String::from_utf8_lossy(&output.stderr);
         let stored = text.lines().find_map(|line| line.trim().strip_suffix(" states, stored"));
         let states = stored.expect("a number of states").trim().parse().expect("a number");
         let seconds = times.split_whitespace().map(|time| time.parse::<f64>().expect("a time"));

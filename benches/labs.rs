@@ -33,8 +33,10 @@ fn rows(wanted: &str) {
     println!("| model and parameters | property | published, best | exit | s | MiB |");
     println!("| --- | --- | ---: | ---: | ---: | ---: |");
     for case in measure::cases(&folder) {
-        let (name, settings) = (case.file.trim_start_matches("examples/"), &case.configuration.settings);
-        let (row, schedule) = (&case.configuration.notes, settings.schedule.name());
+        let name = case.file.trim_start_matches("examples/");
+        let settings = &case.configuration.settings;
+        let row = &case.configuration.notes;
+        let schedule = settings.schedule.name();
         let mut words: Vec<String> = vec![path(&folder.join(&case.file))];
         words.extend(settings.parameters.iter().map(|(name, value)| format!("{name}={value}")));
         let shown = words[1..].join(" ");

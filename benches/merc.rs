@@ -16,7 +16,8 @@ use paramcheck_text::random::Random;
 fn merc_agrees_on_larger_graphs() {
     use merc_reduction::Equivalence as Peer;
     use merc_refinement::{ExplorationStrategy, RefinementType, refines};
-    let (budget, timing) = (&Budget::unlimited(), &mut merc_utilities::Timing::new());
+    let budget = &Budget::unlimited();
+    let timing = &mut merc_utilities::Timing::new();
     let read = |lts: &Lts| merc_lts::read_mcrl2_aut(lts.to_aut(budget).unwrap().as_bytes()).unwrap();
     let first: u64 = std::env::var("PARAMCHECK_SEED").map_or(1, |seed| seed.parse().unwrap());
     for seed in first..first + 1_000 {

@@ -50,7 +50,8 @@ fn compare(folder: &Path, name: &str, size: usize, properties: &str) {
         return;
     }
     let at = |size| check(folder, &format!("{name}.rws"), &format!("--threads 1 --size {size} {properties}"));
-    let ((ours, results), (smallest, _)) = (at(size), at(1));
+    let (ours, results) = at(size);
+    let (smallest, _) = at(1);
     let (theirs, output) = measured(folder, &mut Command::new(folder.join("peer")));
     assert_eq!((ours.code, theirs.code), (0, 0), "{name}: all properties hold");
     let states = results[0]["proof"]["method"].as_str().expect("a proof").trim_end_matches(" states");
@@ -60,7 +61,8 @@ fn compare(folder: &Path, name: &str, size: usize, properties: &str) {
     );
     let cells =
         |of: fn(Run) -> f64| format!("{:.2} | {:.2} | {:.2}", of(ours), of(theirs), of(ours) / of(theirs));
-    let (time, memory) = (cells(|run| run.time.as_secs_f64()), cells(|run| run.peak_kib as f64 / 1024.0));
+    let time = cells(|run| run.time.as_secs_f64());
+    let memory = cells(|run| run.peak_kib as f64 / 1024.0);
     println!("| {name} | {states} | {time} | {memory} | {:.2} |", smallest.peak_kib as f64 / 1024.0);
 }
 

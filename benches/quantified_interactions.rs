@@ -23,7 +23,8 @@ fn each(n: usize, text: impl Fn(usize) -> String) -> String {
 
 /// A process passes through `n` states before it checks that no other process is inside.
 fn states(n: usize) -> String {
-    let (more, way) = (each(n, |k| format!(", s{k}")), each(n - 1, |k| format!("s{k} -> s{};", k + 1)));
+    let more = each(n, |k| format!(", s{k}"));
+    let way = each(n - 1, |k| format!("s{k} -> s{};", k + 1));
     room(
         &more,
         &format!("out -> s1; {way} s{n} -enter-> inside; guard away: out{more};"),

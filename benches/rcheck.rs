@@ -95,7 +95,8 @@ fn measured(program: &Path, arguments: &str, folder: &Path, limits: Limits) -> R
         "ulimit -s unlimited; ulimit -t {}; exec \"$0\" {arguments} >output 2>&1",
         limits.time.as_secs()
     );
-    let (before, mut runs) = (time_of_children(), 0);
+    let before = time_of_children();
+    let mut runs = 0;
     loop {
         let mut command = Command::new("sh");
         command.args(["-c", &script]).arg(program).current_dir(folder).stdin(Stdio::null());

@@ -117,7 +117,8 @@ fn paper() -> Vec<Task> {
             };
             let parts = [encoder.rtree(), encoder.inst(&theta), encoder.mark(), formula.expect("a formula")];
             let formula = encoder.store.and(parts);
-            let (store, kappa) = (encoder.store, encoder.kappa);
+            let store = encoder.store;
+            let kappa = encoder.kappa;
             tasks.push(Task { name: format!("{model} {what}"), store, formula, kappa });
         }
     }

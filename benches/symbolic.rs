@@ -53,7 +53,8 @@ impl Workload<'_> {
 
     /// Measures one target, given the time of the default strategy.
     fn compare(&self, name: &str, target: &Value, own: Duration) -> String {
-        let (target, own) = (target.as_f64().expect("a number"), own.as_secs_f64());
+        let target = target.as_f64().expect("a number");
+        let own = own.as_secs_f64();
         let by = |engine| self.check(&["--engine", engine]).0.time.as_secs_f64();
         let (value, unit) = match name {
             "cpu" => (own, "s"),
@@ -95,8 +96,8 @@ impl Workload<'_> {
     }
 
     fn nusmv(&self) -> f64 {
-        let (mut nusmv, model) =
-            (Command::new(measure::root().join("target/tools/NuSMV")), self.emit("smv", "smv"));
+        let mut nusmv = Command::new(measure::root().join("target/tools/NuSMV"));
+        let model = self.emit("smv", "smv");
         let run = self.time(nusmv.args(["-dcx", "-r", &model]));
         assert!(self.output().contains("reachable states"), "NuSMV fails: {}", self.output());
         run.time.as_secs_f64()
@@ -115,7 +116,8 @@ impl Workload<'_> {
 
     /// Measures CPU time. It has a resolution of 10 ms, so short runs are repeated and averaged.
     fn time(&self, command: &mut Command) -> Run {
-        let (before, mut runs) = (time_of_children(), 0);
+        let before = time_of_children();
+        let mut runs = 0;
         loop {
             command.stdout(File::create(self.folder.join("output")).expect("a file")).stderr(Stdio::null());
             let run = measure::watch(command, "", Some(LIMITS));

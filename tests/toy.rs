@@ -41,7 +41,8 @@ impl Language for Toy {
     }
 
     fn load(&self, source: Arc<SourceFile>, _: &Settings, _: &Budget) -> Loaded {
-        let (mut model, mut start) = (Counters::default(), 0);
+        let mut model = Counters::default();
+        let mut start = 0;
         for line in source.text.split_inclusive('\n') {
             let span = Span::new(start, start + line.trim_end().len());
             start += line.len();
@@ -111,7 +112,8 @@ impl Counters {
         match line.split_whitespace().collect_vec()[..] {
             [] => {}
             ["rule", name, tested, relation, bound, changed, increment] => {
-                let (guard, counter) = (self.guard(tested, relation, bound)?, self.counter(changed));
+                let guard = self.guard(tested, relation, bound)?;
+                let counter = self.counter(changed);
                 self.rules.push(Rule {
                     name: name.to_owned(),
                     guard,
@@ -122,8 +124,10 @@ impl Counters {
             ["error", name, counter, relation, bound] | [name, "=", counter, relation, bound] => {
                 let guard = self.guard(counter, relation, bound)?;
                 self.errors.push(guard);
-                let (name, formula) = (name.to_owned(), format!("{counter} {relation} {bound}"));
-                let (group, inclusion) = (self.properties.len(), Default::default());
+                let name = name.to_owned();
+                let formula = format!("{counter} {relation} {bound}");
+                let group = self.properties.len();
+                let inclusion = Default::default();
                 self.properties.push(Property { name, kind: Kind::Error, formula, span, group, inclusion });
             }
             _ => return None,
@@ -270,7 +274,8 @@ impl Semantics for &Counters {
     }
 
     fn apply(&mut self, state: &State, step: &usize) -> Result<State, Halt> {
-        let (rule, mut next) = (&self.rules[*step], state.clone());
+        let rule = &self.rules[*step];
+        let mut next = state.clone();
         next[rule.counter] = next[rule.counter].saturating_add(rule.increment);
         Ok(next)
     }

@@ -273,7 +273,8 @@ macro_rules! automaton {
                 if !is_allowed(track, track, true, 0) {
                     return None;
                 }
-                let (kind, track) = (raw::PC_FIRST_ORDER, u32::from(track));
+                let kind = raw::PC_FIRST_ORDER;
+                let track = u32::from(track);
                 // SAFETY: 1, by the argument `Mona`; the track is in range.
                 let raw = NonNull::new(unsafe { raw::$basic(kind, track, track, 0) })?;
                 Some($name { raw, tracks: vec![track as u16] })

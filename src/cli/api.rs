@@ -112,8 +112,9 @@ struct Pending {
 /// reported as unknown.
 fn check(languages: Languages, request: CheckRequest) -> Result<(), Failure> {
     let pending = Arc::new(Mutex::new(Pending::default()));
-    let (shared, name, settings) =
-        (Arc::clone(&pending), request.model.name.clone(), request.model.settings.clone());
+    let shared = Arc::clone(&pending);
+    let name = request.model.name.clone();
+    let settings = request.model.settings.clone();
     supervisor::on_overrun(move |stop| {
         let pending = lock(&shared);
         let scope =

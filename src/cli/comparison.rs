@@ -50,8 +50,8 @@ pub(super) fn load(
         Ok((subject.source, text))
     };
     let [(source, first), (other, second)] = [graph(first)?, graph(second)?];
-    let (names, sides) =
-        ([source.name.clone(), other.name.clone()], first.and_then(|first| Ok([first, second?])));
+    let names = [source.name.clone(), other.name.clone()];
+    let sides = first.and_then(|first| Ok([first, second?]));
     let mut models = (session.languages.iter())
         .filter_map(|language| Some((language.info(), language.comparison(&names, &sides, relation)?)));
     let (info, model) = models.next().ok_or_else(|| Error::usage("this program cannot compare systems"))?;

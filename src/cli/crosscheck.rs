@@ -71,7 +71,8 @@ impl Arguments {
         let properties = subject.select(session, &self.properties)?;
         let family = subject.family("`crosscheck`")?;
         session.header(&subject)?;
-        let (options, engines) = (self.search.options(Some(&self.engines)), &self.engines.engine);
+        let options = self.search.options(Some(&self.engines));
+        let engines = &self.engines.engine;
         let task = Task {
             subject: &subject,
             properties: &properties,

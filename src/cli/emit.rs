@@ -87,7 +87,8 @@ impl Run for Arguments {
         }
         let engine =
             self.engines.engine.iter().at_most_one().map_err(|_| Error::usage("give one --engine"))?;
-        let (mut properties, mut trace) = (Vec::new(), None);
+        let mut properties = Vec::new();
+        let mut trace = None;
         let subject = match (&self.trace.trace, needs) {
             (Some(path), Needs::Trace) => {
                 let traced = Traced::replayed(session, &input, path, &self.properties, &self.scope)?;

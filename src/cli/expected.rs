@@ -176,7 +176,8 @@ pub fn read(source: &SourceFile) -> Result<Expectations, Vec<Diagnostic>> {
         let message = format!("invalid TOML: {}", error.message().replace('\n', ", "));
         vec![problem(span(error.span()), message, "docs/guides/ci.md describes the format")]
     })?;
-    let (mut expectations, mut errors) = (Expectations::default(), Vec::new());
+    let mut expectations = Expectations::default();
+    let mut errors = Vec::new();
     let (defaults, files): (Vec<_>, Vec<_>) =
         entries(document.as_table()).partition(|entry| entry.key == STAR);
     errors.extend(defaults.iter().flat_map(|entry| expectations.defaults.read(entry)));
@@ -205,7 +206,8 @@ impl Case {
         if entry.key == STAR {
             return self.configuration.read(entry);
         }
-        let (property, span) = (entry.key.to_owned(), entry.span);
+        let property = entry.key.to_owned();
+        let span = entry.span;
         let notes = entry.item.get("notes").map(json).unwrap_or_default();
         let result = outcome(entry).map(|outcome| Expectation { property, span, outcome, notes });
         Vec::from_iter(result.map(|result| self.results.push(result)).err())
@@ -351,7 +353,8 @@ fn outcome(entry: &Entry<'_>) -> Result<Outcome, Diagnostic> {
     if entry.item.is_str() {
         return entry.choice(VERDICTS, Verdict::name).map(Outcome::new);
     }
-    let (mut verdict, mut outcome) = (None, Outcome::new(Verdict::Unknown));
+    let mut verdict = None;
+    let mut outcome = Outcome::new(Verdict::Unknown);
     for part in entries(entry.require(entry.item.as_table_like(), "a result", EXAMPLE)?) {
         match part.key {
             "verdict" => verdict = Some(part.choice(VERDICTS, Verdict::name)?),

@@ -61,7 +61,9 @@ impl Arguments {
         let options = Options { cluster, ..self.search.options(None) };
         driver::validate(session.languages, subject.info, &options)?;
         session.header(&subject)?;
-        let (mut listed, mut unlisted, mut printed) = (0, 0, Ok(()));
+        let mut listed = 0;
+        let mut unlisted = 0;
+        let mut printed = Ok(());
         let explored = session.search(|session, budget| {
             subject.model.explore(&options, budget, &mut |space| {
                 if space.incomplete.is_some() {

@@ -55,7 +55,9 @@ pub(super) fn save(languages: Languages, root: &Path, request: &SaveRequest) -> 
 }
 
 fn load_folder(languages: Languages, top: &Path) -> Result<Gallery, Box<Rejected>> {
-    let (mut models, mut skipped, mut bytes) = (Vec::new(), Vec::new(), 0);
+    let mut models = Vec::new();
+    let mut skipped = Vec::new();
+    let mut bytes = 0;
     for folder in
         folders::descendants(top).map_err(|diagnostic| Box::new(Rejected { diagnostic, source: None }))?
     {

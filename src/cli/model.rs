@@ -65,7 +65,8 @@ impl SettingOptions {
         let is_mixed = used.len() > 1 && !assignments.is_empty();
         let files = paths.iter().zip(&used);
         let takes_parameters = files.map(|(path, &it)| is_mixed && has_parameters(path, it)).collect_vec();
-        let (mut inputs, is_taken) = (Vec::new(), takes_parameters.contains(&true));
+        let mut inputs = Vec::new();
+        let is_taken = takes_parameters.contains(&true);
         for ((path, &language), takes_parameters) in paths.into_iter().zip(&used).zip(takes_parameters) {
             outputs::protect(path);
             // A setting applies to the files whose language supports it. If no file does, the driver rejects
@@ -191,7 +192,8 @@ impl Subject {
             budget.check()?;
             return Err(Bug::new("loading failed without a diagnostic").into());
         };
-        let (info, title) = (input.language.info(), model.summary().title);
+        let info = input.language.info();
+        let title = model.summary().title;
         session.describe(|file| (file.language, file.title) = (Some(info.name), Some(title)));
         Ok(Subject { info, source, model })
     }
@@ -220,7 +222,8 @@ impl Subject {
         if !scope.is_given() {
             return Ok(self);
         }
-        let (selection, marking) = (scope.selection()?.unwrap_or_default(), scope.marking.as_deref());
+        let selection = scope.selection()?.unwrap_or_default();
+        let marking = scope.marking.as_deref();
         let model = self.family("selecting instances")?.select(&selection, marking, &supervisor::budget())?;
         Ok(Subject { model, ..self })
     }

@@ -41,7 +41,8 @@ impl Run for Arguments {
             return session.print(&template.instantiate("A model", "FILE"));
         }
         let path = self.path(session.languages, info)?;
-        let (file, stem) = (files::name(&path), files::name(Path::new(path.file_stem().unwrap_or_default())));
+        let file = files::name(&path);
+        let stem = files::name(Path::new(path.file_stem().unwrap_or_default()));
         files::write(&path, Mode::Create, &template.instantiate(&stem, &file)).map_err(|error| {
             let diagnostic = files::unwritable("", &path, &error);
             match error.kind() {
@@ -73,7 +74,8 @@ impl Arguments {
 
     /// Returns the path to write: the given name, with the language's extension added if necessary.
     fn path(&self, languages: Languages, info: &Info) -> Result<PathBuf, Error> {
-        let (path, text) = (&self.name, self.name.to_string_lossy());
+        let path = &self.name;
+        let text = self.name.to_string_lossy();
         let problem = match path.file_name().map(|name| name.to_string_lossy()) {
             _ if text.contains(|c: char| c.is_ascii_control()) => "contains a control character",
             Some(name) if name.trim().is_empty() => "is blank",

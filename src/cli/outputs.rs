@@ -61,7 +61,8 @@ impl Format {
         if !is_known || self.matches(path) {
             return Ok(());
         }
-        let (format, usual) = (self.name, self.extensions.first().unwrap_or(&"txt"));
+        let format = self.name;
+        let usual = self.extensions.first().unwrap_or(&"txt");
         let hint = match (format, &*extension) {
             ("html", "pdf") => ", and print the file from a browser to get a PDF",
             ("svg", "dot" | "gv") => ", or add `--as dot`",

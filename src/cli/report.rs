@@ -142,7 +142,8 @@ impl Arguments {
         let (mut words, roots): (Vec<_>, Vec<_>) =
             self.words.iter().cloned().partition(|word| is_assignment(word));
         files::reject_stdin_twice(roots.iter().map(PathBuf::as_path))?;
-        let (mut titles, mut examples) = (Vec::new(), BTreeMap::new());
+        let mut titles = Vec::new();
+        let mut examples = BTreeMap::new();
         for root in &roots {
             let gallery = gallery::load(session.languages, Some(root))?;
             for reason in &gallery.skipped {
@@ -185,7 +186,8 @@ fn check(
     is_html: bool,
     verdicts: &Verdicts,
 ) -> Result<Vec<Reported>, Error> {
-    let (count, mut models) = (entries.len(), Vec::new());
+    let count = entries.len();
+    let mut models = Vec::new();
     for Entry { file, example } in entries {
         let source = Arc::new(SourceFile::new(&file, &example.model.text));
         session.source = Some(Arc::clone(&source));
@@ -215,7 +217,8 @@ fn pages(
     models: impl Iterator<Item = (String, Reported)>,
     folder: &Path,
 ) -> io::Result<Vec<(PathBuf, String)>> {
-    let (mut home, mut pages) = (Report::new(title, Vec::new()), Vec::new());
+    let mut home = Report::new(title, Vec::new());
+    let mut pages = Vec::new();
     for (name, reported) in models {
         home.cards.push(reported.card(name.clone()));
         let report = Report::new(reported.example.path.clone(), vec![reported]);

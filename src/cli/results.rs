@@ -72,7 +72,9 @@ impl Task<'_> {
         let model = &*self.subject.model;
         let engines: Vec<&str> = self.engines.iter().map(String::as_str).collect();
         let plan = Plan { engines: &engines, with_advice: self.with_advice, ..Plan::default() };
-        let (mut in_time, mut deferred, mut outcome) = (BTreeSet::new(), Vec::new(), Ok(()));
+        let mut in_time = BTreeSet::new();
+        let mut deferred = Vec::new();
+        let mut outcome = Ok(());
         let may_defer = |in_time: &BTreeSet<_>| !in_time.is_empty() && self.options.cluster.is_none();
         let checked =
             driver::check(model, properties, &plan, &self.options, budget, &mut |event| match event {

@@ -81,7 +81,8 @@ impl Session {
     /// Sets the output format and verbosity.
     pub(super) fn present(&mut self, presentation: Presentation) {
         self.presentation = presentation;
-        let (record, color) = (Arc::clone(&self.record), self.console.has_color());
+        let record = Arc::clone(&self.record);
+        let color = self.console.has_color();
         supervisor::on_overrun(move |stop| match presentation.json {
             true => lock(&record).print_document(stop),
             false => lock(&record).print_lines(stop, color),
@@ -130,7 +131,8 @@ impl Session {
         record.withdraw_all();
         record.later_files.pop_front();
         PROGRESS.clear_outcomes();
-        let (file, parameters) = (files::name(&input.path), input.settings.parameters.clone());
+        let file = files::name(&input.path);
+        let parameters = input.settings.parameters.clone();
         record.document.files.push(FileReport { file, parameters, ..FileReport::default() });
         record.note_backlog();
     }

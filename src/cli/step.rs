@@ -74,7 +74,8 @@ impl Run for Arguments {
             }
         };
         session.header(&subject)?;
-        let (model, budget) = (&*subject.model, &supervisor::budget());
+        let model = &*subject.model;
+        let budget = &supervisor::budget();
         driver::with_simulator(model, budget, |simulator| {
             let mut interpreter = Interpreter::new(simulator, model.properties(), self.seed.seed, budget);
             interpreter.set_width(session.style(false).width);

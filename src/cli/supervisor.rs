@@ -84,7 +84,8 @@ struct Signals {
 }
 
 static RUN: LazyLock<Mutex<Run>> = LazyLock::new(|| {
-    let (limits, budget) = (Limits::default(), Budget::default());
+    let limits = Limits::default();
+    let budget = Budget::default();
     Mutex::new(Run { limits, begin: Instant::now(), budget, handles_signals: false })
 });
 static SIGNALS: LazyLock<Signals> = LazyLock::new(Signals::default);
@@ -188,7 +189,8 @@ pub(super) fn memory_left() -> Option<u64> {
 
 /// Issues a budget with the command's limits. The supervisor stops only the most recently issued budget.
 pub(super) fn budget() -> Budget {
-    let (deadline, interrupted) = (deadline(), Arc::clone(&SIGNALS.any));
+    let deadline = deadline();
+    let interrupted = Arc::clone(&SIGNALS.any);
     let mut run = lock(&RUN);
     let budget = Budget {
         begin: Some(run.begin),
@@ -378,7 +380,8 @@ impl Usage {
 
 /// Runs the supervisor's polling loop.
 fn supervise() {
-    let (mut first_signal, mut ctrl_c_count) = (None, 0_u32);
+    let mut first_signal = None;
+    let mut ctrl_c_count = 0_u32;
     // Most commands finish before the first poll.
     thread::sleep(MIN_POLL * 4);
     loop {
@@ -386,8 +389,8 @@ fn supervise() {
         first_signal = first_signal.or(is_interrupted().then_some(now));
         ctrl_c_count += u32::from(SIGNALS.ctrl_c.swap(false, Ordering::SeqCst));
         // Unknown memory use counts as zero. In that case, `enforce` has already rejected `--memory-limit`.
-        let (memory_limit, Resident { total: resident, mapped }) =
-            (memory_limit(), Resident::now().unwrap_or_default());
+        let memory_limit = memory_limit();
+        let Resident { total: resident, mapped } = Resident::now().unwrap_or_default();
         let virtual_memory = Virtual::now();
         let run = lock(&RUN);
         let usage = Usage {

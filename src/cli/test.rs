@@ -69,7 +69,8 @@ impl Run for Arguments {
             self.junit.as_deref(),
             session.languages,
         )?;
-        let (begin, has_file) = (Instant::now(), |folder: &PathBuf| exists(&folder.join(FILE_NAME)));
+        let begin = Instant::now();
+        let has_file = |folder: &PathBuf| exists(&folder.join(FILE_NAME));
         let mut all = folders::descendants(&self.folder)?;
         all.retain(|folder| has_file(folder) || !folders::models(session.languages, folder).is_empty());
         if !self.update && !all.iter().any(has_file) {
@@ -91,13 +92,11 @@ impl Run for Arguments {
         }
         let count = |count, word| if count > 0 { format!(", {count} {word}") } else { String::new() };
         let others = count(tally.written, "updated") + &count(tally.differences - tally.written, "not");
-        let (matches, folders) = (
-            plural(
-                tally.cases.iter().filter(|case| matches!(case.outcome, TestOutcome::Passed)).count(),
-                "result",
-            ),
-            plural(all.len(), "folder"),
+        let matches = plural(
+            tally.cases.iter().filter(|case| matches!(case.outcome, TestOutcome::Passed)).count(),
+            "result",
         );
+        let folders = plural(all.len(), "folder");
         let line =
             format!("{matches} as expected{others}, in {folders}  ({})\n", text::time(begin.elapsed()));
         if self.presentation.quiet { Ok(()) } else { session.print(&line) }
@@ -149,7 +148,8 @@ impl Arguments {
             diagnostics.iter().for_each(|diagnostic| session.diagnostic(diagnostic, Some(source)));
             Error::Reported
         })?;
-        let (mut cases, mut unlisted) = (expectations.cases, folders::models(session.languages, folder));
+        let mut cases = expectations.cases;
+        let mut unlisted = folders::models(session.languages, folder);
         unlisted
             .retain(|name| !expectations.defaults.is_partial && cases.iter().all(|case| case.file != *name));
         cases.extend(unlisted.iter().map(|name| Case::new(name, &expectations.defaults)));
@@ -191,7 +191,8 @@ impl Tester<'_> {
             diagnostics.iter().for_each(|diagnostic| session.diagnostic(diagnostic, Some(&model)));
         }
         for (key, expected) in &case.configuration.facts {
-            let (expected, found) = (Some(expected.clone()), facts.get(key).cloned());
+            let expected = Some(expected.clone());
+            let found = facts.get(key).cloned();
             if expected == found {
                 self.tally.add(&name, key, TestOutcome::Passed);
             } else {
@@ -229,8 +230,10 @@ impl Tester<'_> {
             all.iter().map(|result| (&result.property.name, result)).collect();
         for property in all.iter().map(|result| &result.property.name).chain(listed.keys().copied()).unique()
         {
-            let (expectation, result) = (listed.get(property).copied(), found.get(property).copied());
-            let (expected, outcome) = (expectation.map(|result| &result.outcome), result.map(Outcome::of));
+            let expectation = listed.get(property).copied();
+            let result = found.get(property).copied();
+            let expected = expectation.map(|result| &result.outcome);
+            let outcome = result.map(Outcome::of);
             if expected.zip(outcome.as_ref()).is_some_and(|(expected, outcome)| expected.admits(outcome)) {
                 self.tally.add(name, property, TestOutcome::Passed);
                 continue;
@@ -271,7 +274,8 @@ impl Tester<'_> {
         suffix: &str,
     ) -> Result<(), Error> {
         self.tally.differences += 1;
-        let (file, line) = (&self.source.name, entry.line.map(|line| format!(":{line}")).unwrap_or_default());
+        let file = &self.source.name;
+        let line = entry.line.map(|line| format!(":{line}")).unwrap_or_default();
         let expected = match &entry.expected {
             Some(expected) => format!("expected {expected} ({file}{line})"),
             None => format!("not listed in {file}"),
@@ -353,8 +357,8 @@ fn check(model: &mut dyn Model, info: &Info, case: &Case, budget: &Budget) -> Re
         memory: supervisor::memory_left(),
         ..Options::default()
     };
-    let (results, mut spaces) =
-        (driver::check_with_defaults(model, &properties, &options, budget)?, Vec::new());
+    let results = driver::check_with_defaults(model, &properties, &options, budget)?;
+    let mut spaces = Vec::new();
     if has_counts {
         model.explore(&options, budget, &mut |space| spaces.push(space))?;
     }

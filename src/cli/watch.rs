@@ -58,7 +58,8 @@ pub(super) fn run(
 
 /// Waits for a change and returns the name of a changed file, or `None` after a signal.
 fn change(paths: &[PathBuf], mut before: Vec<Stamp>) -> Option<String> {
-    let (mut changed, mut missing) = (None, 0);
+    let mut changed = None;
+    let mut missing = 0;
     loop {
         if supervisor::is_interrupted() {
             return None;

@@ -216,7 +216,8 @@ impl CheckJob<'_> {
         let plan = Plan { order: Order::FastestFirst, with_advice: self.with_evidence, ..Plan::default() };
         let count = u32::try_from(properties.len()).unwrap_or(u32::MAX);
         let budget = self.budget.within(self.time.saturating_mul(count));
-        let (mut reported, mut bug) = (BTreeSet::new(), None);
+        let mut reported = BTreeSet::new();
+        let mut bug = None;
         let mut report = |result: &CheckResult| {
             // Every search that encounters a runtime error reports it, so skip duplicates.
             if reported.insert(result.property.name.clone()) {
@@ -253,7 +254,8 @@ impl CheckJob<'_> {
         budget: &Budget,
         report: &mut dyn FnMut(&CheckResult),
     ) -> Result<Vec<PropertyId>, Failure> {
-        let (model, mut pending) = (&*self.subject.model, properties.to_vec());
+        let model = &*self.subject.model;
+        let mut pending = properties.to_vec();
         if model.family().is_some() || properties.len() < 2 {
             return Ok(pending);
         }

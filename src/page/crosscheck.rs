@@ -38,7 +38,8 @@ pub fn crosscheck(
     at_most(MAX_COMPONENTS, request.max_size.unwrap_or(0), "sizes")?;
     let subject = Subject::read(languages, &request.model, budget)?;
     // A hard property must leave time for the comparison.
-    let (model, half) = (&*subject.model, driver::share(budget, 2));
+    let model = &*subject.model;
+    let half = driver::share(budget, 2);
     let results = driver::check_with_defaults(model, &driver::defaults(model), &Options::default(), &half)?;
     subject.compare(&results, request.max_size, budget)
 }

@@ -36,7 +36,8 @@ pub fn explain(
     budget: &Budget,
 ) -> Result<Explanation, Failure> {
     let subject = Subject::read(languages, &request.model, budget)?;
-    let (family, id) = (subject.family()?, subject.find(&request.property)?);
+    let family = subject.family()?;
+    let id = subject.find(&request.property)?;
     let shown = request.instance.selection()?;
     subject.with_system(&shown, budget, |system| {
         at_most(MAX_COMPONENTS, size_of(system).unwrap_or(0), "components of a proof")

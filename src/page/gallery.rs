@@ -77,7 +77,8 @@ impl Example {
     pub fn of(model: ModelText) -> Self {
         let path = model.name.clone();
         let (topic, name) = path.rsplit_once('/').unwrap_or(("Models", &path));
-        let (topic, name) = (topic.to_owned(), name.to_owned());
+        let topic = topic.to_owned();
+        let name = name.to_owned();
         let (title, description) = title_and_description(&model.text);
         Example { topic, title, description, model: ModelText { name, ..model }, path }
     }
@@ -97,7 +98,8 @@ impl Gallery {
 
     /// Returns the built-in examples and templates.
     pub fn of_examples(languages: Languages<'_>) -> Self {
-        let (mut models, mut open) = (Vec::new(), vec![&EXAMPLES]);
+        let mut models = Vec::new();
+        let mut open = vec![&EXAMPLES];
         while let Some(folder) = open.pop() {
             open.extend(folder.dirs());
             for file in folder
@@ -128,13 +130,15 @@ impl Gallery {
     pub fn new(title: &str, models: Vec<ModelText>, index: &str) -> Self {
         let mut others: Vec<Example> = models.into_iter().map(Example::of).collect();
         others.sort_by(|left, right| (&left.topic, &left.path).cmp(&(&right.topic, &right.path)));
-        let (mut models, mut topic) = (Vec::new(), title);
+        let mut models = Vec::new();
+        let mut topic = title;
         for line in line::split(index) {
             topic = line.strip_prefix("## ").unwrap_or(topic);
             if let Some((path, description)) = row(line)
                 && let Some(found) = others.iter().position(|example| example.path == path)
             {
-                let (topic, description) = (topic.to_owned(), description.replace('`', ""));
+                let topic = topic.to_owned();
+                let description = description.replace('`', "");
                 models.push(Example { topic, description, ..others.remove(found) });
             }
         }

@@ -25,7 +25,8 @@ fn section(model: &Reported) -> Vec<String> {
     })));
     if !model.results.is_empty() {
         let mut rows = model.results.iter().map(|ReportedResult { outcome, .. }| {
-            let (name, verdict) = (plain(&outcome.result.property.name), outcome.result.verdict().name());
+            let name = plain(&outcome.result.property.name);
+            let verdict = outcome.result.verdict().name();
             format!("| {name} | **{verdict}** | {} |", prose(&outcome.summary))
         });
         blocks.push(format!("| property | verdict | claim |\n| --- | --- | --- |\n{}", rows.join("\n")));
@@ -36,7 +37,8 @@ fn section(model: &Reported) -> Vec<String> {
 }
 
 fn result(ReportedResult { outcome, evidence, .. }: &ReportedResult) -> Vec<String> {
-    let (result, property) = (&outcome.result, &outcome.result.property);
+    let result = &outcome.result;
+    let property = &outcome.result.property;
     let kind = match property.kind {
         Kind::Error => "Error condition",
         Kind::Invariant => "Invariant",

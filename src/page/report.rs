@@ -143,7 +143,8 @@ impl Reported {
             }
             other => other?,
         }
-        let (mut outcomes, mut found) = (BTreeMap::new(), BTreeMap::new());
+        let mut outcomes = BTreeMap::new();
+        let mut found = BTreeMap::new();
         for event in events.try_iter() {
             match event {
                 StreamEvent::Verdict { outcome } | StreamEvent::Advice { outcome } => {
@@ -171,7 +172,8 @@ impl Reported {
             else {
                 continue;
             };
-            let (family, budget) = (subject.family()?, budget());
+            let family = subject.family()?;
+            let budget = budget();
             let sizes = self.about.sizes.iter().copied().filter(|size| Some(*size) > shown.size).enumerate();
             let sizes = sizes.take_while(|&(count, size)| count < MIN_LARGER || size <= MAX_SIZE);
             let explain =

@@ -141,7 +141,8 @@ pub fn step(
     budget: &Budget,
 ) -> Result<StepResponse, Failure> {
     let StepRequest { trace, choices, .. } = request;
-    let (mut text, random) = (request.model.clone(), request.random.unwrap_or_default());
+    let mut text = request.model.clone();
+    let random = request.random.unwrap_or_default();
     let given = trace.as_ref().map_or(0, |trace| trace.steps.len()) + choices.len();
     at_most(MAX_LENGTH, given.saturating_add(random.steps), "steps")?;
     if let Some(Trace { settings, .. }) = trace {
@@ -266,7 +267,8 @@ impl Player<'_> {
         let end = self.simulator.length();
         self.simulator.go_to(end)?;
         let run = self.run(loaded.filter(|_| self.choices.is_empty()))?;
-        let (Enabled { count, steps }, mut enabled) = (self.enabled(MAX_LISTED)?, Vec::new());
+        let Enabled { count, steps } = self.enabled(MAX_LISTED)?;
+        let mut enabled = Vec::new();
         for (choice, event) in (0..).zip(steps) {
             let mut changes = Vec::new();
             if run.is_some()
@@ -276,7 +278,8 @@ impl Player<'_> {
                 changes.extend(self.simulator.last().into_iter().flat_map(|step| step.changes));
                 self.simulator.go_to(end)?;
             }
-            let (keys, handles) = (event.keys.clone(), event.handles.clone());
+            let keys = event.keys.clone();
+            let handles = event.handles.clone();
             enabled.push(Move { step: Step { event, changes }, keys, handles });
         }
         Ok(StepResponse { run, choices: self.choices.clone(), chosen, enabled, enabled_count: count })
@@ -290,7 +293,8 @@ impl Player<'_> {
         }
         let mut trace = self.simulator.save(loaded.and_then(|trace| trace.property.as_ref()), self.budget)?;
         trace.witnesses = loaded.map(|trace| trace.witnesses.clone()).unwrap_or_default();
-        let (start, mut frames) = (self.simulator.choices(), Vec::new());
+        let start = self.simulator.choices();
+        let mut frames = Vec::new();
         let events = trace.steps.iter().map(|step| Some(&step.event));
         for (position, event) in (start..).zip([None].into_iter().chain(events)) {
             self.budget.check()?;

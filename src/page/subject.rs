@@ -162,7 +162,8 @@ pub(super) struct LoadResult {
 impl LoadResult {
     pub(super) fn new(languages: Languages<'_>, text: &ModelText, budget: &Budget) -> Result<Self, Failure> {
         let language = driver::language_of(languages, &text.name, text.language.as_deref())?;
-        let (info, source) = (language.info(), Arc::new(SourceFile::new(&text.name, &text.text)));
+        let info = language.info();
+        let source = Arc::new(SourceFile::new(&text.name, &text.text));
         // Load without a deadline: properties can be reported as unknown only once there is a model. The
         // supervisor still enforces the time limit.
         let budget = &Budget { deadline: None, ..budget.clone() };

@@ -139,7 +139,8 @@ fn the_advice_can_be_followed_by_hand() {
 #[test]
 fn the_nearest_reachable_state_is_reported() {
     let (_, _, unknown, advice) = open(PIPE, "late", &fast());
-    let (candidate, nearest) = (unknown.potential_counterexample.unwrap(), advice.nearest.unwrap());
+    let candidate = unknown.potential_counterexample.unwrap();
+    let nearest = advice.nearest.unwrap();
     assert!(nearest.is_of_all);
     let [differing] = nearest.differing[..] else { panic!("{nearest:?}") };
     assert_eq!(candidate.net.components()[differing].name, "Cell#2");

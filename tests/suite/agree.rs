@@ -25,10 +25,12 @@ fn choices() -> Vec<Vec<InvariantKind>> {
 /// invariants.
 #[test]
 fn engine_agrees_with_its_naive_reference() {
-    let (choices, mut compared) = (choices(), 0);
+    let choices = choices();
+    let mut compared = 0;
     for seed in support::seeds(30, 400) {
         let Some((text, system)) = random::system(seed) else { continue };
-        let (errors, kinds) = (support::errors(&system), &choices[seed as usize % choices.len()]);
+        let errors = support::errors(&system);
+        let kinds = &choices[seed as usize % choices.len()];
         let formulas = errors.iter().map(|error| &error.formula);
         let reference = naive::decide_all(&system, formulas, kinds, &naive::DeadSet::new());
         for (error, naive) in errors.iter().zip(reference) {
@@ -90,7 +92,8 @@ fn dead_interactions_agree_with_the_naive_reference() {
 /// replays traces, and reports a failure as an internal bug.
 #[test]
 fn verdicts_survive_exploration() {
-    let (mut proved, mut violated) = (0, 0);
+    let mut proved = 0;
+    let mut violated = 0;
     for seed in support::seeds(50, 500) {
         let Some((text, system)) = random::system(seed) else { continue };
         for error in support::errors(&system) {

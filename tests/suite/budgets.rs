@@ -181,7 +181,8 @@ fn a_simulation_stops_within_a_step_and_between_large_formulas() {
     let stigmergy = text("hostile-stigmergy.labs").replace("A: 1000", "A: 200");
     let quantifiers = text("hostile-quantifiers.labs").replace("A: 24", "A: 8");
     for (text, is_sync, steps) in [(stigmergy, true, 1), (quantifiers, false, 100)] {
-        let (system, rules) = (labs_of(&text), Rules { is_sync, ..Rules::default() });
+        let system = labs_of(&text);
+        let rules = Rules { is_sync, ..Rules::default() };
         let engine = packed::Engine::new(&system, rules, &Budget::unlimited()).unwrap();
         let simulator = engine.simulator(&system.properties, steps, 1, &work(5)).unwrap();
         assert_eq!(simulator.judge(0), Err(packed::Unsupported::Stopped(Stop::Work)), "{text}");
@@ -191,7 +192,8 @@ fn a_simulation_stops_within_a_step_and_between_large_formulas() {
 #[test]
 fn initial_states_of_rcheck_are_listed_within_the_limits() {
     for name in ["attack-many-starts.rcp", "attack-parity-init.rcp", "hostile-range.rcp"] {
-        let (system, stopped) = (rcheck(name), Stop::Work.into());
+        let system = rcheck(name);
+        let stopped = Stop::Work.into();
         assert_eq!(Engine::new(&system, None, &work(3)).err(), Some(NoStart::Stopped(Stop::Work)), "{name}");
         let specs = (0..system.specs.len()).map(|position| Goal::Spec(position, Default::default()));
         let goals: Vec<_> = specs.chain([Goal::Deadlock]).collect();
@@ -222,7 +224,8 @@ fn initial_states_of_rcheck_are_listed_within_the_limits() {
 fn a_message_with_many_receivers_stops_when_the_budget_ends() {
     let system = rcheck("hostile-receivers.rcp");
     let engine = Engine::new(&system, None, &work(3)).unwrap();
-    let (initial, mut scratch) = (engine.initial().next().unwrap(), Default::default());
+    let initial = engine.initial().next().unwrap();
+    let mut scratch = Default::default();
     let mut halt = |budget: Budget| engine.space(&budget).count(&initial, &mut scratch).halt;
     assert_eq!(halt(work(3)), Some(Halt::Stopped(Stop::Work)));
     assert_eq!(halt(Budget::for_duration(std::time::Duration::ZERO)), Some(Halt::Stopped(Stop::Time)));

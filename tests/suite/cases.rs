@@ -160,7 +160,8 @@ fn quantified(random: &mut Random, depth: usize, bound: usize, relation: &str) -
         return format!("{} v0: {body}", random.pick(&["ex1", "ex1", "all1"]));
     }
     if depth == 0 {
-        let (x, y) = (random.below(bound), random.below(bound));
+        let x = random.below(bound);
+        let y = random.below(bound);
         let state = random.pick(&["idle", "a", "b", "c"]);
         return if random.chance(25) { format!("v{x} {relation} v{y}") } else { format!("v{x} in {state}") };
     }
@@ -221,7 +222,8 @@ fn boolean(random: &mut Random, depth: usize, truth: bool) -> String {
 
 #[test]
 fn random_errors_are_proved_if_and_only_if_exploration_agrees() {
-    let (mut by_cases, mut reached) = (0, 0);
+    let mut by_cases = 0;
+    let mut reached = 0;
     for seed in scale::seeds(40, 400) {
         let text = boolean(&mut Random::new(seed), 3, true);
         let (system, error) = with_error(RING, &text);

@@ -517,7 +517,8 @@ fn the_checker_alone_can_prove() {
 /// Tries to prove the errors of random systems, and asserts that the explorer reaches no proved error.
 /// Returns the numbers of proofs and of reachable errors.
 fn prove_random_systems(seeds: std::ops::Range<u64>, limits: Limits) -> (usize, usize) {
-    let (mut proved, mut reached) = (0, 0);
+    let mut proved = 0;
+    let mut reached = 0;
     for seed in seeds {
         let Some((text, system)) = random::system(seed) else { continue };
         for error in support::errors(&system) {

@@ -64,9 +64,11 @@ fn five_processes_have_the_published_numbers_of_markings() {
 
 /// Returns the address of each node and component: the positions of the atoms on its path from the root.
 fn addresses(system: &System, tree: &RewritingTree, net: &Net) -> [Vec<Vec<usize>>; 2] {
-    let (mut nodes, mut components) = (vec![vec![]; tree.nodes.len()], vec![vec![]; net.components().len()]);
+    let mut nodes = vec![vec![]; tree.nodes.len()];
+    let mut components = vec![vec![]; net.components().len()];
     for (number, node) in tree.nodes.iter().enumerate() {
-        let (mut children, mut created) = (node.children.iter(), 0..);
+        let mut children = node.children.iter();
+        let mut created = 0..;
         for (position, atom) in system.rules[node.rule].atoms.iter().enumerate() {
             let address = [&nodes[number][..], &[position]].concat();
             match atom {
@@ -153,7 +155,8 @@ fn triples_agree_with_the_net() {
         let marking = |state: &State| -> Marking {
             structure.counters.indices().map(|id| Idx::new(state.location(id).index())).collect()
         };
-        let (mut open, mut seen) = (evolution.initial(), BTreeSet::new());
+        let mut open = evolution.initial();
+        let mut seen = BTreeSet::new();
         while let Some(state) = open.pop().filter(|_| seen.len() < 20) {
             let here = marking(&state);
             if net.step_count(&here) > 500 || !seen.insert(state.clone()) {

@@ -47,7 +47,8 @@ fn count_markings(system: &System, tree: &RewritingTree, error: &NamedError) -> 
             .multi_cartesian_product()
             .collect_vec()
     });
-    let (mut states, mut errors) = (HashSet::new(), 0);
+    let mut states = HashSet::new();
+    let mut errors = 0;
     for initial in choices.multi_cartesian_product() {
         let mut tree = tree.clone();
         tree.nodes.iter_mut().zip(initial).for_each(|(node, initial)| node.initial = initial);
@@ -62,11 +63,13 @@ fn count_markings(system: &System, tree: &RewritingTree, error: &NamedError) -> 
 }
 
 fn count_states(Embedding { protocol, errors, .. }: &Embedding, tree: &RewritingTree) -> Counts {
-    let (net, error, budget) =
-        (unfold(&protocol.architecture, tree), errors[0].as_ref().unwrap(), Budget::unlimited());
+    let net = unfold(&protocol.architecture, tree);
+    let error = errors[0].as_ref().unwrap();
+    let budget = Budget::unlimited();
     let instance = Instance::new(protocol, &net, &signature(protocol, [error]), &budget).unwrap();
-    let (interpreter, mut open, mut seen) =
-        (Interpreter::new(&instance, &budget), Vec::new(), HashSet::new());
+    let interpreter = Interpreter::new(&instance, &budget);
+    let mut open = Vec::new();
+    let mut seen = HashSet::new();
     let add = &mut |state| {
         open.push(state);
         true
@@ -125,8 +128,8 @@ fn grouped(random: &mut Random) -> String {
         });
         all.collect_vec().join(" + ")
     };
-    let (last, inner) =
-        (interactions(&["a", "b", "c", "g", "h"]), interactions(&["a", "b", "c", "c2", "g", "h"]));
+    let last = interactions(&["a", "b", "c", "g", "h"]);
+    let inner = interactions(&["a", "b", "c", "c2", "g", "h"]);
     let [first, second] = [0, 1].map(|_| *random.pick(&["", "[s1]", "[*]"]));
     text + &format!(
         "Main() <- new g, h, c . <g0(g) h1(h)> (G(g), H{first}(h), Line(g, h, c));
@@ -159,11 +162,12 @@ fn an_embedding_has_the_states_and_the_errors_of_its_system() {
 
 #[test]
 fn no_proof_for_groups_has_a_counterexample() {
-    let (mut proofs, clauses) =
-        (0, paramcheck_rewriting_check::verdict::parse_invariants("clauses").unwrap());
+    let mut proofs = 0;
+    let clauses = paramcheck_rewriting_check::verdict::parse_invariants("clauses").unwrap();
     for seed in seeds(20, 600) {
         let text = grouped(&mut Random::new(seed));
-        let (system, what) = (support::system(&text), format!("seed {seed}\n{text}"));
+        let system = support::system(&text);
+        let what = format!("seed {seed}\n{text}");
         for error in system.errors.iter() {
             let Some(Status::Proved(_)) = support::decide_briefly(&system, error, &clauses, &what) else {
                 continue;

@@ -114,7 +114,10 @@ fn check(system: &System, text: &str, all: &[Components]) -> (usize, bool) {
 #[test]
 fn random_formulas_agree_with_brute_force() {
     let system = system();
-    let (mut held, mut failed, mut reduced, mut changing) = (0, 0, 0, 0);
+    let mut held = 0;
+    let mut failed = 0;
+    let mut reduced = 0;
+    let mut changing = 0;
     for seed in seeds(80, 800) {
         let mut rng = SmallRng::seed_from_u64(seed);
         let (text, set_quantifiers) = random::formula(&mut rng);
@@ -139,7 +142,8 @@ fn random_formulas_agree_with_brute_force() {
 #[test]
 fn counts_above_the_threshold_make_no_difference() {
     let system = system();
-    let (mut checked, mut changing) = (0, 0);
+    let mut checked = 0;
+    let mut changing = 0;
     for seed in seeds(60, 600) {
         let mut rng = SmallRng::seed_from_u64(1_000_000 + seed);
         let (text, _) = random::formula(&mut rng);

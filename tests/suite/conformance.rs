@@ -42,7 +42,8 @@ fn run(entry: &Entry) -> Findings {
 
 /// Checks the positions and hints of diagnostics against the notes `lines`, `line` and `hint`.
 fn compare_diagnostics(entry: &Entry, diagnostics: &[Diagnostic]) {
-    let (name, notes) = (entry.name(), &entry.case.configuration.notes);
+    let name = entry.name();
+    let notes = &entry.case.configuration.notes;
     let labels = diagnostics.iter().flat_map(|diagnostic| &diagnostic.labels);
     let lines = labels.map(|label| Value::from(entry.source.line_column(label.span.start).0)).collect_vec();
     for line in notes["lines"].as_array().into_iter().flatten() {
@@ -77,7 +78,8 @@ fn compare_result(name: &str, result: &CheckResult, Expectation { outcome, notes
 }
 
 fn conforms(entry: &Entry) {
-    let (name, case) = (entry.name(), &entry.case);
+    let name = entry.name();
+    let case = &entry.case;
     let Findings { diagnostics, results, facts } = run(entry);
     for (key, expected) in &case.configuration.facts {
         assert_eq!(facts.get(key), Some(expected), "{name}: {key}");

@@ -211,7 +211,8 @@ fn every_cross_of_table_1_is_resolved() {
         if entry.notes["paper"] != "×" {
             continue;
         }
-        let (system, text) = (case(&file), case_text(&file));
+        let system = case(&file);
+        let text = case_text(&file);
         let verdict = decide(&system, &system.error_named(&name).unwrap(), &Tuning::default()).unwrap();
         match &verdict.status {
             Status::Violated(found) => {

@@ -36,7 +36,8 @@ fn verdicts(arguments: &[&str]) -> Vec<String> {
 
 #[test]
 fn printed_models_have_the_same_state_spaces() {
-    let (folder, mut complete) = (folder("cubicle-printed"), 0);
+    let folder = folder("cubicle-printed");
+    let mut complete = 0;
     for (path, _) in examples() {
         let printed = run(&["emit", &path, "--as", "rws"]);
         assert_eq!(printed.code, 0, "{}", printed.errors);
@@ -57,7 +58,8 @@ fn printed_models_have_the_same_state_spaces() {
 
 #[test]
 fn safe_examples_have_no_counterexample() {
-    let (limit, mut proved) = (scale::count(2_000, 200_000).to_string(), 0);
+    let limit = scale::count(2_000, 200_000).to_string();
+    let mut proved = 0;
     for (path, _) in examples().into_iter().filter(|(_, verdict)| verdict == "proved") {
         let verdicts = verdicts(&[&path, "--size", "1..3", "--max-states", &limit]);
         assert!(verdicts.iter().all(|verdict| verdict != "violated"), "{path}");

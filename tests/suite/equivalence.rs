@@ -18,7 +18,8 @@ use super::symbolic::{deadlock, method, model};
 
 fn results(name: &str, text: &str, engines: &[&str], options: &Options<'_>) -> Vec<CheckResult> {
     let mut model = model(&Arc::new(SourceFile::new(name, text)), &Settings::default(), 0).expect(text);
-    let (ids, plan) = (select(&mut *model, &[]).properties, Plan { engines, ..Plan::default() });
+    let ids = select(&mut *model, &[]).properties;
+    let plan = Plan { engines, ..Plan::default() };
     let results = check_all(&*model, &ids, &plan, options, &Budget::unlimited()).unwrap();
     results.into_iter().map(|result| result.expect(text)).collect()
 }
@@ -103,9 +104,11 @@ fn a_graph_that_is_too_large_is_reported_with_its_size() {
 
 #[test]
 fn the_engines_agree_on_random_comparisons() {
-    let (mut proofs, options) = (0, Options { max_states: Some(2_000), ..Options::default() });
+    let mut proofs = 0;
+    let options = Options { max_states: Some(2_000), ..Options::default() };
     for seed in seeds(60, 1_500) {
-        let (relation, is_ccs) = (RELATIONS[seed as usize / 4 % 6], seed % 4 != 3);
+        let relation = RELATIONS[seed as usize / 4 % 6];
+        let is_ccs = seed % 4 != 3;
         let text = super::processes::triples::random(seed).1.replacen("system", "Whole =", 1);
         let (name, other) = if is_ccs { ("random.ccs", "tau.Whole") } else { ("random.chor", "Whole") };
         let text = format!("{text} system Whole; check same = system {relation} {other};");

@@ -65,8 +65,9 @@ fn random(store: &mut Store, rng: &mut impl rand::Rng, depth: usize) -> FormulaI
     use rand::RngExt;
     let nodes: Vec<NodeVariable> = (0..2).map(paramcheck_text::index::Idx::new).collect();
     let sets: Vec<SetVariable> = (0..2).map(paramcheck_text::index::Idx::new).collect();
-    let (x, s, t) =
-        (nodes[rng.random_range(0..2)], sets[rng.random_range(0..2)], sets[rng.random_range(0..2)]);
+    let x = nodes[rng.random_range(0..2)];
+    let s = sets[rng.random_range(0..2)];
+    let t = sets[rng.random_range(0..2)];
     let term = |store: &mut Store, rng: &mut dyn rand::Rng| {
         let mut term = match rng.random_range(0..3) {
             0 => store.root(),
@@ -84,7 +85,8 @@ fn random(store: &mut Store, rng: &mut impl rand::Rng, depth: usize) -> FormulaI
             store.member(node, s)
         }
         1 => {
-            let (left, right) = (term(store, rng), term(store, rng));
+            let left = term(store, rng);
+            let right = term(store, rng);
             store.equal(left, right)
         }
         3 => {
@@ -120,8 +122,8 @@ fn random_formulas_agree_with_the_definition() {
     for seed in 0..400 {
         let mut rng = rand::rngs::SmallRng::seed_from_u64(seed);
         let mut store = Store::new();
-        let (nodes, sets) =
-            ([store.new_node("x"), store.new_node("y")], [store.new_set("X"), store.new_set("Y")]);
+        let nodes = [store.new_node("x"), store.new_node("y")];
+        let sets = [store.new_set("X"), store.new_set("Y")];
         let formula = random(&mut store, &mut rng, 4);
         let domain = Domain::complete(2, rng.random_range(0..2));
         let mut valuation = Valuation::default();
@@ -144,9 +146,13 @@ fn random_formulas_agree_with_the_definition() {
 #[test]
 fn a_term_may_leave_the_domain() {
     let mut store = Store::new();
-    let (x, y, a) = (store.new_node("x"), store.new_node("y"), store.new_set("A"));
-    let (tx, ty) = (store.node(x), store.node(y));
-    let (x1, y1) = (store.child(tx, 1), store.child(ty, 1));
+    let x = store.new_node("x");
+    let y = store.new_node("y");
+    let a = store.new_set("A");
+    let tx = store.node(x);
+    let ty = store.node(y);
+    let x1 = store.child(tx, 1);
+    let y1 = store.child(ty, 1);
     let domain = Domain::complete(1, 2);
     let mut valuation = Valuation::default();
     valuation.nodes.insert(x, vec![1, 1]);
@@ -167,7 +173,8 @@ fn a_term_may_leave_the_domain() {
 #[test]
 fn limits_are_errors() {
     let mut store = Store::new();
-    let (x, a) = (store.new_node("x"), store.new_set("A"));
+    let x = store.new_node("x");
+    let a = store.new_set("A");
     let term = store.node(x);
     let mut deep = store.member(term, a);
     for _ in 0..1_000 {

@@ -59,7 +59,8 @@ fn invariants_reported_as_sufficient_exclude_every_error_of_a_large_instance() {
     let found = explained(&system, &error, &InvariantChoice::default()).expect("it is proved");
     assert_eq!(found.explanation.reason.is_sufficient, Some(true));
     let sets = members(&system, (&found.tree, &found.net), &found.explanation.reason.sets);
-    let (check, mut errors) = (ErrorCheck::new(&system, &found.net, &error.formula), 0);
+    let check = ErrorCheck::new(&system, &found.net, &error.formula);
+    let mut errors = 0;
     for_each_marking(&found.net, |marking| {
         if check.holds(&found.net, marking) == Some(true) {
             errors += 1;
@@ -76,7 +77,8 @@ fn insufficient_invariants_are_reported() {
         let system = support::system(&instances::lock(1, 0, many));
         without_sets(&system, &system.error_named("many").expect("it is defined")).explanation.reason
     };
-    let (large, small) = (reason(20), reason(2));
+    let large = reason(20);
+    let small = reason(2);
     assert_eq!(large.is_sufficient, Some(false), "{large:?}");
     assert!(small.is_sufficient.is_none() && small.open > 0, "{small:?}");
 }
@@ -256,7 +258,8 @@ fn is_never(
 
 /// Whether `marking` of the instance contradicts one of `sets` or a dead interaction of the main reason.
 fn contradicts(system: &System, explained: &Explained, sets: &[Member], marking: &Marking) -> bool {
-    let (net, reason) = (&explained.net, &explained.explanation.reason);
+    let net = &explained.net;
+    let reason = &explained.explanation.reason;
     let by_set = sets.iter().any(|set| set.excludes(marking));
     let by_never = !reason.enabled.is_empty()
         && (explained.explanation.never_fires.iter())
@@ -290,8 +293,10 @@ fn for_each_marking(net: &Net, mut visit: impl FnMut(&Marking)) {
 /// correctly. Returns that number.
 fn assert_excludes(system: &System, error: &NamedError, explained: &Explained, what: &str) -> usize {
     let Explained { tree, net, explanation } = explained;
-    let (reason, check) = (&explanation.reason, ErrorCheck::new(system, net, &error.formula));
-    let (sets, mut errors) = (members(system, (tree, net), &reason.sets), 0);
+    let reason = &explanation.reason;
+    let check = ErrorCheck::new(system, net, &error.formula);
+    let sets = members(system, (tree, net), &reason.sets);
+    let mut errors = 0;
     let mut visit = |marking: &Marking| {
         if check.holds(net, marking) == Some(true) {
             errors += 1;
@@ -324,7 +329,10 @@ fn assert_excludes(system: &System, error: &NamedError, explained: &Explained, w
 
 #[test]
 fn explanations_of_the_examples_are_true() {
-    let (mut explained_proofs, mut evaluated, mut claimed, mut lines) = (0, 0, 0, Vec::new());
+    let mut explained_proofs = 0;
+    let mut evaluated = 0;
+    let mut claimed = 0;
+    let mut lines = Vec::new();
     // The many test cases are left to the long run. Those that exist for their size (tests/cases/found) are
     // left to the tests of limits.
     let folders: &[&str] =
@@ -378,12 +386,13 @@ fn explanations_of_random_systems_are_true() {
         InvariantChoice::only([InvariantKind::Parity, InvariantKind::LINEAR, InvariantKind::Modulo(3)]),
         InvariantChoice { clauses: true, ..InvariantChoice::only([InvariantKind::Exactly(2)]) },
     ];
-    let (mut proofs, mut evaluated) = (0, 0);
+    let mut proofs = 0;
+    let mut evaluated = 0;
     for seed in support::seeds(12, 100) {
         let Some((text, system)) = random::system(seed) else { continue };
         for error in support::errors(&system) {
-            let (choice, what) =
-                (&choices[seed as usize % choices.len()], format!("seed {seed}, {}\n{text}", error.name));
+            let choice = &choices[seed as usize % choices.len()];
+            let what = format!("seed {seed}, {}\n{text}", error.name);
             let Some(explained) = explained_briefly(&system, &error, choice, &what) else { continue };
             evaluated += assert_true(&system, &explained, &what);
             if explained.explanation.lemmas.is_empty() {

@@ -89,7 +89,9 @@ fn expected_reach(
     let plain = plain::explore(net, most, |marking| markings.push(marking.clone()))?;
     let reach = checks.iter().map(|check| {
         let results = markings.iter().map(|marking| (check.holds(net, marking), marking));
-        let (mut holds, mut undecided, mut nearest) = (0, 0, None);
+        let mut holds = 0;
+        let mut undecided = 0;
+        let mut nearest = None;
         for (result, marking) in results {
             match result {
                 Some(true) => {
@@ -282,14 +284,16 @@ fn engine_agrees_with_the_reference_on_random_systems() {
 
 #[test]
 fn directed_search_finds_what_breadth_first_search_finds_in_larger_instances() {
-    let (mut reached, mut unreached) = (0, 0);
+    let mut reached = 0;
+    let mut unreached = 0;
     for seed in seeds(60, 500) {
         let Some((text, system)) = random::system(seed) else { continue };
         for tree in [6, 9, 12].into_iter().filter_map(|size| trees(&system, size).take(10).last()) {
             let net = unfold(&system, &tree);
             for error in errors(&system) {
                 let name = format!("seed {seed}, {} components, {}:\n{text}\n", tree.size(), error.name);
-                let (unlimited, plain) = (Budget::unlimited(), Reduction::default());
+                let unlimited = Budget::unlimited();
+                let plain = Reduction::default();
                 let limits = Limits { max_states: 2_000, ..Limits::new(&unlimited) };
                 let nearest = explore_net(&system, &net, &[&error.formula], plain, &limits, Until::Reached);
                 let target = net.components().iter().map(|one| StateId::new(one.state_count - 1)).collect();
@@ -400,7 +404,8 @@ fn compare_reduced(system: &System, net: &Net, name: &str) -> Option<usize> {
 }
 
 fn compare_reduced_sizes(system: &System, sizes: usize, some: usize, name: &str) -> (usize, usize) {
-    let (mut compared, mut symmetric) = (0, 0);
+    let mut compared = 0;
+    let mut symmetric = 0;
     let smallest = smallest_size(system) as usize;
     for size in smallest..smallest + sizes {
         for (number, tree) in trees(system, size).take(some).enumerate() {
@@ -429,7 +434,8 @@ fn reductions_keep_the_results_on_the_corpus() {
 
 #[test]
 fn reductions_keep_the_results_on_random_systems() {
-    let (mut compared, mut symmetric) = (0, 0);
+    let mut compared = 0;
+    let mut symmetric = 0;
     for seed in seeds(80, 800) {
         let Some((text, system)) = random::system(seed) else { continue };
         let (more, with) = compare_reduced_sizes(&system, 5, 2, &format!("seed {seed}:\n{text}\n"));
@@ -454,10 +460,12 @@ fn reductions_keep_the_results_where_interchangeable_groups_cross() {
 
 #[test]
 fn quantified_interactions_are_explored_as_by_the_naive_reference() {
-    let (mut compared, mut symmetric) = (0, 0);
+    let mut compared = 0;
+    let mut symmetric = 0;
     for (name, system) in with_quantified_interactions(seeds(60, 400)) {
         for tree in (1..=5).filter_map(|size| trees(&system, size).take(5).last()) {
-            let (net, name) = (unfold(&system, &tree), format!("{name}, size {}", tree.size()));
+            let net = unfold(&system, &tree);
+            let name = format!("{name}, size {}", tree.size());
             if plain::explore(&net, 100, |_| {}).is_some_and(|plain| plain.transitions < 1_000) {
                 compared += usize::from(compare(&system, &net, &name));
                 symmetric += usize::from(compare_reduced(&system, &net, &name) > Some(0));

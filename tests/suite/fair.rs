@@ -100,7 +100,8 @@ fn search_and_reference_agree() {
 
 /// A random run with random claims about it. If it has a cycle, the cycle is closed.
 fn random_lasso(net: &Net, random: &mut Random) -> Lasso {
-    let (mut steps, mut markings) = (Vec::new(), vec![net.initial()]);
+    let mut steps = Vec::new();
+    let mut markings = vec![net.initial()];
     for at in 0..random.below(10) {
         let Some(step) = net.step(&markings[at], random.below(net.step_count(&markings[at]).max(1))) else {
             break;
@@ -120,7 +121,8 @@ fn random_lasso(net: &Net, random: &mut Random) -> Lasso {
 
 #[test]
 fn search_and_check_agree_on_random_walks() {
-    let (mut accepted, mut rejections) = (0, std::collections::HashSet::new());
+    let mut accepted = 0;
+    let mut rejections = std::collections::HashSet::new();
     let mut random = Random::new(1);
     for case in seeds(300, 2000).filter_map(Case::new) {
         let lassos: Vec<Lasso> = (0..40).map(|_| random_lasso(&case.net, &mut random)).collect();
@@ -147,7 +149,9 @@ fn large_instances_are_searched_as_far_as_needed() {
          live lit = true ~> some on;",
     );
     let net = unfold(&system, &trees(&system, 13).next().unwrap());
-    let (lit, fairness, budget) = (&system.lives[0].form, &system.fairness, Budget::unlimited());
+    let lit = &system.lives[0].form;
+    let fairness = &system.fairness;
+    let budget = Budget::unlimited();
     let mut space = StateSpace::new(&system, &net, 1 << 13);
     let near = space.search(&Liveness::Terminates, fairness, &budget);
     assert!(matches!(near, Outcome::Violated(_)) && space.states() < 1 << 13);

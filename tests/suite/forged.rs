@@ -203,7 +203,8 @@ fn classic() {
 
 #[test]
 fn random_systems() {
-    let (mut proved, mut broken) = (0, 0);
+    let mut proved = 0;
+    let mut broken = 0;
     for safe in safe_random(support::seeds(16, 120)) {
         proved += 1;
         check_that_configurations_are_needed(&safe);

@@ -108,11 +108,13 @@ const FORGERIES: [(&str, Forgery); 8] = [
     ("no step fires", |own, _| std::mem::take(&mut own.flags.has_steps).then_some(())),
     ("no component waits", |own, _| std::mem::take(&mut own.flags.waits).then_some(())),
     ("a `meets` that no condition gave", |own, other| {
-        let (slot, within) = (own.slots.first_mut()?, other.slots.first()?.within);
+        let slot = own.slots.first_mut()?;
+        let within = other.slots.first()?.within;
         (slot.within != within).then(|| slot.meets.push(within))
     }),
     ("an `avoids` that no condition gave", |own, other| {
-        let (slot, within) = (own.slots.first_mut()?, other.slots.first()?.within);
+        let slot = own.slots.first_mut()?;
+        let within = other.slots.first()?.within;
         (std::mem::replace(&mut slot.within, within) != within).then_some(())
     }),
     ("a transition that is taken", |own, other| {
@@ -231,8 +233,8 @@ fn auxiliary_proofs_are_checked() {
 #[test]
 fn a_wide_cut_exhausts_the_budget() {
     let each = |separator, item: fn(usize) -> String| (0..30).map(item).join(separator);
-    let (variables, atoms) =
-        (each(", ", |i| format!("x{i}, y{i}")), each(", ", |i| format!("A(x{i}), A(y{i})")));
+    let variables = each(", ", |i| format!("x{i}, y{i}"));
+    let atoms = each(", ", |i| format!("A(x{i}), A(y{i})"));
     let ties = each(" + ", |i| format!("p(x{i}) p(y{i})"));
     let text = format!(
         "component A {{ states a, b; init a; a -p-> b; }} S() <- new {variables} . <{ties}> ({atoms});
@@ -265,7 +267,8 @@ fn mutations(proof: &LivenessCertificate, mut random: Random) -> impl Iterator<I
     let field = |at: &String| at.replace(char::is_numeric, "");
     let alike = all.iter().cloned().into_group_map_by(field);
     let mutate = move || {
-        let (mut mutated, at) = (document.clone(), random.pick(&all));
+        let mut mutated = document.clone();
+        let at = random.pick(&all);
         match mutated.pointer_mut(at).unwrap() {
             Value::Bool(one) => *one = !*one,
             Value::Array(list) if !list.is_empty() && random.chance(50) => {
@@ -324,7 +327,8 @@ fn neighbors(offer: &Offer, seed: u64) -> Vec<Offer> {
 
 #[test]
 fn checker_and_fair_cycles_agree_on_proofs_of_other_queries() {
-    let (mut accepted, mut rejected) = (0, 0);
+    let mut accepted = 0;
+    let mut rejected = 0;
     for seed in seeds(20, 160) {
         let (text, mut system) = random::system(seed);
         let (fairness, lives) = random::queries(&system, seed);

@@ -218,7 +218,8 @@ const QUANTIFIED_INTERACTIONS: [&str; 3] = ["coin-toss.rs", "illinois-blind.rs",
 #[test]
 #[ignore = "runs Spin, NuSMV, Z3 and ESBMC"]
 fn all_agree_on_quantified_interactions() {
-    let (seeds, mut count) = (seeds(0, 0), 0);
+    let seeds = seeds(0, 0);
+    let mut count = 0;
     for (name, system) in with_quantified_interactions(seeds.clone()) {
         if seeds.is_empty() && !QUANTIFIED_INTERACTIONS.iter().any(|case| name.ends_with(case)) {
             continue;

@@ -211,7 +211,8 @@ fn rtree_holds_of_rewriting_trees_only() {
 #[test]
 fn mark_holds_of_markings_only() {
     for_subjects(&["table1", "more", "classic"], 3, 4, |name, mut subject, mut rng| {
-        let (mark, choices) = (subject.encoder.mark(), subject.encoder.choices());
+        let mark = subject.encoder.mark();
+        let choices = subject.encoder.choices();
         for _ in 0..5 {
             let marking = subject.random_marking(&mut rng);
             let valuation = subject.valuation(&marking);
@@ -320,7 +321,8 @@ fn formulas_over_components_are_what_is_evaluated() {
     let system = components::system();
     let normal = normalize(&system);
     let trees = small_trees(&normal.system, 4, 3);
-    let (mut counts, mut open) = ([0, 0], 0);
+    let mut counts = [0, 0];
+    let mut open = 0;
     for seed in seeds(15, 120) {
         let mut rng = SmallRng::seed_from_u64(4_000_000 + seed);
         let (text, _) = components::random::formula(&mut rng);
@@ -393,12 +395,14 @@ fn the_papers_flow_formula_defines_the_transitions() {
             let mut subject = Subject::new(&normal, tree);
             let mut rng = SmallRng::seed_from_u64(7);
             let mut flow = Flow::new(&mut subject.encoder);
-            let (pre, post) = (flow.new_places("P"), flow.new_places("Q"));
+            let pre = flow.new_places("P");
+            let post = flow.new_places("Q");
             let formula = flow.flow(&pre, &post).unwrap();
             let base = subject.valuation(&subject.net.initial());
             let places = subject.net.place_count();
             let sides = |subject: &Subject<'_>, number: usize| {
-                let (mut taken, mut given) = (vec![false; places], vec![false; places]);
+                let mut taken = vec![false; places];
+                let mut given = vec![false; places];
                 for m in &subject.net.transitions().as_slice()[number].moves {
                     taken[subject.net.place(m.component, m.from).index()] = true;
                     given[subject.net.place(m.component, m.to).index()] = true;

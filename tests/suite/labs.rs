@@ -229,7 +229,8 @@ fn proofs_are_rechecked_where_states_are_few() {
     }
     assert!(matches!(proof(LONG, "fairly_inf x of 0 = 3"), Proof::Explored));
     assert!(matches!(proof(LONG, "finally x of 0 = 3"), Proof::Rechecked));
-    let (values, related) = ("always x of 0 <= 400 and y of 0 < 300", "always x of 0 != 401 or y of 0 = 7");
+    let values = "always x of 0 <= 400 and y of 0 < 300";
+    let related = "always x of 0 != 401 or y of 0 = 7";
     assert_eq!(proof(LONG, values), Proof::Values);
     assert_eq!(proof(LONG, related), Proof::Values);
     let together = "x, y <- 1 - x, 1 - y; Behavior";
@@ -408,7 +409,9 @@ fn the_seed_determines_a_simulation() {
         simulate(&system, &system.properties, Rules::default(), 5, true, &options, &Budget::unlimited())
             .unwrap()
     };
-    let (one, again, other) = (runs(1, 1), runs(1, 3), runs(2, 1));
+    let one = runs(1, 1);
+    let again = runs(1, 3);
+    let other = runs(2, 1);
     let stores = |simulated: &paramcheck_labs_check::verdict::simulate::Simulated| {
         simulated.runs.iter().map(|run| run.stores.clone()).collect::<Vec<_>>()
     };

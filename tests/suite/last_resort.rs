@@ -59,7 +59,8 @@ fn markings(net: &Net) -> impl Iterator<Item = Marking> {
 /// potential counterexample.
 #[test]
 fn the_engine_finds_weights_exactly_where_there_are_some() {
-    let (mut proved, mut open) = (0, 0);
+    let mut proved = 0;
+    let mut open = 0;
     for seed in support::seeds(30, 200) {
         let Some((text, system)) = random::system(seed) else { continue };
         for (kind, error) in [LINEAR, InvariantKind::Modulo(3)]
@@ -112,7 +113,8 @@ fn the_last_resort_only_adds_proofs() {
         clauses: true,
     };
     let without = InvariantChoice { last_resort: vec![], clauses: false, ..with.clone() };
-    let (mut proved, mut more) = (0, 0);
+    let mut proved = 0;
+    let mut more = 0;
     for seed in support::seeds(30, 200) {
         let Some((text, system)) = random::system(seed) else { continue };
         for error in support::errors(&system) {
@@ -168,7 +170,8 @@ fn a_proof_that_needs_weights() {
 /// do not help, the result reports that they were tried.
 #[test]
 fn clauses_only_add_proofs() {
-    let (mut proved, mut more) = (0, 0);
+    let mut proved = 0;
+    let mut more = 0;
     for seed in support::seeds(25, 200) {
         let Some((text, system)) = random::system(seed) else { continue };
         for error in support::errors(&system) {

@@ -38,8 +38,8 @@ pub(super) fn prove(
     effort: u64,
     name: &str,
 ) -> Option<LivenessCertificate> {
-    let (invariants, budget) =
-        (&InvariantChoice::only([InvariantKind::TRAP, InvariantKind::MUTEX]), &Budget::unlimited());
+    let invariants = &InvariantChoice::only([InvariantKind::TRAP, InvariantKind::MUTEX]);
+    let budget = &Budget::unlimited();
     let violation = &live.form.violation(system);
     let problem = Problem {
         system,
@@ -90,7 +90,8 @@ fn proofs_and_fair_cycles_agree() {
         let is_quantified = seed % 7 < 3;
         let (text, system) =
             if is_quantified { quantified_interaction::system(seed) } else { random::system(seed) };
-        let ((fairness, lives), nets) = (queries(&system, seed), small_nets(&system));
+        let (fairness, lives) = queries(&system, seed);
+        let nets = small_nets(&system);
         for live in &lives {
             let name = format!("seed {seed}, {}, {fairness:?}\n{text}", live.text);
             let is_false = nets.iter().any(|net| is_violated(&system, net, live, &fairness));
@@ -155,7 +156,8 @@ fn a_type_may_have_hundreds_of_states() {
 /// Returns the false properties of a random net that a variant of the rule proves, and asserts that the engine does not.
 fn false_proofs(seed: u64, mistake: Option<Mistake>) -> usize {
     let (text, system) = random::net(seed);
-    let ((fairness, lives), net) = (queries(&system, seed), small_nets(&system).remove(0));
+    let (fairness, lives) = queries(&system, seed);
+    let net = small_nets(&system).remove(0);
     let semantics = &Semantics::new(&system, &net, &fairness);
     let rule = Rule { semantics, mistake };
     let wrong = lives.iter().filter(|live| {
@@ -197,10 +199,14 @@ fn planted_mistakes_are_caught() {
 /// The explanation is complete for proved properties, and never for an instance with a fair cycle.
 #[test]
 fn arguments_and_fair_cycles_agree() {
-    let (mut whole, mut broken, mut rejected, budget) = (0, 0, 0, Budget::unlimited());
+    let mut whole = 0;
+    let mut broken = 0;
+    let mut rejected = 0;
+    let budget = Budget::unlimited();
     for seed in seeds(40, 400) {
         let (text, system) = random::net(seed);
-        let ((fairness, lives), net) = (queries(&system, seed), small_nets(&system).remove(0));
+        let (fairness, lives) = queries(&system, seed);
+        let net = small_nets(&system).remove(0);
         let proofs = lives.iter().map(|live| prove(&system, live, &fairness, EFFORT, &text)).collect_vec();
         let Some(any) = proofs.iter().flatten().next() else { continue };
         for (live, proof) in lives.iter().zip(&proofs) {

@@ -150,7 +150,8 @@ fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
         if code.id == "E0239" {
             continue;
         }
-        let (wrong, right) = (example(explanation(code), "Wrong:"), example(explanation(code), "Right:"));
+        let wrong = example(explanation(code), "Wrong:");
+        let right = example(explanation(code), "Right:");
         let mut found = codes_of(&wrong);
         // If no component ever waits, the cause gets its own warning.
         found.retain(|id| (code.id, *id) != ("W0219", "W0215"));
@@ -230,7 +231,8 @@ fn change(tokens: &mut Vec<&str>, change: Change, first: Index, second: Index) {
     if tokens.is_empty() {
         return;
     }
-    let (one, other) = (first.index(tokens.len()), second.index(tokens.len()));
+    let one = first.index(tokens.len());
+    let other = second.index(tokens.len());
     match change {
         Change::Delete => {
             tokens.remove(one);

@@ -81,7 +81,8 @@ fn finite_sets_do_not_go_on_forever() {
 fn every_set_that_is_not_empty_has_an_element_without_a_child_in_it() {
     for successors in [1, 2] {
         let mut store = Store::new();
-        let (set, x) = (store.new_set("X"), store.new_node("x"));
+        let set = store.new_set("X");
+        let x = store.new_node("x");
         let node = store.node(x);
         let member = store.member(node, set);
         let mut parts = vec![member];
@@ -103,8 +104,11 @@ fn every_set_that_is_not_empty_has_an_element_without_a_child_in_it() {
 fn the_root_is_no_child_and_the_only_node_that_is_none() {
     for successors in [1, 2] {
         let mut store = Store::new();
-        let (x, y) = (store.new_node("x"), store.new_node("y"));
-        let (node, parent, root) = (store.node(x), store.node(y), store.root());
+        let x = store.new_node("x");
+        let y = store.new_node("y");
+        let node = store.node(x);
+        let parent = store.node(y);
+        let root = store.root();
         let is_root = store.equal(node, root);
         let mut some = Vec::new();
         for child in 1..=successors {
@@ -129,8 +133,12 @@ fn the_root_is_no_child_and_the_only_node_that_is_none() {
 fn witnesses_are_small_and_have_node_addresses() {
     // x = ε.1.2, y = x.1, and X contains both.
     let mut store = Store::new();
-    let (set, x, y) = (store.new_set("X"), store.new_node("x"), store.new_node("y"));
-    let (x_node, y_node, root) = (store.node(x), store.node(y), store.root());
+    let set = store.new_set("X");
+    let x = store.new_node("x");
+    let y = store.new_node("y");
+    let x_node = store.node(x);
+    let y_node = store.node(y);
+    let root = store.root();
     let child = store.child(root, 1);
     let grandchild = store.child(child, 2);
     let below = store.child(x_node, 1);
@@ -153,7 +161,8 @@ fn witnesses_are_small_and_have_node_addresses() {
 #[test]
 fn constants_need_no_child() {
     let mut store = Store::new();
-    let (truth, falsity) = (store.truth(), store.falsity());
+    let truth = store.truth();
+    let falsity = store.falsity();
     let nowhere = Means { worker: Worker { program: "/nonexistent".into() }, ..means() };
     let ask = |formula| decide(&Query { store: &store, formula, successors: 1 }, &nowhere).unwrap().result;
     assert_eq!(ask(falsity), CheckResult::Unsatisfiable);
@@ -210,11 +219,13 @@ fn random_formula(
                 store.equal(left, right)
             }
             1 => {
-                let (left, right) = (set(random), set(random));
+                let left = set(random);
+                let right = set(random);
                 store.subset(left, right)
             }
             2 => {
-                let (left, right) = (set(random), set(random));
+                let left = set(random);
+                let right = set(random);
                 store.set_equal(left, right)
             }
             _ => {
@@ -400,7 +411,8 @@ fn random_formulas_are_decided_as_the_stand_alone_program_does() {
 /// A formula stating that X contains two nodes `distance` apart. Its automaton must remember the last
 /// `distance` nodes, which takes exponentially many states.
 fn endless(store: &mut Store, distance: usize) -> FormulaId {
-    let (x, set) = (store.new_node("x"), store.new_set("X"));
+    let x = store.new_node("x");
+    let set = store.new_set("X");
     let node = store.node(x);
     let far = (0..distance).fold(node, |far, _| store.child(far, 1));
     let here = store.member(node, set);
@@ -453,7 +465,8 @@ fn the_time_limit_is_reported_with_the_subformula() {
         let mut store = Store::new();
         let formula = endless(&mut store, 60);
         let means = means();
-        let (progress, switch) = (means.budget.progress.clone(), means.budget.switch.clone());
+        let progress = means.budget.progress.clone();
+        let switch = means.budget.switch.clone();
         // Stop once some automata have been built, however long that takes.
         let clock = std::thread::spawn(move || {
             while progress.get().1 < 3 {

@@ -114,7 +114,8 @@ fn results_of_the_corpus() {
 fn a_second_token_is_outside_of_some_invariant() {
     let ring = case("table1/token-ring.rs");
     let net = unfold(&ring, &trees(&ring, 3).next().unwrap());
-    let (idle, busy) = (StateId::new(0), StateId::new(1));
+    let idle = StateId::new(0);
+    let busy = StateId::new(1);
     let marking = |states: [StateId; 3]| states.into_iter().collect::<Marking>();
     assert!(in_all_invariants(&net, &marking([busy, idle, idle]), &PAPER));
     assert!(in_all_invariants(&net, &marking([busy, busy, idle]), &[InvariantKind::TRAP]));

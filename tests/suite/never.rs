@@ -23,7 +23,8 @@ type Named = BTreeSet<(String, String)>;
 
 /// The states that the warnings report as never entered, and the ports that they report as never firing.
 fn warned(text: &str) -> (Named, Named) {
-    let (mut states, mut ports) = (Named::new(), Named::new());
+    let mut states = Named::new();
+    let mut ports = Named::new();
     for diagnostic in load(text).diagnostics {
         for label in &diagnostic.labels {
             let component = text[..label.span.start].rsplit_once("component ").map(|(_, rest)| rest);
@@ -42,7 +43,8 @@ fn warned(text: &str) -> (Named, Named) {
 /// The states that components enter in an instance, and the ports that fire; `None` if it has too many
 /// markings.
 fn happens(system: &System, net: &Net) -> Option<(Named, Named)> {
-    let (mut states, mut ports) = (Named::new(), Named::new());
+    let mut states = Named::new();
+    let mut ports = Named::new();
     let explored = plain::explore(net, MAX_MARKINGS, |marking| {
         for (component, &state) in net.components().iter().zip(marking.iter()) {
             let component = &system.types[component.component_type];
@@ -62,7 +64,8 @@ fn happens(system: &System, net: &Net) -> Option<(Named, Named)> {
 
 #[test]
 fn warnings_about_dead_states_and_ports_are_sound() {
-    let (mut with_states, mut with_ports) = (0, 0);
+    let mut with_states = 0;
+    let mut with_ports = 0;
     for (seed, text, system) in random::mixed(seeds(500, 4_000)) {
         let (states, ports) = warned(&text);
         with_states += usize::from(!states.is_empty());
@@ -97,7 +100,8 @@ fn warnings_about_empty_regions_are_sound() {
             continue;
         }
         for span in diagnostics.iter().filter(|one| one.code.id == "W0217").map(|one| one.labels[0].span) {
-            let (line, written) = (text[..span.start].matches('\n').count(), &text[span.start..span.end]);
+            let line = text[..span.start].matches('\n').count();
+            let written = &text[span.start..span.end];
             if text.lines().nth(line).unwrap().matches(written).count() > 1 {
                 continue;
             }

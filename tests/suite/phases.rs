@@ -46,7 +46,8 @@ fn all(system: &System, wanted: impl Fn(&Combination) -> bool) -> BTreeSet<Done>
 /// The reachable markings of an instance, and the combinations of interactions that fire in it; `None` if it
 /// has too many markings.
 fn explored(net: &Net) -> Option<(BTreeSet<Vec<StateId>>, BTreeSet<Combination>)> {
-    let (mut markings, mut fired) = (BTreeSet::new(), BTreeSet::new());
+    let mut markings = BTreeSet::new();
+    let mut fired = BTreeSet::new();
     plain::explore(net, MAX_MARKINGS, |marking| {
         markings.insert(marking.iter().copied().collect());
         for transition in net.steps(marking) {
@@ -62,7 +63,8 @@ fn explored(net: &Net) -> Option<(BTreeSet<Vec<StateId>>, BTreeSet<Combination>)
 
 #[test]
 fn only_combinations_that_mix_phases_are_removed() {
-    let (mut split, mut compared) = (0, 0);
+    let mut split = 0;
+    let mut compared = 0;
     for (seed, text, system) in random::mixed(seeds(150, 1_500)) {
         let smallest = smallest_size(&system) as usize;
         let sizes = smallest..smallest + SIZES;

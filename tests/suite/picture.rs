@@ -73,7 +73,8 @@ fn full() -> About<'static> {
 
 /// A random run of at most `length` steps.
 fn walk(model: &dyn Model, length: usize) -> Trace {
-    let (budget, mut random) = (Budget::unlimited(), Random::new(7));
+    let budget = Budget::unlimited();
+    let mut random = Random::new(7);
     let trace = with_simulator(model, &budget, |simulator| {
         while simulator.values().is_none() || simulator.position() < simulator.choices() + length {
             let count = simulator.enabled(0..0).map_or(0, |enabled| enabled.count);
@@ -219,7 +220,8 @@ fn names_port(text: &str, port: &str) -> bool {
 #[test]
 fn architectures_are_complete() {
     for (name, Family { system, .. }, instance) in examples() {
-        let (net, text) = (&instance.net, instance.draw("architecture"));
+        let net = &instance.net;
+        let text = instance.draw("architecture");
         let document = Document::parse(&text).unwrap_or_else(|error| panic!("{name}: {error}\n{text}"));
         check_frame(&name, &document);
         let words = words(&document);
@@ -298,7 +300,9 @@ fn automata_are_complete() {
 #[test]
 fn trees_are_complete() {
     for (name, _, instance) in examples() {
-        let (tree, net, text) = (&instance.tree, &instance.net, instance.draw("tree"));
+        let net = &instance.net;
+        let text = instance.draw("tree");
+        let tree = &instance.tree;
         let document = Document::parse(&text).unwrap_or_else(|error| panic!("{name}: {error}\n{text}"));
         check_frame(&name, &document);
         assert_eq!(groups(&document, "node").len(), tree.nodes.len(), "{name}");
@@ -360,7 +364,8 @@ fn trees_are_drawn_top_down() {
 #[test]
 fn children_are_in_the_order_of_the_rule() {
     let family = Family::new(&read("examples/trees/raymond.rws"));
-    let (mut trees_seen, mut pairs) = (0, 0);
+    let mut trees_seen = 0;
+    let mut pairs = 0;
     for size in [3, 5, 7, 9] {
         for tree in trees(&family.system, size) {
             let instance = family.marked(tree, None);

@@ -47,13 +47,15 @@ fn sized(model: &dyn Model, sizes: RangeInclusive<usize>) -> Result<Box<dyn Mode
 
 /// The results for the default properties. `max_states` limits each search.
 fn check(model: &mut dyn Model, max_states: Option<usize>) -> Result<Vec<CheckResult>, Failure> {
-    let (properties, options) = (paramcheck::select(model, &[]).properties, Options::default());
+    let properties = paramcheck::select(model, &[]).properties;
+    let options = Options::default();
     check_with_defaults(model, &properties, &Options { max_states, ..options }, &Budget::unlimited())
 }
 
 /// The number of reachable states, summed over the instances of one size.
 fn count_states(model: &dyn Model, size: usize) -> u64 {
-    let (mut count, options) = (0, Options { reduction: Some("none"), ..Options::default() });
+    let mut count = 0;
+    let options = Options { reduction: Some("none"), ..Options::default() };
     let add = &mut |space: StateSpace| {
         assert_eq!(space.incomplete, None);
         count += space.states.parse::<u64>().unwrap();

@@ -33,8 +33,10 @@ fn verdict(what: &str, system: &System, space: &Space, spec: &Spec, fairness: Fa
 
 /// Compares an entry with the reference semantics, and returns the number of its specifications.
 fn compare(entry: &Entry) -> usize {
-    let (name, case) = (entry.name(), &entry.case);
-    let (settings, notes) = (&case.configuration.settings, &case.configuration.notes);
+    let name = entry.name();
+    let case = &entry.case;
+    let settings = &case.configuration.settings;
+    let notes = &case.configuration.notes;
     let system = load(&entry.source.text, Options { as_rcheck: settings.flag("as-rcheck") }).system.unwrap();
     if let Some(syntax) = notes["syntax"].as_str() {
         assert_eq!(system.syntax == Syntax::Article, syntax == "article", "{name}");

@@ -76,7 +76,8 @@ fn the_cases_are_violated_at_their_sizes() {
 fn rows_terms_and_tables_agree_with_the_definition() {
     let mut counts = [0, 0];
     for seed in seeds(100, 1_000) {
-        let ((text, system), mut random) = (random::structure::system(seed), Random::new(seed));
+        let (text, system) = random::structure::system(seed);
+        let mut random = Random::new(seed);
         for net in small_nets(&system) {
             for formula in system.errors.iter().flat_map(|error| error.formula.structural_formulas()) {
                 let check = ErrorCheck::new(&system, &net, &ErrorFormula::Structure(formula.clone()));
@@ -103,7 +104,8 @@ fn rows_terms_and_tables_agree_with_the_definition() {
 fn exchanged_markings_agree_on_the_error() {
     let mut exchanges = 0;
     for seed in seeds(100, 1_000) {
-        let ((text, system), mut random) = (random::structure::system(seed), Random::new(seed));
+        let (text, system) = random::structure::system(seed);
+        let mut random = Random::new(seed);
         for (net, error) in small_nets(&system).cartesian_product(&system.errors) {
             let found = explore_net(
                 &system,
@@ -216,7 +218,8 @@ fn large_instances_are_decided() {
 #[test]
 fn an_error_means_the_same_where_components_remember() {
     let system = case("structure/flip-two.rs");
-    let (net, mut random) = (first_net(&system, 3), Random::new(1));
+    let net = first_net(&system, 3);
+    let mut random = Random::new(1);
     for error in &system.errors {
         let with = with_history(&system, error, TypeId::new(0), History::Visited(StateId::new(1))).unwrap();
         let split = first_net(&with.system, 3);

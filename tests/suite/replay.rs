@@ -129,7 +129,8 @@ fn every_alteration_is_rejected_or_leaves_a_counterexample() {
         (case_text("collectives/coin-toss.rs"), "differ"),
         (internal.to_owned(), "late"),
     ] {
-        let (system, result) = (system(&text), check(&mut *model(&text, &Settings::default()), error));
+        let system = system(&text);
+        let result = check(&mut *model(&text, &Settings::default()), error);
         let trace = result.trace().unwrap();
         assert!(reaches_error(&system, trace) && is_counterexample(&text, trace), "{text}");
         let document = serde_json::to_value(trace).unwrap();
@@ -216,7 +217,8 @@ fn lassos_of_every_form_replay_and_need_their_cycle() {
 
 #[test]
 fn a_trace_from_an_unreachable_state_is_no_counterexample() {
-    let (text, budget) = (case_text("../../examples/ring.rs"), Budget::unlimited());
+    let text = case_text("../../examples/ring.rs");
+    let budget = Budget::unlimited();
     let ring = model(&text, &Settings::default());
     let select =
         |marking| ring.family().unwrap().select(&Selection::Sizes(3..=3), Some(marking), &budget).unwrap();

@@ -73,7 +73,8 @@ fn is_by(system: &System, net: &Net, transition: NetTransitionId, port: &str) ->
 
 #[test]
 fn properties_of_random_instances_are_those_of_their_moments() {
-    let (mut violated, mut held) = (0, 0);
+    let mut violated = 0;
+    let mut held = 0;
     for seed in seeds(80, 800) {
         let Some((_, system)) = random::system(seed) else { continue };
         let Some(port) = system.ports.iter().next().cloned() else { continue };

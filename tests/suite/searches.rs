@@ -67,7 +67,8 @@ fn kripke<T: Labeled<State = Packed>>(system: &T, graph: &Stored<T::Unit>) -> Kr
 
 /// Runs every search on a system whose atom 0 holds in some state. Returns whether `G F` of that atom holds.
 fn exercise<T: Labeled<State = Packed>>(system: &T) -> bool {
-    let (graph, budget) = (store(system), Budget::unlimited());
+    let graph = store(system);
+    let budget = Budget::unlimited();
     let limits = Limits::new(&budget);
     let is_goal = |state: &Packed| holds(&letter(system, state), Atom(0));
     let goals = || [Goal::new(move |state: &Packed, _| Some(is_goal(state)))];
@@ -97,7 +98,8 @@ fn exercise<T: Labeled<State = Packed>>(system: &T) -> bool {
     let closed = closed_set(&Product::new(system, &Avoids(None)), Atom(0), &limits);
     assert_eq!(closed.report.result == CheckResult::Holds, !has_hope.contains(&false));
 
-    let (kripke, goal) = (kripke(system, &graph), || Formula::Atom(Atom(0)));
+    let kripke = kripke(system, &graph);
+    let goal = || Formula::Atom(Atom(0));
     let formulas = [goal().finally().globally(), goal().globally().finally(), goal().negated().globally()];
     let verdicts = formulas.map(|formula| {
         let expected = lasso(&kripke, &formula, &budget).unwrap().counterexample.is_none();

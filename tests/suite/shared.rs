@@ -32,7 +32,8 @@ fn lock() -> System {
 fn results_are_those_of_one_query_alone_in_any_order() {
     let cases = ["table1/star-ring-generic.rs", "table1/alt-philo-sym.rs", "collectives/szymanski.rws"];
     for system in every(3, 1, cases).map(case).chain([lock()]) {
-        let (errors, options) = (errors(&system), Tuning { max_states: 2_000, ..Tuning::default() });
+        let errors = errors(&system);
+        let options = Tuning { max_states: 2_000, ..Tuning::default() };
         let alone: Vec<_> =
             errors.iter().map(|error| decide(&system, error, &options).unwrap().status).collect();
         for stride in [1, errors.len() - 1] {

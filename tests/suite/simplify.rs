@@ -47,8 +47,8 @@ fn term(pool: &Pool, store: &mut Store, rng: &mut SmallRng) -> TermId {
 
 /// A random formula. Its quantifiers often bind a conjunction that equates the variable with something.
 fn formula(pool: &Pool, store: &mut Store, rng: &mut SmallRng, depth: usize) -> FormulaId {
-    let (x, set) =
-        (pool.nodes[rng.random_range(0..pool.nodes.len())], pool.sets[rng.random_range(0..pool.sets.len())]);
+    let x = pool.nodes[rng.random_range(0..pool.nodes.len())];
+    let set = pool.sets[rng.random_range(0..pool.sets.len())];
     let kind = if depth == 0 { rng.random_range(0..4) } else { rng.random_range(0..15) };
     match kind {
         0 | 1 => {
@@ -56,7 +56,8 @@ fn formula(pool: &Pool, store: &mut Store, rng: &mut SmallRng, depth: usize) -> 
             store.member(node, set)
         }
         2 => {
-            let (left, right) = (term(pool, store, rng), term(pool, store, rng));
+            let left = term(pool, store, rng);
+            let right = term(pool, store, rng);
             store.equal(left, right)
         }
         3 => store.subset(set, pool.sets[0]),
@@ -76,7 +77,8 @@ fn formula(pool: &Pool, store: &mut Store, rng: &mut SmallRng, depth: usize) -> 
                 let equal = if is_set {
                     store.insert(Formula::SetEqual(set, pool.sets[rng.random_range(0..pool.sets.len())]))
                 } else {
-                    let (left, right) = (store.node(x), term(pool, store, rng));
+                    let left = store.node(x);
+                    let right = term(pool, store, rng);
                     store.equal(left, right)
                 };
                 parts.insert(rng.random_range(0..2), equal);
@@ -137,7 +139,8 @@ fn simplified_formulas_mean_the_same() {
 #[test]
 fn queries_keep_their_results() {
     let pair = vec![InvariantKind::TRAP, InvariantKind::MUTEX];
-    let (mut simplified, mut counts) = (0, [0, 0]);
+    let mut simplified = 0;
+    let mut counts = [0, 0];
     // One is satisfiable, and the other large enough to be simplified by default.
     let few = ["table1/alt-philo-sym.rs", "table1/tree-linked-leaves.rs"];
     let is_selected = |file: &str, error: &str| is_long() || few.contains(&file) && error == "deadlock";

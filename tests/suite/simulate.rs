@@ -18,7 +18,8 @@ fn session<T: Send>(
     seed: u64,
     run: impl FnOnce(&mut Interpreter) -> T + Send,
 ) -> Option<T> {
-    let (selected, budget) = (instances(&*model(text, &Settings::default()), size)?, Budget::unlimited());
+    let selected = instances(&*model(text, &Settings::default()), size)?;
+    let budget = Budget::unlimited();
     let result = with_simulator(&*selected, &budget, |simulator| {
         run(&mut Interpreter::new(simulator, selected.properties(), seed, &budget))
     });

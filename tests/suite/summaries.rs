@@ -99,7 +99,9 @@ fn dead_transitions_are_dropped_from_quantified_interactions() {
 /// `decide` itself rechecks certificates and replays traces.
 #[test]
 fn verdicts_agree_with_exploration() {
-    let (mut proved, mut violated, mut unknown) = (0, 0, 0);
+    let mut proved = 0;
+    let mut violated = 0;
+    let mut unknown = 0;
     // With seed 1340, a quantified interaction is enabled in a configuration that represents one in which it
     // is disabled.
     for seed in support::seeds(20, 150).chain([1340]) {

@@ -34,7 +34,8 @@ const MAX_WORK: u64 = 1 << 16;
 
 /// Loads a model. Of a parameterized one, it selects the first instance with `size` components.
 pub(super) fn model(source: &Arc<SourceFile>, settings: &Settings, size: usize) -> Option<Box<dyn Model>> {
-    let (language, budget) = (language_of(ALL, &source.name, None).unwrap(), &Budget::unlimited());
+    let language = language_of(ALL, &source.name, None).unwrap();
+    let budget = &Budget::unlimited();
     let model = load(ALL, language, Arc::clone(source), settings, budget).model?;
     match model.family() {
         Some(family) => family.select(&Selection::Numbered { size, number: 1 }, None, budget).ok(),
@@ -69,7 +70,8 @@ impl Confirmed {
     fn compare(&mut self, source: SourceFile, settings: &Settings, size: usize) {
         let source = &Arc::new(source);
         let Some(mut model) = model(source, settings, size) else { return };
-        let (ids, context) = (select(&mut *model, &[]).properties, format!("{settings:?}:\n{}", source.text));
+        let ids = select(&mut *model, &[]).properties;
+        let context = format!("{settings:?}:\n{}", source.text);
         let deadlock = model.properties().iter().position(|it| it.name == "deadlock").map(PropertyId::new);
         let ids = ids.into_iter().chain(deadlock).unique();
         let (faults, mut ids): (Vec<_>, Vec<_>) =
@@ -196,7 +198,8 @@ fn the_engines_agree_on_the_examples() {
 pub(super) fn deadlock(source: &Arc<SourceFile>, size: usize, engines: &[&str]) -> CheckResult {
     let mut model = model(source, &Settings::default(), size).unwrap();
     let request = paramcheck::Request { text: "deadlock".to_owned(), kind: None };
-    let (ids, plan) = (select(&mut *model, &[request]).properties, Plan { engines, ..Plan::default() });
+    let ids = select(&mut *model, &[request]).properties;
+    let plan = Plan { engines, ..Plan::default() };
     check_all(&*model, &ids, &plan, &Options::default(), &Budget::unlimited()).unwrap().remove(0).unwrap()
 }
 

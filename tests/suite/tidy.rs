@@ -106,10 +106,12 @@ fn anchor(heading: &str) -> String {
 /// The files of the project by their path below the root, without build products and fetched sources.
 pub(super) fn project_files() -> Vec<String> {
     const IGNORED: [&str; 4] = ["target", "node_modules", "dist", "out"];
-    let (mut files, mut folders) = (Vec::new(), vec![root().to_owned()]);
+    let mut files = Vec::new();
+    let mut folders = vec![root().to_owned()];
     while let Some(folder) = folders.pop() {
         for entry in fs::read_dir(folder).unwrap().map(Result::unwrap) {
-            let (path, name) = (entry.path(), entry.file_name().into_string().unwrap());
+            let path = entry.path();
+            let name = entry.file_name().into_string().unwrap();
             if !path.is_dir() {
                 files.push(path.strip_prefix(root()).unwrap().display().to_string());
             } else if !name.starts_with('.') && !name.starts_with("vendor-src") && !IGNORED.contains(&&*name)
@@ -134,7 +136,8 @@ fn pages() -> Vec<PathBuf> {
 #[test]
 fn links_between_documents_lead_somewhere() {
     let pages = pages();
-    let (mut links, mut broken) = (0, Vec::new());
+    let mut links = 0;
+    let mut broken = Vec::new();
     for page in &pages {
         let text = fs::read_to_string(page).unwrap();
         for target in text.split("](").skip(1).filter_map(|rest| rest.split(')').next()) {

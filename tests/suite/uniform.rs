@@ -12,7 +12,8 @@ use super::support::case;
 /// Without the restart, this proof takes millions of joins and lists over 500 configurations.
 #[test]
 fn an_election_in_a_tree_has_a_small_proof() {
-    let (system, budget) = (case("found-3/slow-election.rws"), Budget::unlimited());
+    let system = case("found-3/slow-election.rws");
+    let budget = Budget::unlimited();
     let error = system.error_named("critical").unwrap();
     let engine = Direct::new(&system).with_effort(100_000);
     let outcome = engine.decide(&error, &InvariantChoice::default(), &mut NoExplorer, &budget);

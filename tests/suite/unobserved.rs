@@ -32,7 +32,8 @@ fn is_accepted(system: &System, certificate: &Certificate) -> bool {
 
 #[test]
 fn merging_preserves_verdicts_and_counterexample_sizes() {
-    let (mut merged, mut candidates) = (0, 0);
+    let mut merged = 0;
+    let mut candidates = 0;
     let structural = scale::seeds(20, 150).map(|seed| {
         let (text, system) = random::structure::system(seed);
         (seed, text, system)
@@ -105,7 +106,8 @@ fn a_deadlock_is_not_hidden_behind_a_state_that_can_move() {
              S() <- new x . <go(x)> (P(x)); P(x) <- A(x);"
         ))
     };
-    let (live, stuck) = (model("b -go-> a;"), model(""));
+    let live = model("b -go-> a;");
+    let stuck = model("");
     let mut certificate = proof(&Direct::new(&live), &live, "deadlock");
     certificate.proof.configurations.iter_mut().for_each(|one| one.places[0].state = UNOBSERVED.to_owned());
     assert!(!is_accepted(&stuck, &certificate));

@@ -178,8 +178,8 @@ fn join(
 
 /// Adds the cluster report to the JSON document and returns it.
 fn record(session: &Session, shape: Shape, summary: Summary) -> ClusterReport {
-    let (Shape { process, processes, workers }, Summary { rounds, bytes_sent, level, abort_reason }) =
-        (shape, summary);
+    let Shape { process, processes, workers } = shape;
+    let Summary { rounds, bytes_sent, level, abort_reason } = summary;
     let report = ClusterReport { process, processes, workers, rounds, bytes_sent, level, abort_reason };
     session.edit_document(|document| document.cluster = Some(report.clone()));
     report

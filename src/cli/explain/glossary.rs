@@ -52,7 +52,8 @@ pub(in crate::cli) fn define(word: &str) -> Option<String> {
 
 /// Removes the targets of Markdown links, and the backslashes that escape bars in a table.
 fn without_links(text: &str) -> String {
-    let (mut plain, mut rest) = (String::new(), text);
+    let mut plain = String::new();
+    let mut rest = text;
     while let Some((before, after)) = rest.split_once("](") {
         plain.push_str(&before.replacen('[', "", 1));
         rest = after.split_once(')').map_or("", |(_, rest)| rest);

@@ -11,7 +11,8 @@ fn rejection(bytes: &[u8]) -> (Diagnostic, Option<SourceFile>) {
 fn invalid_utf8_is_reported_with_its_position() {
     let (diagnostic, source) = rejection(b"system \xe9;\n");
     assert_eq!(diagnostic.message, "`m.rs` is not UTF-8: invalid byte at offset 7");
-    let (source, span) = (source.unwrap(), diagnostic.labels[0].span);
+    let source = source.unwrap();
+    let span = diagnostic.labels[0].span;
     assert_eq!(&source.text[span.start..span.end], "\u{fffd}");
     assert_eq!(source.line_column(span.start), (1, 8));
     let (diagnostic, _) = rejection(b"\xff\xfes\0y\0");

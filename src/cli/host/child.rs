@@ -73,7 +73,8 @@ pub(super) fn run(
     };
     let output = read_in_background(child.0.stdout.take(), &is_over_limit);
     let errors = read_in_background(child.0.stderr.take(), &is_over_limit);
-    let (mut interval, mut memory) = (MIN_POLL, None);
+    let mut interval = MIN_POLL;
+    let mut memory = None;
     let status = loop {
         memory = memory.max(memory_of_group(child.0.id()));
         if let Some(status) = child.0.try_wait().map_err(cannot_run)? {
@@ -89,7 +90,8 @@ pub(super) fn run(
     };
     drop(child);
     let drain = |stream: Receiver<Vec<u8>>| text(&stream.recv_timeout(DRAIN).unwrap_or_default());
-    let (stdout, stderr) = (drain(output), drain(errors));
+    let stdout = drain(output);
+    let stderr = drain(errors);
     check_output()?;
     #[cfg(unix)]
     let signal = std::os::unix::process::ExitStatusExt::signal(&status);

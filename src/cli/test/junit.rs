@@ -19,7 +19,9 @@ pub(super) enum TestOutcome {
 
 pub(super) fn xml(cases: &[TestCase]) -> String {
     let escape = |text: &str| quick_xml::escape::escape(&*printable::escape(text)).into_owned();
-    let (mut body, mut failures, mut errors) = (String::new(), 0, 0);
+    let mut body = String::new();
+    let mut failures = 0;
+    let mut errors = 0;
     for TestCase { file, name, outcome } in cases {
         let child = match outcome {
             TestOutcome::Passed => String::new(),

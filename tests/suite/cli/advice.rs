@@ -22,7 +22,8 @@ fn with_types(model: &str, advice: &str) -> String {
 
 /// Follows each suggestion of a call. Returns its first two words and the number of types that it replaces.
 fn follow(name: &str, model: &str, options: &[&str]) -> Vec<(String, usize)> {
-    let (folder, text) = (folder(name), fs::read_to_string(model).unwrap());
+    let folder = folder(name);
+    let text = fs::read_to_string(model).unwrap();
     let document = document(&run(&[&[model, "--json"], options].concat()), 3);
     let followed = document["results"][0]["advice"].as_array().unwrap().iter().map(|advice| {
         let hint = advice["text"].as_str().unwrap();

@@ -11,7 +11,8 @@ fn row(model: &str) -> String {
     let path = support::read(model).name;
     let output = run(&[&path, "--json", "--max-states", "10000"]).output;
     let document: Value = serde_json::from_str(&output).unwrap();
-    let (mut proved, mut open) = (Vec::new(), Vec::new());
+    let mut proved = Vec::new();
+    let mut open = Vec::new();
     for result in document["results"].as_array().unwrap() {
         let name = format!("`{}`", result["property"].as_str().unwrap());
         match result["verdict"].as_str().unwrap() {

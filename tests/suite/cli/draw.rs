@@ -48,8 +48,8 @@ fn the_figures_of_the_documents_are_up_to_date() {
             assert_eq!(run(&[model, "-p", property, "--trace", &trace]).code, 1, "{name}");
             call.extend(["--trace", &trace]);
         }
-        let (picture, path) =
-            (run(&call).output, format!("{}/docs/pictures/{name}.svg", env!("CARGO_MANIFEST_DIR")));
+        let picture = run(&call).output;
+        let path = format!("{}/docs/pictures/{name}.svg", env!("CARGO_MANIFEST_DIR"));
         if std::env::var("PARAMCHECK_UPDATE").is_ok_and(|value| value == "docs/pictures") {
             fs::write(&path, &picture).unwrap();
         }

@@ -78,14 +78,15 @@ fn explored(system: &System, net: &Net) -> (Value, Vec<Option<usize>>) {
 #[test]
 fn state_spaces_and_counterexamples_of_instances() {
     for file in MODELS {
-        let (system, max_size) = (system(&read(file)), MAX_SIZE.to_string());
+        let system = system(&read(file));
+        let max_size = MAX_SIZE.to_string();
         let spaces =
             document(&["explore", file, "--max-size", &max_size, "--reduction", "none", "--limit", "1000"]);
         let all = (1..=MAX_SIZE).flat_map(|size| trees(&system, size));
         let mut violations = vec![None; errors(&system).len()];
         for (tree, found) in all.zip_eq(spaces["state_spaces"].as_array().unwrap()) {
-            let (term, (space, distances)) =
-                (print_term(&system, &tree), explored(&system, &unfold(&system, &tree)));
+            let term = print_term(&system, &tree);
+            let (space, distances) = explored(&system, &unfold(&system, &tree));
             assert_includes(&found["scope"], &json!({ "instance": term, "size": tree.size() }), file);
             assert_includes(found, &space, &format!("{file}, {term}"));
             for (first, distance) in violations.iter_mut().zip(distances) {
@@ -153,8 +154,9 @@ fn counts_of_instances() {
 /// The state space of a process as `explore` reports it.
 fn state_space(interpreter: &mut Interpreter<'_>) -> Value {
     let mut pending = vec![interpreter.initial()];
-    let (mut known, mut transitions, mut deadlocks) =
-        (BTreeSet::from_iter(pending.clone()), BTreeSet::new(), 0);
+    let mut known = BTreeSet::from_iter(pending.clone());
+    let mut transitions = BTreeSet::new();
+    let mut deadlocks = 0;
     while let Some(state) = pending.pop() {
         let steps = interpreter.steps(&state).unwrap();
         deadlocks += usize::from(steps.is_empty() && !interpreter.is_terminated(&state));

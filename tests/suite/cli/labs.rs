@@ -153,7 +153,8 @@ fn nothing_is_proved_where_initial_states_are_left_out() {
 
 #[test]
 fn every_case_is_emitted_and_walked_or_rejected() {
-    let (folder, mut saved) = (folder("labs-walks"), 0);
+    let folder = folder("labs-walks");
+    let mut saved = 0;
     let path = folder.join("walk.json");
     for name in ["examples", "points", "bad"] {
         let cases = corpus::entries(&format!("tests/cases/labs/{name}"));

@@ -135,7 +135,8 @@ impl Lasso {
 
     /// Checks the formulas, which are named `P0`, `P1`, and so on.
     fn check(&self, folder: &Path, language: &str, formulas: &[impl AsRef<str>], options: &[&str]) -> Run {
-        let (mut text, mut call) = (self.model(language), vec!["check".to_owned()]);
+        let mut text = self.model(language);
+        let mut call = vec!["check".to_owned()];
         let mut checks = String::new();
         for (at, formula) in formulas.iter().enumerate() {
             let formula = self.spelled(formula.as_ref(), language);
@@ -234,7 +235,9 @@ fn random_case(seed: u64, binary: &[&str]) -> (Lasso, Vec<String>) {
 #[ignore = "runs NuSMV"]
 fn formulas_with_the_fewest_parentheses_agree_with_nusmv() {
     let folder = folder("precedence-nusmv");
-    let (mut proved, mut violated, mut misread) = (0, 0, 0);
+    let mut proved = 0;
+    let mut violated = 0;
+    let mut misread = 0;
     for seed in fixed_and_fresh_seeds(2, 12) {
         // NuSMV has no `W`.
         let (lasso, formulas) = random_case(seed, &["U", "R", "&", "|", "->", "<->"]);
@@ -303,7 +306,8 @@ fn a_prefix_operator_does_not_reach_over_an_implication() {
 
 #[test]
 fn every_language_reads_and_shows_the_standard_precedence() {
-    let (folder, lasso) = (folder("precedence-known"), Lasso::fixed());
+    let folder = folder("precedence-known");
+    let lasso = Lasso::fixed();
     // Each verdict would be the opposite under the other grouping.
     let cases = [
         ("F a -> G F b", "(F a) -> G F b", false),
@@ -340,7 +344,8 @@ fn every_language_reads_and_shows_the_standard_precedence() {
 
 #[test]
 fn arrows_on_which_spin_and_nusmv_disagree_need_parentheses() {
-    let (folder, lasso) = (folder("precedence-arrows"), Lasso::fixed());
+    let folder = folder("precedence-arrows");
+    let lasso = Lasso::fixed();
     for (language, arrow) in STANDARD.into_iter().cartesian_product(["->", "<->"]) {
         let errors = lasso.check(&folder, language, &[format!("G ( a -> F b {arrow} c )")], &[]).errors_of(2);
         let [a, b, c] = ATOMS.map(|atom| lasso.spelled(atom, language));

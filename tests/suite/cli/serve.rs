@@ -148,7 +148,8 @@ fn verdicts_are_streamed() {
 #[test]
 fn strangers_and_bad_requests_are_rejected() {
     let served = Served::start(&[]);
-    let (path, host) = (format!("{}api/v1/gallery", served.home), format!("Host: {}", served.host));
+    let path = format!("{}api/v1/gallery", served.home);
+    let host = format!("Host: {}", served.host);
     for (stream, expected) in [
         (served.send(&path, "Host: example.org", "{}"), 403),
         (served.send(&path, &format!("{host}\r\nOrigin: http://example.org"), "{}"), 403),

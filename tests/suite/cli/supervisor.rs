@@ -97,8 +97,10 @@ fn observe(child: &mut Child, mut on_poll: impl FnMut(&Child)) -> (Option<i32>, 
 
 /// Runs `call` on `model` in a folder of its own, and checks that it ends cleanly within the limits.
 fn check_call(call: &str, model: &Path, limits: &[&str], on_poll: impl FnMut(&Child), scratch: &str) {
-    let (streams, folder) = (folder(&format!("{scratch}-streams")), folder(scratch));
-    let (name, text) = (model.file_name().unwrap().to_str().unwrap(), fs::read_to_string(model).unwrap());
+    let streams = folder(&format!("{scratch}-streams"));
+    let folder = folder(scratch);
+    let name = model.file_name().unwrap().to_str().unwrap();
+    let text = fs::read_to_string(model).unwrap();
     file(&folder, name, &text);
     if call.starts_with("test") {
         file(&folder, "expected.toml", format!("[\"{name}\"]\ndeadlock = \"proved\"\n"));
@@ -288,7 +290,8 @@ fn a_signal_names_the_files_that_it_leaves_unchecked() {
     let mut command = super::program::command(&[MUX, "-", "examples/ring.rs"]);
     let piped = std::process::Stdio::piped;
     let mut child = command.stdin(piped()).stdout(piped()).stderr(piped()).spawn().unwrap();
-    let (_input, mut output) = (child.stdin.take(), BufReader::new(child.stdout.take().unwrap()));
+    let _input = child.stdin.take();
+    let mut output = BufReader::new(child.stdout.take().unwrap());
     output.read_line(&mut String::new()).unwrap();
     assert!(Command::new("kill").args(["-TERM", &child.id().to_string()]).status().unwrap().success());
     let errors = String::from_utf8(child.wait_with_output().unwrap().stderr).unwrap();

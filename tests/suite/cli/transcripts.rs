@@ -55,7 +55,8 @@ struct Block {
 
 fn blocks(page: &str) -> Vec<Block> {
     let text = fs::read_to_string(root().join(page)).unwrap();
-    let (mut blocks, mut model) = (Vec::new(), None);
+    let mut blocks = Vec::new();
+    let mut model = None;
     let mut lines = text.lines();
     while let Some(line) = lines.next() {
         if let Some((_, rest)) = line.rsplit_once("../examples/") {
@@ -79,7 +80,9 @@ struct Call {
 }
 
 fn calls(lines: &[String]) -> Vec<Call> {
-    let (mut calls, mut is_console, mut is_open) = (Vec::<Call>::new(), false, false);
+    let mut calls = Vec::<Call>::new();
+    let mut is_console = false;
+    let mut is_open = false;
     for (number, line) in lines.iter().enumerate() {
         let next = number + 1;
         match (line.strip_prefix("$ "), calls.last_mut()) {
@@ -199,9 +202,11 @@ fn apply_edits(lines: &[String], place: &Path) {
 
 /// Runs the commands of a page, and returns those whose output differs from the page, each with that output.
 fn differences(page: &str, with_slow: bool) -> Vec<(Call, Vec<String>)> {
-    let (place, is_test) = (scratch_folder(&page.replace('/', "-")), page.starts_with(TRANSCRIPTS));
+    let place = scratch_folder(&page.replace('/', "-"));
+    let is_test = page.starts_with(TRANSCRIPTS);
     let lines = lines_of(page);
-    let (mut found, mut next_line) = (Vec::new(), 0);
+    let mut found = Vec::new();
+    let mut next_line = 0;
     for call in calls(&lines) {
         apply_edits(&lines[next_line..call.output.start], &place);
         next_line = call.output.end;

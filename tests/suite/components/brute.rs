@@ -33,7 +33,8 @@ impl Naive<'_> {
             WsksFormula::Constant(value, _) => *value,
             WsksFormula::Structural(atom) => panic!("`{atom}` is not about states"),
             WsksFormula::Atom(atom) => {
-                let (left, right) = (self.value(&atom.left, scope), self.value(&atom.right, scope));
+                let left = self.value(&atom.left, scope);
+                let right = self.value(&atom.right, scope);
                 match (atom.relation, left, right) {
                     (WsksRelation::In, Value::Component(x), Value::Set(set)) => set >> x & 1 == 1,
                     (WsksRelation::NotIn, Value::Component(x), Value::Set(set)) => set >> x & 1 == 0,

@@ -105,7 +105,8 @@ impl Generator<'_> {
         let components = Self::visible(scope, false);
         let kind = self.rng.random_range(0..10);
         if components.is_empty() || kind == 0 {
-            let (left, right) = (self.set(scope), self.set(scope));
+            let left = self.set(scope);
+            let right = self.set(scope);
             let relation = self.pick(&["sub", "=", "!="]);
             return match kind {
                 1 => self.pick(&["true", "false"]).to_owned(),

@@ -58,8 +58,8 @@ fn every_command_works(program: &Path, path: &str, scope: &[&str]) {
     let results = document["results"].as_array().unwrap();
     let expected = verdicts(results, "property");
     let violation = results.iter().find(|result| result["verdict"] == "violated").unwrap();
-    let (name, steps) =
-        (violation["property"].as_str().unwrap(), violation["trace"]["steps"].as_array().unwrap());
+    let name = violation["property"].as_str().unwrap();
+    let steps = violation["trace"]["steps"].as_array().unwrap();
     assert!(desk.run(&[model, "--list"], "", 0).contains(name));
     assert!(desk.run(&[model, "--property", name, "--trace", "trace.json"], "", 1).contains("violated"));
     let states = &desk.json(&[&["explore", model], scope].concat(), 0)["state_spaces"][0]["states"];

@@ -33,7 +33,8 @@ fn is_produced(
     Output { name, is_picture }: Output,
     budget: &Budget,
 ) -> bool {
-    let (info, configuration) = (entry.language.info(), &entry.case.configuration);
+    let info = entry.language.info();
+    let configuration = &entry.case.configuration;
     let outputs = if is_picture { info.pictures } else { info.formats };
     let needs = outputs.iter().find(|output| output.name == name).unwrap().needs;
     let mut model = load(entry, &entry.source, &configuration.settings);

@@ -11,7 +11,8 @@ use paramcheck_picture::{ChartStyle, chart};
 
 /// Replays, steps through and draws a counterexample of the model in `source`. Returns the model of its instance.
 pub(crate) fn replay(source: &Arc<SourceFile>, found: &Trace) -> Box<dyn Model> {
-    let (budget, name) = (&Budget::unlimited(), format!("{}: {:?}", source.name, found.property));
+    let budget = &Budget::unlimited();
+    let name = format!("{}: {:?}", source.name, found.property);
     let trace: Trace = serde_json::from_str(&serde_json::to_string(found).unwrap()).unwrap();
     let language = paramcheck::language_of(ALL, &source.name, None).unwrap();
     let loaded = paramcheck::load(ALL, language, Arc::clone(source), &trace.settings, budget);
@@ -34,7 +35,8 @@ pub(crate) fn replay(source: &Arc<SourceFile>, found: &Trace) -> Box<dyn Model> 
 
 /// Like [`replay`], and checks that forged variants are rejected.
 pub(crate) fn examine(source: &Arc<SourceFile>, trace: &Trace) {
-    let (model, name) = (replay(source, trace), format!("{}: {:?}", source.name, trace.property));
+    let model = replay(source, trace);
+    let name = format!("{}: {:?}", source.name, trace.property);
     // An assignment of `any` may also keep the value.
     let is_run = |forgery| forgery == "a missing change" && source.text.contains(":= any");
     for (forgery, forged) in forgeries(trace).into_iter().filter(|(forgery, _)| !is_run(*forgery)) {

@@ -52,7 +52,8 @@ fn written<'a>(own: &'a AgentProgram) -> Program<'a> {
 fn programs_of_agents_are_as_shown() {
     let system = system(RUMOR);
     let own = generate(&system, RUMOR, Rules::default(), Goal::Property(&system.properties[0]));
-    let (budget, own) = (Budget::unlimited(), written(&own));
+    let budget = Budget::unlimited();
+    let own = written(&own);
     assert_snapshot!("agents-promela", promela(&own, &budget).unwrap());
     assert_snapshot!("agents-smv", smv(&own, &budget).unwrap());
     let verifier = Target::Verifier(Verifier::Esbmc);
@@ -216,7 +217,8 @@ fn read_mcl(text: &str) -> Vec<(String, String, usize)> {
         if words[from] != "(" {
             return 0;
         }
-        let (mut depth, mut commas) = (0, 0);
+        let mut depth = 0;
+        let mut commas = 0;
         for word in &words[from..] {
             match word.as_str() {
                 "(" => depth += 1,
@@ -254,7 +256,8 @@ fn read_mcl(text: &str) -> Vec<(String, String, usize)> {
 
 #[test]
 fn output_for_cadp_is_well_formed() {
-    let (mut modules, mut formulas) = (0, 0);
+    let mut modules = 0;
+    let mut formulas = 0;
     for models in ["points", "examples"] {
         each_run(models, |what, system, run| {
             let rules = rules(run)[0];

@@ -80,7 +80,8 @@ fn own(system: &System, fairness: Fairness) -> Vec<Outcome> {
 }
 
 fn foreign(system: &System, fairness: Fairness, backend: &Function<'_>) -> Vec<Outcome> {
-    let (verifier, budget) = (&backend.verifier(), &Budget::unlimited());
+    let verifier = &backend.verifier();
+    let budget = &Budget::unlimited();
     let engine = started(system, &Options::default(), budget).unwrap();
     Foreign { verifier, name: "model", system, engine, budget }.decide(&goals(system, fairness)).collect()
 }
@@ -109,7 +110,8 @@ fn programs_agree_with_the_engine_as_rcheck() {
 }
 
 fn assert_programs_agree(cases: impl Iterator<Item = (String, Fairness)>, as_rcheck: bool) {
-    let (mut verdicts, mut faults) = ([0, 0], 0);
+    let mut verdicts = [0, 0];
+    let mut faults = 0;
     for (text, fairness) in cases {
         let system = loaded(&text, as_rcheck);
         if !has_at_most(&system, 60) {

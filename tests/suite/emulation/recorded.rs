@@ -42,7 +42,8 @@ fn verdicts_on_labs_are_recorded() {
                 R = always forall A a, x of a = 0 }\n";
     let system =
         &paramcheck_labs_model::load(text, &paramcheck_labs_model::Parameters::default()).system.unwrap();
-    let (source, rules) = (&SourceFile::new("model", text), <_>::default());
+    let source = &SourceFile::new("model", text);
+    let rules = <_>::default();
     let translation = labs::verifiers::Translation { source, system, rules, max_steps: None };
     assert_recorded(["P", "Q"], |verifier, budget| {
         translation

@@ -86,7 +86,8 @@ impl Naive<'_> {
 
     /// Follows all traces in both systems at once.
     fn is_included(&self, initial: [u32; 2], is_weak: bool) -> bool {
-        let (mut seen, mut open) = (BTreeSet::new(), vec![initial.map(|it| States::from([it]))]);
+        let mut seen = BTreeSet::new();
+        let mut open = vec![initial.map(|it| States::from([it]))];
         while let Some(sets) = open.pop() {
             for label in self.0.labels.indices().filter(|_| !seen.contains(&sets)) {
                 open.push(
@@ -104,7 +105,8 @@ impl Naive<'_> {
 fn every_relation_agrees_with_its_definition() {
     let mut outcomes = Vec::new();
     for seed in seeds(400, 10_000) {
-        let (mut sides, mut both) = (pair(&mut Random::new(seed), 5), Lts::default());
+        let mut sides = pair(&mut Random::new(seed), 5);
+        let mut both = Lts::default();
         // The variant has all weak traces of the original, so the order must vary.
         sides.rotate_left(seed as usize % 2);
         let [one, other] = sides.each_ref().map(|side| both.append(side, |label| label));
@@ -124,8 +126,8 @@ fn every_relation_agrees_with_its_definition() {
 
 #[test]
 fn the_checker_rejects_every_coarser_partition() {
-    let (budget, kinds) =
-        (&Budget::unlimited(), [Bisimulation::Strong, Bisimulation::Branching, Bisimulation::Divbranching]);
+    let budget = &Budget::unlimited();
+    let kinds = [Bisimulation::Strong, Bisimulation::Branching, Bisimulation::Divbranching];
     for (seed, kind) in iproduct!(seeds(200, 2_000), kinds) {
         let [_, lts] = &pair(&mut Random::new(seed), 8);
         let blocks = classes(lts, &vec![0; lts.states()], kind, budget).unwrap();
@@ -145,7 +147,8 @@ fn the_checker_rejects_every_coarser_partition() {
 fn the_checker_rejects_a_simulation_without_one_of_its_pairs() {
     let graph = &lts(4, &vec![[0, 1, 1], [2, 1, 3]]);
     let proves = |pairs: &[(u32, usize)], states| {
-        let (sets, pairs) = ([vec![2], vec![3]].into_iter().collect(), pairs.iter().copied().collect());
+        let sets = [vec![2], vec![3]].into_iter().collect();
+        let pairs = pairs.iter().copied().collect();
         Simulation { sets, pairs }.proves(graph, states, false, &Budget::unlimited()).unwrap()
     };
     assert!(proves(&[(0, 0), (1, 1)], [0, 2]));
@@ -154,8 +157,10 @@ fn the_checker_rejects_a_simulation_without_one_of_its_pairs() {
 
 #[test]
 fn a_long_chain_is_minimized_in_linear_time_and_can_be_interrupted() {
-    let (count, budget) = (200_000, Budget::unlimited());
-    let (chain, colors) = (lts(count, &(1..count).map(|at| [at - 1, at % 2, at]).collect()), vec![0; count]);
+    let count = 200_000;
+    let budget = Budget::unlimited();
+    let chain = lts(count, &(1..count).map(|at| [at - 1, at % 2, at]).collect());
+    let colors = vec![0; count];
     for (kind, expected) in [(Bisimulation::Strong, count), (Bisimulation::Branching, count / 2 + 1)] {
         assert_eq!(classes(&chain, &colors, kind, &budget).unwrap().into_iter().unique().count(), expected);
     }

@@ -28,7 +28,8 @@ pub(crate) fn pair(random: &mut Random, max_states: u64) -> [Lts; 2] {
     let count = 1 + below(max_states as usize);
     let first: Edges =
         (0..1 + below(2 * count + 1)).map(|_| [below(count), below(5) / 2, below(count)]).collect();
-    let (mut second, at) = (first.clone(), below(first.len()));
+    let mut second = first.clone();
+    let at = below(first.len());
     second[at][2] = count;
     match below(3) {
         0 => second.push([count, 0, first[at][2]]),

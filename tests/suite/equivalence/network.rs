@@ -74,7 +74,8 @@ fn a_certificate_without_one_of_its_parts_is_rejected() {
 
 #[test]
 fn no_network_invariant_proves_a_violated_property() {
-    let (mut proofs, mut violations) = (0, 0);
+    let mut proofs = 0;
+    let mut violations = 0;
     for seed in seeds(60, 500) {
         let Some((text, system)) = &random::system(seed) else { continue };
         for error in system.errors.iter().chain([&System::deadlock()]) {

@@ -12,7 +12,8 @@ const MAX_MARKINGS: usize = 1 << 12;
 /// Asserts that the invariants exclude every error marking of the smallest instances. Returns the number of
 /// these instances.
 pub(super) fn assert_claim(system: &System, error: &NamedError, explained: &Explained, what: &str) -> usize {
-    let (explanation, reason) = (&explained.explanation, &explained.explanation.reason);
+    let explanation = &explained.explanation;
+    let reason = &explained.explanation.reason;
     // Other tests cover explanations that are incomplete or need more than invariants.
     let has_others = !reason.enabled.is_empty() || !explanation.lemmas.is_empty();
     if explanation.no_error_up_to.is_some() || reason.open > 0 || has_others {
@@ -114,7 +115,8 @@ fn an_error_without_markings_is_reported() {
 /// The test by component counts never skips an instance that has an error marking.
 #[test]
 fn skipped_instances_have_no_error_marking() {
-    let (mut errors, mut without) = (0, 0);
+    let mut errors = 0;
+    let mut without = 0;
     for seed in support::seeds(20, 120) {
         let Some((text, system)) = random::system(seed) else { continue };
         for error in support::errors(&system) {

@@ -95,7 +95,8 @@ fn assert_one_list(set: &ShownSet, what: &str) {
     let is_pass =
         |variant: &Variant| variant.places.is_empty() && variant.below.iter().flatten().count() == 1;
     let leads_back = |role: usize| {
-        let (mut seen, mut open) = (BTreeSet::new(), vec![role]);
+        let mut seen = BTreeSet::new();
+        let mut open = vec![role];
         while let Some(from) = open.pop() {
             let variants = roles[from].variants.iter().filter(|variant| from != role || !is_pass(variant));
             let below = variants.flat_map(|variant| &variant.below).flatten();

@@ -23,7 +23,9 @@ fn model(Semantics { net, actions }: &Semantics<'_>) -> String {
                 transition.moves.iter().find(|one| one.component == id)?.to.index()
             ))
         });
-        let (cases, c, initial) = (cases.collect::<String>(), id.index(), component.initial.index());
+        let cases = cases.collect::<String>();
+        let c = id.index();
+        let initial = component.initial.index();
         text += &format!("VAR c{c} : 0..{};\n", component.state_count);
         text += &format!("ASSIGN init(c{c}) := {initial}; next(c{c}) := case {cases}TRUE : c{c}; esac;\n");
     }
@@ -75,8 +77,8 @@ fn nusmv_gives_the_same_verdicts() {
     let script = format!("set on_failure_script_quits\ngo\n{checks}quit\n");
     let mut by_fairness = 0;
     for case in fixed_and_fresh_seeds(40, 80).filter_map(Case::new) {
-        let (mut text, mut own) =
-            (model(&Semantics::new(&case.system, &case.listed, &case.fairness)), Vec::new());
+        let mut text = model(&Semantics::new(&case.system, &case.listed, &case.fairness));
+        let mut own = Vec::new();
         for live in case.lives.iter().map(|live| &live.form) {
             let Some(formula) = formula(&case.listed, live) else { continue };
             text += &format!("LTLSPEC {formula}\n");

@@ -113,7 +113,8 @@ fn closure(
     starts: impl IntoIterator<Item = Marking>,
     admitted: Condition<'_>,
 ) -> HashSet<Marking> {
-    let (mut found, mut open) = (HashSet::new(), Vec::from_iter(starts));
+    let mut found = HashSet::new();
+    let mut open = Vec::from_iter(starts);
     while let Some(marking) = open.pop() {
         if admitted(&marking) && found.insert(marking.clone()) {
             open.extend(net.steps(&marking).map(|step| step.after(&marking)));

@@ -13,7 +13,8 @@ fn check(name: &str, text: &str) {
 
 /// A chain of components of one type, which take a first step together with a neighbor.
 fn chain(component: &str, states: &[&str], errors: &str) -> String {
-    let (first, second) = (states[0], states[states.len() - 1]);
+    let first = states[0];
+    let second = states[states.len() - 1];
     let step = |(number, pair): (usize, &[&str])| {
         format!("{} {} {};", pair[0], if number == 0 { "-go->" } else { "->" }, pair[1])
     };

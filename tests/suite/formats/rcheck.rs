@@ -76,7 +76,8 @@ fn nusmv_agrees_on_the_corpus() {
 #[test]
 #[ignore = "runs NuSMV"]
 fn nusmv_agrees_with_the_reference_on_random_systems() {
-    let (mut verdicts, mut disabled) = ([0, 0], 0);
+    let mut verdicts = [0, 0];
+    let mut disabled = 0;
     for seed in fixed_and_fresh_seeds(12, 12) {
         let text = random::Systems::sensitive(seed);
         let mut leaves_range = false;

@@ -54,7 +54,9 @@ fn limits_and_runtime_errors_leave_no_proof() {
 
 #[test]
 fn a_deadlock_is_a_state_in_which_the_engine_is_stuck() {
-    let (options, budget, mut deadlocks) = (Options::default(), Budget::unlimited(), 0);
+    let options = Options::default();
+    let budget = Budget::unlimited();
+    let mut deadlocks = 0;
     each_run("points", |what, system, run| {
         for rules in rules(run).into_iter().filter(|_| until(run, system).is_none()) {
             let stuck = count(system, rules, &options, &budget).unwrap().counts.unwrap().stuck_stores;

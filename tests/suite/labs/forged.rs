@@ -23,7 +23,8 @@ fn settings(case: &Case, rules: Rules) -> Settings {
 
 /// Passes each counterexample of a folder to `examine`, after a round trip through JSON.
 fn each_trace(name: &str, max_steps: Option<usize>, mut examine: impl FnMut(&str, &dyn Model, Trace)) {
-    let (language, budget) = (language_of(ALL, "", Some("labs")).unwrap(), Budget::unlimited());
+    let language = language_of(ALL, "", Some("labs")).unwrap();
+    let budget = Budget::unlimited();
     each_run(name, |what, system, run| {
         let file = &run.file;
         let source =

@@ -122,7 +122,8 @@ impl Rule<'_> {
         let is_late = |marking: &&Marking| {
             region.contains(*marking) && is_fair(marking) && self.marks_closed_sets(marking, closing, states)
         };
-        let (net, late) = (self.semantics.net, product.iter().filter(is_late).collect_vec());
+        let net = self.semantics.net;
+        let late = product.iter().filter(is_late).collect_vec();
         let is_never_ready = |own: &Move| !states[own.component.index()].contains(&own.from);
         let is_weakly_fair = match self.mistake {
             Some(Mistake::BlockerIsNeverReady) => of(Strength::Weak)

@@ -25,7 +25,8 @@ fn tree(interactions: &str) -> String {
 fn the_cases_have_a_meaning_and_the_bad_ones_their_diagnostics() {
     let mut report = String::new();
     for (path, text) in ["collectives", "collectives/bad"].into_iter().flat_map(models) {
-        let (name, loaded) = (path.file_name().unwrap().display(), load(&text));
+        let name = path.file_name().unwrap().display();
+        let loaded = load(&text);
         loaded.system.iter().for_each(invariants::check);
         for one in loaded.diagnostics {
             let place = &text[one.labels[0].span.start..one.labels[0].span.end];

@@ -64,7 +64,8 @@ impl Editor {
                 }
             }
         });
-        let (versions, published) = (BTreeMap::new(), BTreeMap::new());
+        let versions = BTreeMap::new();
+        let published = BTreeMap::new();
         Editor { child, input, messages, requests: 0, versions, published, refreshes: 0 }
     }
 
@@ -282,8 +283,8 @@ pub(crate) fn place(text: &str, needle: &str, nth: usize, inside: usize) -> (usi
 /// Applies the edits of a response to a text.
 pub(crate) fn edited(text: &str, edits: &[Value]) -> String {
     let offset = |at: &Value| {
-        let (line, column) =
-            (at["line"].as_u64().unwrap() as usize, at["character"].as_u64().unwrap() as usize);
+        let line = at["line"].as_u64().unwrap() as usize;
+        let column = at["character"].as_u64().unwrap() as usize;
         let start = text.split_inclusive('\n').take(line).map(str::len).sum::<usize>();
         let mut units = 0;
         let rest = text[start..].char_indices().find(|(_, character)| {

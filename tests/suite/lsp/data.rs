@@ -93,11 +93,13 @@ fn rename(editor: &mut Editor, text: &str, offset: usize, name: &str) -> Result<
 
 #[test]
 fn renaming_changes_exactly_the_occurrences_of_one_entity() {
-    let (model, marked) = (plain(MODEL), MODEL.replace('§', "_"));
+    let model = plain(MODEL);
+    let marked = MODEL.replace('§', "_");
     let mut editor = Editor::start(&["--time-limit", "0"]);
     let diagnostics = editor.open("m.rws", &model);
     assert!(diagnostics.iter().all(|diagnostic| diagnostic["severity"] != 1), "{diagnostics:?}");
-    let (written, entities) = (names(&model), names(&marked));
+    let written = names(&model);
+    let entities = names(&marked);
     for (&(offset, _), &(_, entity)) in written.iter().zip_eq(&entities).unique_by(|(_, (_, entity))| *entity)
     {
         let renamed = rename(&mut editor, &model, offset, "fresh").map(|edits| edited(&model, &edits));
@@ -244,7 +246,8 @@ fn completion_in_unfinished_text() {
         editor.open("m.rws", &begun.replace('‸', ""));
         let found = editor.at("textDocument/completion", "m.rws", place(&begun, "‸", 0, 0)).unwrap();
         let mut words = found.as_array().unwrap().iter().map(|one| {
-            let (label, detail) = (one["label"].as_str().unwrap(), one["detail"].as_str().unwrap());
+            let label = one["label"].as_str().unwrap();
+            let detail = one["detail"].as_str().unwrap();
             if detail == "keyword" { label.to_owned() } else { format!("{label} ({detail})") }
         });
         let _ = writeln!(all, "{line}\n    [{}]", words.join(", "));

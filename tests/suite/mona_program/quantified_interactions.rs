@@ -65,7 +65,8 @@ fn expanded(net: &Net) -> Vec<Transition> {
     let local = |m: &Move| (net.components()[m.component].component_type, m.transition);
     let mut all = net.transitions().iter().map(|one| transition(&one.moves, Vec::new())).collect_vec();
     for quantified_interaction in net.quantified_interactions() {
-        let (rule, interaction) = (quantified_interaction.rule, quantified_interaction.interaction);
+        let rule = quantified_interaction.rule;
+        let interaction = quantified_interaction.interaction;
         let name = |combination, choice| InteractionFiring { rule, interaction, combination, choice };
         let choice = |m: &Move| {
             let quantified = quantified_interaction.quantified.iter().position(|one| {
@@ -168,7 +169,8 @@ impl<'a> Instance<'a> {
 /// Compares invariants of one kind, deadlock and dropped transitions on one instance. Returns the number of
 /// comparisons that `mona` finished.
 fn compare(text: &str, system: &System, seed: u64) -> usize {
-    let (normal, mut random) = (normalize(system), Random::new(seed));
+    let normal = normalize(system);
+    let mut random = Random::new(seed);
     let Some(instance) = Instance::of(system, &normal, &mut random) else { return 0 };
     let transitions = expanded(&instance.net);
     let names = transitions.iter().flat_map(|one| &one.names).unique().collect_vec();
@@ -184,10 +186,13 @@ fn compare(text: &str, system: &System, seed: u64) -> usize {
     let unfinished = instance.unfinished();
 
     let encoder = &mut Encoder::new(&normal, &dropped).unwrap();
-    let (theta, marking) = (encoder.theta.clone(), encoder.tracks.marking.clone());
-    let (sets, markings) = ((&theta, encoder.inst(&theta)), (&marking, encoder.mark()));
-    let (set, deadlock, allowed) =
-        (encoder.is_set_of(kind, &theta).unwrap(), encoder.deadlock(), encoder.dropped_disabled());
+    let theta = encoder.theta.clone();
+    let marking = encoder.tracks.marking.clone();
+    let sets = (&theta, encoder.inst(&theta));
+    let markings = (&marking, encoder.mark());
+    let set = encoder.is_set_of(kind, &theta).unwrap();
+    let deadlock = encoder.deadlock();
+    let allowed = encoder.dropped_disabled();
     let results = [
         instance.agrees(encoder, sets, set, &admits),
         instance.agrees(encoder, markings, deadlock, &|marked| {

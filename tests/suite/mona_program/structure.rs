@@ -52,7 +52,8 @@ fn compare(text: &str, system: &System, seed: u64) -> usize {
     let net = &instance.net;
     let results = system.errors.iter().filter_map(|error| {
         let encoder = &mut Encoder::new(&normal, &[]).unwrap();
-        let (tuple, mark) = (encoder.tracks.marking.clone(), encoder.mark());
+        let tuple = encoder.tracks.marking.clone();
+        let mark = encoder.mark();
         let formula = encoder.error(&error.formula).unwrap();
         let holds = |places| {
             marking(net, places).is_some_and(|one| evaluate(system, net, &error.formula, &one).unwrap())

@@ -132,7 +132,8 @@ fn the_crosscheck_agrees_in_every_language() {
 
 #[test]
 fn a_report_has_larger_proofs_and_a_crosscheck() {
-    let (ring, time) = (Example::of(example("ring.rs")), std::time::Duration::MAX);
+    let ring = Example::of(example("ring.rs"));
+    let time = std::time::Duration::MAX;
     let reported = Reported::new(ALL, ring, true, time, &Budget::unlimited(), &|_| ()).unwrap();
     assert!(reported.crosscheck.is_some());
     assert!(reported.results.iter().all(|result| result.larger.last().unwrap().size == Some(12)));

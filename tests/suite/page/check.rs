@@ -62,7 +62,8 @@ fn a_hard_property_delays_neither_the_verdict_nor_the_evidence_of_an_easy_one() 
     let request = from_value(json!({ "model": ModelText::new("a.labs", text) })).unwrap();
     // A busy machine may need several attempts.
     let is_early = (0..10).any(|_| {
-        let (budget, early) = (Budget::for_duration(Duration::from_secs(6)), Mutex::new(Vec::new()));
+        let budget = Budget::for_duration(Duration::from_secs(6));
+        let early = Mutex::new(Vec::new());
         let observe = |event| {
             if let (StreamEvent::Evidence { property, .. }, Ok(())) = (event, budget.check()) {
                 early.lock().unwrap().push(property);

@@ -16,8 +16,8 @@ fn invariants_keep_their_order_and_hold_in_every_size() {
         [("ring.rs", [7, 12]), ("philosophers/alt-philo-asym.rws", [8, 12]), ("chains/elevator.rws", [8, 12])]
     {
         let model = example(path);
-        let (system, first) =
-            (system(&model.text), &evidence(&model, "deadlock")["explanation"]["invariants"]);
+        let system = system(&model.text);
+        let first = &evidence(&model, "deadlock")["explanation"]["invariants"];
         assert!(list(first).iter().all(|it| it["members"][0]["picture"]["svg"].is_string()), "{path}");
         for size in sizes {
             let request = json!({ "model": model, "property": "deadlock", "instance": { "size": size } });

@@ -131,7 +131,9 @@ fn random_walks_fit_their_pictures_and_can_be_repeated() {
 
 #[test]
 fn counterexamples_fit_their_pictures_and_open_in_the_simulator() {
-    let (mut lassos, mut witnesses, mut quantified_interactions) = (BTreeSet::new(), 0, 0);
+    let mut lassos = BTreeSet::new();
+    let mut witnesses = 0;
+    let mut quantified_interactions = 0;
     let mut models = examples(&["ccs", "chor", "labs", "rcheck"]);
     models.push(read("examples/philosophers/alt-philo-sym.rws"));
     models.extend(["tests/cases/liveness/root-lock.rs", "tests/cases/collectives/msi-no-kill.rs"].map(read));

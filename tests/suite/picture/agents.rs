@@ -21,7 +21,8 @@ fn placed(text: &Node) -> [f64; 4] {
         let Some(moved) = above.attribute("transform") else { continue };
         let way = moved.trim_start_matches("translate(").trim_end_matches(')');
         let (x, y) = way.split_once(' ').unwrap();
-        let (x, y): (f64, f64) = (x.parse().unwrap(), y.parse().unwrap());
+        let x: f64 = x.parse().unwrap();
+        let y: f64 = y.parse().unwrap();
         place = [place[0] + x, place[1] + y, place[2] + x, place[3] + y];
     }
     place
@@ -75,7 +76,8 @@ fn automata_are_complete() {
         let document = Document::parse(&picture).unwrap_or_else(|error| panic!("{name}: {error}"));
         check_frame(name, &document);
         check_placed(name, &document);
-        let (words, transitions) = (words(&document), groups(&document, "transition"));
+        let words = words(&document);
+        let transitions = groups(&document, "transition");
         let heads = document.descendants().filter(|node| node.has_tag_name("polygon")).count();
         assert_eq!(heads, transitions.len() + groups(&document, "initial").len(), "{name}");
         for (kind, structure) in encode(source.system, &Budget::unlimited()).unwrap().enumerate() {

@@ -22,8 +22,8 @@ pub(super) fn check_chart(name: &str, trace: &Trace) -> usize {
     let document = Document::parse(&text).unwrap_or_else(|error| panic!("{name}: {error}"));
     check_frame(name, &document);
     check_texts(name, &document);
-    let (rows, lifelines) =
-        (groups(&document, "step"), groups(&document, "life").into_iter().map(title).collect_vec());
+    let rows = groups(&document, "step");
+    let lifelines = groups(&document, "life").into_iter().map(title).collect_vec();
     assert_eq!(rows.len(), trace.steps.len(), "{name}");
     let mut arrows = 0;
     for (position, (row, step)) in rows.iter().zip(&trace.steps).enumerate() {

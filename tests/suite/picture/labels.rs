@@ -8,7 +8,9 @@ use crate::suite::support::scale;
 /// The left, top, right and bottom of a text. The width is underestimated.
 pub(super) fn area(text: &Node) -> [f64; 4] {
     let number = |name: &str| text.attribute(name).unwrap().parse::<f64>().unwrap();
-    let (x, y, size) = (number("x"), number("y"), number("font-size"));
+    let x = number("x");
+    let y = number("y");
+    let size = number("font-size");
     let widths = text.text().unwrap_or_default().chars().map(|letter| match letter {
         'i' | 'j' | 'l' | '.' | ',' | '\'' | '|' => 0.22,
         't' | 'f' | 'r' | ' ' | ':' | '(' | ')' | '#' => 0.28,
@@ -93,7 +95,8 @@ fn the_middle_of_a_repetition_is_omitted() {
     ];
     for (name, shown) in scale::every(3, 1, repetitions) {
         let instance = Family::new(&read(&format!("examples/{name}"))).first(40..44).unwrap();
-        let (net, text) = (&instance.net, instance.draw("architecture"));
+        let net = &instance.net;
+        let text = instance.draw("architecture");
         let document = Document::parse(&text).unwrap();
         let left_out: usize =
             groups(&document, "left-out").into_iter().map(|group| title(group).lines().count()).sum();

@@ -81,7 +81,8 @@ fn components_of_an_agent_are_drawn_one_by_one() {
 #[test]
 fn an_agent_that_cannot_be_taken_apart_is_drawn_as_a_whole() {
     let long = |name: &str| format!("{}0", format!("{name}.").repeat(9));
-    let (p, q) = (long("p"), long("q"));
+    let p = long("p");
+    let q = long("q");
     let count = |text: &str| {
         let picture = drawn(text).unwrap();
         let document = Document::parse(&picture).unwrap();

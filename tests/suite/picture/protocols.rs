@@ -78,7 +78,8 @@ fn every_state_of_a_run_shows_its_values_changes_and_references() {
 #[test]
 fn markers_and_nameless_states_are_hidden() {
     for name in CASES {
-        let (model, protocol) = (case(name, 4), read(&format!("tests/cases/data/{name}.rws")));
+        let model = case(name, 4);
+        let protocol = read(&format!("tests/cases/data/{name}.rws"));
         let syntax = paramcheck_rewriting_model::syntax::parse(&protocol).model;
         let constants =
             paramcheck_rewriting_model::lower::Constants::of(&syntax, &Default::default()).unwrap();

@@ -27,7 +27,8 @@ fn pixels(path: &Path) -> (Vec<u8>, usize) {
 
 /// The number of dark pixels in each text of a picture, as rendered by `reader`.
 fn dark(folder: &Path, reader: &str, text: &str) -> Vec<(String, usize)> {
-    let (from, to) = (folder.join("picture.svg"), folder.join(format!("{reader}.png")));
+    let from = folder.join("picture.svg");
+    let to = folder.join(format!("{reader}.png"));
     fs::write(&from, text).unwrap();
     let zoom = if reader == "cairosvg" { "--scale" } else { "--zoom" };
     let mut command = program(reader);

@@ -15,7 +15,8 @@ fn check_folder(name: &str) {
     let entries = corpus::entries(&format!("examples/{name}"));
     assert!(entries.len() >= 8);
     for Entry { source, case, .. } in entries {
-        let (file, text) = (&case.file, source.text.as_str());
+        let file = &case.file;
+        let text = source.text.as_str();
         let path = Path::new(file);
         let loaded = load(text, language_of(path));
         assert!(loaded.diagnostics.is_empty(), "{file}: {:#?}", loaded.diagnostics);

@@ -87,7 +87,8 @@ fn with_fault(structure: &Structure, random: &mut SmallRng) -> Option<(Structure
 #[test]
 fn accepted_triples_are_bisimilar_to_the_process() {
     let budget = Budget::unlimited();
-    let (mut rejected, mut accepted) = (0, 0);
+    let mut rejected = 0;
+    let mut accepted = 0;
     for seed in seeds(300, 1_500) {
         let (system, text) = random(seed);
         let reference = explore(&system, MAX_STATES, &budget).lts;

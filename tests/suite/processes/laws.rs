@@ -26,14 +26,16 @@ fn lts(text: &str, language: Language) -> Lts {
 
 #[track_caller]
 fn same(one: &str, other: &str) {
-    let (one_lts, other_lts) = (lts(&format!("system {one};"), Ccs), lts(&format!("system {other};"), Ccs));
+    let one_lts = lts(&format!("system {one};"), Ccs);
+    let other_lts = lts(&format!("system {other};"), Ccs);
     let same = are_bisimilar(&one_lts, &other_lts, &Budget::unlimited()).unwrap();
     assert!(same, "not bisimilar:\n{one}\n{other}");
 }
 
 #[track_caller]
 fn different(one: &str, other: &str) {
-    let (one_lts, other_lts) = (lts(&format!("system {one};"), Ccs), lts(&format!("system {other};"), Ccs));
+    let one_lts = lts(&format!("system {one};"), Ccs);
+    let other_lts = lts(&format!("system {other};"), Ccs);
     let same = are_bisimilar(&one_lts, &other_lts, &Budget::unlimited()).unwrap();
     assert!(!same, "bisimilar:\n{one}\n{other}");
 }
@@ -153,7 +155,8 @@ fn printing_and_reading_are_inverse() {
         assert_eq!(print(&again.model), printed);
         assert_eq!(format(&text, language).unwrap(), printed, "no comments, no blank lines");
         // The parentheses removed were redundant.
-        let (one, other) = (load(&text, language), load(&printed, language));
+        let one = load(&text, language);
+        let other = load(&printed, language);
         assert_eq!(one.system.map(|system| system.terms), other.system.map(|system| system.terms));
     }
 }

@@ -34,7 +34,8 @@ fn system(seed: u64) -> Option<System> {
 
 #[test]
 fn always_and_eventually_are_cases_of_temporal_logic() {
-    let (mut violated, mut held) = (0, 0);
+    let mut violated = 0;
+    let mut held = 0;
     for seed in 0..240 {
         let Some(system) = system(seed) else { continue };
         let budget = Budget::unlimited();

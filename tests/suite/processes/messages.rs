@@ -74,7 +74,8 @@ fn codes_are_distinct_and_ascending() {
 fn bad_files_are_told_what_is_bad() {
     let mut shown = String::new();
     for case in crate::suite::support::cases("emulation/bad") {
-        let (name, text) = (&case.file, text(&std::format!("bad/{}", case.file)));
+        let name = &case.file;
+        let text = text(&std::format!("bad/{}", case.file));
         let loaded = load(&text, language_of(Path::new(name)));
         let file = SourceFile::new(name, text);
         for diagnostic in &loaded.diagnostics {
@@ -302,8 +303,10 @@ proptest! {
         let name = file.get(&names);
         let text = text(name);
         let letters: Vec<char> = text.chars().collect();
-        let (one, two) = (at.index(letters.len()), end.index(letters.len()));
-        let (from, to) = (one.min(two), one.max(two).min(one.min(two) + 5));
+        let one = at.index(letters.len());
+        let two = end.index(letters.len());
+        let from = one.min(two);
+        let to = one.max(two).min(one.min(two) + 5);
         let damaged: String = letters[..from].iter().chain(&word.chars().collect::<Vec<_>>()).chain(&letters[to..]).collect();
         check_total(&damaged, language_of(Path::new(name)));
     }

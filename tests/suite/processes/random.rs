@@ -61,14 +61,16 @@ impl Generator {
             9 => {
                 let set = [self.action(), self.action()];
                 let set: Vec<&str> = set.iter().map(String::as_str).filter(|name| *name != "tau").collect();
-                let (left, right) = (self.process(next, false, false), self.process(next, false, false));
+                let left = self.process(next, false, false);
+                let right = self.process(next, false, false);
                 format!("({left} |[{}]| {right})", set.join(", "))
             }
             10 => format!("({}) \\ {{{}}}", self.process(next, false, false), self.names()),
             _ => match self.below(3) {
                 0 => format!("({}) ^ 2", self.process(next.min(1), false, false)),
                 _ => {
-                    let (new, old) = (ACTIONS[self.below(3)], ACTIONS[self.below(3)]);
+                    let new = ACTIONS[self.below(3)];
+                    let old = ACTIONS[self.below(3)];
                     format!("({})[{new}/{old}]", self.process(next, false, false))
                 }
             },
@@ -98,7 +100,8 @@ impl Generator {
     pub(crate) fn choreography(&mut self, depth: usize) -> String {
         const PEERS: [&str; 3] = ["x", "y", "z"];
         if depth == 0 || self.below(5) == 0 {
-            let (one, other) = (self.below(3), self.below(2));
+            let one = self.below(3);
+            let other = self.below(2);
             let name = ACTIONS[self.below(3)];
             return match self.below(6) {
                 0 => "tau".to_owned(),

@@ -22,8 +22,10 @@ const CHECKS: &str = "check deadlock;
 
 #[test]
 fn runs_are_judged_as_the_engine_does() {
-    let (budget, options) = (&Budget::unlimited(), Options { max_states: Some(300), ..Options::default() });
-    let (mut replayed, mut walked) = (0, 0);
+    let budget = &Budget::unlimited();
+    let options = Options { max_states: Some(300), ..Options::default() };
+    let mut replayed = 0;
+    let mut walked = 0;
     for seed in seeds(100, 1_000) {
         let (name, action) = if seed % 4 == 3 { ("random.chor", "a") } else { ("random.ccs", "'b") };
         let text = random(seed).1 + &CHECKS.replace("ACTION", action);
@@ -31,8 +33,8 @@ fn runs_are_judged_as_the_engine_does() {
             Some(&fairness) => Settings { fairness: Some(fairness), ..Settings::default() },
             None => Settings { schedule: Schedule::RoundRobin, ..Settings::default() },
         };
-        let (language, source) =
-            (language_of(ALL, name, None).unwrap(), Arc::new(SourceFile::new(name, &text)));
+        let language = language_of(ALL, name, None).unwrap();
+        let source = Arc::new(SourceFile::new(name, &text));
         let Some(mut model) = load(ALL, language, source, &settings, budget).model else { continue };
         let ids = select(&mut *model, &[]).properties;
         let results = check_all(&*model, &ids, &Plan::default(), &options, budget).unwrap();

@@ -163,7 +163,8 @@ fn same_when_packed(structure: &Structure, own: &Lts, context: &str) {
 /// Asserts that both state spaces are bisimilar. Returns `false` if they are too large to compare.
 fn agree(system: &System, most: usize, context: &str) -> bool {
     let Some((own, reference)) = both(system, most, context) else { return false };
-    let (own, reference) = (with_agents(&own), with_agents(&reference));
+    let own = with_agents(&own);
+    let reference = with_agents(&reference);
     assert!(are_bisimilar(&own, &reference, &Budget::unlimited()).unwrap(), "{context}");
     let checks = ProcessChecks { name: context, system, checks: &system.checks };
     let faithful = checks.is_faithful(&structure(system), most, &Budget::unlimited());
@@ -228,8 +229,8 @@ fn results(
     options: Options<'_>,
     max_lts_states: usize,
 ) -> Vec<Status<Proof, Execution, Unknown>> {
-    let (process, budget) =
-        (ProcessChecks { name: "random", system, checks: &system.checks }, &Budget::unlimited());
+    let process = ProcessChecks { name: "random", system, checks: &system.checks };
+    let budget = &Budget::unlimited();
     let found = ProcessChecker { process, schedule, options, max_lts_states, budget }.decide();
     found.checks.into_iter().map(|checked| checked.status.unwrap()).collect()
 }
@@ -445,7 +446,8 @@ fn a_violation_among_the_states_found_counts() {
     let text = "A = a.b.c.d.A; system A ^ 14 | e.0; check x = always !did e; check y = always !did d;";
     let system = load(text, Language::Ccs).system.unwrap();
     let process = ProcessChecks { name: "wide", system: &system, checks: &system.checks };
-    let (options, budget) = (Options { max_states: Some(20), ..Options::default() }, &Budget::unlimited());
+    let options = Options { max_states: Some(20), ..Options::default() };
+    let budget = &Budget::unlimited();
     for structure in [Some(structure(&system)), None] {
         for max_lts_states in [10, 100] {
             let checker =

@@ -19,7 +19,8 @@ use crate::suite::support::tools::Session;
 /// Checks the default properties for all sizes. The search of instances stops at once, so that the engines also get
 /// the properties that are violated. Returns nothing for an invalid model.
 fn prove(model: &mut dyn Model, budget: &Budget) -> Vec<CheckResult> {
-    let (properties, options) = (paramcheck::select(model, &[]).properties, Options::default());
+    let properties = paramcheck::select(model, &[]).properties;
+    let options = Options::default();
     match check_with_defaults(model, &properties, &Options { max_states: Some(1), ..options }, budget) {
         Err(Failure::Input(_) | Failure::Stopped(_)) => Vec::new(),
         results => results.unwrap(),
@@ -83,7 +84,8 @@ fn compare(text: &str, largest: usize) -> [usize; 2] {
 }
 
 fn compare_random(fragment: Fragment, seeds: impl Iterator<Item = u64>) {
-    let (mut proofs, mut traces) = (0, 0);
+    let mut proofs = 0;
+    let mut traces = 0;
     for seed in seeds {
         let (text, _) = random::protocol(seed, fragment);
         let _context = Context(seed, &text);
@@ -153,7 +155,8 @@ fn the_cases_have_their_proofs() {
             else {
                 continue;
             };
-            let (verdict, name) = (result.verdict().name(), format!("{}: {name}", case.source.name));
+            let verdict = result.verdict().name();
+            let name = format!("{}: {name}", case.source.name);
             assert!(expected["verdict"] == verdict || expected["or"] == verdict, "{name} is {verdict}");
             beyond.extend((!expected["or"].is_null()).then(|| format!("{name} is {verdict}")));
         }
@@ -185,7 +188,8 @@ fn the_printed_invariants_can_be_pasted_and_are_proved() {
             .explain(&result, &Selection::Typical, false, &Budget::unlimited())
             .unwrap();
         let text = format!("{}\n{}", case(name), why.remarks.join("\n"));
-        let (_context, model) = (Context(0, &text), load(&source(&text)));
+        let _context = Context(0, &text);
+        let model = load(&source(&text));
         let pasted = named(&*model, "why");
         let options = Options { max_states: Some(2_000), ..Options::default() };
         let results = check_with_defaults(&*model, &pasted, &options, &Budget::unlimited()).unwrap();
@@ -220,7 +224,8 @@ fn every_part_of_a_certificate_is_needed() {
         ("szymanski-flags", "critical"),
         ("credits", "balance"),
     ] {
-        let (text, mut forgeries) = (case(name), Vec::new());
+        let text = case(name);
+        let mut forgeries = Vec::new();
         let original = certificate(&text, property);
         let mut forge = |edit: &dyn Fn(&mut ClauseCertificate)| {
             let mut forged = original.clone();

@@ -94,7 +94,8 @@ impl Pair<'_> {
         let expected: HashSet<Successor> = steps.iter().filter_map(successor).collect();
         let mut found = HashSet::new();
         let expanded = system.successors(&packed, None, &mut Default::default(), &mut |action, target| {
-            let (command, state) = (&system.commands[action as usize], self.canonical(&target));
+            let command = &system.commands[action as usize];
+            let state = self.canonical(&target);
             assert_eq!(system.pack(&state), Some(target), "the successor is not canonical");
             found.insert((command.origin.unwrap(), command.arguments.clone(), state));
             ControlFlow::Continue(())
@@ -183,7 +184,8 @@ fn initial_states(interpreter: &Interpreter<'_>) -> Option<Vec<State>> {
 }
 
 fn compare_instance(protocol: &Protocol, net: &Net, counts: &mut Counts) {
-    let (budget, deadlock) = (Budget::unlimited(), Expr::condition(ExprKind::Deadlock, Span::default()));
+    let budget = Budget::unlimited();
+    let deadlock = Expr::condition(ExprKind::Deadlock, Span::default());
     let errors = [&deadlock].into_iter().chain(protocol.properties.iter().map(|it| &it.error)).collect_vec();
     let signature = signature(protocol, errors.iter().copied());
     let instance = Instance::new(protocol, net, &signature, &budget).unwrap();
@@ -266,10 +268,12 @@ fn nearly_all_random_texts_are_valid() {
 
 #[test]
 fn counterexamples_of_random_protocols_replay_from_json() {
-    let (mut steps, mut faults) = (0, 0);
+    let mut steps = 0;
+    let mut faults = 0;
     for seed in seeds(100, 1_500) {
         let (text, _) = random::protocol(seed, Fragment::Relational);
-        let (_context, source) = (Context(seed, &text), source(&text));
+        let _context = Context(seed, &text);
+        let source = source(&text);
         let results = match check(&mut *sized(&*load(&source), 2..=3).unwrap(), Some(300)) {
             Err(Failure::Input(error)) if error.code.id == "E1115" => continue,
             other => other.unwrap(),

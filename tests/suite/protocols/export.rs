@@ -47,7 +47,8 @@ struct Subject<'a> {
 impl<'a> Subject<'a> {
     /// Returns `None` if there are too many initial states, or an `init` condition has a fault.
     fn new(protocol: &'a Protocol, net: &'a Net) -> Option<Self> {
-        let (budget, errors) = (Budget::unlimited(), protocol.properties.iter().map(|it| &it.error));
+        let budget = Budget::unlimited();
+        let errors = protocol.properties.iter().map(|it| &it.error);
         let instance = Instance::new(protocol, net, &signature(protocol, errors.clone()), &budget).unwrap();
         let system = ProtocolSystem::new(&instance, MAX_INITIAL, &budget).ok()?;
         let deadlock = Violation::Condition(Expr::condition(ExprKind::Deadlock, Span::default()));
@@ -59,10 +60,12 @@ impl<'a> Subject<'a> {
     /// Compares the initial states, and then the steps and the properties in at most `limit` states. Returns the
     /// number of these states, or `None` if the instance has too many choices.
     fn compare_triples(&self, name: &str, limit: usize) -> Option<usize> {
-        let (Subject { instance, system, violations }, budget) = (self, Budget::unlimited());
+        let Subject { instance, system, violations } = self;
+        let budget = Budget::unlimited();
         let triples = Triples::new(instance, &system.commands, &budget).ok()?;
         triples.check_enumerable().ok()?;
-        let (structure, interpreter) = (&triples.structure, Interpreter::new(instance, &budget));
+        let structure = &triples.structure;
+        let interpreter = Interpreter::new(instance, &budget);
         let evolution = Evolution::new(structure);
         let translate = |violation| match query(instance, &triples, "", violation, &budget).unwrap().demand {
             Demand::Never(condition) => match violation {
@@ -86,7 +89,8 @@ impl<'a> Subject<'a> {
             }
             packed
         };
-        let (mut queue, mut visited) = (Vec::new(), 0);
+        let mut queue = Vec::new();
+        let mut visited = 0;
         let initial: HashSet<_> = evolution.initial().into_iter().map(|it| visit(it, &mut queue)).collect();
         assert_eq!(initial, system.initial().into_iter().collect(), "{name}");
         while let Some((packed, state)) = queue.get(visited).cloned().filter(|_| visited < limit) {
@@ -121,7 +125,8 @@ impl<'a> Subject<'a> {
     /// Asserts that `backend` agrees with the engine on the properties whose verdict `is_wanted`. A violation counts
     /// only if the reference semantics follows its counterexample. Returns the number of properties.
     fn compare_backend(&self, name: &str, backend: &dyn Backend, is_wanted: fn(bool) -> bool) -> usize {
-        let (Subject { instance, system, violations }, budget) = (self, Budget::unlimited());
+        let Subject { instance, system, violations } = self;
+        let budget = Budget::unlimited();
         let searched = search(
             instance,
             system,
@@ -177,7 +182,9 @@ fn the_triples_agree_with_the_engine_on_the_cases() {
 
 #[test]
 fn the_triples_agree_with_the_engine_on_random_protocols() {
-    let (mut compared, mut with_sorts, mut states) = (0, 0, 0);
+    let mut compared = 0;
+    let mut with_sorts = 0;
+    let mut states = 0;
     let seeds = seeds(50, 1_000);
     for seed in seeds.clone() {
         let (text, protocol) = random::protocol(seed, Fragment::Relational);
@@ -232,7 +239,8 @@ fn exports_that_would_be_wrong_or_huge_are_rejected() {
 #[test]
 fn the_rules_of_a_shape_have_the_same_states() {
     for case in cases() {
-        let (name, text) = (&case.source.name, emit(&*load(&case.source), "rws"));
+        let name = &case.source.name;
+        let text = emit(&*load(&case.source), "rws");
         // Only `system Name;` may remain, which selects the root of a model's own rules.
         assert!(
             !text.lines().any(|line| line.starts_with("system ") && line.matches(' ').count() > 1),
@@ -252,9 +260,11 @@ fn the_rules_of_a_shape_have_the_same_states() {
 #[test]
 #[ignore = "runs Spin and NuSMV"]
 fn spin_and_nusmv_agree_on_the_cases() {
-    let (mut checked, mut counted) = (0, 0);
+    let mut checked = 0;
+    let mut counted = 0;
     for case in cases().into_iter().filter(|case| is_sampled(&case.source.name, 3)) {
-        let (name, budget) = (&case.source.name, Budget::unlimited());
+        let name = &case.source.name;
+        let budget = Budget::unlimited();
         let selection = Selection::Numbered { size: interesting_size(&case), number: 1 };
         let mut model = load(&case.source).family().unwrap().select(&selection, None, &budget).unwrap();
         let results = check(&mut *model, None).unwrap();
@@ -267,7 +277,8 @@ fn spin_and_nusmv_agree_on_the_cases() {
             let is_found = |listed: &String| found.iter().any(|(name, _)| name == listed);
             assert!(case.properties.keys().all(|listed| listed == "deadlock" || is_found(listed)), "{name}");
         };
-        let (mut states, options) = (0, Options { reduction: Some("none"), ..Options::default() });
+        let mut states = 0;
+        let options = Options { reduction: Some("none"), ..Options::default() };
         model.explore(&options, &budget, &mut |space| states = space.states.parse().unwrap()).unwrap();
 
         let text = emit(&*model, "promela");

@@ -83,7 +83,8 @@ fn every_violation_is_found_for_all_sizes_with_a_shortest_trace_that_replays() {
         )
         .unwrap();
         for result in &results {
-            let (expected, found) = (&case.properties[&result.property.name], Outcome::of(result));
+            let expected = &case.properties[&result.property.name];
+            let found = Outcome::of(result);
             let name = format!("{}: {}", case.source.name, result.property.name);
             assert_eq!(
                 found.verdict == Verdict::Violated,

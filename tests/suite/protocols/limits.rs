@@ -58,7 +58,8 @@ fn exponential_definitions_are_rejected() {
     let message = "too large once its definitions are expanded";
     let definitions = chain(60, |last, next| format!("def d{next}(p: P) = d{last}(p) & d{last}(p);"));
     assert_ends(&format!("def d0(p: P) = p.on; {definitions}"), 2, message);
-    let (calls, ends) = ("twice(".repeat(60), ")".repeat(60));
+    let calls = "twice(".repeat(60);
+    let ends = ")".repeat(60);
     assert_ends(&format!("def twice(x: bool) = x & x; action s(p: P) when {calls}p.on{ends};"), 2, message);
     let aliases = chain(250, |last, next| format!("def d{next} = d{last};"));
     assert_ends(&format!("def d0 = true; {aliases}"), 2, message);

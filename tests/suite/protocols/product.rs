@@ -48,7 +48,8 @@ fn closure<S: Clone + Eq + Hash>(
     limit: usize,
     next: impl Fn(&S) -> Vec<S>,
 ) -> Option<HashSet<S>> {
-    let (mut seen, mut open) = (HashSet::new(), initial);
+    let mut seen = HashSet::new();
+    let mut open = initial;
     while let Some(state) = open.pop() {
         if seen.insert(state.clone()) {
             (seen.len() <= limit).then(|| open.extend(next(&state)))?;
@@ -66,7 +67,8 @@ struct Tally {
 
 /// Explores the instance of the product that corresponds to `architecture`, unless it is too large.
 fn explore(product: &Product, architecture: &Net, limit: usize) -> Option<Tally> {
-    let (system, tree) = (&product.system, Product::lift(&product.system, architecture.tree()));
+    let system = &product.system;
+    let tree = Product::lift(&product.system, architecture.tree());
     let net = unfold_within(system, &tree, 20 * limit)?;
     let atoms = tree.nodes.iter().map(|node| &system.rules[node.rule]).flat_map(Rule::instance_atoms);
     let initial = atoms.map(|atom| atom.initial.iter().copied()).multi_cartesian_product();
@@ -82,10 +84,11 @@ fn explore(product: &Product, architecture: &Net, limit: usize) -> Option<Tally>
 
 /// Explores an instance with the reference interpreter, for each of [`goals`], unless it is too large.
 fn interpret(protocol: &Protocol, net: &Net) -> Option<Vec<Tally>> {
-    let (budget, signature) =
-        (Budget::unlimited(), signature(protocol, protocol.properties.iter().map(|it| &it.error)));
+    let budget = Budget::unlimited();
+    let signature = signature(protocol, protocol.properties.iter().map(|it| &it.error));
     let instance = Instance::new(protocol, net, &signature, &budget).unwrap();
-    let (interpreter, mut initial) = (Interpreter::new(&instance, &budget), Vec::new());
+    let interpreter = Interpreter::new(&instance, &budget);
+    let mut initial = Vec::new();
     let add = &mut |state| {
         initial.push(interpreter.canonical(&state));
         initial.len() <= MAX_STATES
@@ -138,7 +141,8 @@ fn compare(protocol: &Protocol, instances: &[Net], counts: &mut Counts) {
             };
             for (net, tallies) in &expected {
                 let Some(found) = explore(&product, net, 4 * MAX_STATES) else { continue };
-                let (expected, size) = (tallies[position], net.components().len());
+                let expected = tallies[position];
+                let size = net.components().len();
                 let context =
                     format!("{} with {variables:?} at size {size}: {found:?}, not {expected:?}", goal.0);
                 assert!(found.errors > 0 || expected.errors == 0, "{context}");
@@ -208,7 +212,8 @@ fn products_of_special_constructs_agree_with_the_interpreter() {
         let process =
             if rest.contains(": D") { process.to_owned() } else { process.replace("var d: D? = none;", "") };
         let text = format!("type D; {process} system many P; {rest}");
-        let (_context, lowered) = (Context(0, &text), paramcheck_rewriting_variables::lower::load(&text));
+        let _context = Context(0, &text);
+        let lowered = paramcheck_rewriting_variables::lower::load(&text);
         let protocol = lowered.protocol.unwrap_or_else(|| panic!("{:#?}", lowered.diagnostics));
         let mut counts = Counts::default();
         compare(
@@ -236,7 +241,8 @@ fn cases() -> Vec<(String, Protocol, Value)> {
 
 #[test]
 fn products_of_the_cases_have_the_expected_states_and_verdicts() {
-    let (limit, mut too_large) = (count(1_500, 30_000), BTreeSet::new());
+    let limit = count(1_500, 30_000);
+    let mut too_large = BTreeSet::new();
     for (name, protocol, expected) in cases() {
         let states = expected["states"]
             .as_object()
@@ -338,7 +344,8 @@ fn no_proof_for_a_random_protocol_has_a_counterexample() {
     let mut proofs = 0;
     for seed in seeds(12, 200) {
         let (text, protocol) = random::protocol(seed, Fragment::Finite);
-        let (_context, model) = (Context(seed, &text), load(&source(&text)));
+        let _context = Context(seed, &text);
+        let model = load(&source(&text));
         let instances = (1..=4).flat_map(|size| nets(&protocol.architecture, size).take(3));
         let tallies = instances.filter_map(|net| interpret(&protocol, &net)).collect_vec();
         for (position, (name, _)) in goals(&protocol).into_iter().enumerate() {

@@ -84,7 +84,8 @@ fn graph(protocol: &Protocol, net: &Net, shape: &str) -> Graph {
     let signature =
         Signature { relations: [TreeRelation::Left, TreeRelation::Above].into(), ..Signature::default() };
     let instance = Instance::new(protocol, net, &signature, &Budget::unlimited()).unwrap();
-    let (components, [each, edge]) = (net.components().indices(), [0, 1].map(LinkId::new));
+    let components = net.components().indices();
+    let [each, edge] = [0, 1].map(LinkId::new);
     let is_left = |x, y| instance.holds(Relation::Tree(TreeRelation::Left), &[x, y]);
     let rank = |y| net.components().indices().filter(|x| is_left(*x, y)).count();
     let order = components.sorted_by_key(|y| rank(*y)).collect_vec();

@@ -46,7 +46,8 @@ fn group(net: &Net, families: &[Family]) -> Vec<Permutation> {
         exchanges.iter().map(exchanged).collect_vec()
     };
     let mut all = vec![net.components().indices().collect::<Permutation>()];
-    let (mut seen, mut visited) = (HashSet::from([all[0].clone()]), 0);
+    let mut seen = HashSet::from([all[0].clone()]);
+    let mut visited = 0;
     while let Some(next) = all.get(visited).map(neighbors) {
         all.extend(next.into_iter().filter(|permutation| seen.insert(permutation.clone())));
         visited += 1;
@@ -56,7 +57,8 @@ fn group(net: &Net, families: &[Family]) -> Vec<Permutation> {
 
 /// The canonical form of `state` after its components are permuted.
 fn permuted(interpreter: &Interpreter<'_>, state: &State, permutation: &Permutation) -> State {
-    let (instance, mut result) = (interpreter.instance, state.clone());
+    let instance = interpreter.instance;
+    let mut result = state.clone();
     let image = |ty: &Type, value: i64| {
         ty.component().and_then(|_| component(value)).map_or(value, |own| reference(permutation[own]))
     };
@@ -84,7 +86,8 @@ struct Compared {
 /// Checks that the reduced search of an instance visits one state per orbit, and has the same results. Returns `None`
 /// if the instance has more than `max_states` states.
 fn compare(protocol: &Protocol, net: &Net, max_states: usize) -> Option<Compared> {
-    let (budget, deadlock) = (Budget::unlimited(), Expr::condition(ExprKind::Deadlock, Span::default()));
+    let budget = Budget::unlimited();
+    let deadlock = Expr::condition(ExprKind::Deadlock, Span::default());
     let errors = [&deadlock].into_iter().chain(protocol.properties.iter().map(|it| &it.error)).collect_vec();
     let instance =
         Instance::new(protocol, net, &signature(protocol, errors.iter().copied()), &budget).unwrap();
@@ -95,12 +98,13 @@ fn compare(protocol: &Protocol, net: &Net, max_states: usize) -> Option<Compared
     let limits = Limits { max_states, ..Limits::new(&budget) };
     let all = Some(breadth_first(&system, &[], &limits)).filter(|all| all.incomplete.is_none())?;
 
-    let (interpreter, group) = (Interpreter::new(&instance, &budget), group(net, &quotient.families));
+    let interpreter = Interpreter::new(&instance, &budget);
+    let group = group(net, &quotient.families);
     let mut orbit_of: HashMap<State, usize> = HashMap::new();
     let mut orbits = |found: &Reached| {
         let orbit = |words| {
-            let (state, next) =
-                (interpreter.canonical(&system.unpack(&Packed::from_words(words))), orbit_of.len());
+            let state = interpreter.canonical(&system.unpack(&Packed::from_words(words)));
+            let next = orbit_of.len();
             if !orbit_of.contains_key(&state) {
                 orbit_of.extend(
                     group.iter().map(|permutation| (permuted(&interpreter, &state, permutation), next)),
@@ -142,7 +146,8 @@ fn orders(text: &str, size: usize) -> Vec<usize> {
 }
 
 fn count_orbits(text: &str, size: usize) -> String {
-    let (model, mut states) = (sized(&*load(&source(text)), size..=size).unwrap(), String::new());
+    let model = sized(&*load(&source(text)), size..=size).unwrap();
+    let mut states = String::new();
     let options = Options { reduction: Some("symmetry"), ..Options::default() };
     model.explore(&options, &Budget::unlimited(), &mut |space| states = space.states).unwrap();
     states
@@ -150,7 +155,8 @@ fn count_orbits(text: &str, size: usize) -> String {
 
 #[test]
 fn the_cases_have_one_state_per_orbit() {
-    let (mut reduced, max_states) = (0, count(4_000, 130_000) as usize);
+    let mut reduced = 0;
+    let max_states = count(4_000, 130_000) as usize;
     for name in corpus::models("tests/cases/data") {
         let protocol = lower(&corpus::read(&format!("tests/cases/data/{name}")).text);
         let instances = (2..=6).flat_map(|size| nets(&protocol.architecture, size));
@@ -162,7 +168,8 @@ fn the_cases_have_one_state_per_orbit() {
 
 #[test]
 fn random_protocols_have_one_state_per_orbit() {
-    let (mut reduced, mut steps) = (0, 0);
+    let mut reduced = 0;
+    let mut steps = 0;
     for seed in seeds(80, 1_500) {
         let (text, protocol) = random::protocol(seed, Fragment::Relational);
         let _context = Context(seed, &text);

@@ -77,8 +77,8 @@ fn an_unused_variable_changes_no_verdict() {
     for seed in seeds(40, 1_500) {
         let (text, system) = live::system(seed);
         let (fairness, properties) = declarations(&system, &mut Random::new(!seed));
-        let (plain, padded) =
-            (format!("{text}\n{fairness}"), format!("{text}\n{fairness}var unused: bool = any;\n"));
+        let plain = format!("{text}\n{fairness}");
+        let padded = format!("{text}\n{fairness}var unused: bool = any;\n");
         let _context = Context(seed, &padded);
         let Some(expected) = check(&plain, 3, &properties) else { continue };
         for (expected, found) in expected.iter().zip_eq(check(&padded, 3, &properties).unwrap()) {
@@ -150,8 +150,8 @@ fn only_strong_fairness_serves_everyone_at_a_lock() {
 
 /// Random fairness declarations and liveness properties for a protocol whose first type has states.
 fn liveness_of(protocol: &Protocol, random: &mut Random) -> String {
-    let (system, mut text) =
-        (&protocol.architecture, format!("fair {} *;\n", random.pick(&["weak", "strong"])));
+    let system = &protocol.architecture;
+    let mut text = format!("fair {} *;\n", random.pick(&["weak", "strong"]));
     let actions = protocol
         .actions
         .iter()
@@ -173,7 +173,8 @@ fn liveness_of(protocol: &Protocol, random: &mut Random) -> String {
         }
     }
     let (id, ty) = system.types.enumerate().next().unwrap();
-    let (name, states) = (&ty.name, ty.states.iter().map(|state| &state.name).collect_vec());
+    let name = &ty.name;
+    let states = ty.states.iter().map(|state| &state.name).collect_vec();
     let mut atoms = states.iter().map(|state| format!("c.state == {state}")).collect_vec();
     for variable in protocol.variables.iter().filter(|own| own.indices.is_empty() && own.ty == Type::BOOL) {
         let read = variable.owner.map_or(Some(""), |owner| (owner == id).then_some("c."));
@@ -203,10 +204,14 @@ fn liveness_of(protocol: &Protocol, random: &mut Random) -> String {
 /// variables.
 #[test]
 fn proofs_for_all_sizes_hold_on_instances() {
-    let (mut whole, mut projected, mut open, budget) = (0, 0, 0, Budget::unlimited());
+    let mut whole = 0;
+    let mut projected = 0;
+    let mut open = 0;
+    let budget = Budget::unlimited();
     for seed in seeds(30, 600) {
         let fragment = if seed % 4 == 3 { Fragment::Relational } else { Fragment::Finite };
-        let ((text, protocol), random) = (generate::protocol(seed, fragment), &mut Random::new(!seed));
+        let (text, protocol) = generate::protocol(seed, fragment);
+        let random = &mut Random::new(!seed);
         let text = format!("{text}\n{}", liveness_of(&protocol, random));
         let _context = Context(seed, &text);
         let Some(protocol) = paramcheck_rewriting_variables::lower::load(&text).protocol else { continue };
@@ -236,7 +241,8 @@ fn proofs_for_all_sizes_hold_on_instances() {
 }
 
 fn is_proved(protocol: &Protocol, product: &LiveProduct) -> bool {
-    let (granted, violation) = (&product.fairness(protocol, &protocol.fairness), &product.violation);
+    let granted = &product.fairness(protocol, &protocol.fairness);
+    let violation = &product.violation;
     let claim = Claim { system: &product.system, name: "it", text: "", violation, granted };
     prove_claim(&claim, false, &InvariantChoice::default(), &Budget::unlimited().with_work(100))
         .unwrap()
@@ -277,8 +283,8 @@ fn a_step_is_ready_only_if_it_is_for_all_values_of_an_omitted_variable() {
         let text = format!(
             "fair {strength} *; live it = a ~> b; component P {{ states a, b; init a; var x: 0..2 = any; {model}"
         );
-        let (protocol, budget) =
-            (paramcheck_rewriting_variables::lower::load(&text).protocol.expect(&text), &Budget::unlimited());
+        let protocol = paramcheck_rewriting_variables::lower::load(&text).protocol.expect(&text);
+        let budget = &Budget::unlimited();
         let goal = LiveGoal::States(&protocol.architecture.lives[0].form);
         let omitted = LiveProduct::omissible(&protocol, goal, budget).unwrap();
         let product = LiveProduct::omitting(&protocol, goal, &omitted, budget).unwrap();
@@ -369,7 +375,8 @@ fn conditions_are_proved_for_all_sizes_and_certified() {
             .remove(0);
         (model, result)
     };
-    let ((strong, proved), (weak, violated)) = (decide("strong"), decide("weak"));
+    let (strong, proved) = decide("strong");
+    let (weak, violated) = decide("weak");
     assert_eq!([proved.verdict(), violated.verdict()], [Verdict::Proved, Verdict::Violated]);
     let certificate =
         paramcheck::SourceFile::new("proof.json", strong.family().unwrap().certificate(&proved).unwrap());

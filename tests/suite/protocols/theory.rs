@@ -140,10 +140,8 @@ impl Evaluator<'_> {
                 self.translation.sources.keys().all(|field| {
                     let sorts = self.translation.theory.fields[*field].arguments.iter().flatten().copied();
                     let formal = (0..).map(Name::new).zip(sorts).collect_vec();
-                    let (atom, update) = (
-                        Atom::new(*field, formal.iter().map(|it| it.0)),
-                        step.updates.get(field).unwrap_or(&Update::Keep),
-                    );
+                    let atom = Atom::new(*field, formal.iter().map(|it| it.0));
+                    let update = step.updates.get(field).unwrap_or(&Update::Keep);
                     self.bindings(names, &formal).iter().all(|names| {
                         self.allows(update, &atom, names, self.value(target, &atom, names).unwrap())
                     })
@@ -154,17 +152,21 @@ impl Evaluator<'_> {
 
 /// Compares the first states of one instance. Returns the number of compared steps.
 fn compare(protocol: &Protocol, net: &Net) -> usize {
-    let (budget, deadlock) = (Budget::unlimited(), Expr::condition(ExprKind::Deadlock, Default::default()));
+    let budget = Budget::unlimited();
+    let deadlock = Expr::condition(ExprKind::Deadlock, Default::default());
     let mut translation = Translation::new(protocol, &budget).unwrap();
     let errors = protocol.properties.iter().map(|property| &property.error).chain([&deadlock]);
     let goals = errors.clone().map(Goal::Condition).chain([Goal::Fault]);
     let goals = goals.filter_map(|goal| Some((goal, translation.goal(goal).ok()?))).collect_vec();
     let instance = Instance::new(protocol, net, &signature(protocol, errors), &budget).unwrap();
-    let (interpreter, theory, mut states) =
-        (Interpreter::new(&instance, &budget), &translation.theory, Vec::new());
+    let interpreter = Interpreter::new(&instance, &budget);
+    let theory = &translation.theory;
+    let mut states = Vec::new();
     let _ = interpreter
         .initial_states(&interpreter.partial(), &mut |state| (states.push(state), states.len() < 3).1);
-    let (initial, mut seen, mut count) = (states.len(), HashSet::new(), 0);
+    let initial = states.len();
+    let mut seen = HashSet::new();
+    let mut count = 0;
     for position in 0..MAX_STATES {
         let Some(state) = states.get(position).map(|state| interpreter.spread(state)) else { break };
         let known = interpreter.known(&state);

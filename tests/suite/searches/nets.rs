@@ -28,7 +28,8 @@ fn an_instance_of_a_rewriting_system_gets_every_search() {
     let net = unfold(&system, &trees(&system, 4).next().unwrap());
     let definition = parse_property("served = G F User#1.inside").0.unwrap();
     let (property, _) = lower_property(&system, &definition).unwrap();
-    let (atoms, layout) = (Atoms::new(&system, &net, &property).unwrap(), Layout::of_net(&net));
+    let atoms = Atoms::new(&system, &net, &property).unwrap();
+    let layout = Layout::of_net(&net);
     let packed = NetSystem::new(&net, &layout, &Budget::unlimited()).unwrap();
     let is_served = |strength| super::exercise(&Runs::new(&packed, &atoms, strength));
     assert_eq!([Strength::Weak, Strength::Strong].map(is_served), [false, true]);

@@ -19,7 +19,8 @@ const LOCK: &str = r"
 
 #[test]
 fn ccs_gets_every_search() {
-    let (system, budget) = (load(LOCK, Language::Ccs).system.unwrap(), &Budget::unlimited());
+    let system = load(LOCK, Language::Ccs).system.unwrap();
+    let budget = &Budget::unlimited();
     let structure = encode(&system, budget).unwrap();
     let TemporalProperties { kinds, conditions, .. } =
         &TemporalProperties::new(&[system.checks[0].goal.clone()]);

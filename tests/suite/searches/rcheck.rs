@@ -21,9 +21,11 @@ const LOCK: &str = "
 
 #[test]
 fn rcheck_gets_every_search() {
-    let (system, budget) = (load(LOCK, Options::default()).system.unwrap(), Budget::unlimited());
+    let system = load(LOCK, Options::default()).system.unwrap();
+    let budget = Budget::unlimited();
     let engine = Engine::new(&system, None, &budget).unwrap();
-    let (space, spec) = (engine.space(&budget), &system.specs[0]);
+    let space = engine.space(&budget);
+    let spec = &system.specs[0];
     assert_eq!(space.explore(&Limits::new(&budget)).counts.states, 20);
     let property = &Property::new(&engine, &spec.formula, &spec.observations);
     let is_served = |fairness| super::exercise(&Checked { space, property, fairness });

@@ -34,7 +34,8 @@ impl Lock {
         let enabled =
             (0..self.processes).filter(move |process| is_free || self.location(from, *process) != WAITING);
         enabled.map(|process| {
-            let (mut next, location) = (from.clone(), (self.location(from, process) + 1) % LOCATIONS);
+            let mut next = from.clone();
+            let location = (self.location(from, process) + 1) % LOCATIONS;
             self.layout.set(&mut next, FieldId::new(process), Value::new(location));
             (process as Action, next)
         })

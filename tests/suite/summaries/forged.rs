@@ -119,13 +119,15 @@ fn mutate(certificate: &mut Certificate, random: &mut Random) {
 
 #[test]
 fn no_mutation_proves_a_broken_system() {
-    let (mut rejected, mut random) = (0, Random::new(1));
+    let mut rejected = 0;
+    let mut random = Random::new(1);
     for (model, error, entry) in every(5, 1, support::expected("collectives")) {
         let system = support::case(&model);
         if entry.notes["alone"]["trap"] != true || system.types.iter().any(|one| one.states.len() > 4) {
             continue;
         }
-        let (honest, error) = (by_traps(&system, &error), system.error_named(&error).expect("it is defined"));
+        let honest = by_traps(&system, &error);
+        let error = system.error_named(&error).expect("it is defined");
         for variant in variants(&system).into_iter().filter(|variant| is_reached(variant, &error)).take(4) {
             assert!(checked(&variant, &honest).is_err(), "{model} {}", error.name);
             for _ in 0..10 {

@@ -322,7 +322,8 @@ impl Evaluation<'_> {
     }
 
     fn exactly_one(&mut self, x: NodeVariable, part: FormulaId) -> Result<Value, EvaluateError> {
-        let (mut found, mut open) = (0, None);
+        let mut found = 0;
+        let mut open = None;
         for node in 0..self.domain.paths.len() {
             match self.at_node(x, node, part)? {
                 Value::True => found += 1,

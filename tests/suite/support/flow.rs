@@ -112,7 +112,8 @@ impl<'e, 'a> Flow<'e, 'a> {
         let store = &mut self.encoder.store;
         let mut result = Vec::new();
         for (&one, &two) in one.iter().flatten().zip(two.iter().flatten()) {
-            let (one, two) = (store.member(self.node, one), store.member(self.node, two));
+            let one = store.member(self.node, one);
+            let two = store.member(self.node, two);
             result.push(store.and([one, two]));
         }
         result
@@ -255,7 +256,8 @@ impl<'e, 'a> Flow<'e, 'a> {
         &mut self,
         then: impl FnOnce(&mut Self, &Places, &Places) -> Result<FormulaId, EncodeError>,
     ) -> Result<FormulaId, EncodeError> {
-        let (pre, post) = (self.new_places("P"), self.new_places("Q"));
+        let pre = self.new_places("P");
+        let post = self.new_places("Q");
         let rtree = self.encoder.rtree();
         let flow = self.flow(&pre, &post)?;
         let flow = self.encoder.store.and([rtree, flow]);
@@ -268,7 +270,8 @@ impl<'e, 'a> Flow<'e, 'a> {
     /// *trap*^Φ(θ, U): every transition that takes a place of θ gives one back.
     pub(crate) fn trap(&mut self, theta: &Places) -> Result<FormulaId, EncodeError> {
         self.for_all_flows(|flow, pre, post| {
-            let (taken, given) = (flow.inter(theta, pre), flow.inter(theta, post));
+            let taken = flow.inter(theta, pre);
+            let given = flow.inter(theta, post);
             Ok(flow.encoder.store.implies(taken, given))
         })
     }
@@ -277,8 +280,10 @@ impl<'e, 'a> Flow<'e, 'a> {
     /// number.
     pub(crate) fn mutex(&mut self, theta: &Places) -> Result<FormulaId, EncodeError> {
         self.for_all_flows(|flow, pre, post| {
-            let (taken, given) = (flow.inter(theta, pre), flow.inter(theta, post));
-            let (one, other) = (flow.single(theta, pre), flow.single(theta, post));
+            let taken = flow.inter(theta, pre);
+            let given = flow.inter(theta, post);
+            let one = flow.single(theta, pre);
+            let other = flow.single(theta, post);
             let kept = flow.encoder.store.implies(one, other);
             let none = flow.encoder.store.implies(given, taken);
             Ok(flow.encoder.store.and([none, kept]))
@@ -288,8 +293,11 @@ impl<'e, 'a> Flow<'e, 'a> {
     /// *TrapInv*^Φ(X, U): X meets every trap that is initially marked. U must be a rewriting tree and X a
     /// marking of it.
     pub(crate) fn trap_inv(&mut self) -> Result<FormulaId, EncodeError> {
-        let (start, theta) = (self.new_places("S"), self.encoder.theta.clone());
-        let (rtree, mark, inst) = (self.encoder.rtree(), self.encoder.mark(), self.encoder.inst(&theta));
+        let start = self.new_places("S");
+        let theta = self.encoder.theta.clone();
+        let rtree = self.encoder.rtree();
+        let mark = self.encoder.mark();
+        let inst = self.encoder.inst(&theta);
         let init = self.init(&start);
         let meets = self.inter(&start, &theta);
         let trap = self.trap(&theta)?;
@@ -303,8 +311,11 @@ impl<'e, 'a> Flow<'e, 'a> {
 
     /// *MutexInv*^Φ(X, U): X meets every mutex in one place.
     pub(crate) fn mutex_inv(&mut self) -> Result<FormulaId, EncodeError> {
-        let (start, theta) = (self.new_places("S"), self.encoder.theta.clone());
-        let (rtree, mark, inst) = (self.encoder.rtree(), self.encoder.mark(), self.encoder.inst(&theta));
+        let start = self.new_places("S");
+        let theta = self.encoder.theta.clone();
+        let rtree = self.encoder.rtree();
+        let mark = self.encoder.mark();
+        let inst = self.encoder.inst(&theta);
         let init = self.init(&start);
         let meets = self.single(&start, &theta);
         let mutex = self.mutex(&theta)?;

@@ -581,7 +581,8 @@ struct Node<'a> {
 impl Node<'_> {
     /// The set as seen from outside, when the components created here start in `starts`.
     fn close(&self, set: &Open, starts: &[StateId]) -> Theta {
-        let (mut initial, mut marked) = (set.initial as usize, set.marked as usize);
+        let mut initial = set.initial as usize;
+        let mut marked = set.marked as usize;
         for (atom, &start) in self.rule.instance_atoms().zip(starts) {
             let variable = atom.variable.index();
             initial += usize::from(set.parts & bit(variable, start) != 0);

@@ -117,7 +117,8 @@ impl Flow<'_, '_> {
         y: NodeVariable,
         sets: &[SetVariable],
     ) -> FormulaId {
-        let (start, end) = (self.encoder.store.node(x), self.encoder.store.node(y));
+        let start = self.encoder.store.node(x);
+        let end = self.encoder.store.node(y);
         let mut parts = Vec::new();
         // (16): one state per node, an initial one at x and a final one at y.
         let here: Vec<FormulaId> =

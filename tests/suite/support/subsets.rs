@@ -60,7 +60,8 @@ pub(crate) fn all_invariants(
 
 /// Whether `marking` is in all of the net's `invariants`.
 pub(crate) fn in_all(net: &Net, invariants: &[(InvariantKind, u32)], marking: &Marking) -> bool {
-    let (initial, marked) = (places(net, &net.initial()), places(net, marking));
+    let initial = places(net, &net.initial());
+    let marked = places(net, marking);
     let count = |theta: u32, marking: u32| i64::from((theta & marking).count_ones());
     !invariants.iter().any(|&(kind, theta)| kind.refutes(count(theta, initial), count(theta, marked)))
 }

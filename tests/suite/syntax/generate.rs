@@ -214,7 +214,8 @@ fn wsks_formula() -> impl Strategy<Value = WsksFormula> {
     let atom =
         (left, relation, (option::weighted(0.2, name()), right)).prop_map(|(left, relation, right)| {
             let name = |(component, name)| WsksName { component, name };
-            let (left, right) = (name(left), name(right));
+            let left = name(left);
+            let right = name(right);
             WsksFormula::Atom(WsksAtom { left, relation, right, span: NOWHERE })
         });
     let leaf = prop_oneof![

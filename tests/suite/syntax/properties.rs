@@ -26,7 +26,8 @@ fn comments(text: &str) -> Vec<String> {
 
 /// Checks that formatting loses nothing and is stable.
 pub(super) fn assert_formatted(text: &str, formatted: &str, context: &str) {
-    let (before, after) = (parse(text), parse(formatted));
+    let before = parse(text);
+    let after = parse(formatted);
     assert!(after.diagnostics.is_empty(), "{context}\n{text}\n---\n{formatted}\n{:?}", after.diagnostics);
     assert!(same_tree(&before.model, &after.model), "{context}\n{text}\n---\n{formatted}");
     assert_eq!(comments(text), comments(formatted), "{context}\n{text}\n---\n{formatted}");
@@ -89,8 +90,10 @@ fn mutated(text: &str, mutations: &[Mutation]) -> String {
         if pieces.is_empty() {
             break;
         }
-        let (a, b) = (first.index(pieces.len()), second.index(pieces.len()));
-        let (low, high) = (a.min(b), a.max(b).min(a.min(b) + 8));
+        let a = first.index(pieces.len());
+        let b = second.index(pieces.len());
+        let low = a.min(b);
+        let high = a.max(b).min(a.min(b) + 8);
         match kind % 5 {
             0 => drop(pieces.drain(low..=high)),
             1 => pieces.insert(a, word.clone()),

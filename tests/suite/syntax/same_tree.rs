@@ -14,7 +14,8 @@ pub(super) fn same_tree(a: &Model, b: &Model) -> bool {
 }
 
 fn is_same(a: &str, b: &str) -> bool {
-    let (a, b) = (parse(a), parse(b));
+    let a = parse(a);
+    let b = parse(b);
     assert!(a.diagnostics.is_empty() && b.diagnostics.is_empty());
     same_tree(&a.model, &b.model)
 }

@@ -65,7 +65,8 @@ impl<'a> Instance<'a> {
         let node = path[path.len() - 1];
         let rule = self.rule(node);
         names.extend((rule.parameter_count..rule.variables.len()).map(|at| at * self.names.len() + node));
-        let (mut states, mut children) = (marking[node].iter(), self.tree.nodes[node].children.iter());
+        let mut states = marking[node].iter();
+        let mut children = self.tree.nodes[node].children.iter();
         for atom in &rule.atoms {
             let given = atom.variables().iter().map(|variable| names[variable.index()]).collect_vec();
             if let rule::Atom::Instance(created) = atom {
@@ -111,8 +112,10 @@ impl<'a> Instance<'a> {
             Atom::Same(x, y) => values[x.index()] == values[y.index()],
             Atom::Subset(part, whole) => (0..self.components.len()).all(|x| !has(part, x) || has(whole, x)),
             Atom::Related(x, relation, y) => {
-                let (at_x, at_y) = (values[x.index()], values[y.index()]);
-                let (x, y) = (&self.components[at_x], &self.components[at_y]);
+                let at_x = values[x.index()];
+                let at_y = values[y.index()];
+                let x = &self.components[at_x];
+                let y = &self.components[at_y];
                 match *relation {
                     Relation::Left => at_x < at_y,
                     Relation::Above => x.path != y.path && y.path.starts_with(&x.path),
@@ -150,7 +153,8 @@ impl<'a> Instance<'a> {
 
     /// The term of a node, which must be the same if its parts are joined in a random order.
     fn term(&self, terms: &mut Terms, node: usize, random: &mut Random) -> TermId {
-        let (id, rule) = (self.tree.nodes[node].rule, self.rule(node));
+        let id = self.tree.nodes[node].rule;
+        let rule = self.rule(node);
         let mut children = self.tree.nodes[node].children.iter();
         let atoms = rule.atoms.iter().map(|atom| match atom {
             rule::Atom::Instance(one) => {
@@ -158,7 +162,8 @@ impl<'a> Instance<'a> {
             }
             rule::Atom::Predicate(_) => self.term(terms, *children.next().unwrap(), random),
         });
-        let (atoms, nothing) = (atoms.collect_vec(), terms.nothing().unwrap());
+        let atoms = atoms.collect_vec();
+        let nothing = terms.nothing().unwrap();
         let type_of = |variable| self.bound(node, variable).place.0;
         let mut order = parts(self.system, id);
         order.sort_by_cached_key(|_| random.below(1000));
@@ -208,7 +213,8 @@ fn each_formula(mut test: impl FnMut(&System, &Arc<StructuralFormula>, &[Rewriti
 
 #[test]
 fn terms_agree_with_brute_force() {
-    let (mut random, mut counts) = (Random::new(0), [0, 0]);
+    let mut random = Random::new(0);
+    let mut counts = [0, 0];
     each_formula(|system, formula, trees, case| {
         let mut terms = Terms::new(Arc::clone(formula), &Budget::unlimited());
         for tree in trees.iter().flat_map(|tree| [tree; 4]) {
@@ -266,7 +272,8 @@ fn checker_refutes(system: &System, formula: &ErrorFormula) -> Option<bool> {
 
 #[test]
 fn engine_and_checker_agree_with_brute_force_on_what_can_hold() {
-    let (mut random, mut counts) = (Random::new(0), [0, 0]);
+    let mut random = Random::new(0);
+    let mut counts = [0, 0];
     each_formula(|system, formula, trees, case| {
         let error =
             NamedError { name: "e".to_owned(), formula: ErrorFormula::Structure(Arc::clone(formula)) };

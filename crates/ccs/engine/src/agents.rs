@@ -98,8 +98,10 @@ pub(crate) fn combined<X: Clone, E: From<NotEncoded>>(
 
 /// Returns one group for each parallel composition above the agents, innermost first, with an agent of each operand.
 pub(crate) fn groups(system: &System, work: &mut Work<'_>) -> Result<Vec<Vec<u32>>, NotEncoded> {
-    let (mut todo, mut done, mut groups, mut agents) =
-        (vec![Todo::Enter(system.root)], Vec::new(), Vec::new(), 0..);
+    let mut todo = vec![Todo::Enter(system.root)];
+    let mut done = Vec::new();
+    let mut groups = Vec::new();
+    let mut agents = 0..;
     while let Some(next) = todo.pop() {
         match next {
             Todo::Enter(term) => enter(system, term, &mut todo, work)?,

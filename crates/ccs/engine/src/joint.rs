@@ -230,7 +230,8 @@ impl Builder<'_, '_, '_, '_> {
     /// Adds the triples of a position.
     fn of_position(&mut self, id: PositionId, triples: &mut Vec<Draft>) -> Result<(), NotEncoded> {
         let position = &self.positions.positions[id];
-        let (counter, agents) = (position.counter, vec![self.agent]);
+        let counter = position.counter;
+        let agents = vec![self.agent];
         match &position.kind {
             Kind::End | Kind::Choice(_) => {}
             Kind::Act(actions) => {
@@ -247,7 +248,8 @@ impl Builder<'_, '_, '_, '_> {
                 }
             }
             Kind::Parallel { synchronization, operands, next } => {
-                let (synchronization, next) = (*synchronization, *next);
+                let synchronization = *synchronization;
+                let next = *next;
                 let mut entry: Vec<(CounterId, OfferId)> =
                     position.offers.iter().map(|offer| (counter, *offer)).collect();
                 let mut of_operands = Vec::with_capacity(operands.len());

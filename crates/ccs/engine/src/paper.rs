@@ -336,21 +336,24 @@ impl Encoder<'_> {
                 }
             }
             Occurrence::Restrict(inside, set) => {
-                let (inside, set) = (*inside, *set);
+                let inside = *inside;
+                let set = *set;
                 let mut own = Vec::new();
                 self.triples(inside, counter, exit, below, &mut own, work)?;
                 self.operators.restrict(set, &mut own);
                 made.append(&mut own);
             }
             Occurrence::Relabel(inside, map) => {
-                let (inside, map) = (*inside, *map);
+                let inside = *inside;
+                let map = *map;
                 let mut own = Vec::new();
                 self.triples(inside, counter, exit, below, &mut own, work)?;
                 self.operators.relabel(map, &mut own);
                 made.append(&mut own);
             }
             Occurrence::Parallel(synchronization, _, operands) => {
-                let (synchronization, operands) = (*synchronization, operands.clone());
+                let synchronization = *synchronization;
+                let operands = operands.clone();
                 let is_hoare =
                     matches!(self.system.synchronizations[synchronization], Synchronization::Hoare(_));
                 let mut of_operands = Vec::with_capacity(operands.len());

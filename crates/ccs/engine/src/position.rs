@@ -293,7 +293,8 @@ impl<'a> Positions<'a> {
         next: ContinuationId,
         work: &mut Work<'_>,
     ) -> Result<PositionId, NotEncoded> {
-        let (mut named, mut after) = (term, next);
+        let mut named = term;
+        let mut after = next;
         while self.is_terminated[named] {
             work.step()?;
             let Some((following, _, rest)) = self.continuations[after] else { break };

@@ -62,7 +62,8 @@ fn system(model: &Model, language: Language, report: &mut Report) -> Option<Syst
         terms::lower(&scope, &[root], &reach.definitions, &reach.peers, language, &mut Report::default())
     };
     let lowered = projection::project(terms(roots[0], &reach), &reach, language, report)?;
-    let (mut comparisons, mut used) = (Vec::new(), reach.definitions.clone());
+    let mut comparisons = Vec::new();
+    let mut used = reach.definitions.clone();
     for check in property::checks(model) {
         let Goal::Comparison(relation, sides) = &check.goal else { continue };
         let [left, right] = sides.each_ref().map(|side| {

@@ -155,7 +155,8 @@ type Group = Vec<PropertyId>;
 /// Groups `properties`, in the order of each group's first member. Adds to each group its properties with
 /// [`Inclusion::IfViolated`].
 fn groups(model: &dyn Model, properties: &[PropertyId]) -> Result<Vec<Group>, Failure> {
-    let (mut groups, mut positions) = (Vec::<Group>::new(), BTreeMap::new());
+    let mut groups = Vec::<Group>::new();
+    let mut positions = BTreeMap::new();
     for &id in properties {
         let position = *positions.entry(property(model, id)?.group).or_insert(groups.len());
         groups.resize_with(positions.len(), Group::new);
@@ -189,7 +190,8 @@ struct Run<'a, 'b> {
 impl Run<'_, '_> {
     /// Gives each group one time slice. Returns the groups that did not finish.
     fn run_slices(&mut self, groups: Vec<Group>, length: Duration) -> Result<Vec<Group>, Failure> {
-        let (mut open, count) = (Vec::new(), groups.len());
+        let mut open = Vec::new();
+        let count = groups.len();
         for (position, group) in groups.into_iter().enumerate() {
             // The last open group cannot delay any other, so it needs no slice.
             if open.is_empty() && position + 1 == count {
@@ -208,7 +210,8 @@ impl Run<'_, '_> {
     fn share_time(&mut self, groups: &[Group]) -> Result<(), Failure> {
         let mut retries = Vec::new();
         for (position, group) in groups.iter().enumerate() {
-            let (begin, open) = (Instant::now(), groups.len() - position);
+            let begin = Instant::now();
+            let open = groups.len() - position;
             let results = self.decide(group, &self.share(open))?;
             let may_retry = self.options.cluster.is_none() && self.budget.check().is_ok();
             let (timed_out, done): (Vec<_>, Vec<_>) =

@@ -192,7 +192,8 @@ impl<'a> IndexBuilder<'a> {
     }
 
     fn create(&mut self, kind: SymbolKind, parent: &str, name: &str) -> usize {
-        let (name, parent) = (name.to_owned(), parent.to_owned());
+        let name = name.to_owned();
+        let parent = parent.to_owned();
         self.index.symbols.push(Symbol { kind, name, parent, notes: Vec::new(), excerpts: Vec::new() });
         self.index.symbols.len() - 1
     }

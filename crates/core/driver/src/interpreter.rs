@@ -128,7 +128,8 @@ impl<'a> Interpreter<'a> {
     }
 
     fn execute(&mut self, word: &str, rest: &str) -> Result<String, Halt> {
-        let (position, length) = (self.simulator.position(), self.simulator.length());
+        let position = self.simulator.position();
+        let length = self.simulator.length();
         match word {
             "" => Ok(String::new()),
             "h" | "help" | "?" => Ok(HELP.to_owned()),
@@ -189,7 +190,8 @@ impl<'a> Interpreter<'a> {
 
     /// Moves along the recorded run. When moving forward, the output includes the intermediate steps.
     fn go_to(&mut self, target: usize) -> Result<String, Halt> {
-        let (first, mut text) = (self.simulator.position(), String::new());
+        let first = self.simulator.position();
+        let mut text = String::new();
         if target <= self.simulator.length() {
             for position in (first + 1..target).take(MAX_PRINTED) {
                 self.simulator.go_to(position)?;
@@ -204,7 +206,8 @@ impl<'a> Interpreter<'a> {
     /// Takes up to `steps` random steps. Stops at the first step that satisfies `condition` or, if there is
     /// no condition, at the first new violation.
     fn walk(&mut self, steps: usize, condition: Option<&str>) -> Result<String, Halt> {
-        let (mut text, mut violated) = (String::new(), self.violated()?);
+        let mut text = String::new();
+        let mut violated = self.violated()?;
         let mut stop_reason =
             condition.map(|_| format!("no step satisfied the condition in {}", plural(steps, "step")));
         let first = self.simulator.position();
@@ -253,7 +256,8 @@ impl<'a> Interpreter<'a> {
     }
 
     fn list(&mut self, condition: &str) -> Result<String, Halt> {
-        let (numbers, all) = (self.satisfying(condition)?, self.simulator.enabled(0..MAX_EXAMINED)?.steps);
+        let numbers = self.satisfying(condition)?;
+        let all = self.simulator.enabled(0..MAX_EXAMINED)?.steps;
         let steps = numbers.into_iter().filter_map(|number| Some((number + 1, all.get(number as usize)?)));
         Ok(steps
             .map(|(number, step)| self.margins.indented(2).wrap(&format!("{number}. {}", step.label)))

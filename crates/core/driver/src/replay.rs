@@ -25,7 +25,8 @@ pub fn record<S: Semantics>(
     property: Option<&Property>,
     budget: &Budget,
 ) -> Result<Trace, Halt> {
-    let (mut state, mut steps) = (run.initial.clone(), Vec::with_capacity(run.steps.len()));
+    let mut state = run.initial.clone();
+    let mut steps = Vec::with_capacity(run.steps.len());
     for step in &run.steps {
         budget.check()?;
         let next = semantics.apply(&state, step)?;
@@ -114,7 +115,9 @@ fn advance<S: Semantics>(
     expected: &Step,
     budget: &Budget,
 ) -> Result<Vec<(usize, S::Step)>, Halt> {
-    let (mut origins, mut seen, mut problem) = (Vec::new(), FxHashSet::default(), "is not enabled");
+    let mut origins = Vec::new();
+    let mut seen = FxHashSet::default();
+    let mut problem = "is not enabled";
     for (before, branch) in std::mem::take(branches).into_iter().enumerate() {
         for step in unless_faulty(semantics.matching(&branch.state, expected))?.unwrap_or_default() {
             budget.check()?;

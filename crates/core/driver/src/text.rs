@@ -107,8 +107,8 @@ pub fn verdict_line(result: &CheckResult, color: bool) -> String {
 /// Like [`verdict_line`], but indented and wrapped. Continuation lines are aligned with the claim.
 fn wrapped_verdict(result: &CheckResult, style: &Style) -> String {
     let margins = Margins { indent: CLAIM_INDENT, width: style.width };
-    let (claim, method) =
-        (printable::escape(&claim(result)), format!("({}", printable::escape(&method(result))));
+    let claim = printable::escape(&claim(result));
+    let method = format!("({}", printable::escape(&method(result)));
     let time = format!("{:TIME_WIDTH$}", time(result.elapsed) + ")");
     let evidence = format!(" {method}{time}");
     let mut pieces = wrap::words(&claim);
@@ -148,7 +148,8 @@ pub fn verdict(verdict: Verdict, color: bool) -> String {
 
 /// Formats the claim of a result, with its scope: `deadlock is unreachable, for all sizes`.
 pub fn claim(result: &CheckResult) -> String {
-    let (name, is_error) = (&result.property.name, result.property.kind == Kind::Error);
+    let name = &result.property.name;
+    let is_error = result.property.kind == Kind::Error;
     // Fairness cannot affect a safety property.
     let fairness =
         result.scope.settings.fairness.filter(|_| matches!(result.property.kind, Kind::Liveness | Kind::Ltl));

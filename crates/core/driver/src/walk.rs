@@ -23,7 +23,8 @@ pub fn with_simulator<T: Send>(
     budget: &Budget,
     with: impl FnOnce(&mut dyn Simulator) -> T + Send,
 ) -> Result<T, Failure> {
-    let (mut with, mut result) = (Some(with), None);
+    let mut with = Some(with);
+    let mut result = None;
     model.simulate(budget, &mut |simulator| result = with.take().map(|with| with(simulator)))?;
     result.ok_or_else(|| Bug::new("the model did not provide its simulator exactly once").into())
 }
@@ -230,7 +231,8 @@ impl<S: Semantics> Simulator for Walk<S> {
             let value = usize::try_from(number).ok().and_then(|number| values.get(number));
             return self.choose(*variable, value.ok_or_else(|| no_such_step(number))?.clone());
         }
-        let (step, from) = (self.nth(number)?, state_of(&self.current)?.clone());
+        let step = self.nth(number)?;
+        let from = state_of(&self.current)?.clone();
         let taken = self.position - self.choices.len();
         let next = self.semantics.apply(&from, &step);
         self.steps.truncate(taken);

@@ -110,7 +110,8 @@ pub fn draw(title: &str, automata: &[Automaton], as_dot: bool) -> Result<String,
     }
     automata.iter().try_for_each(|automaton| STATES.check(automaton.states.len()))?;
     let mut canvas = Canvas::default();
-    let (mut corner, mut row_height) = (Point::default(), 0.0_f64);
+    let mut corner = Point::default();
+    let mut row_height = 0.0_f64;
     for (number, automaton) in automata.iter().enumerate() {
         let picture = automaton.draw(number);
         let half = picture.bounds().half;
@@ -256,7 +257,8 @@ impl Automaton {
                     [curve.bulge(), curve.at(0.5) - center].into_iter().find(|vector| vector.length() > 1.0);
                 labels.at_middle(curve, &arrow.lines(), outward.map(Point::unit).unwrap_or_default());
             } else {
-                let (area, up) = (areas[arrow.from], point(0.0, -1.0));
+                let area = areas[arrow.from];
+                let up = point(0.0, -1.0);
                 let outward =
                     if (area.center - center).length() < 1.0 { up } else { (area.center - center).unit() };
                 // Boxes are wider than they are high, so a self-loop fits best above or below.
@@ -302,7 +304,8 @@ fn orient(positions: &mut [Point], first: usize) {
 fn draw_self_loop(canvas: &mut Canvas, labels: &mut Labels, area: Area, direction: Point, lines: &[String]) {
     let [from, to] = [-0.35, 0.35].map(|turn| area.border(Point::at_angle(direction.angle() + turn)));
     let side = direction.perpendicular() * 8.0;
-    let (first, second) = (from + direction * 30.0 - side, to + direction * 30.0 + side);
+    let first = from + direction * 30.0 - side;
+    let second = to + direction * 30.0 + side;
     canvas.self_loop([from, first, second, to], STROKE);
     let apex = (from + to) * 0.125 + (first + second) * 0.375;
     labels.avoid(Area::new(apex - direction * 10.0, point(16.0, 16.0)));

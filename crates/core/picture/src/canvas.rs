@@ -168,7 +168,8 @@ impl Canvas {
 
     /// Draws an arrowhead that points in `direction`, a unit vector.
     pub fn arrowhead(&mut self, tip: Point, direction: Point, color: &str) {
-        let (back, side) = (tip - direction * 8.0, direction.perpendicular() * 3.2);
+        let back = tip - direction * 8.0;
+        let side = direction.perpendicular() * 3.2;
         let points = [tip, back + side, tip - direction * 6.2, back - side].map(coordinates).join(" ");
         self.element(&format!("<polygon points=\"{points}\" fill=\"{color}\"/>"));
     }

@@ -206,9 +206,11 @@ impl<'a> Reader<'a> {
     /// Formats the current values of an agent's visible variables that pass `filter`, as in
     /// `busy: x = 1, y = 2`.
     fn describe(&self, agent: usize, filter: impl Fn(usize) -> bool) -> String {
-        let (mut control, mut data) = (Vec::new(), Vec::new());
+        let mut control = Vec::new();
+        let mut data = Vec::new();
         for &number in self.agents[agent].variables.iter().filter(|&&number| filter(number)) {
-            let (variable, value) = (&self.trace.variables[number], &self.values[number]);
+            let variable = &self.trace.variables[number];
+            let value = &self.values[number];
             match &variable.name {
                 _ if variable.internal => {}
                 Some(name) => data.push(format!("{name} = {value}")),
@@ -247,7 +249,8 @@ impl<'a> Reader<'a> {
         let Agent { name, shape, .. } = self.agents[agent];
         let global = if self.trace.instance.is_some() { "shared" } else { "environment" };
         let name = if name.is_empty() { global } else { name }.to_owned();
-        let (mut text, mut note) = (self.describe(agent, |_| true), None);
+        let mut text = self.describe(agent, |_| true);
+        let mut note = None;
         let data = self.describe(agent, |variable| !self.is_control(variable));
         if text.chars().count() > font::MAX_NAME && !data.is_empty() {
             note = Some(font::truncated(&format!("{name} starts with {data}"), MAX_LINE));

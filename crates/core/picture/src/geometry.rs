@@ -150,8 +150,10 @@ impl Area {
 
     /// Whether a segment intersects the interior (Liang–Barsky clipping).
     pub(crate) fn meets(self, [from, to]: Segment) -> bool {
-        let (direction, start) = (to - from, from - self.center);
-        let (mut enters, mut leaves) = (0.0_f64, 1.0_f64);
+        let direction = to - from;
+        let start = from - self.center;
+        let mut enters = 0.0_f64;
+        let mut leaves = 1.0_f64;
         for (step, offset, half) in [(direction.x, start.x, self.half.x), (direction.y, start.y, self.half.y)]
         {
             if step.abs() < 1e-9 {
@@ -160,7 +162,8 @@ impl Area {
                 }
                 continue;
             }
-            let (first, second) = ((-half - offset) / step, (half - offset) / step);
+            let first = (-half - offset) / step;
+            let second = (half - offset) / step;
             enters = enters.max(first.min(second));
             leaves = leaves.min(first.max(second));
         }
@@ -202,7 +205,8 @@ impl Curve {
     pub fn between(from: Area, to: Area, bend: f64) -> Curve {
         let mut whole = Curve::straight(from.center, to.center);
         whole.control = whole.control + (to.center - from.center).unit().perpendicular() * (2.0 * bend);
-        let (start, end) = (whole.exit(from, 0.0, 1.0), whole.exit(to, 1.0, -1.0));
+        let start = whole.exit(from, 0.0, 1.0);
+        let end = whole.exit(to, 1.0, -1.0);
         // A part of a quadratic curve is quadratic. Its control point is where the tangents at its ends meet.
         let first = whole.at(start);
         Curve { from: first, control: first + whole.slope(start) * (end - start), to: whole.at(end) }

@@ -78,7 +78,8 @@ impl Labels {
     /// Returns the label at the cheapest candidate position. Ties go to the first candidate.
     fn best(&self, lines: &[String], candidates: impl IntoIterator<Item = Candidate>) -> Option<Label> {
         let size = size(lines);
-        let (mut least, mut best) = (f64::INFINITY, None);
+        let mut least = f64::INFINITY;
+        let mut best = None;
         for Candidate { center, penalty } in candidates {
             if penalty >= least {
                 continue;

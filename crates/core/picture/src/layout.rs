@@ -99,7 +99,8 @@ pub fn spread(graph: &Graph, positions: &[Point], gap: f64) -> Vec<Point> {
     let mut factor = 1.0_f64;
     for (number, area) in areas.iter().enumerate() {
         for other in &areas[..number] {
-            let (actual, wanted) = (area.center - other.center, area.half + other.half + point(gap, gap));
+            let actual = area.center - other.center;
+            let wanted = area.half + other.half + point(gap, gap);
             factor =
                 factor.max((wanted.x / actual.x.abs().max(1e-3)).min(wanted.y / actual.y.abs().max(1e-3)));
         }

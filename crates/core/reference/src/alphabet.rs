@@ -74,7 +74,9 @@ impl Alphabet {
             End::Stops => &run.positions[back - 1..],
             End::Open => &[],
         };
-        let (mut letters, mut is_step, mut last) = (Vec::new(), Vec::new(), self.empty());
+        let mut letters = Vec::new();
+        let mut is_step = Vec::new();
+        let mut last = self.empty();
         for (state, step) in run.positions.iter().chain(cycle) {
             letters.push(self.at(state, step.as_deref(), &last));
             is_step.push(step.is_some());

@@ -36,20 +36,24 @@ pub fn quotient(lts: &Lts, blocks: &[u32], kind: Bisimulation, budget: &Budget) 
             && step.label == TAU
             && blocks[state as usize] == blocks[step.target as usize]
     };
-    let (components, mut pace) = (lts.components(is_inert), budget.pace());
+    let components = lts.components(is_inert);
+    let mut pace = budget.pace();
     let members = Lists::new(lts.states(), components.iter().copied().zip(0..));
     let count = blocks.iter().max().map_or(0, |last| *last as usize + 1);
-    let (mut steps, mut is_terminated, mut own) = (vec![None; count], vec![false; count], Vec::new());
+    let mut steps = vec![None; count];
+    let mut is_terminated = vec![false; count];
+    let mut own = Vec::new();
     // Successors come first, so the first component of a block is at its bottom.
     for component in (0..lts.states() as u32).take_while(|component| !members.of(*component).is_empty()) {
         pace()?;
-        let (block, mut is_bottom) = (blocks[members.of(component)[0] as usize] as usize, true);
+        let block = blocks[members.of(component)[0] as usize] as usize;
+        let mut is_bottom = true;
         own.clear();
         for &state in members.of(component) {
             is_terminated[block] |= lts.is_terminated(state);
             for step in lts.transitions(state) {
-                let (is_inert, is_cycle) =
-                    (is_inert(state, step), components[step.target as usize] == component);
+                let is_inert = is_inert(state, step);
+                let is_cycle = components[step.target as usize] == component;
                 is_bottom &= !is_inert || is_cycle;
                 if !is_inert || is_cycle && kind == Bisimulation::Divbranching {
                     own.push(Transition::new(step.label, blocks[step.target as usize]));

@@ -47,7 +47,8 @@ impl<S, L, C> FairSearch<'_, S, L, C> {
     pub(crate) fn cycle(&self, meter: &mut Meter<'_>) -> Result<Option<Vec<Edge>>, Stop> {
         let sources = self.graph.transitions.iter().enumerate();
         let all = sources.flat_map(|(source, steps)| (0..steps.len()).map(move |step| Edge { source, step }));
-        let (mut open, mut fair): (Vec<Vec<Edge>>, _) = (vec![all.collect()], Vec::new());
+        let mut open: Vec<Vec<Edge>> = vec![all.collect()];
+        let mut fair = Vec::new();
         while let Some(edges) = open.pop() {
             meter.charge(edges.len())?;
             for mut component in self.components(&edges) {

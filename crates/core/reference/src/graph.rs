@@ -17,7 +17,8 @@ pub fn depth_first<S: Clone + Eq + Hash, B>(
     initial: S,
     mut visit: impl FnMut(&S, &mut dyn FnMut(S)) -> ControlFlow<B>,
 ) -> ControlFlow<B> {
-    let (mut seen, mut open) = (FxHashSet::from_iter([initial.clone()]), vec![initial]);
+    let mut seen = FxHashSet::from_iter([initial.clone()]);
+    let mut open = vec![initial];
     while let Some(state) = open.pop() {
         visit(&state, &mut |next| open.extend(seen.insert(next.clone()).then_some(next)))?;
     }

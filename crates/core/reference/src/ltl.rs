@@ -168,7 +168,8 @@ impl<'a> Product<'a> {
     }
 
     fn successors(&mut self, pair: Pair, each: &mut dyn FnMut(Move, Pair)) -> Result<(), Incomplete> {
-        let (kripke, alphabet) = (self.kripke, &self.kripke.alphabet);
+        let kripke = self.kripke;
+        let alphabet = &self.kripke.alphabet;
         if kripke.states[pair.state].extent == Extent::Unexplored {
             return Ok(());
         }
@@ -188,7 +189,8 @@ impl<'a> Product<'a> {
 
     /// Whether a run that has reached `pair` violates the formula, however it continues.
     fn is_violated(&mut self, pair: Pair) -> Result<bool, Incomplete> {
-        let (state, alphabet) = (&self.kripke.states[pair.state], &self.kripke.alphabet);
+        let state = &self.kripke.states[pair.state];
+        let alphabet = &self.kripke.alphabet;
         if state.extent == Extent::Unexplored {
             return Ok(false);
         }

@@ -188,7 +188,8 @@ impl Lts {
 
     /// Returns the set of states that have an infinite path `along` some transitions.
     pub fn endless(&self, along: impl Filter) -> Vec<bool> {
-        let (components, mut is_on_cycle) = (self.components(along), vec![false; self.states()]);
+        let components = self.components(along);
+        let mut is_on_cycle = vec![false; self.states()];
         for (state, step) in self.edges(along) {
             is_on_cycle[state as usize] |= components[state as usize] == components[step.target as usize];
         }

@@ -44,10 +44,13 @@ pub fn has_steps(
     // For each part, the vectors that begin with it, and the last state in which it was enabled.
     let mut starting = vec![Vec::new(); labels.unwrap_or(0) * components.len()];
     vectors.iter().for_each(|vector| starting[position(&vector.parts[0])].push(vector));
-    let (mut enabled_in, mut enabled, mut pace) = (vec![u32::MAX; starting.len()], Vec::new(), budget.pace());
+    let mut enabled_in = vec![u32::MAX; starting.len()];
+    let mut enabled = Vec::new();
+    let mut pace = budget.pace();
     for state in 0..product.states() as u32 {
         pace()?;
-        let (source, mut expected) = (tuple(state), BTreeSet::new());
+        let source = tuple(state);
+        let mut expected = BTreeSet::new();
         let steps = |component: u32| components[component as usize].transitions(source[component as usize]);
         for component in 0..components.len() as u32 {
             for at in steps(component).iter().map(|step| position(&Part { component, label: step.label })) {

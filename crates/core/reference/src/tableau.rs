@@ -124,7 +124,8 @@ impl Closure {
             Formula::Or(_) => self.or(&parts),
             Formula::Implies(..) => self.or(&[parts[0].negated(), parts[1]]),
             Formula::Iff(..) => {
-                let (both, either) = (self.and(&parts), self.or(&parts));
+                let both = self.and(&parts);
+                let either = self.or(&parts);
                 self.or(&[both, either.negated()])
             }
             Formula::Unary(Unary::Next, _) => self.next(parts[0]),
@@ -137,7 +138,8 @@ impl Closure {
                 self.release(parts[1], either)
             }
             Formula::Observation(modality, atom, _) => {
-                let (observed, next) = (self.add(&Formula::Atom(*atom)), self.next(parts[0]));
+                let observed = self.add(&Formula::Atom(*atom));
+                let next = self.next(parts[0]);
                 match modality {
                     Modality::Diamond => self.and(&[observed, next]),
                     Modality::Box => self.or(&[observed.negated(), next]),
@@ -282,7 +284,8 @@ impl Tableau {
         let is_safety = !closure.containing(|node| matches!(node, Node::Release(..)))[negation];
         let is_temporal =
             closure.containing(|node| matches!(node, Node::Next(_) | Node::Until(..) | Node::Release(..)));
-        let (mut pairs, mut obligations) = (Vec::new(), Nodes::new());
+        let mut pairs = Vec::new();
+        let mut obligations = Nodes::new();
         for conjunct in closure.conjuncts(negation) {
             // The constant false is an empty pair, but as an obligation it ends the search at once.
             if let Some(pair) = closure.pair(conjunct, &is_temporal).filter(|_| is_temporal[conjunct]) {
@@ -318,7 +321,8 @@ impl Tableau {
         if let Some(known) = self.expanded.get(&key) {
             return Ok(known.clone());
         }
-        let (values, first) = (self.closure.values(&key.1, &[]), self.transitions.len());
+        let values = self.closure.values(&key.1, &[]);
+        let first = self.transitions.len();
         for (next, postponed) in self.expand(state, &values, meter)? {
             let marks = self.pairs.iter().map(|pair| pair.mark(&values)).collect();
             self.transitions.push(Transition { target: self.states.insert_full(next).0, postponed, marks });

@@ -86,7 +86,8 @@ impl<S: Clone + Eq + Hash, L> Tree<S, L> {
 
     /// A shortest path to the current state: an initial state, and each step's label and target.
     pub fn path(&self) -> (&S, Vec<(&L, &S)>) {
-        let (mut steps, mut at) = (Vec::new(), self.current);
+        let mut steps = Vec::new();
+        let mut at = self.current;
         while let Some((parent, label)) = &self.parents[at] {
             steps.push((label, &self.states[at]));
             at = *parent;

@@ -49,11 +49,13 @@ impl Word {
                 each(&|at| parts.iter().any(|part| part[at]))
             }
             Formula::Implies(left, right) => {
-                let (left, right) = (self.values(left), self.values(right));
+                let left = self.values(left);
+                let right = self.values(right);
                 each(&|at| !left[at] || right[at])
             }
             Formula::Iff(left, right) => {
-                let (left, right) = (self.values(left), self.values(right));
+                let left = self.values(left);
+                let right = self.values(right);
                 each(&|at| left[at] == right[at])
             }
             Formula::Unary(Unary::Next, inner) => {
@@ -63,12 +65,14 @@ impl Word {
             Formula::Unary(Unary::Finally, inner) => self.until(&vec![true; count], &self.values(inner)),
             Formula::Unary(Unary::Globally, inner) => self.forever(&self.values(inner)),
             Formula::Binary(operator, left, right) => {
-                let (left, right) = (self.values(left), self.values(right));
+                let left = self.values(left);
+                let right = self.values(right);
                 let until = |left: &[bool], right: &[bool]| self.until(left, right);
                 match operator {
                     Binary::Until => until(&left, &right),
                     Binary::WeakUntil => {
-                        let (reached, kept) = (until(&left, &right), self.forever(&left));
+                        let reached = until(&left, &right);
+                        let kept = self.forever(&left);
                         each(&|at| reached[at] || kept[at])
                     }
                     Binary::Release => {
@@ -144,11 +148,13 @@ impl Prefix {
                 each(&|at| parts.iter().map(|part| part[at]).reduce(or).unwrap_or(Some(false)))
             }
             Formula::Implies(left, right) => {
-                let (left, right) = (not(self.values(left)), self.values(right));
+                let left = not(self.values(left));
+                let right = self.values(right);
                 each(&|at| or(left[at], right[at]))
             }
             Formula::Iff(left, right) => {
-                let (left, right) = (self.values(left), self.values(right));
+                let left = self.values(left);
+                let right = self.values(right);
                 each(&|at| Some(left[at]? == right[at]?))
             }
             Formula::Unary(Unary::Next, inner) => shifted(&self.values(inner)),
@@ -157,12 +163,14 @@ impl Prefix {
                 not(until(&vec![Some(true); count], &not(self.values(inner))))
             }
             Formula::Binary(operator, left, right) => {
-                let (left, right) = (self.values(left), self.values(right));
+                let left = self.values(left);
+                let right = self.values(right);
                 match operator {
                     Binary::Until => until(&left, &right),
                     // φ W ψ = !(!ψ U (!φ & !ψ)), φ R ψ = !(!φ U !ψ)
                     Binary::WeakUntil => {
-                        let (left, right) = (not(left), not(right));
+                        let left = not(left);
+                        let right = not(right);
                         not(until(&right, &each(&|at| and(left[at], right[at]))))
                     }
                     Binary::Release => not(until(&not(left), &not(right))),

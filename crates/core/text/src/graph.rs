@@ -15,7 +15,8 @@ pub fn reachable<N: Copy + Eq + Hash, S: IntoIterator<Item = N>>(
     starts: impl IntoIterator<Item = N>,
     successors: impl Fn(N) -> S,
 ) -> FxHashSet<N> {
-    let (mut found, mut open) = (FxHashSet::default(), Vec::from_iter(starts));
+    let mut found = FxHashSet::default();
+    let mut open = Vec::from_iter(starts);
     while let Some(node) = open.pop() {
         if found.insert(node) {
             open.extend(successors(node));

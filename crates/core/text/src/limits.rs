@@ -235,7 +235,8 @@ impl Budget {
         let [least, most] = GRACE_PERIOD;
         let period = self.begin.map_or(most, |begin| begin.elapsed().clamp(least, most));
         let period = self.max_grace_period.map_or(period, |most| period.min(most));
-        let (progress, grace_switch) = (self.progress.clone(), self.grace_switch.clone());
+        let progress = self.progress.clone();
+        let grace_switch = self.grace_switch.clone();
         let switch = grace_switch.clone();
         let max_grace_period = self.max_grace_period;
         Budget { progress, switch, grace_switch, max_grace_period, ..Budget::for_duration(period) }

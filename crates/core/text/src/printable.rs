@@ -52,7 +52,8 @@ pub fn filter(output: &str, color: Color) -> Cow<'_, str> {
             rest.trim_start_matches(|c: char| c.is_ascii_digit() || c == ';').starts_with('m')
         })
     };
-    let (mut filtered, mut copied) = (String::new(), 0);
+    let mut filtered = String::new();
+    let mut copied = 0;
     for (at, character) in output.char_indices() {
         let is_allowed = || matches!(character, '\n' | '\t') || color == Color::On && is_color(&output[at..]);
         if is_control(character) && !is_allowed() {
@@ -66,7 +67,9 @@ pub fn filter(output: &str, color: Color) -> Cow<'_, str> {
 /// Replaces the control characters in the strings of a JSON document by spaces, whether or not they are
 /// escaped. Byte offsets and syntax errors are preserved.
 pub fn blank_json(json: &str) -> Cow<'_, str> {
-    let (mut blanked, mut copied, mut is_in_string) = (String::new(), 0, false);
+    let mut blanked = String::new();
+    let mut copied = 0;
+    let mut is_in_string = false;
     let mut characters = json.char_indices();
     while let Some((at, character)) = characters.next() {
         is_in_string ^= character == '"';

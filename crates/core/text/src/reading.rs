@@ -92,7 +92,8 @@ pub fn single<V: Vocabulary, T>(
 /// becomes one space. All source text in results, pictures and generated programs is quoted this way.
 pub fn excerpt<V: Vocabulary>(language: V, text: &str, span: Span) -> String {
     let text = text.get(span.start..span.end).unwrap_or_default();
-    let (mut words, mut start) = (Vec::new(), 0);
+    let mut words = Vec::new();
+    let mut start = 0;
     for comment in lex(language, text).comments {
         words.extend(text[start..comment.span.start].split_whitespace());
         start = comment.span.end;

@@ -85,7 +85,8 @@ fn respelled<'a>(lts: &'a Lts, other: &Lts) -> Cow<'a, Lts> {
         let (first, second) = peers.split_once(',')?;
         Some(format!("{name}@[{second},{first}]"))
     };
-    let (known, mut result): (FxHashSet<_>, _) = (other.labels.iter().collect(), Cow::Borrowed(lts));
+    let known: FxHashSet<_> = other.labels.iter().collect();
+    let mut result = Cow::Borrowed(lts);
     for (id, label) in lts.labels.enumerate().filter(|(_, label)| !known.contains(label)) {
         if let Some(swapped) = swapped(label).filter(|it| known.contains(it)) {
             result.to_mut().labels[id] = swapped;
@@ -102,7 +103,8 @@ pub fn decide(
     meter: &mut Meter<'_>,
 ) -> Finding<()> {
     let violated = |key, shown: String, side: usize, verb: &str, value: serde_json::Value| {
-        let (own, other) = (&names[side], &names[1 - side]);
+        let own = &names[side];
+        let other = &names[1 - side];
         let text = format!("{shown}\n`{own}` {verb} it, and `{other}` does not");
         Finding { details: vec![Detail::new(key, text).with_value(value)], ..Finding::violated(()) }
     };

@@ -55,7 +55,8 @@ pub fn to_result<V>(
         Status::Unknown(unknown) => unknown.into(),
     };
     details.extend(is_alone.then(Detail::not_distributed));
-    let (result, warnings) = (CheckResult::new(property.clone(), scope, status), Vec::from_iter(warning));
+    let result = CheckResult::new(property.clone(), scope, status);
+    let warnings = Vec::from_iter(warning);
     Ok(CheckResult { remarks, details, elapsed, warnings, transcript, ..result })
 }
 

@@ -62,7 +62,8 @@ pub fn state_space(
     if options.max_work.is_some() {
         return Ok(diagrams(options)?.replace(explicit(Some(1))?));
     }
-    let (mut found, mut tries_diagrams) = (explicit(Some(states_per_turn(HEAD_START, agents)))?, true);
+    let mut found = explicit(Some(states_per_turn(HEAD_START, agents)))?;
+    let mut tries_diagrams = true;
     let size = |states: &str| states.parse().unwrap_or(u64::MAX);
     for turn in TURNS {
         if found.incomplete.as_ref().is_none_or(|limit| limit.reason != Reason::StateLimit) {

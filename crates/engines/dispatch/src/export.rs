@@ -218,8 +218,8 @@ pub fn lts(format: &str, lts: &Lts, about: &About<'_>, budget: &Budget) -> Resul
             .map_or("`--as lts` shows the actions".to_owned(), |near| format!("did you mean `{near}`?"));
         return Err(Failure::invalid(format!("there is no action `{unknown}` to hide"), help));
     }
-    let (mut result, is_reduced) =
-        (Lts::default(), about.modulo.is_some() || format.starts_with(LTS_REDUCED.name));
+    let mut result = Lts::default();
+    let is_reduced = about.modulo.is_some() || format.starts_with(LTS_REDUCED.name);
     let is_plain = about.hidden.is_empty() && !is_reduced;
     if !is_plain {
         result

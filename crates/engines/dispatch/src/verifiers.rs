@@ -181,7 +181,8 @@ impl External<'_> {
         budget.progress.enter(Phase::RunningVerifiers);
         let limited =
             if budget.deadline.is_some() { budget.clone() } else { budget.within(DEFAULT_TIME_LIMIT) };
-        let (title, mut log) = (self.backend.about().title, Log::default());
+        let title = self.backend.about().title;
+        let mut log = Log::default();
         let failed = |text| Finding::unknown(Unknown::new(Reason::EngineFailed, text));
         let finding = match self.run_jobs(program, &limited, &mut log) {
             Ok(backend::CheckResult::Proved) => self.proved(),

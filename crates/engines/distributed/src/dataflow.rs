@@ -158,7 +158,8 @@ impl Dataflow {
     /// Waits for the parcels that the workers receive in the current round.
     fn collect(&self, state: &mut State, budget: &Budget) -> Result<Vec<Vec<Parcel>>, Failure> {
         let Shape { process, workers, .. } = self.shape;
-        let (mut got, mut ended) = (vec![Vec::new(); workers], None);
+        let mut got = vec![Vec::new(); workers];
+        let mut ended = None;
         while got.iter().any(Vec::is_empty) {
             if let Some(gone) = state.farewells.iter().find(|gone| gone.rounds < state.round.number) {
                 return Err(self.left_by(gone, budget));
@@ -202,7 +203,8 @@ impl Dataflow {
         };
         // Without a failure, the links close by themselves, at the latest when they time out.
         let wait = if state.failure.is_some() { FAREWELL_TIMEOUT } else { Duration::MAX };
-        let (farewell, links) = (Farewell { rounds: state.finished(), reason, stop }, &self.links);
+        let farewell = Farewell { rounds: state.finished(), reason, stop };
+        let links = &self.links;
         let (leaving, left) = mpsc::channel::<()>();
         thread::scope(|scope| {
             let _ = thread::Builder::new().spawn_scoped(scope, move || {

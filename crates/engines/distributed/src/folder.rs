@@ -80,7 +80,8 @@ impl Folder {
 
     /// The path of a level's file, and the initial state of its checksum.
     fn file(&self, job: u64, level: usize, worker: usize) -> (PathBuf, Xxh3) {
-        let (name, mut sum) = (format!("{job:016x}-{level}-{worker}.{LEVEL}"), Xxh3::new());
+        let name = format!("{job:016x}-{level}-{worker}.{LEVEL}");
+        let mut sum = Xxh3::new();
         sum.update(&self.manifest);
         sum.update(name.as_bytes());
         (self.path.join(name), sum)
@@ -151,7 +152,9 @@ fn compare(manifest: &Path, identity: &Identity) -> Result<(), Problem> {
 fn read_checked(path: &Path, mut sum: Xxh3) -> io::Result<Vec<u64>> {
     let mut file = File::open(path)?;
     let length = (file.metadata()?.len() as usize).saturating_sub(WORD);
-    let (mut words, mut block, mut kept) = (Vec::new(), vec![0; BLOCK], [0; WORD]);
+    let mut words = Vec::new();
+    let mut block = vec![0; BLOCK];
+    let mut kept = [0; WORD];
     words.try_reserve_exact(length / WORD)?;
     for start in (0..length).step_by(BLOCK) {
         block.truncate(length - start);

@@ -21,7 +21,8 @@ impl Hosts {
             Diagnostic::new(&UNREADABLE, "cannot read the hosts file", span, label)
                 .help("write one line for each process, as in `10.0.0.1:2101` or `left.example.org:2101`")
         };
-        let (mut addresses, mut offset) = (Vec::new(), 0);
+        let mut addresses = Vec::new();
+        let mut offset = 0;
         for line in line::split_inclusive(text) {
             let start = offset + line.len() - line.trim_start().len();
             offset += line.len();

@@ -85,7 +85,8 @@ impl Meeting {
         folder: Result<Option<Folder>, Problem>,
         waiting: impl FnOnce(&str),
     ) -> Result<Dataflow, NotMet> {
-        let (addresses, process) = (self.hosts.addresses(), self.process);
+        let addresses = self.hosts.addresses();
+        let process = self.process;
         let mut identity = self.identity.clone();
         identity.add("--workers", &self.workers.to_string());
         identity.add("the hosts", &addresses.join("\n"));
@@ -107,7 +108,8 @@ impl Meeting {
         listener: Option<TcpListener>,
         waiting: impl FnOnce(&str),
     ) -> Result<Vec<Option<TcpStream>>, NotMet> {
-        let (begin, addresses) = (Instant::now(), self.hosts.addresses());
+        let begin = Instant::now();
+        let addresses = self.hosts.addresses();
         let patience = if listener.is_some() {
             self.patience
         } else {
@@ -122,7 +124,8 @@ impl Meeting {
             }
         }
         let mut sockets: Vec<_> = addresses.iter().map(|_| None).collect();
-        let (mut others, mut waiting) = (BTreeMap::new(), Some(waiting));
+        let mut others = BTreeMap::new();
+        let mut waiting = Some(waiting);
         loop {
             if let Some(Ok((socket, _))) = listener.as_ref().map(TcpListener::accept) {
                 greeter.spawn(move |greeter| drop(greeter.greet(socket, Side::Listener)));
@@ -241,7 +244,9 @@ impl Greeter {
 
     fn greet(&self, mut socket: TcpStream, side: Side) -> io::Result<()> {
         let own = self.own.upgrade().ok_or(io::ErrorKind::TimedOut)?;
-        let (text, process, nonce) = (serde_json::to_vec(&*own)?, own.process, own.nonce);
+        let text = serde_json::to_vec(&*own)?;
+        let process = own.process;
+        let nonce = own.nonce;
         drop(own);
         socket.set_nonblocking(false)?;
         socket.set_read_timeout(Some(self.patience))?;

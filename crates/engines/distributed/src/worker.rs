@@ -123,7 +123,8 @@ pub(crate) type Order = (Round, Option<Stop>, Vec<Parcel>);
 /// or closing.
 pub(crate) fn serve(worker: &mut Worker, orders: &Receiver<Order>, events: Sender<Event>) {
     let mut input = InputHandle::<u128, CapacityContainerBuilder<Envelope>>::new();
-    let (from, dataflow) = (worker.index(), worker.next_dataflow_index());
+    let from = worker.index();
+    let dataflow = worker.next_dataflow_index();
     worker.dataflow(|scope| {
         let mut open = BTreeMap::<u128, Vec<Envelope>>::new();
         input.to_stream(scope).sink(DistributorPact(|_| ByPeer), "rounds", move |(arrived, frontier)| {

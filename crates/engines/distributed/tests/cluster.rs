@@ -18,7 +18,8 @@ fn in_three(port: u16, work: impl Fn(usize, Dataflow) + Sync) {
     let host = Ipv4Addr::from(0x7f40_0000 + std::process::id());
     let hosts =
         Hosts::parse(&[0, 1, 2].map(|process| format!("{host}:{}\n", port + process)).concat()).unwrap();
-    let (work, patience) = (&work, Duration::from_secs(600));
+    let work = &work;
+    let patience = Duration::from_secs(600);
     std::thread::scope(|scope| {
         for process in 0..3 {
             let meeting = Meeting {
@@ -53,7 +54,8 @@ fn parcels_of_any_size_reach_their_peers() {
             round(&cluster, number as u64, (number % 7usize).checked_sub(1), number % 5).unwrap();
         }
         round(&cluster, 0, Some(9), 200_000).unwrap();
-        let (summary, remote) = (cluster.summary(), 2 * (cluster.shape().processes as u64 - 1));
+        let summary = cluster.summary();
+        let remote = 2 * (cluster.shape().processes as u64 - 1);
         assert_eq!((summary.rounds, summary.level, summary.abort_reason), (201, 9, None));
         assert!(summary.bytes_sent >= 2 * remote * 200_000 * 8);
     };
@@ -93,7 +95,8 @@ fn open(path: &Path) -> Result<Folder, Problem> {
 #[test]
 fn levels_count_up_to_the_first_gap() {
     let place = tempfile::tempdir().unwrap();
-    let (folder, words) = (open(place.path()).unwrap(), Vec::from_iter(0..20_000));
+    let folder = open(place.path()).unwrap();
+    let words = Vec::from_iter(0..20_000);
     for (level, worker) in [(0, 0), (0, 1), (1, 0), (2, 0), (2, 1)] {
         folder.save(7, level, worker, &mut words.chunks(3)).unwrap();
     }
@@ -137,7 +140,8 @@ fn a_failed_write_ends_the_run_and_leaves_no_file() {
 #[test]
 fn a_checkpoint_damages_no_file_that_its_folder_links_to() {
     let place = tempfile::tempdir().unwrap();
-    let (own, victim) = (place.path().join("process-0"), place.path().join("victim"));
+    let own = place.path().join("process-0");
+    let victim = place.path().join("victim");
     fs::create_dir(&own).unwrap();
     fs::write(&victim, "old").unwrap();
     for name in ["lock", "manifest.json"] {

@@ -94,7 +94,9 @@ impl<'a> Evolution<'a> {
             let none = |counter: &super::triple::Counter| vec![Vec::new(); counter.locations.len()];
             structure.counters.iter().map(none).collect::<IndexVec<CounterId, Vec<Vec<TripleId>>>>()
         };
-        let (mut steps, mut silent, mut free) = (nothing(), nothing(), Vec::new());
+        let mut steps = nothing();
+        let mut silent = nothing();
+        let mut free = Vec::new();
         for (id, triple) in structure.triples.enumerate() {
             let (index, conditions) = match (triple.label(), triple.entry.first()) {
                 (Some(_), None) => {
@@ -189,7 +191,8 @@ impl<'a> Evolution<'a> {
     /// that occur in it. Several initial states are the `tau` successors of an additional root.
     pub fn lts(&self, max_states: usize, budget: &Budget) -> (Lts, FxHashSet<TripleId>) {
         budget.progress.enter(Phase::Exploring);
-        let (mut pace, mut expanded) = (budget.pace(), 0);
+        let mut pace = budget.pace();
+        let mut expanded = 0;
         let root = self.each_initial().dedup().exactly_one().ok();
         let (graph, cut) = Graph::explore_partly([root], max_states, |state, each| {
             expanded += 1;

@@ -200,7 +200,9 @@ impl Triple {
         action: Action,
         exit: Vec<(CounterId, LocationId)>,
     ) -> Triple {
-        let (guard, assignments, agents) = (Expression::TRUE, Vec::new(), vec![agent]);
+        let guard = Expression::TRUE;
+        let assignments = Vec::new();
+        let agents = vec![agent];
         Triple {
             entry,
             guard,

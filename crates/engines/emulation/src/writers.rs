@@ -186,7 +186,8 @@ impl Ranges {
 
     /// The condition that `name` is one of these numbers, in C or Promela.
     fn infix(&self, name: &str, syntax: &Syntax) -> Infix {
-        let ([no, yes], [and, or]) = (syntax.constants, syntax.connectives);
+        let [no, yes] = syntax.constants;
+        let [and, or] = syntax.connectives;
         let mut parts = Vec::with_capacity(self.ranges.len());
         for &(first, last) in &self.ranges {
             parts.push(match (first == self.whole.0, last == self.whole.1) {

@@ -86,8 +86,8 @@ pub fn reduce(lts: &Lts, equivalence: Equivalence, meter: &Meter<'_>) -> Result<
         return Ok(reduced);
     }
     // The quotient gets the original steps, which are far fewer than the weak ones.
-    let (Minimized { blocks, .. }, mut result) =
-        (minimize_weakly(&reduced, meter)?, Lts::new(lts.labels.clone(), Vec::new()));
+    let Minimized { blocks, .. } = minimize_weakly(&reduced, meter)?;
+    let mut result = Lts::new(lts.labels.clone(), Vec::new());
     for (block, members) in blocks.iter().zip(0..).into_group_map().into_iter().sorted() {
         let steps = members.iter().flat_map(|state| reduced.transitions(*state));
         let steps = steps.map(|step| Transition::new(step.label, blocks[step.target as usize]));
@@ -109,7 +109,8 @@ fn side_by_side(sides: [&Lts; 2]) -> (Lts, [u32; 2]) {
 /// # Errors
 /// A limit is reached, or the evidence is rejected.
 pub fn compare(sides: [&Lts; 2], relation: Relation, meter: &mut Meter<'_>) -> Result<Outcome, Error> {
-    let ((both, initial), equivalence) = (side_by_side(sides), relation.equivalence);
+    let (both, initial) = side_by_side(sides);
+    let equivalence = relation.equivalence;
     meter.largest = sides.into_iter().map(Size::of).fold(meter.largest, Size::max);
     let image =
         |Minimized { lts, blocks }, states: [u32; 2]| (lts, states.map(|state| blocks[state as usize]));
@@ -133,7 +134,8 @@ pub fn compare(sides: [&Lts; 2], relation: Relation, meter: &mut Meter<'_>) -> R
     }
     // A trace also distinguishes two systems whose formula is too large.
     meter.work = work;
-    let (is_weak, mut pairs) = (finer(equivalence) != Bisimulation::Strong, 0);
+    let is_weak = finer(equivalence) != Bisimulation::Strong;
+    let mut pairs = 0;
     for side in 0..if relation.is_inclusion { 1 } else { 2 } {
         let ordered = |states: [u32; 2]| [states[side], states[1 - side]];
         match include(&reduced, ordered(states), is_weak, meter)? {
@@ -163,7 +165,8 @@ fn include(
     found.sets.insert(closure(lts, [second], is_weak));
     found.pairs.insert((first, 0));
     // For each pair, its predecessor and the label between them.
-    let (mut origins, mut open) = (vec![(0, TAU)], VecDeque::from([0]));
+    let mut origins = vec![(0, TAU)];
+    let mut open = VecDeque::from([0]);
     while let Some(pair) = open.pop_front() {
         let (state, set) = found.pairs[pair];
         for step in lts.transitions(state) {

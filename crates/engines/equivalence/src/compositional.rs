@@ -67,15 +67,18 @@ pub fn decide(program: &Program<'_>, meter: &mut Meter<'_>) -> Result<Outcome, E
         return Err(Error::Unsupported("turns are not a part of this system"));
     }
     meter.budget.progress.enter(Phase::Exploring);
-    let (slots, demand) = (&Slots::new(program.structure), &program.query.demand);
+    let slots = &Slots::new(program.structure);
+    let demand = &program.query.demand;
     let mut observer = Observer::new(slots, demand.condition());
-    let (kind, visible) = (observer.bisimulation(demand), observer.labels());
+    let kind = observer.bisimulation(demand);
+    let visible = observer.labels();
     // The labels of the whole system are shifted by one, because any label of the program may be visible.
     let shown = |label: LabelId| if visible.contains(&label) { LabelId::new(label.index() + 1) } else { TAU };
     let network = Network::new(slots, &shown, meter)?;
     let hierarchy = Hierarchy::new(&network, &mut observer, kind, meter)?;
     let (whole, colors) = hierarchy.whole();
-    let (lts, judge) = (&whole.lts, observer.judge());
+    let lts = &whole.lts;
+    let judge = observer.judge();
     let holds = |state: u32, last: LabelId| judge.holds(colors[state as usize], last, lts.transitions(state));
     let Some(violation) = violation(lts, whole.initial as u32, demand, &holds) else {
         let sizes = slots.names.iter().cloned().zip(hierarchy.sizes());

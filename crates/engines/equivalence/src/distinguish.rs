@@ -37,7 +37,8 @@ pub(crate) fn formula(
         } else if round == MAX_ROUNDS {
             return Err(Stop::Work.into());
         }
-        let (mut numbers, mut blocks) = (Numbering::default(), Vec::new());
+        let mut numbers = Numbering::default();
+        let mut blocks = Vec::new();
         for (state, block) in (0..).zip(&builder.rounds[round]) {
             let signature = builder.signature(round, state);
             builder.meter.spend(1 + signature.len(), Size::default())?;
@@ -129,8 +130,10 @@ impl<'a> Builder<'a, '_> {
             return Ok(*known);
         }
         let round = self.rounds.partition_point(|blocks| blocks[one as usize] == blocks[other as usize]) - 1;
-        let (near, far) = (self.near(round, one), self.near(round, other));
-        let (matched, answers) = (self.signature(round, other), self.exits(round, &far));
+        let near = self.near(round, one);
+        let far = self.near(round, other);
+        let matched = self.signature(round, other);
+        let answers = self.exits(round, &far);
         let is_unmatched =
             |step: &&Transition| !matched.contains(&(step.label, self.rounds[round][step.target as usize]));
         let targets = |label| answers.iter().filter(move |step| step.label == label).map(|step| step.target);

@@ -67,7 +67,8 @@ impl Product {
 
     /// Builds the product under [`arranged`] vectors.
     pub fn new(components: &[&Component], vectors: &[Vector], meter: &mut Meter<'_>) -> Result<Self, Error> {
-        let (mut product, mut weight) = (Product { prefixes: tree(vectors), ..Product::default() }, 1_u64);
+        let mut product = Product { prefixes: tree(vectors), ..Product::default() };
+        let mut weight = 1_u64;
         for base in components.iter().map(|component| component.lts.states().max(1) as u64) {
             product.digits.push((weight, base));
             weight = weight
@@ -107,7 +108,8 @@ impl Product {
 
     /// Returns the moves of the components that make up a transition of `state`.
     pub fn moves(&self, components: &[&Component], state: u32, step: &Transition) -> Vec<Move> {
-        let (tuple, mut found) = (self.tuple(state), None);
+        let tuple = self.tuple(state);
+        let mut found = None;
         let [source, target] = [state, step.target].map(|state| self.states[state as usize]);
         self.each_step(components, &tuple, &mut |label, moves| {
             if label == step.label && self.after(source, &tuple, moves) == target {

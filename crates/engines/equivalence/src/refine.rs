@@ -54,14 +54,15 @@ pub fn classes(lts: &Lts, colors: &[u32], kind: Bisimulation, budget: &Budget) -
     let nodes = lts.components(may_be_inert);
     let count = nodes.iter().max().map_or(0, |last| *last as usize + 1);
     let edges = lts.edges(|_, _| true).filter_map(|(state, step)| {
-        let (source, target) = (nodes[state as usize], nodes[step.target as usize]);
+        let source = nodes[state as usize];
+        let target = nodes[step.target as usize];
         let is_cycle = is_branching && step.label == TAU && source == target;
         let label = if is_cycle { DIVERGES } else { step.label.index() as u32 };
         (!is_cycle || kind == Bisimulation::Divbranching).then_some((source, Entry { label, to: target }))
     });
     let reversed = edges.clone().map(|(source, Entry { label, to })| (to, Entry { label, to: source }));
-    let (mut blocks, mut sizes) =
-        (vec![0; count], vec![0; colors.iter().max().map_or(0, |last| *last as usize + 1)]);
+    let mut blocks = vec![0; count];
+    let mut sizes = vec![0; colors.iter().max().map_or(0, |last| *last as usize + 1)];
     nodes.iter().zip(colors).for_each(|(node, color)| blocks[*node as usize] = *color);
     blocks.iter().for_each(|block| sizes[*block as usize] += 1);
     let mut refinement = Refinement {
@@ -117,7 +118,8 @@ impl Signatures {
     }
 
     fn intern(&mut self, signature: &[u64]) -> u32 {
-        let (hash, new) = (FxBuildHasher.hash_one(signature), self.ends.len() as u32);
+        let hash = FxBuildHasher.hash_one(signature);
+        let new = self.ends.len() as u32;
         if let Some((key, _)) = self.keys.find(hash, |(key, own)| *own == hash && self.get(*key) == signature)
         {
             return *key;
@@ -148,7 +150,9 @@ impl Refinement {
 
     /// Computes the keys of the dirty nodes.
     fn sign(&mut self, budget: &Budget) -> Result<Signatures, Stop> {
-        let (mut signatures, mut own, mut pace) = (Signatures::default(), Vec::new(), budget.pace());
+        let mut signatures = Signatures::default();
+        let mut own = Vec::new();
+        let mut pace = budget.pace();
         for &node in &self.dirty {
             pace()?;
             own.clear();
@@ -166,7 +170,8 @@ impl Refinement {
             own.dedup();
             own.push(Entry { label: OWN, to: self.blocks[node as usize] }.packed());
             let covers = |&key: &u32| {
-                let (step, below) = (Entry { label: INERT, to: key }.packed(), signatures.get(key));
+                let step = Entry { label: INERT, to: key }.packed();
+                let below = signatures.get(key);
                 own.iter().all(|entry| *entry == step || below.binary_search(entry).is_ok())
             };
             self.keys[node as usize] = latest.filter(covers).unwrap_or_else(|| signatures.intern(&own));
@@ -177,7 +182,8 @@ impl Refinement {
     /// Gives each signature a block, and finds the dirty nodes of the next round. The clean nodes of a block keep its
     /// number. If there are none, the largest part does.
     fn split(&mut self, signatures: &Signatures) {
-        let (mut counts, mut blocks) = (vec![0; signatures.ends.len()], vec![0; signatures.ends.len()]);
+        let mut counts = vec![0; signatures.ends.len()];
+        let mut blocks = vec![0; signatures.ends.len()];
         for &node in &self.dirty {
             let key = self.keys[node as usize] as usize;
             (counts[key], blocks[key]) = (counts[key] + 1, self.blocks[node as usize]);

@@ -38,11 +38,17 @@ pub fn best_first<T: TransitionSystem>(
     estimate: impl Fn(&T::State) -> u64,
     limits: &Limits<'_>,
 ) -> Directed<Vec<Step<T::State>>> {
-    let (hints, mut pace, mut scratch) = (system.hints(), limits.budget.pace(), T::Scratch::default());
+    let hints = system.hints();
+    let mut pace = limits.budget.pace();
+    let mut scratch = T::Scratch::default();
     // The mark of a state is the number of its predecessor, and `actions` has the action that leads to it.
-    let (mut table, mut actions, mut open) = (Table::new(hints.words), Vec::new(), BinaryHeap::new());
+    let mut table = Table::new(hints.words);
+    let mut actions = Vec::new();
+    let mut open = BinaryHeap::new();
     let mut next: Vec<Step<T::State>> = system.initial().into_iter().map(|state| (None, state)).collect();
-    let (mut current, mut undecided, mut path) = (RowId::new(0), 0, None);
+    let mut current = RowId::new(0);
+    let mut undecided = 0;
+    let mut path = None;
     let incomplete = loop {
         for (action, state) in next.drain(..) {
             let words = &state.words()[..hints.words];

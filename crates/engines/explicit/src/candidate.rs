@@ -26,8 +26,10 @@ pub fn step_letter<T: Labeled>(system: &T, from: &T::State, action: Action) -> O
 /// Whether a run is known to be fair. One without a cycle is.
 pub fn is_fair<T: Labeled>(system: &T, run: &Run<T::State, Action>) -> bool {
     let End::Loop(begin) = run.end else { return true };
-    let (cycle, mut scratch) = (&run.positions[begin..], T::Scratch::default());
-    let (mut times_enabled, mut taken) = (FxHashMap::<T::Unit, usize>::default(), FxHashSet::default());
+    let cycle = &run.positions[begin..];
+    let mut scratch = T::Scratch::default();
+    let mut times_enabled = FxHashMap::<T::Unit, usize>::default();
+    let mut taken = FxHashSet::default();
     for (state, action) in cycle {
         let mut enabled = FxHashSet::default();
         let expanded = system.steps(state, &mut scratch, &mut |step| {
@@ -56,7 +58,8 @@ pub fn satisfies<T: Labeled>(
     formula: &Formula<Atom>,
     run: &Run<T::State, Action>,
 ) -> Option<bool> {
-    let (mut own, mut scratch) = (Vec::new(), T::Scratch::default());
+    let mut own = Vec::new();
+    let mut scratch = T::Scratch::default();
     for (state, action) in &run.positions {
         let mut letter = vec![0; letter::words(system.atoms().len())];
         system.state_atoms(state, &mut scratch, &mut letter).ok()?;
@@ -71,7 +74,8 @@ pub fn satisfies<T: Labeled>(
     let mut word = Word { letters: Vec::new(), back: own.len(), is_step: Vec::new() };
     let mut last: &[u64] = &[];
     for (state, step) in own.iter().chain(&own[begin..]) {
-        let (mut letter, next) = (state.clone(), step.as_deref().unwrap_or(&[]));
+        let mut letter = state.clone();
+        let next = step.as_deref().unwrap_or(&[]);
         for (atom, kind) in (0..).map(Atom).zip(system.atoms()) {
             if letter::holds(if *kind == AtomKind::Last { last } else { next }, atom) {
                 letter::set(&mut letter, atom);

@@ -111,7 +111,8 @@ fn choose(graph: &mut Graph<'_>, members: &[RowId]) {
 }
 
 fn count_reachable(graph: &mut Graph<'_>, from: RowId) -> Result<usize, Stop> {
-    let (mut seen, mut open) = (FxHashSet::from_iter([from]), vec![from]);
+    let mut seen = FxHashSet::from_iter([from]);
+    let mut open = vec![from];
     while let Some(number) = open.pop() {
         graph.expand(number)?;
         open.extend(graph.edges().map(|(_, target)| target).filter(|target| seen.insert(*target)));

@@ -95,7 +95,8 @@ impl<'a> Job<'a> {
         mut take: impl FnMut(S),
         budget: &Budget,
     ) -> Result<(), Stop> {
-        let (shape, mut states) = (self.shape(), states.into_iter().peekable());
+        let shape = self.shape();
+        let mut states = states.into_iter().peekable();
         loop {
             // Each parcel ends with the width, which is 0 if the sender has no states left.
             let width = states.peek().map_or(0, |state| state.words().len());

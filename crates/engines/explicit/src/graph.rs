@@ -59,7 +59,9 @@ pub(crate) struct Graph<'a> {
 impl<'a> Graph<'a> {
     /// The initial pairs, or the first `max_states` of them.
     pub(crate) fn new(product: &'a Product<'a>, limits: &Limits<'_>, max_states: usize) -> Self {
-        let (mut table, mut initial, mut incomplete) = (Table::new(product.hints.words), Vec::new(), None);
+        let mut table = Table::new(product.hints.words);
+        let mut initial = Vec::new();
+        let mut incomplete = None;
         product.initial_pairs(|pair| match table.number(pair, hash(pair), max_states) {
             Some(number) => initial.push(number),
             None => incomplete = Some(Incomplete::States),
@@ -183,7 +185,8 @@ impl<'a> Graph<'a> {
                 }
             }
         };
-        let (mut legs, mut to) = (Vec::new(), end);
+        let mut legs = Vec::new();
+        let mut to = end;
         while parents[to.index()] != to {
             let from = parents[to.index()];
             self.expand(from)?;

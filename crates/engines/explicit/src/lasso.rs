@@ -30,7 +30,8 @@ pub(crate) fn lasso(graph: &mut Graph<'_>, part: &Part) -> Result<Run, Stop> {
         graph.targets[edge].is_some_and(|target| graph.table.mark(target) == CHOSEN)
             && !part.banned.is_requested(graph.cursor.edges.label(edge))
     };
-    let (marks, mut account) = (graph.cursor.product.monitor.marks(), Account::new());
+    let marks = graph.cursor.product.monitor.marks();
+    let mut account = Account::new();
     // The cycle starts with the weak units that the first pair enables, whichever edge it takes.
     graph.expand(prefix.end)?;
     account.visit(&graph.cursor.edges.enabled);
@@ -38,10 +39,12 @@ pub(crate) fn lasso(graph: &mut Graph<'_>, part: &Part) -> Result<Run, Stop> {
     // Likewise, it gets the marks that all these edges have.
     let first = (0..graph.targets.len()).filter(|edge| is_inside(graph, *edge));
     account.summary.marks = first.fold(marks, |all, edge| all & graph.cursor.edges.label(edge).summary.marks);
-    let (mut cycle, mut at) = (Vec::new(), prefix.end);
+    let mut cycle = Vec::new();
+    let mut at = prefix.end;
     loop {
         let missing = marks & !account.summary.marks;
-        let (weak, strong) = (account.starved(Strength::Weak), account.starved(Strength::Strong));
+        let weak = account.starved(Strength::Weak);
+        let strong = account.starved(Strength::Strong);
         let is_complete = missing == 0 && weak.is_empty() && strong.is_empty();
         if is_complete && at == prefix.end && !cycle.is_empty() {
             return graph.run(&prefix, &cycle);

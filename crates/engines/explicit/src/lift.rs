@@ -29,7 +29,9 @@ pub fn lift<T: TransitionSystem>(
 ) -> Option<Run<T::State, Action>> {
     let (first, _) = run.positions.first()?;
     let mut state = system.initial().into_iter().find(|state| representative(state.clone()) == *first)?;
-    let (mut positions, mut rounds, mut scratch) = (Vec::new(), BTreeMap::new(), T::Scratch::default());
+    let mut positions = Vec::new();
+    let mut rounds = BTreeMap::new();
+    let mut scratch = T::Scratch::default();
     let mut at = 0;
     while rounds.len() < MAX_ROUNDS {
         if run.end == End::Loop(at)

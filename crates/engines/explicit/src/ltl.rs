@@ -148,7 +148,8 @@ impl<'a> Signed<'a> {
 
     /// It as an assumption, if it is a disjunction of `G F b`s and at most one `F G a`.
     fn assumption(self) -> Option<Assumption> {
-        let (mut request, mut responses) = (None, Vec::new());
+        let mut request = None;
+        let mut responses = Vec::new();
         for operand in self.operands(Junction::Or) {
             match operand.limit(Unary::Globally, Unary::Finally) {
                 Some(response) => responses.push(response),
@@ -171,7 +172,8 @@ fn is_propositional(formula: &Formula<Atom>) -> bool {
 /// Assumptions and a formula φ, such that `formula` is equivalent to `assumptions -> φ`.
 fn split(formula: &Formula<Atom>) -> (Vec<Assumption>, Formula<Atom>) {
     let conjuncts = Signed::new(formula, false).operands(Junction::And);
-    let (mut assumptions, mut rest) = (Vec::new(), Vec::new());
+    let mut assumptions = Vec::new();
+    let mut rest = Vec::new();
     for conjunct in &conjuncts {
         match conjunct.assumption().filter(|_| conjuncts.len() > 1 && assumptions.len() < IN_WORD as usize) {
             Some(assumption) => assumptions.push(assumption),

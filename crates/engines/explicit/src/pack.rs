@@ -190,7 +190,8 @@ impl Layout {
         let values: IndexVec<FieldId, ValueSet> = values.into_iter().collect();
         let mut fields = IndexVec::new();
         let mut chunks: Vec<Chunk> = Vec::new();
-        let (mut word, mut free) = (0, u64::BITS);
+        let mut word = 0;
+        let mut free = u64::BITS;
         for set in &values {
             let bits = u64::BITS - set.last_code.leading_zeros();
             if bits > free {
@@ -464,7 +465,8 @@ impl Cubes {
         let group = &self.groups[group];
         let words = state.words();
         let mut holding = group.all;
-        let (lookups, tables) = (&self.lookups[group.lookups.clone()], &self.tables[group.lookups.clone()]);
+        let lookups = &self.lookups[group.lookups.clone()];
+        let tables = &self.tables[group.lookups.clone()];
         for (lookup, table) in lookups.iter().zip(tables) {
             holding &= table[(words[lookup.word] >> lookup.shift) as usize % table.len()];
         }

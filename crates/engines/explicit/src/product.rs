@@ -302,7 +302,8 @@ impl Cursor<'_> {
     /// Computes the edges of the pair that was entered.
     pub(crate) fn expand(&mut self, pair: &[u64]) {
         let Cursor { product, stepper, letter, step_letter, moves, edges } = self;
-        let (state, at) = (product.state(pair), product.at(pair));
+        let state = product.state(pair);
+        let at = product.at(pair);
         let has_step_atoms = product.step_atoms.iter().any(|word| *word != 0);
         let mut assumed = read(product, at, letter, moves);
         if moves.is_empty() && !has_step_atoms && product.frontier.is_none() {
@@ -310,7 +311,8 @@ impl Cursor<'_> {
         }
         let mut enabled = Summary { marks: IS_EDGE, weak: 0, ..Summary::EMPTY };
         let expanded = stepper.steps(state.words(), &mut |step| {
-            let (mut taken, begin) = (0, edges.taken.len());
+            let mut taken = 0;
+            let begin = edges.taken.len();
             for unit in step.units {
                 let number = unit.number + product.assumptions.len() as u32;
                 if number >= IN_WORD {
@@ -368,7 +370,8 @@ impl Cursor<'_> {
     /// The letter of a position of a run of the product; `next` is the action and the pair that follow.
     pub(crate) fn letter_at(&mut self, pair: &[u64], next: Option<(Action, &[u64])>) -> Letter {
         self.enter(pair);
-        let (product, mut letter) = (self.product, self.letter.clone());
+        let product = self.product;
+        let mut letter = self.letter.clone();
         if let Some((action, next)) = next {
             let next = product.state(next);
             self.stepper.steps(product.state(pair).words(), &mut |step| {

@@ -20,8 +20,10 @@ pub fn random_run<T: TransitionSystem>(
     seed: u64,
     budget: &Budget,
 ) -> Option<Run<T::State, Action>> {
-    let (mut random, mut scratch) = (Random::new(seed), T::Scratch::default());
-    let (mut positions, mut seen) = (Vec::new(), BTreeMap::new());
+    let mut random = Random::new(seed);
+    let mut scratch = T::Scratch::default();
+    let mut positions = Vec::new();
+    let mut seen = BTreeMap::new();
     while positions.len() < MAX_STEPS && budget.check().is_ok() {
         if let Some(begin) = seen.insert(state.clone(), positions.len()) {
             return Some(Run { positions, end: End::Loop(begin) });

@@ -30,7 +30,8 @@ pub fn bad_prefix(product: &Product<'_>, limits: &Limits<'_>) -> Report {
 /// Like [`bad_prefix`], but a counterexample is a run of the product.
 pub(crate) fn bad_prefix_of_pairs(product: &Product<'_>, limits: &Limits<'_>) -> Report {
     let mut reached = search(product, vec![Goal::of_halt(|halt| halt == VIOLATION)], limits);
-    let (pairs, mut states) = (reached.states, reached.states);
+    let pairs = reached.states;
+    let mut states = reached.states;
     let is_preferred = limits.prefers_faults && reached.fault.is_some();
     let incomplete = reached.incomplete.filter(|reason| !is_preferred || *reason != Incomplete::States);
     let result = match (reached.goals[0].run.take(), incomplete, reached.fault.take()) {
@@ -80,7 +81,8 @@ fn count_states(product: &Product<'_>, reached: &Reached, limits: &Limits<'_>) -
 
 impl Source for Product<'_> {
     fn initial(&self) -> Vec<Packed> {
-        let (mut pairs, mut cursor) = (Vec::new(), self.cursor());
+        let mut pairs = Vec::new();
+        let mut cursor = self.cursor();
         self.initial_pairs(|pair| pairs.push(Packed::from_words(pair)));
         for pair in pairs.iter_mut().filter(|_| self.monitor.is_history()) {
             cursor.arrive(pair.words_mut());

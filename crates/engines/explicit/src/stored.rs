@@ -65,7 +65,8 @@ impl<'a, T: Labeled> Stored<'a, T> {
     ) -> Option<(MutexGuard<'_, Cache<T::Unit>>, usize)> {
         let mut cache = self.cache.lock().unwrap_or_else(PoisonError::into_inner);
         let bytes = cache.states.bytes_with(0) + size_of_val(&*cache.entries) + size_of_val(&*cache.steps);
-        let (has_room, words) = (bytes < self.max_bytes, &state.words()[..self.system.hints().words]);
+        let has_room = bytes < self.max_bytes;
+        let words = &state.words()[..self.system.hints().words];
         let number = cache.states.number(words, hash(words), if has_room { usize::MAX } else { 0 })?;
         if cache.states.mark(number) == 0 && has_room {
             cache.entries.push(Entry::default());
@@ -151,12 +152,14 @@ impl<T: Labeled> Labeled for Stored<'_, T> {
         if let Some((known, expanded)) = entries[entry].steps.clone() {
             for step in &steps[known] {
                 let target = step.target.map(|target| T::State::from_words(states.get(target)));
-                let (atoms, units) = (&letters[step.atoms as usize], &units[step.units as usize]);
+                let atoms = &letters[step.atoms as usize];
+                let units = &units[step.units as usize];
                 each(Step { action: step.action, target: target.as_ref(), atoms, units });
             }
             return expanded;
         }
-        let (begin, width) = (steps.len(), self.system.hints().words);
+        let begin = steps.len();
+        let width = self.system.hints().words;
         let expanded = self.system.steps(from, scratch, &mut |step| {
             let target = step.target.map(|target| {
                 let words = &target.words()[..width];

@@ -72,7 +72,8 @@ pub fn decide(
         let mut space = Space::new(diagrams, circuit, order)?;
         let mut initial = space.filter(Node::TRUE, circuit.initial)?;
         let reached = space.saturate(initial, Node::TRUE, Direction::Forward)?;
-        let (mut bad, mut within) = (space.filter(reached, circuit.condition)?, Node::TRUE);
+        let mut bad = space.filter(reached, circuit.condition)?;
+        let mut within = Node::TRUE;
         if let Goal::Inevitable | Goal::FairlyInevitable = goal {
             let within = space.diagrams.without(reached, bad)?;
             let agents = if goal == Goal::FairlyInevitable { space.agents()? } else { Vec::new() };
@@ -81,7 +82,8 @@ pub fn decide(
                 None => space.export(reached).map(Outcome::Holds),
             };
         } else if goal != Goal::Never {
-            let (good, settled) = (bad, space.filter(reached, circuit.settled)?);
+            let good = bad;
+            let settled = space.filter(reached, circuit.settled)?;
             let recovering = space.saturate(good, reached, Direction::Backward)?;
             bad = space.diagrams.without(settled, recovering)?;
             if goal == Goal::ReachableUntilReached && bad != Node::FALSE {
@@ -147,7 +149,8 @@ pub fn count(
                 space.diagrams.image(set, Relation { pairs: Node::TRUE, written }, Direction::Forward)?;
             Ok::<_, Stop>(Count { all: space.count(set)?, observed: space.count(freed)? >> hidden.len() })
         };
-        let (states, matching) = (count(circuit.settled)?, count(circuit.condition)?);
+        let states = count(circuit.settled)?;
+        let matching = count(circuit.condition)?;
         Ok(Counts { initial: space.count(initial)?, states, matching })
     })
 }
@@ -171,15 +174,16 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
     }
 
     fn listed(&mut self, set: Node) -> Result<(Vec<Test>, u32), Stop> {
-        let (mut numbers, mut nodes) =
-            (FxHashMap::from_iter([(Node::FALSE, 0), (Node::TRUE, 1)]), Vec::new());
+        let mut numbers = FxHashMap::from_iter([(Node::FALSE, 0), (Node::TRUE, 1)]);
+        let mut nodes = Vec::new();
         let root = self.list(set, &mut numbers, &mut nodes)?;
         Ok((nodes, root))
     }
 
     /// Returns the number of states of `set`.
     fn count(&mut self, set: Node) -> Result<BigUint, Stop> {
-        let ((nodes, root), bits) = (self.listed(set)?, self.order.len() as u32);
+        let (nodes, root) = self.listed(set)?;
+        let bits = self.order.len() as u32;
         // Each node has the position of its bit, and its number of assignments to the bits from there on.
         let mut counts = vec![(bits, BigUint::ZERO), (bits, BigUint::from(1_u8))];
         let from = |counts: &[(u32, BigUint)], node: u32, first| {
@@ -193,7 +197,8 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
 
     fn export(&mut self, set: Node) -> Result<Diagram, Stop> {
         let settled = self.filter(set, self.circuit.settled)?;
-        let ((nodes, root), states) = (self.listed(set)?, self.count(settled)?);
+        let (nodes, root) = self.listed(set)?;
+        let states = self.count(settled)?;
         Ok(Diagram { order: self.order.to_vec(), nodes, root, states })
     }
 }

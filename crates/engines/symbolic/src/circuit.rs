@@ -89,7 +89,8 @@ impl Circuit {
     /// # Errors
     /// The budget is exhausted. [`Stop::Work`] means that the circuit is too large.
     pub fn new(program: &Program<'_>, budget: &Budget) -> Result<Circuit, Stop> {
-        let (structure, condition) = (program.structure, program.query.demand.condition());
+        let structure = program.structure;
+        let condition = program.query.demand.condition();
         let mut builder = Builder::new(program);
         for definition in &structure.definitions {
             builder.check(budget)?;
@@ -115,8 +116,8 @@ impl Circuit {
         for step in circuit.steps.iter_mut().filter(|step| step.is_visible) {
             step.guard = circuit.graph.and(step.guard, settled);
         }
-        let (initial, condition) =
-            (circuit.graph.and(circuit.initial, assumption), circuit.graph.and(condition, settled));
+        let initial = circuit.graph.and(circuit.initial, assumption);
+        let condition = circuit.graph.and(condition, settled);
         Ok(Circuit { initial, settled, condition, ..circuit })
     }
 
@@ -186,8 +187,10 @@ impl<'a> Builder<'a> {
         let variables = structure.variables.iter().map(|it| (it.bounds(), it.initial.clone()));
         let others =
             [turns as i64 - 1].into_iter().chain(remembered.iter().map(|_| 1)).map(|it| ((0, it), vec![0]));
-        let (mut graph, mut fields, mut fixed, mut initial) =
-            (Graph::default(), Vec::new(), Vec::new(), Vec::new());
+        let mut graph = Graph::default();
+        let mut fields = Vec::new();
+        let mut fixed = Vec::new();
+        let mut initial = Vec::new();
         for ((least, greatest), values) in counters.chain(variables).chain(others) {
             let field = Field {
                 bits: fixed.len()..fixed.len() + width(least.into(), greatest.into()),
@@ -206,8 +209,9 @@ impl<'a> Builder<'a> {
             structure.counters[counter].locations[at].offers.iter().map(move |it| ((counter, *it), at))
         });
         let variables = structure.counters.len()..structure.counters.len() + structure.variables.len();
-        let (initial, steps, [settled, is_stuck, condition]) =
-            (graph.all(initial), IndexVec::new(), [Literal::TRUE; 3]);
+        let initial = graph.all(initial);
+        let steps = IndexVec::new();
+        let [settled, is_stuck, condition] = [Literal::TRUE; 3];
         let circuit = Circuit {
             graph,
             fields,
@@ -244,7 +248,9 @@ impl<'a> Builder<'a> {
     }
 
     fn step(&mut self, triple: &Triple) -> Step {
-        let (mut guard, mut choice, mut writes) = (vec![self.holds(&triple.guard)], Vec::new(), Vec::new());
+        let mut guard = vec![self.holds(&triple.guard)];
+        let mut choice = Vec::new();
+        let mut writes = Vec::new();
         for entry in &triple.entry {
             let locations = self.offering.get(entry).cloned().unwrap_or_default();
             guard.push(self.is_at(entry.0, &locations));
@@ -261,7 +267,8 @@ impl<'a> Builder<'a> {
         for cases in &triple.cases {
             let mut next = self.read(cases.counter.index());
             let Circuit { graph, fields, .. } = &mut self.circuit;
-            let (now, chosen) = (next.clone(), word(graph, &fields[cases.counter.index()], Gate::Input));
+            let now = next.clone();
+            let chosen = word(graph, &fields[cases.counter.index()], Gate::Input);
             for (from, targets) in &cases.targets {
                 let is_here = graph.equal(&now, &Word::constant(from.index() as i64));
                 if let [only] = targets[..] {
@@ -290,15 +297,18 @@ impl<'a> Builder<'a> {
 
     /// Restricts the steps to those of the first enabled agent from the turn on, and passes the turn to the next.
     fn take_turns(&mut self) {
-        let (structure, field, count) =
-            (self.structure, self.circuit.variables.end, self.structure.agents.len());
-        let (turn, mut guards) = (self.read(field), vec![Vec::new(); count]);
+        let structure = self.structure;
+        let field = self.circuit.variables.end;
+        let count = self.structure.agents.len();
+        let turn = self.read(field);
+        let mut guards = vec![Vec::new(); count];
         let Circuit { graph, steps, .. } = &mut self.circuit;
         for (id, triple) in structure.steps() {
             triple.agents.iter().for_each(|agent| guards[*agent as usize].push(steps[id].guard));
         }
         let is_able = guards.into_iter().map(|guards| graph.any(guards)).collect_vec();
-        let (mut is_passed, mut acts) = (Literal::FALSE, vec![Literal::FALSE; count]);
+        let mut is_passed = Literal::FALSE;
+        let mut acts = vec![Literal::FALSE; count];
         for agent in (0..count).chain(0..count) {
             let has_turn = graph.equal(&turn, &Word::constant(agent as i64));
             let is_asked = graph.or(has_turn, is_passed);
@@ -306,7 +316,8 @@ impl<'a> Builder<'a> {
                 (graph.and(is_asked, is_able[agent]), graph.and(is_asked, !is_able[agent]));
         }
         for (id, Triple { agents, .. }) in structure.steps().filter(|(_, triple)| !triple.agents.is_empty()) {
-            let (graph, agents) = (&mut self.circuit.graph, agents.iter().map(|agent| *agent as usize));
+            let graph = &mut self.circuit.graph;
+            let agents = agents.iter().map(|agent| *agent as usize);
             let is_allowed = graph.any(agents.clone().map(|agent| acts[agent]));
             let next = agents.fold(Word::constant(0), |next, agent| {
                 graph.select(acts[agent], &Word::constant(((agent + 1) % count) as i64), &next)
@@ -331,7 +342,9 @@ impl<'a> Builder<'a> {
 
     /// Returns `value`, which is undefined outside these bounds.
     fn checked(&mut self, Value { word, is_defined }: Value, low: i64, high: i64) -> Value {
-        let (graph, low, high) = (&mut self.circuit.graph, low.into(), high.into());
+        let graph = &mut self.circuit.graph;
+        let low = low.into();
+        let high = high.into();
         let fits = graph.within(&word, low, high);
         Value { word: graph.narrow(&word, low, high), is_defined: graph.and(is_defined, fits) }
     }
@@ -363,8 +376,9 @@ impl<'a> Builder<'a> {
                 (Word::truth(is_true.negated_if(is_any)), is_defined)
             }
             Expression::If(parts) => {
-                let ((test, has_test), then, otherwise) =
-                    (self.truth(&parts[0]), self.value(&parts[1]), self.value(&parts[2]));
+                let (test, has_test) = self.truth(&parts[0]);
+                let then = self.value(&parts[1]);
+                let otherwise = self.value(&parts[2]);
                 let graph = &mut self.circuit.graph;
                 let has_branch = graph.choose(test, then.is_defined, otherwise.is_defined);
                 (graph.select(test, &then.word, &otherwise.word), graph.and(has_test, has_branch))
@@ -383,8 +397,10 @@ impl<'a> Builder<'a> {
 
     fn binary(&mut self, operator: Operator, left: &Expression, right: &Expression) -> Value {
         let [left, right] = [left, right].map(|operand| self.value(operand));
-        let (graph, mut needs) = (&mut self.circuit.graph, vec![left.is_defined, right.is_defined]);
-        let (left, right) = (&left.word, &right.word);
+        let graph = &mut self.circuit.graph;
+        let mut needs = vec![left.is_defined, right.is_defined];
+        let left = &left.word;
+        let right = &right.word;
         let word = match operator {
             Operator::Add => graph.plus(left, right),
             Operator::Subtract => {
@@ -414,7 +430,8 @@ impl<'a> Builder<'a> {
             Reference::At(counter, locations) => Word::truth(self.is_at(*counter, locations)),
             Reference::Defined(id) | Reference::Truth(id) => return self.definitions[*id].clone(),
             Reference::Element(array, index) => {
-                let (array, index) = (&self.structure.arrays[*array], self.value(index));
+                let array = &self.structure.arrays[*array];
+                let index = self.value(index);
                 let index = self.checked(index, 0, array.count as i64 - 1);
                 let first = self.circuit.variables.start + array.first.index();
                 let mut word = self.read(first + index.word.least as usize);
@@ -482,7 +499,8 @@ impl<'a> Builder<'a> {
             let capped = graph.select(is_capped, &cap, &sum);
             graph.narrow(&capped, 0, cap.greatest)
         });
-        let (sum, bound) = (&sum.unwrap_or(Word::constant(0)), &Word::constant(bound));
+        let sum = &sum.unwrap_or(Word::constant(0));
+        let bound = &Word::constant(bound);
         match comparison {
             Comparison::Less | Comparison::AtLeast => graph.less(sum, bound),
             Comparison::Greater | Comparison::AtMost => graph.less(bound, sum),

@@ -99,7 +99,8 @@ impl Graph {
             (Literal::TRUE, _) => self.or(condition, otherwise),
             (_, Literal::TRUE) => self.or(!condition, then),
             _ => {
-                let (then, otherwise) = (self.and(condition, then), self.and(!condition, otherwise));
+                let then = self.and(condition, then);
+                let otherwise = self.and(!condition, otherwise);
                 self.or(then, otherwise)
             }
         }
@@ -124,7 +125,8 @@ impl Graph {
         roots: impl IntoIterator<Item = Literal>,
         is_opaque: impl Fn(usize) -> bool,
     ) -> Vec<usize> {
-        let (mut open, mut seen) = (roots.into_iter().collect_vec(), FxHashSet::default());
+        let mut open = roots.into_iter().collect_vec();
+        let mut seen = FxHashSet::default();
         while let Some(gate) = open.pop().map(Literal::gate) {
             if !is_opaque(gate)
                 && seen.insert(gate)
@@ -138,7 +140,9 @@ impl Graph {
 
     /// Returns literals whose conjunction is `root`, and none of which is a conjunction itself.
     pub(crate) fn conjuncts(&self, root: Literal) -> Vec<Literal> {
-        let (mut open, mut seen, mut found) = (vec![root], FxHashSet::default(), Vec::new());
+        let mut open = vec![root];
+        let mut seen = FxHashSet::default();
+        let mut found = Vec::new();
         while let Some(literal) = open.pop() {
             match self.gates[literal.gate()] {
                 _ if !seen.insert(literal) => {}

@@ -87,7 +87,8 @@ pub fn decide(
         });
     }
     let latches = (0..machine.next.len()).map(|latch| machine.graph.latch(latch)).collect();
-    let (frames, uses) = (vec![Frame::default(), Frame::default()], vec![0; machine.next.len()]);
+    let frames = vec![Frame::default(), Frame::default()];
+    let uses = vec![0; machine.next.len()];
     let mut search =
         Search { machine, latches, reads_state, frames, uses, meter: Meter { left: work, budget } };
     search.run(circuit).map_err(|stop| Unfinished { stop, frames: search.frames.len() })
@@ -160,7 +161,8 @@ impl Solver {
 impl Search<'_> {
     fn run(&mut self, circuit: &Circuit) -> Result<Outcome<Vec<Cube>>, Stop> {
         loop {
-            let (last, machine) = (self.frames.len() - 1, self.machine);
+            let last = self.frames.len() - 1;
+            let machine = self.machine;
             while self.solve(last, &[machine.bad], None)? {
                 if let Some(path) = self.block(self.justify(last, &[machine.bad], None))? {
                     return Ok(Outcome::Violated(machine.run(circuit, path.iter().map(Vec::as_slice))));
@@ -199,7 +201,8 @@ impl Search<'_> {
         let before = solver.as_ref().map_or(0, |it| it.sat.num_propagations() + u64::from(it.sat.num_vars()));
         let mut solver = solver.unwrap_or_else(|| self.solver(level));
         let switch = except.map(|cube| {
-            let (switch, clause) = (solver.fresh(), solver.excluding(self.machine, &self.latches, cube));
+            let switch = solver.fresh();
+            let clause = solver.excluding(self.machine, &self.latches, cube);
             solver.add([&[!switch], &clause[..]].concat());
             switch
         });
@@ -222,7 +225,9 @@ impl Search<'_> {
 
     /// Returns the latches and the inputs that suffice to make `goals` true, in the last model of a frame.
     fn justify(&self, level: usize, goals: &[Literal], next: Option<usize>) -> Obligation {
-        let (solver, mut open, mut seen) = (self.last_solver(level), goals.to_vec(), FxHashSet::default());
+        let solver = self.last_solver(level);
+        let mut open = goals.to_vec();
+        let mut seen = FxHashSet::default();
         let mut found = Obligation { cube: Vec::new(), inputs: Vec::new(), next };
         while let Some(literal) = open.pop() {
             match (self.machine.graph.gates[literal.gate()], !literal.is_negated()) {
@@ -297,7 +302,8 @@ impl Search<'_> {
 
     /// Blocks bad states in the last frame, or else returns the inputs of a path to one of them.
     fn block(&mut self, bad: Obligation) -> Result<Option<Vec<Vec<usize>>>, Stop> {
-        let (last, mut all) = (self.frames.len() - 1, vec![bad]);
+        let last = self.frames.len() - 1;
+        let mut all = vec![bad];
         // The lowest level comes first, and among these the newest obligation.
         let mut queue = BinaryHeap::from([(Reverse(last), 0)]);
         while let Some((Reverse(level), id)) = queue.pop() {

@@ -79,7 +79,8 @@ fn copied(structure: &Structure, expression: &Expression, depth: usize, each: &m
 fn by_field(structure: &Structure, circuit: &Circuit, fields: Vec<usize>) -> Vec<Vec<usize>> {
     /// The number of nested definitions that are searched for copies.
     const DEPTH: usize = 3;
-    let (mut neighbors, mut first) = (vec![Vec::new(); circuit.fields.len()], FxHashMap::default());
+    let mut neighbors = vec![Vec::new(); circuit.fields.len()];
+    let mut first = FxHashMap::default();
     let mut join = |one: VariableId, other: VariableId| {
         let [one, other] = [one, other].map(|id| circuit.variables.start + id.index());
         neighbors[one].push(other as u32);
@@ -99,7 +100,8 @@ fn by_field(structure: &Structure, circuit: &Circuit, fields: Vec<usize>) -> Vec
 fn force(circuit: &Circuit, mut fields: Vec<usize>) -> Vec<usize> {
     let owners =
         circuit.fields.iter().enumerate().flat_map(|(id, field)| field.bits.clone().map(move |_| id));
-    let (owners, graph) = (owners.collect_vec(), &circuit.graph);
+    let owners = owners.collect_vec();
+    let graph = &circuit.graph;
     let steps = circuit.steps.iter().map(|step| {
         let roots = step.writes.iter().map(|(_, value)| *value).chain([step.guard]);
         let cone = graph.cone(roots, |gate| gate == circuit.settled.gate()).into_iter();
@@ -111,7 +113,8 @@ fn force(circuit: &Circuit, mut fields: Vec<usize>) -> Vec<usize> {
             .dedup()
             .collect_vec()
     });
-    let (steps, mut positions) = (steps.unique().collect_vec(), vec![0.0; fields.len()]);
+    let steps = steps.unique().collect_vec();
+    let mut positions = vec![0.0; fields.len()];
     for _ in 0..ITERATIONS {
         fields.iter().enumerate().for_each(|(position, field)| positions[*field] = position as f64);
         // Each field starts with a pull to where it is, so that one without steps stays there.

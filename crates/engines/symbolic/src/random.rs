@@ -19,9 +19,10 @@ const OPERATIONS_PER_UNIT: usize = 16;
 /// # Errors
 /// The budget is exhausted, or `work` is ([`Stop::Work`]).
 pub fn search(program: &Program<'_>, seed: u64, work: u64, budget: &Budget) -> Result<Run, Stop> {
-    let (evolution, random) = (&Evolution::new(program.structure), &mut Random::new(seed));
-    let (mut meter, cost) =
-        (Meter { left: work, budget }, 2 + (Walk::cost(program) / OPERATIONS_PER_UNIT) as u64);
+    let evolution = &Evolution::new(program.structure);
+    let random = &mut Random::new(seed);
+    let mut meter = Meter { left: work, budget };
+    let cost = 2 + (Walk::cost(program) / OPERATIONS_PER_UNIT) as u64;
     loop {
         meter.spend(cost)?;
         let mut walk = Walk::new(program, evolution, random).ok_or(Stop::Work)?;

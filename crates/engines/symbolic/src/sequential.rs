@@ -49,7 +49,8 @@ impl Graph {
 impl Sequential {
     /// Builds the machine of a circuit.
     pub fn new(circuit: &Circuit) -> Sequential {
-        let (mut graph, count) = (Graph::default(), circuit.bits());
+        let mut graph = Graph::default();
+        let count = circuit.bits();
         let is_inverted = circuit.fixed.iter().map(|fixed| *fixed == Some(true)).collect_vec();
         let now =
             (0..count).map(|bit| graph.add(Gate::State(bit)).negated_if(is_inverted[bit])).collect_vec();
@@ -66,7 +67,8 @@ impl Sequential {
         let copy =
             graph.import(&circuit.graph, roots.chain([circuit.condition, circuit.initial]).collect(), &now);
         // For each bit, the conditions under which it is set and cleared.
-        let (mut changes, mut taken) = (vec![[Vec::new(), Vec::new()]; count], IndexVec::new());
+        let mut changes = vec![[Vec::new(), Vec::new()]; count];
+        let mut taken = IndexVec::new();
         let mut is_open = has_started;
         for (input, step) in (count..).zip(circuit.steps.iter()) {
             let is_selected = graph.add(Gate::Input(input));
@@ -106,10 +108,12 @@ impl Sequential {
 
     /// Returns the run for a sequence of inputs, each given by the bits that are set.
     pub(crate) fn run<'i>(&self, circuit: &Circuit, inputs: impl Iterator<Item = &'i [usize]>) -> Run {
-        let (mut latches, mut initial, mut triples) = (vec![false; self.next.len()], Vec::new(), Vec::new());
+        let mut latches = vec![false; self.next.len()];
+        let mut initial = Vec::new();
+        let mut triples = Vec::new();
         for set in inputs {
-            let (gates, has_started) =
-                (self.graph.evaluate(&latches, |it| set.contains(&it)), latches[circuit.bits()]);
+            let gates = self.graph.evaluate(&latches, |it| set.contains(&it));
+            let has_started = latches[circuit.bits()];
             triples.extend(self.taken.enumerate().find(|(_, it)| it.value(&gates)).map(|(id, _)| id));
             latches = self.next.iter().map(|next| next.value(&gates)).collect();
             if !has_started {
@@ -128,7 +132,9 @@ impl Sequential {
     pub fn aiger(&self) -> Vec<u8> {
         let cone = self.graph.cone(self.next.iter().copied().chain([self.bad]), |_| false);
         let inputs = cone.iter().filter(|gate| matches!(self.graph.gates[**gate], Gate::Input(_))).count();
-        let (mut numbers, mut last_input, mut gates) = (vec![0; self.graph.gates.len()], 0, Vec::new());
+        let mut numbers = vec![0; self.graph.gates.len()];
+        let mut last_input = 0;
+        let mut gates = Vec::new();
         let code = |numbers: &[usize], literal: Literal| {
             2 * numbers[literal.gate()] + usize::from(literal.is_negated())
         };
@@ -141,14 +147,15 @@ impl Sequential {
                 }
                 Gate::State(latch) => inputs + 1 + latch,
                 Gate::And(operands) => {
-                    let ([one, other], own) =
-                        (operands.map(|it| code(&numbers, it)), inputs + self.next.len() + gates.len() + 1);
+                    let [one, other] = operands.map(|it| code(&numbers, it));
+                    let own = inputs + self.next.len() + gates.len() + 1;
                     gates.push([2 * own - one.max(other), one.abs_diff(other)]);
                     own
                 }
             };
         }
-        let (latches, ands) = (self.next.len(), gates.len());
+        let latches = self.next.len();
+        let ands = gates.len();
         let lines = self.next.iter().chain([&self.bad]).map(|it| code(&numbers, *it)).join("\n");
         let mut bytes =
             format!("aig {} {inputs} {latches} 1 {ands}\n{lines}\n", inputs + latches + ands).into_bytes();

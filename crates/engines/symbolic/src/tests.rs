@@ -43,7 +43,8 @@ fn number(random: &mut Random) -> i64 {
 
 fn expression(random: &mut Random, depth: u32) -> Expression {
     let kind = if depth == 0 { random.below(3) } else { 3 + random.below(13) };
-    let (low, operator) = (random.below(6) as i64 - 4, *random.choose(&OPERATORS).unwrap());
+    let low = random.below(6) as i64 - 4;
+    let operator = *random.choose(&OPERATORS).unwrap();
     let mut part = || {
         let depth = random.below(depth.into()) as u32;
         expression(random, depth)
@@ -130,12 +131,14 @@ fn reachable(
 
 #[test]
 fn the_engines_agree_with_an_enumeration() {
-    let (budget, mut verdicts) = (&Budget::unlimited(), Vec::new());
+    let budget = &Budget::unlimited();
+    let mut verdicts = Vec::new();
     for seed in 0..150 {
         let random = &mut Random::new(seed);
-        let (structure, own) =
-            (&structure(random, 8), Expression::All([0, 1].map(|_| expression(random, 2)).into()));
-        let (query, evolution) = (never(own.clone()), &Evolution::new(structure));
+        let structure = &structure(random, 8);
+        let own = Expression::All([0, 1].map(|_| expression(random, 2)).into());
+        let query = never(own.clone());
+        let evolution = &Evolution::new(structure);
         let program = &program(structure, &query);
         let holds = |state: &State| structure.value(&own, state) == Some(1);
         let is_lost = |state: &State| !reachable(evolution, vec![state.clone()], holds).iter().any(holds);
@@ -222,8 +225,8 @@ fn the_engines_agree_with_an_enumeration() {
 
 /// A counter that steps by 2 from 0 to 14, and the error that it equals `bad`.
 fn even_counter(bad: i64) -> (Structure, Query) {
-    let (mut structure, value) =
-        (Structure::default(), Expression::Atom(Reference::Variable(VariableId::new(0))));
+    let mut structure = Structure::default();
+    let value = Expression::Atom(Reference::Variable(VariableId::new(0)));
     let id = structure.variables.push(Variable::shared("x".to_owned(), (0, 15), vec![0]));
     let step = Action::Step(structure.labels.push("step".to_owned()));
     let next = Expression::binary(Operator::Add, value.clone(), Expression::Constant(2));
@@ -234,16 +237,20 @@ fn even_counter(bad: i64) -> (Structure, Query) {
 
 #[test]
 fn a_changed_diagram_is_accepted_only_if_it_is_an_invariant() {
-    let ((structure, query), budget, random) = (&even_counter(7), &Budget::unlimited(), &mut Random::new(1));
+    let (structure, query) = &even_counter(7);
+    let budget = &Budget::unlimited();
+    let random = &mut Random::new(1);
     let program = &program(structure, query);
-    let (circuit, mut accepted) = (&Circuit::new(program, budget).unwrap(), 0);
+    let circuit = &Circuit::new(program, budget).unwrap();
+    let mut accepted = 0;
     for _ in 0..300 {
         let mut members: Vec<bool> = (0..16).map(|value| value % 2 == 0 || value > 8).collect();
         members[random.below(16) as usize] ^= true;
         let is_invariant =
             members[0] && !members[7] && (0..14).all(|value| !members[value] || members[value + 2]);
         // The complete decision tree, with the most significant bit at the root.
-        let (mut nodes, mut layer) = (Vec::new(), members.into_iter().map(u32::from).collect_vec());
+        let mut nodes = Vec::new();
+        let mut layer = members.into_iter().map(u32::from).collect_vec();
         for position in (0..4).rev() {
             nodes.extend(layer.chunks(2).map(|both| bdd::Test { position, children: [both[0], both[1]] }));
             layer = (nodes.len() + 2 - layer.len() / 2..nodes.len() + 2).map(|node| node as u32).collect();
@@ -257,7 +264,8 @@ fn a_changed_diagram_is_accepted_only_if_it_is_an_invariant() {
 
 #[test]
 fn changed_clauses_are_rejected() {
-    let ((structure, query), budget) = (&even_counter(7), &Budget::unlimited());
+    let (structure, query) = &even_counter(7);
+    let budget = &Budget::unlimited();
     let program = &program(structure, query);
     let circuit = &Circuit::new(program, budget).unwrap();
     let accepts = |cubes: &[ic3::Cube]| {
@@ -278,7 +286,9 @@ fn changed_clauses_are_rejected() {
 
 #[test]
 fn the_circuit_of_another_program_is_rejected() {
-    let ((structure, odd), (_, even), budget) = (&even_counter(7), &even_counter(6), &Budget::unlimited());
+    let (structure, odd) = &even_counter(7);
+    let (_, even) = &even_counter(6);
+    let budget = &Budget::unlimited();
     let circuit = &Circuit::new(&program(structure, odd), budget).unwrap();
     let result = check::cubes(
         &program(structure, even),

@@ -60,13 +60,14 @@ impl Graph {
 
     /// Narrows a word that is known to be within these bounds. Otherwise the result is arbitrary.
     pub(crate) fn narrow(&mut self, word: &Word, low: i128, high: i128) -> Word {
-        let (least, greatest) =
-            (word.least.clamp(low, high.max(low)), word.greatest.clamp(low, high.max(low)));
+        let least = word.least.clamp(low, high.max(low));
+        let greatest = word.greatest.clamp(low, high.max(low));
         Word { bits: self.digits(word, least, width(least, greatest)), least, greatest }
     }
 
     pub(crate) fn plus(&mut self, left: &Word, right: &Word) -> Word {
-        let (least, greatest) = (left.least + right.least, left.greatest + right.greatest);
+        let least = left.least + right.least;
+        let greatest = left.greatest + right.greatest;
         let [left, right] = [left, right].map(|word| self.digits(word, word.least, width(least, greatest)));
         Word { bits: self.sum(&left, &right, Literal::FALSE), least, greatest }
     }
@@ -83,8 +84,8 @@ impl Graph {
         let (least, greatest) =
             corners.iter().fold((corners[0], corners[0]), |(low, high), it| (low.min(*it), high.max(*it)));
         let width = width(least, greatest);
-        let ([left, right], mut bits) =
-            ([left, right].map(|word| self.digits(word, 0, width)), binary(-least, width));
+        let [left, right] = [left, right].map(|word| self.digits(word, 0, width));
+        let mut bits = binary(-least, width);
         for (shift, factor) in right.into_iter().enumerate() {
             let shifted = left[..width - shift].iter().map(|bit| self.and(*bit, factor));
             let row = std::iter::repeat_n(Literal::FALSE, shift).chain(shifted).collect_vec();
@@ -103,8 +104,8 @@ impl Graph {
         let size = width(0, divisor.greatest) + 1;
         let subtrahend = self.digits(&divisor, 0, size);
         let inverted = subtrahend.iter().map(|bit| !*bit).collect_vec();
-        let (mut quotient, mut rest) =
-            (self.digits(&dividend, 0, width(0, dividend.greatest)), binary(0, size));
+        let mut quotient = self.digits(&dividend, 0, width(0, dividend.greatest));
+        let mut rest = binary(0, size);
         for digit in quotient.iter_mut().rev() {
             rest = [&[*digit], &rest[..size - 1]].concat();
             *digit = !self.is_below(&rest, &subtrahend);
@@ -125,7 +126,8 @@ impl Graph {
 
     /// Returns two words relative to the same base, with their common bounds.
     fn aligned(&mut self, both: [&Word; 2]) -> ([Vec<Literal>; 2], i128, i128) {
-        let (least, greatest) = (both[0].least.min(both[1].least), both[0].greatest.max(both[1].greatest));
+        let least = both[0].least.min(both[1].least);
+        let greatest = both[0].greatest.max(both[1].greatest);
         (both.map(|word| self.digits(word, least, width(least, greatest))), least, greatest)
     }
 
@@ -149,7 +151,8 @@ impl Graph {
 
     fn is_below(&mut self, left: &[Literal], right: &[Literal]) -> Literal {
         left.iter().zip(right).fold(Literal::FALSE, |is_below, (&left, &right)| {
-            let (either, both) = (self.or(!left, right), self.and(!left, right));
+            let either = self.or(!left, right);
+            let both = self.and(!left, right);
             self.choose(is_below, either, both)
         })
     }

@@ -59,7 +59,8 @@ pub fn open(path: &Path) -> io::Result<File> {
 pub fn open_within(folder: &Path, path: &Path) -> io::Result<File> {
     // The user regards the file as an input even if it is rejected below.
     protect(path);
-    let (folder, resolved) = (folder.canonicalize()?, path.canonicalize()?);
+    let folder = folder.canonicalize()?;
+    let resolved = path.canonicalize()?;
     let outside = |_| io::Error::other("a symbolic link leads out of the folder");
     let file = open_without_links(&folder, resolved.strip_prefix(&folder).map_err(outside)?)?;
     match file.metadata()?.is_file() {

@@ -33,7 +33,8 @@ pub(crate) fn diagnostics(document: &Document) -> Vec<lsp_types::Diagnostic> {
 
 /// Returns a command that explains each diagnostic code that occurs in `range`.
 pub(crate) fn explanations(document: &Document, range: Range) -> Vec<Command> {
-    let (start, end) = (document.offset(range.start), document.offset(range.end));
+    let start = document.offset(range.start);
+    let end = document.offset(range.end);
     (document.analysis().diagnostics.iter())
         .filter(|diagnostic| primary_span(diagnostic).start <= end && start <= primary_span(diagnostic).end)
         .unique_by(|diagnostic| diagnostic.code.id)

@@ -23,7 +23,8 @@ pub(crate) fn hover(
     reports: &[Arc<Report>],
     glossary: fn(&str) -> Option<String>,
 ) -> Option<Hover> {
-    let (analysis, text) = (document.analysis(), document.source.text.as_str());
+    let analysis = document.analysis();
+    let text = document.source.text.as_str();
     let index = &analysis.index;
     let results = |is_wanted: &dyn Fn(&Anchor) -> bool| -> Vec<String> {
         let wanted = analysis.properties.iter().zip(reports).filter(|(anchor, _)| is_wanted(anchor));

@@ -62,8 +62,10 @@ pub(crate) fn highlights(document: &Document, offset: usize) -> Vec<DocumentHigh
 
 /// Returns the declarations of a document as a two-level tree.
 pub(crate) fn outline(document: &Document) -> Vec<DocumentSymbol> {
-    let (mut outline, mut outer) = (Vec::<DocumentSymbol>::new(), Span::default());
-    let (declarations, mut allowance) = (&document.analysis().index.declarations, document.allowance());
+    let mut outline = Vec::<DocumentSymbol>::new();
+    let mut outer = Span::default();
+    let declarations = &document.analysis().index.declarations;
+    let mut allowance = document.allowance();
     for declaration in
         declarations.iter().take_while(|declaration| allowance.admits(0, declaration.name.len()))
     {

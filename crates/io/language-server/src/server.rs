@@ -190,7 +190,8 @@ impl Server {
         };
         if (self.configuration.memory_left)() == 0 {
             // Even an empty document takes memory.
-            let (uri, version) = (document.uri.clone(), Some(document.version));
+            let uri = document.uri.clone();
+            let version = Some(document.version);
             self.forget(&uri);
             return self.publish(PublishDiagnosticsParams::new(uri, diagnostics(&document), version));
         }

@@ -154,7 +154,8 @@ pub(crate) fn read(input: &mut impl BufRead, memory_left: fn() -> u64) -> Incomi
 /// # Errors
 /// The header is unreadable, incomplete or invalid.
 fn header(input: &mut impl BufRead) -> Result<Option<u64>, String> {
-    let (mut length, mut is_first) = (None, true);
+    let mut length = None;
+    let mut is_first = true;
     loop {
         let mut line = Vec::new();
         let read = input.by_ref().take(MAX_HEADER_BYTES).read_until(b'\n', &mut line);

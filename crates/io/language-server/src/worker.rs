@@ -80,7 +80,8 @@ impl Worker {
     /// Starts checking the properties of a document, unless a check has already started since the last
     /// cancellation.
     pub(crate) fn check(&self, document: &Document) {
-        let (analysis, uri) = (document.analysis(), document.uri.as_str().to_owned());
+        let analysis = document.analysis();
+        let uri = document.uri.as_str().to_owned();
         let mut state = self.0.lock();
         if analysis.parameters.is_empty() && !state.reports.contains_key(&uri) {
             state.reports.insert(uri.clone(), Vec::new());

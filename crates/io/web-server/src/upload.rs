@@ -56,7 +56,8 @@ pub(crate) async fn receive(
 /// Reads at most `size` bytes. Each chunk is copied immediately, because keeping tiny chunks would use many
 /// times their size in memory.
 async fn read(body: Body, size: usize) -> Result<Vec<u8>, Box<Response>> {
-    let (mut bytes, mut chunks) = (Vec::with_capacity(size), body.into_data_stream());
+    let mut bytes = Vec::with_capacity(size);
+    let mut chunks = body.into_data_stream();
     while let Some(chunk) = chunks.next().await {
         let Ok(chunk) = chunk else {
             return Err(

@@ -19,9 +19,11 @@ fn main() -> Result<(), Box<dyn Error>> {
     let mut arguments = std::env::args().skip(1);
     let mut text = std::fs::read_to_string(arguments.next().ok_or("missing argument FILE")?)?;
     let budget = Budget::unlimited();
-    let (mut rules, mut limits, mut reductions) =
-        (Rules::default(), Limits::new(&budget), Reductions::default());
-    let (mut parameters, mut names) = (Parameters::new(), Vec::new());
+    let mut rules = Rules::default();
+    let mut limits = Limits::new(&budget);
+    let mut reductions = Reductions::default();
+    let mut parameters = Parameters::new();
+    let mut names = Vec::new();
     for argument in arguments {
         match argument.as_str() {
             "round-robin" => rules.schedule = Schedule::RoundRobin,
@@ -61,7 +63,9 @@ fn main() -> Result<(), Box<dyn Error>> {
             Outcome::Holds(states) => format!("holds, {states} states"),
             Outcome::Within(states) => format!("not violated within the bound, {states} states"),
             Outcome::Violated(evidence) => {
-                let (steps, cycle, searched) = (evidence.len(), evidence.cycle, evidence.searched);
+                let steps = evidence.len();
+                let cycle = evidence.cycle;
+                let searched = evidence.searched;
                 format!(
                     "violated, {steps} steps, cycle from {cycle:?}, {searched:?} states searched from its end"
                 )

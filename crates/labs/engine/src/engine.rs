@@ -77,7 +77,8 @@ impl<'a> Engine<'a> {
     /// An engine in which agents of one kind have the same sets of values, so that they can be permuted.
     fn symmetric(&self) -> Result<Engine<'a>, Unsupported> {
         let Machine { system, rules, .. } = self.machine;
-        let (triples, values) = (self.triples.clone(), symmetry::joined(system, &self.values));
+        let triples = self.triples.clone();
+        let values = symmetry::joined(system, &self.values);
         let machine = Machine::new(system, rules, &triples, &values, None, &self.budget)?;
         Ok(Engine { triples, values, machine, budget: self.budget.clone() })
     }

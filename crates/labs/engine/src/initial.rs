@@ -144,7 +144,9 @@ pub(crate) fn each(
     budget: &Budget,
     mut each: impl FnMut(&[i64]) -> Result<bool, Unsupported>,
 ) -> Result<bool, Unsupported> {
-    let (parts, mut numbers, mut pace) = (conjuncts(assumptions), vec![0; cells.len()], budget.pace());
+    let parts = conjuncts(assumptions);
+    let mut numbers = vec![0; cells.len()];
+    let mut pace = budget.pace();
     loop {
         if machine.is_large {
             budget.check()?

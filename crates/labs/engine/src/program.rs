@@ -63,7 +63,8 @@ pub fn program(
     budget: &Budget,
 ) -> Result<AgentProgram, Unsupported> {
     let engine = Engine::new(system, rules, budget)?;
-    let (kinds, machine) = (engine.triples(), engine.machine());
+    let kinds = engine.triples();
+    let machine = engine.machine();
     // Each message is expanded for all copies, and each new rank for all other copies.
     if machine.tuples.iter().any(Tuple::is_wide) {
         return Err(Unsupported::TooLarge);

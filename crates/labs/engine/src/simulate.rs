@@ -91,7 +91,8 @@ impl Judge {
             self.atoms.evaluate(fields, &mut letter).map(|()| letter)
         };
         let condition = || letter().map(|letter| holds(&letter, CONDITION));
-        let (open, violated) = (Standing::Open(phase), Standing::Violated(step));
+        let open = Standing::Open(phase);
+        let violated = Standing::Violated(step);
         Ok(match (&self.modality, end) {
             // A run that ends in a runtime error is checked only up to that error.
             (_, Some(End::Fault(..))) => open,
@@ -130,7 +131,8 @@ impl<'a> Engine<'a> {
         let machine = self.machine();
         let parts: usize = judges.iter().map(|judge| judge.atoms.size()).sum();
         let is_large = machine.is_large || parts > MAX_CHEAP_FORMULA;
-        let (sampler, budget) = (InitialSampler::new(machine, budget)?, budget.clone());
+        let sampler = InitialSampler::new(machine, budget)?;
+        let budget = budget.clone();
         Ok(Simulator { machine, judges, is_large, sampler, steps, seed, budget, late: OnceLock::new() })
     }
 
@@ -149,7 +151,8 @@ impl Simulator<'_, '_> {
     /// No initial state was found, or a limit was reached.
     pub fn judge(&self, number: u64) -> Result<Judged, Unsupported> {
         let mut standings = vec![Standing::Open(Phase::Outside); self.judges.len()];
-        let (mut steps, mut without_value) = (0, None);
+        let mut steps = 0;
+        let mut without_value = None;
         let mut look = |step: u64, end: Option<&End>, fields: &[i64]| {
             for (property, (judge, standing)) in self.judges.iter().zip(&mut standings).enumerate() {
                 let Standing::Open(phase) = *standing else { continue };

@@ -126,7 +126,8 @@ fn bounds(code: &Code, values: &[Values], width: Width) -> Option<(i64, i64)> {
         Code::Not(inner) => of(inner).map(|_| (0, 1))?,
         Code::And(parts) | Code::Or(parts) => of(&parts[0]).and(of(&parts[1])).map(|_| (0, 1))?,
         Code::Least(parts) | Code::Greatest(parts) => {
-            let (one, other) = (of(&parts[0])?, of(&parts[1])?);
+            let one = of(&parts[0])?;
+            let other = of(&parts[1])?;
             match code {
                 Code::Least(_) => (one.0.min(other.0), one.1.min(other.1)),
                 _ => (one.0.max(other.0), one.1.max(other.1)),
@@ -134,11 +135,13 @@ fn bounds(code: &Code, values: &[Values], width: Width) -> Option<(i64, i64)> {
         }
         Code::If(parts) => {
             of(&parts[0])?;
-            let (one, other) = (of(&parts[1])?, of(&parts[2])?);
+            let one = of(&parts[1])?;
+            let other = of(&parts[2])?;
             (one.0.min(other.0), one.1.max(other.1))
         }
         Code::AnyOf(ends) => {
-            let (low, high) = (of(&ends[0])?, of(&ends[1])?);
+            let low = of(&ends[0])?;
+            let high = of(&ends[1])?;
             // The range of the choice must never be empty.
             if low.1 >= high.0 {
                 return None;

@@ -44,7 +44,8 @@ pub fn states(system: &System, rules: Rules, max_states: usize, budget: &Budget)
         [only] => Node::At(only.clone()),
         _ => Node::Begin,
     };
-    let (mut labels, mut expanded) = (Numbering::from_iter(["tau".to_owned()]), 0);
+    let mut labels = Numbering::from_iter(["tau".to_owned()]);
+    let mut expanded = 0;
     let (graph, cut) = Graph::explore_partly([first], max_states, |node, each| {
         budget.check().map_err(Incomplete::Stopped)?;
         budget.progress.set(expanded);

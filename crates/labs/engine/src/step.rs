@@ -249,7 +249,8 @@ impl Machine<'_> {
         let Held { tuple, copy: own } = held;
         let copies = &self.tuples[tuple].copies;
         let before = scratch.get(copies[own].rank);
-        let (mut newest, mut is_alone) = (0, true);
+        let mut newest = 0;
+        let mut is_alone = true;
         for (id, copy) in copies.enumerate() {
             let rank = scratch.get(copy.rank);
             newest = newest.max(rank);
@@ -290,7 +291,8 @@ impl Machine<'_> {
         }
         let copy = &tuple.copies[own];
         let rank = scratch.get(copy.rank);
-        let (mut older, mut newer) = (0u64, 0u64);
+        let mut older = 0u64;
+        let mut newer = 0u64;
         for (at, known) in tuple.ranks_in(&scratch.fields).iter().enumerate() {
             older |= u64::from(*known < rank) << at;
             newer |= u64::from(*known > rank) << at;

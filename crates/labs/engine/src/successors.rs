@@ -82,7 +82,8 @@ impl<'a> Space<'a> {
 
     /// Replaces each state by its representative.
     pub(crate) fn reduce(&mut self, reduction: Reduction) -> Result<(), Unsupported> {
-        let (machine, mut scratch) = (self.machine, Scratch::default());
+        let machine = self.machine;
+        let mut scratch = Scratch::default();
         let mut settled = self.initial();
         for state in &mut settled {
             machine.check_if_large(self.budget)?;
@@ -111,7 +112,8 @@ impl<'a> Space<'a> {
         {
             return Expanded::complete(0);
         }
-        let (next, last) = (state.clone(), state.clone());
+        let next = state.clone();
+        let last = state.clone();
         let mut successors =
             Successors { space: self, state, next, last, scratch, each, expanded: Expanded::default() };
         // A halt is recorded in `expanded`.
@@ -139,10 +141,12 @@ impl<'a> Space<'a> {
 
     /// The meaning of an action.
     pub(crate) fn label(&self, action: Action) -> Label {
-        let (action, agents) = (action as usize, self.machine.agents.len());
+        let action = action as usize;
+        let agents = self.machine.agents.len();
         let Some(message) = action.checked_sub(agents) else { return Label::Act(AgentId::new(action)) };
         let tuples = self.machine.tuples.len();
-        let (agent, tuple) = (AgentId::new(message / 2 / tuples), TupleId::new(message / 2 % tuples));
+        let agent = AgentId::new(message / 2 / tuples);
+        let tuple = TupleId::new(message / 2 % tuples);
         if message % 2 == 0 { Label::Confirm(agent, tuple) } else { Label::Propagate(agent, tuple) }
     }
 
@@ -265,7 +269,8 @@ impl Successors<'_, '_> {
         if let Some((reduction, _)) = &self.space.reduction {
             reduction.settle(machine, self.scratch);
         }
-        let (words, Scratch { fields, changed, .. }) = (self.next.words_mut(), &*self.scratch);
+        let words = self.next.words_mut();
+        let Scratch { fields, changed, .. } = &*self.scratch;
         words.copy_from_slice(self.state.words());
         changed.iter().all(|(field, _)| machine.layout.set_value(words, *field, fields[field.index()]))
     }

@@ -55,7 +55,8 @@ fn parallel_operands_do_not_multiply() {
     let operand = |number: usize| format!("(x{number} <- 1; x{number} <- 2)");
     let operands: Vec<String> = (0..8).map(operand).collect();
     let attributes: Vec<String> = (0..8).map(|number| format!("x{number}: 0")).collect();
-    let (attributes, operands) = (attributes.join("; "), operands.join(" || "));
+    let attributes = attributes.join("; ");
+    let operands = operands.join(" || ");
     let text = format!(
         "system {{ spawn = A: 1 }}
          agent A {{ interface = {attributes} Behavior = ({operands}); Behavior }}"
@@ -255,7 +256,8 @@ fn limits_hold_before_anything_is_explored() {
         alternatives.join(" ++ ")
     );
     let system = system(&text);
-    let (mut reasons, mut checks) = (Vec::new(), 0);
+    let mut reasons = Vec::new();
+    let mut checks = 0;
     let budget = |checks| Budget::unlimited().with_work(checks);
     while let Err(reason) = Engine::new(&system, Rules::default(), &budget(checks)) {
         reasons.push(reason);
@@ -279,7 +281,9 @@ fn a_counterexample_is_kept_when_shortening_hits_a_limit() {
     let system = system(text);
     let engine = Engine::new(&system, Rules::default(), &Budget::unlimited()).expect("it fits");
     for property in &system.properties {
-        let (mut is_found, mut has_begun, mut were_open) = (false, false, 0);
+        let mut is_found = false;
+        let mut has_begun = false;
+        let mut were_open = 0;
         for checks in 0..60 {
             let budget = Budget::unlimited().with_work(checks);
             let outcome = engine.decide(property, Reductions::default(), &Limits::new(&budget));
@@ -349,7 +353,8 @@ fn a_bounded_proof_holds_without_the_bound() {
     let scopes = ["from (e = 1) until (e = 2)", "between (e = 1) and (e = 2)"];
     let scoped = ["always e < 2", "thereIs e = 3", "thereIs e = 1"];
     let scoped = scopes.iter().flat_map(|scope| scoped.map(|within| format!("{scope}, {within}")));
-    let (mut proved, mut only_within) = (0, 0);
+    let mut proved = 0;
+    let mut only_within = 0;
     for property in scoped.chain(["always e < 4", "eventually e = 3", "finally e = 3"].map(String::from)) {
         for behavior in ["e <-- 1; Behavior", "e <-- 1; e <-- 3", "e <-- [0..4]; Behavior"] {
             let outcome =

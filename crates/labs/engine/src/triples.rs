@@ -188,7 +188,8 @@ impl Encoder<'_> {
     fn run(&mut self, body: ProcessId) -> Result<Structure, Unsupported> {
         let budget = self.budget;
         let root = self.component(None);
-        let (initial, mut triples) = (self.begin(root, body, None), Numbering::default());
+        let initial = self.begin(root, body, None);
+        let mut triples = Numbering::default();
         while let Some((component, location, process, rest)) = self.open.pop() {
             let mut pace = budget.pace();
             let mut offers = Numbering::default();

@@ -77,7 +77,8 @@ impl Values {
 
     /// Adds an interval.
     pub fn add(&mut self, low: i64, high: i64) {
-        let (mut low, mut high) = (low.max(LEAST), high.min(GREATEST));
+        let mut low = low.max(LEAST);
+        let mut high = high.min(GREATEST);
         if low > high || self.intervals.iter().any(|(from, to)| *from <= low && high <= *to) {
             return;
         }

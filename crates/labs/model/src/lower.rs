@@ -117,7 +117,8 @@ fn lower_system(
     }
     let links = links(file, &system, diagnostics);
     let behaviors = process::behaviors(file, &system, diagnostics);
-    let (mut assumptions, mut properties) = (Vec::new(), Vec::new());
+    let mut assumptions = Vec::new();
+    let mut properties = Vec::new();
     for section in &file.sections {
         match section {
             Section::Assume(section) => {

@@ -74,7 +74,8 @@ pub fn decide(
         Err(Failure::Stopped(stop)) => return Ok(vec![Outcome::unknown(stop); goals.len()]),
         engine => engine?,
     };
-    let (reducer, limits) = (Reducer::new(&engine), limits(options, budget));
+    let reducer = Reducer::new(&engine);
+    let limits = limits(options, budget);
     let mut decider = Decider {
         system,
         limits,
@@ -242,7 +243,8 @@ fn confirmed(
         Goal::Fault => Ok(evidence::faulty(system, &trace)?
             .map_or_else(|| Status::Unknown(too_many_receivers()), Status::Violated)),
         Goal::Spec(position, fairness) => {
-            let (spec, found) = (&system.specs[position], evidence::replayed(system, &trace)?);
+            let spec = &system.specs[position];
+            let found = evidence::replayed(system, &trace)?;
             if fairness != Fairness::None && starved(system, fairness, &found.run).is_some() {
                 return Err(Bug::new("on the reference semantics the run is not fair"));
             }
@@ -278,7 +280,8 @@ struct Decider<'a> {
 impl<'a> Decider<'a> {
     /// Decides the goals that the cluster can share, and then the others alone.
     fn shared_first(&mut self, job: Job<'a>, goals: &[Goal]) -> Vec<Outcome> {
-        let (specs, budget) = (&self.system.specs, self.budget);
+        let specs = &self.system.specs;
+        let budget = self.budget;
         self.limits.job = Some(job);
         let distributed = |&goal: &Goal| {
             let Goal::Spec(position, _) = goal else { return Some(self.outcome(goal)) };
@@ -308,7 +311,8 @@ impl<'a> Decider<'a> {
     /// Whether the only possible runtime error is an overflow, and a search finds neither one nor the last state.
     fn is_endless(&mut self) -> bool {
         *self.is_endless.get_or_insert_with(|| {
-            let (states, most) = (self.reducer.states, MIN_OVERFLOW_STATES.max(2 * self.reducer.states));
+            let states = self.reducer.states;
+            let most = MIN_OVERFLOW_STATES.max(2 * self.reducer.states);
             let found = self.reducer.explore(&Limits { max_states: most, ..self.limits });
             self.reducer.states = states;
             found.fault.is_none() && found.incomplete == Some(Incomplete::States)
@@ -327,7 +331,8 @@ impl<'a> Decider<'a> {
     }
 
     fn outcome(&mut self, goal: Goal) -> Outcome {
-        let (begin, system) = (Instant::now(), self.system);
+        let begin = Instant::now();
+        let system = self.system;
         let status = self.status(goal);
         let status = status.inspect(|status| status.record(&name(system, goal), self.budget));
         Outcome { elapsed: begin.elapsed(), ..Outcome::new(status) }
@@ -372,7 +377,8 @@ impl<'a> Decider<'a> {
             return Ok(open);
         }
         let is_small = self.reducer.states <= MAX_RECHECKED_STATES;
-        let (system, budget) = (self.system, self.budget);
+        let system = self.system;
+        let budget = self.budget;
         let space = self.space.get_or_insert_with(|| {
             is_small.then(|| explore(system, MAX_RECHECKED_STATES, budget).ok()).flatten()
         });

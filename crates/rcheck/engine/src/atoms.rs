@@ -158,7 +158,8 @@ impl<'a> Property<'a> {
             let (instance, position) = machine.locate(id);
             let command = &system.agent_of(instance).commands[position];
             let producer = Producer { system, machine, instance, command };
-            let (mut observer, mut atoms) = (Observer::default(), Vec::new());
+            let mut observer = Observer::default();
+            let mut atoms = Vec::new();
             for (atom, meaning) in (0..).map(Atom).zip(&self.meanings) {
                 let code = match meaning {
                     Meaning::Progress => Code::Constant(1),
@@ -214,11 +215,13 @@ impl Checked<'_> {
         known: &mut Known,
         letter: &mut [u64],
     ) -> Option<()> {
-        let (machine, producer) = (&self.space.engine.machine, commands[0]);
+        let machine = &self.space.engine.machine;
+        let producer = commands[0];
         let OfProducer { observer, atoms } = self.property.of_producer(self.space.engine, producer);
         if !atoms.is_empty() {
             let getter = commands.get(1).map(|command| machine.unit_of(*command));
-            let (layout, state) = (&machine.layout, from.words());
+            let layout = &machine.layout;
+            let state = from.words();
             let mut evaluation = Evaluation { observer, producer, getter, layout, state, known };
             for (atom, code) in atoms {
                 if evaluation.holds(code, &[])? {
@@ -269,7 +272,8 @@ impl Labeled for Checked<'_> {
     }
 
     fn state_atoms(&self, state: &Packed, scratch: &mut Scratch, letter: &mut [u64]) -> Result<(), Halt> {
-        let (machine, words) = (&self.space.engine.machine, state.words());
+        let machine = &self.space.engine.machine;
+        let words = state.words();
         for (atom, meaning) in (0..).map(Atom).zip(&self.property.meanings) {
             let holds = match meaning {
                 Meaning::State(code) => {

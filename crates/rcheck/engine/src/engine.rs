@@ -93,7 +93,8 @@ impl<'a> Engine<'a> {
 
     /// The quotient that keeps these instances sorted. They must have the same initial values.
     pub(crate) fn quotient(&self, classes: Classes, budget: &Budget) -> Result<Quotient, Stop> {
-        let (mut initial, mut keys) = (Vec::new(), Vec::new());
+        let mut initial = Vec::new();
+        let mut keys = Vec::new();
         for (count, state) in (1..).zip(self.initial()) {
             self.pace(count, budget)?;
             let mut sorted = state.clone();
@@ -153,7 +154,8 @@ impl Space<'_> {
     /// The steps of one of its states cannot be computed.
     pub fn trace(&self, run: &Run) -> Result<Trace, Halt> {
         let executed = |command: &CommandId| self.engine.machine.locate(*command);
-        let (mut positions, mut scratch) = (Vec::new(), Scratch::default());
+        let mut positions = Vec::new();
+        let mut scratch = Scratch::default();
         for (state, action) in &run.positions {
             let commands = match action {
                 Some(action) => {

@@ -402,7 +402,8 @@ impl Compiler<'_> {
         id: AgentId,
         all: Vec<(I, Code<Place>, Option<Type>)>,
     ) -> (Vec<Assign<I>>, Vec<Limit>) {
-        let (mut made, mut limits) = (Vec::with_capacity(all.len()), Vec::new());
+        let mut made = Vec::with_capacity(all.len());
+        let mut limits = Vec::new();
         for (to, value, declared) in all {
             let wanted = declared.and_then(|ty| self.system.bounds(ty));
             let value = if self.system.as_rcheck {

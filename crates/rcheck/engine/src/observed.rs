@@ -132,7 +132,8 @@ impl Producer<'_> {
 
     /// Compiles an atom; `None` if the message lacks it.
     fn atom(self, atom: MessageAtom, scope: Scope) -> Option<Code<Seen>> {
-        let (producer, is_send) = (Code::Constant(number(self.instance.index())), self.is_send());
+        let producer = Code::Constant(number(self.instance.index()));
+        let is_send = self.is_send();
         let is_addressed = scope == Scope::Addressed;
         match atom {
             MessageAtom::Channel => self.channel(),

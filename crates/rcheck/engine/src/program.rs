@@ -201,7 +201,8 @@ impl Sequential {
             let values = self.fields.iter().map(|field| self.structure.value(field, state));
             space.engine.machine.layout.pack_values(&values.collect::<Option<Vec<i64>>>()?)
         };
-        let (mut at, mut scratch) = (pack(replayed.states.first()?)?, Default::default());
+        let mut at = pack(replayed.states.first()?)?;
+        let mut scratch = Default::default();
         let mut run = Run { positions: Vec::new(), end: End::Open };
         for (triple, around) in replayed.steps.iter().zip(replayed.states.windows(2)) {
             match self.meanings.get(*triple)? {
@@ -209,7 +210,8 @@ impl Sequential {
                     let executed =
                         commands.iter().filter(|(_, when)| self.structure.value(when, &around[0]) == Some(1));
                     let executed: Vec<CommandId> = executed.map(|(command, _)| *command).collect();
-                    let (steps, next) = (space.steps(&at, &mut scratch).ok()?, pack(&around[1])?);
+                    let steps = space.steps(&at, &mut scratch).ok()?;
+                    let next = pack(&around[1])?;
                     let is_meant = |action: &_| {
                         steps.commands(*action) == executed && steps.target(*action) == next.words()
                     };
@@ -337,7 +339,8 @@ impl<'e, 'a> Builder<'e, 'a> {
             return Ok(());
         }
         let action = Action::Step(structure.labels.push(label));
-        let (entry, exit) = (vec![(Idx::new(0), from.offer())], vec![(Idx::new(0), Idx::new(to as usize))]);
+        let entry = vec![(Idx::new(0), from.offer())];
+        let exit = vec![(Idx::new(0), Idx::new(to as usize))];
         structure.triples.push(Triple::new(0, entry, action, exit).with_data(guard, assignments));
         self.meanings.push(meaning);
         Ok(())

@@ -73,7 +73,8 @@ impl Space<'_> {
             deadlocks: found.dead as usize,
             faults: found.faulty as usize,
         };
-        let (deadlock, fault) = (found.goals[0].run.take(), found.fault.map(|fault| fault.run));
+        let deadlock = found.goals[0].run.take();
+        let fault = found.fault.map(|fault| fault.run);
         Explored { counts, deadlock, fault, incomplete: found.incomplete }
     }
 
@@ -131,7 +132,8 @@ impl<'a> Reducer<'a> {
         // A search that is not shared may end differently in each process, so later ones are not shared either.
         let job = limits.job.filter(|_| !self.is_alone);
         let job = job.map(|job| job.part((property.identity(), &space.classes().members)));
-        let (formula, limits) = (property.formula(), &Limits { job, counts_frontier: true, ..*limits });
+        let formula = property.formula();
+        let limits = &Limits { job, counts_frontier: true, ..*limits };
         // A cache would make the threads of a safety search take turns. Properties share none, because an atom without
         // a value is a fault of its state, which must not affect other properties.
         let report = if is_safety(formula) {
@@ -157,7 +159,8 @@ impl<'a> Reducer<'a> {
         limits: &Limits<'_>,
     ) -> Option<CheckResult> {
         self.classes.members.first()?;
-        let (space, mut result) = (self.engine.space(limits.budget), CheckResult::Holds);
+        let space = self.engine.space(limits.budget);
+        let mut result = CheckResult::Holds;
         for part in parts::parts(formula, observations, &self.classes) {
             let property = &Property::new(self.engine, &part.formula, observations);
             match self.part(&Checked { space, property, fairness }, &part.named, limits)? {

@@ -256,7 +256,8 @@ impl Writer<'_> {
     fn declare(&self, specs: &[(usize, &Spec)], text: &mut String) {
         let mut initial = Vec::new();
         for id in self.instances() {
-            let (agent, instance) = (self.system.agent_of(id), &self.system.instances[id]);
+            let agent = self.system.agent_of(id);
+            let instance = &self.system.instances[id];
             let location = self.names.location(id);
             *text += &format!("VAR {location} : 0..{};\n", agent.locations.max(1) - 1);
             initial.push(format!("({location} = 0)"));

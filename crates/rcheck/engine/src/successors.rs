@@ -217,7 +217,8 @@ impl<'v> Unpacked<'v> {
         own.give(&send.edge.data, sent)?;
         receivers.clear();
         ready.clear();
-        let (is_broadcast, mut is_blocked) = (channel == BROADCAST, false);
+        let is_broadcast = channel == BROADCAST;
+        let mut is_blocked = false;
         for (instance, other) in self.machine.units.enumerate() {
             if instance == sender {
                 continue;
@@ -297,7 +298,8 @@ impl Successors<'_> {
 
     /// Adds a step for each choice of the receivers' commands. The last receiver varies fastest.
     fn deliver(&mut self, sender: InstanceId, edge: &Edge, message: &mut Message) -> Result<(), Halt> {
-        let (state, Message { sent, receivers, ready, .. }) = (self.state, message);
+        let state = self.state;
+        let Message { sent, receivers, ready, .. } = message;
         let count = receivers.iter().map(|receiver| receiver.ready.len()).fold(1, usize::saturating_mul);
         if count > MAX_STEPS {
             return Err(Halt::TooManySteps);
@@ -328,7 +330,8 @@ impl Successors<'_> {
         Message { sent, reply, .. }: &mut Message,
     ) -> Result<(), Halt> {
         let state = self.state;
-        let (own, theirs) = (state.environment(supplier, &[]), state.environment(getter, &[]));
+        let own = state.environment(supplier, &[]);
+        let theirs = state.environment(getter, &[]);
         let meets = match &get.partner {
             Partner::Named(partner) => theirs.value(partner)? == number(supplier.index()),
             Partner::Such(kinds) if !supply.is_myself => {
@@ -345,7 +348,8 @@ impl Successors<'_> {
         if !supply.edge.needs.is_subset(&get.edge.gives) || !get.edge.needs.is_subset(&supply.edge.gives) {
             return Ok(());
         }
-        let (own, theirs) = (Environment { sent: reply, ..own }, Environment { sent, ..theirs });
+        let own = Environment { sent: reply, ..own };
+        let theirs = Environment { sent, ..theirs };
         if own.admits(&supply.edge)? && theirs.admits(&get.edge)? {
             self.add([(&supply.edge, own), (&get.edge, theirs)])?;
         }
@@ -355,8 +359,10 @@ impl Successors<'_> {
     /// Adds the step that executes these commands, each in the environment of its instance.
     #[inline]
     fn add<'c>(&mut self, parts: impl IntoIterator<Item = (&'c Edge, Environment<'c>)>) -> Result<(), Halt> {
-        let (machine, Steps { targets, commands, executed, .. }) = (self.state.machine, &mut *self.steps);
-        let (first_word, first_command) = (targets.len(), commands.len());
+        let machine = self.state.machine;
+        let Steps { targets, commands, executed, .. } = &mut *self.steps;
+        let first_word = targets.len();
+        let first_command = commands.len();
         targets.extend_from_slice(self.from);
         let target = &mut targets[first_word..];
         let mut set =

@@ -55,7 +55,8 @@ fn structure(system: &System, text: &str) -> Structure {
         structure.agents.push(Agent { name, counter });
         for (position, command) in agent.commands.iter().enumerate() {
             let label = structure.labels.push(excerpt(Rcheck::default(), text, command.span));
-            let (entry, exit) = (vec![(counter, offer(position))], vec![(counter, Idx::new(command.target))]);
+            let entry = vec![(counter, offer(position))];
+            let exit = vec![(counter, Idx::new(command.target))];
             structure.triples.push(Triple::new(id.number(), entry, Action::Step(label), exit));
         }
     }

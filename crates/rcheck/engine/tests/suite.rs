@@ -57,7 +57,8 @@ fn assert_same_space(what: &str, space: &Space, engine: &Engine<'_>) {
     let fault = space.fault.as_ref().map(|(state, _)| length(*state));
     assert_eq!(explored.fault.map(|run| run.positions.len() - 1), fault, "{what}");
     for (at, state) in space.states.iter().enumerate() {
-        let (from, mut found) = (engine.pack(state).unwrap(), Vec::new());
+        let from = engine.pack(state).unwrap();
+        let mut found = Vec::new();
         let expanded = ours.successors(&from, None, &mut Default::default(), &mut |action, to| {
             let run = Run { positions: vec![(from.clone(), Some(action))], end: End::Open };
             let (unpacked, executed) = ours.trace(&run).unwrap().positions.remove(0);

@@ -33,7 +33,8 @@ impl Call {
     }
 
     fn run<S: AsRef<std::ffi::OsStr>>(&self, more: &[S]) -> (i32, String, String) {
-        let (model, certificate) = (self.path("model.rs"), self.path("certificate.json"));
+        let model = self.path("model.rs");
+        let certificate = self.path("certificate.json");
         let program = program().arg(model).arg(certificate).args(more).output();
         result(program.expect("the program runs"))
     }

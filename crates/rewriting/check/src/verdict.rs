@@ -90,7 +90,8 @@ impl Proved {
     fn by_sets(certificate: Certificate) -> Proved {
         let kinds =
             certificate.proofs().flat_map(|proof| &proof.sets).filter_map(|set| set.kind.parse().ok());
-        let (invariants, dropped) = (InvariantChoice::only(kinds).kinds(), certificate.dropped.len());
+        let invariants = InvariantChoice::only(kinds).kinds();
+        let dropped = certificate.dropped.len();
         Proved { invariants, dropped, clauses: None, certificate: Some(certificate), vacuous: None }
     }
 

@@ -56,7 +56,8 @@ struct Matcher<'a> {
 impl Matcher<'_> {
     /// Calls `each` with the open literals of every renaming that extends `map`, until it returns `true`.
     fn run(&mut self, pattern: &Pattern, each: &mut impl FnMut(&[Literal]) -> bool) -> bool {
-        let (level, before) = (self.map.len(), self.open.len());
+        let level = self.map.len();
+        let before = self.open.len();
         // There are factorially many renamings. Missing some only makes the cover fail, and the caller then stops too.
         if level >= 3 && self.effort.spend(1).is_err() {
             return false;
@@ -173,7 +174,8 @@ fn refute(
     };
     let choice = loop {
         effort.spend(3 * open.len())?;
-        let (before, mut shortest) = (trail.len(), None);
+        let before = trail.len();
+        let mut shortest = None;
         for ground in std::mem::take(&mut open) {
             let mut undecided: SmallVec<[Literal; 8]> = SmallVec::new();
             let note = |it: &Literal| cube.decides(*it).unwrap_or_else(|| (undecided.push(*it), true).1);

@@ -144,7 +144,8 @@ impl Literal {
 
     /// Puts the arguments of an order in ascending order, which negates it.
     fn ascending(self) -> Literal {
-        let (first, second) = (self.place.0 >> 12 & 15, self.place.0 >> 8 & 15);
+        let first = self.place.0 >> 12 & 15;
+        let second = self.place.0 >> 8 & 15;
         if !self.place.is_order() || first < second {
             return self;
         }
@@ -269,7 +270,8 @@ impl Cube {
 
     /// Returns the smallest cube that contains this one, and has only the elements `kept`, in this order.
     pub(crate) fn select(&self, theory: &Theory, kept: &[Element]) -> Cube {
-        let (is_kept, mut map) = (set_of(kept.iter().copied()), [0; logic::MAX_ELEMENTS]);
+        let is_kept = set_of(kept.iter().copied());
+        let mut map = [0; logic::MAX_ELEMENTS];
         kept.iter().enumerate().for_each(|(new, old)| map[usize::from(*old)] = new as Element);
         let mut cube =
             Cube { sorts: kept.iter().map(|element| self.sort(*element)).collect(), literals: Vec::new() };
@@ -327,9 +329,8 @@ impl Cube {
 
     /// The inverse of [`Cube::export`].
     pub(crate) fn import(theory: &Theory, cube: &logic::Cube) -> Cube {
-        let (mut own, element) = (Cube { sorts: cube.sorts[..].into(), literals: Vec::new() }, |name| {
-            logic::position(name) as Element
-        });
+        let mut own = Cube { sorts: cube.sorts[..].into(), literals: Vec::new() };
+        let element = |name| logic::position(name) as Element;
         for (atom, values) in &cube.literals {
             let listed = values.names.iter().fold(values.mask, |mask, name| mask | target(element(*name)));
             let place = Place::new(theory, atom.field, atom.arguments.iter().copied().map(element));

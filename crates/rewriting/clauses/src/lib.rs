@@ -148,7 +148,8 @@ pub fn prove(
         Strategy::new(Search::new(samples, properties, tree_engine, Effort::new(budget)), depth);
     // The caller learns from the budget that it is exhausted.
     let _ = strategy.run();
-    let (open, Strategy { mut search, endings, .. }) = (strategy.open(false), strategy);
+    let open = strategy.open(false);
+    let Strategy { mut search, endings, .. } = strategy;
     let induction =
         |position| open.contains(&position).then(|| search.induction(position, &open).ok()?).flatten();
     let inductions: Vec<_> = (0..properties.len()).map(induction).collect();

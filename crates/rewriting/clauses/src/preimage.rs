@@ -270,7 +270,8 @@ impl Expander<'_> {
         if !cube.literals.iter().any(|literal| self.changes(step, literal.place.field())) {
             return Ok(Vec::new());
         }
-        let (after, mut all) = (self.before(step, &cube.export().body()), Vec::new());
+        let after = self.before(step, &cube.export().body());
+        let mut all = Vec::new();
         for (scope, region) in self.placings(&cube.filtered(|_| false), &step.parameters)? {
             let mut regions = self.expand(vec![region], &after, &scope)?;
             regions.retain(|region| {

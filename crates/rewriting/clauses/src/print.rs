@@ -160,9 +160,10 @@ impl Printer<'_> {
 
     /// Writes a variable or an array element.
     fn place(&self, atom: &Atom, names: &[String]) -> String {
-        let (protocol, source) = (self.translation.protocol, &self.translation.sources[&atom.field]);
-        let (variable, mut arguments) =
-            (&protocol.variables[source.variable], atom.arguments.iter().map(|name| &names[position(*name)]));
+        let protocol = self.translation.protocol;
+        let source = &self.translation.sources[&atom.field];
+        let variable = &protocol.variables[source.variable];
+        let mut arguments = atom.arguments.iter().map(|name| &names[position(*name)]);
         let owner = variable.owner.and_then(|_| arguments.next()).map(|owner| format!("{owner}."));
         let mut indices = source.indices.iter().zip(&variable.indices).filter_map(|(index, ty)| {
             index.map(|index| protocol.constant_name(ty, index)).or_else(|| arguments.next().cloned())
@@ -172,7 +173,8 @@ impl Printer<'_> {
     }
 
     fn relation(&self, field: FieldId, arguments: &[&str]) -> Text {
-        let (own, protocol) = (&self.theory.fields[field], self.translation.protocol);
+        let own = &self.theory.fields[field];
+        let protocol = self.translation.protocol;
         let relations = self
             .translation
             .relations
@@ -218,8 +220,8 @@ impl Printer<'_> {
             (Meaning::Variable { .. }, Range::Finite(all)) => {
                 let variable =
                     &self.translation.protocol.variables[self.translation.sources[&atom.field].variable];
-                let (place, is_range) =
-                    (self.place(atom, names), matches!(variable.ty.domain, Domain::Range { .. }));
+                let place = self.place(atom, names);
+                let is_range = matches!(variable.ty.domain, Domain::Range { .. });
                 match variable.ty.domain {
                     Domain::Bool => {
                         Text::new(place.clone(), format!("!{place}")).negated_if(values.bits() == FALSE)
@@ -231,10 +233,8 @@ impl Printer<'_> {
                 }
             }
             (Meaning::Variable { .. }, &Range::Reference { is_optional, .. }) => {
-                let (place, targets) = (
-                    self.place(atom, names),
-                    values.names.iter().map(|name| names[position(*name)].as_str()),
-                );
+                let place = self.place(atom, names);
+                let targets = values.names.iter().map(|name| names[position(*name)].as_str());
                 if targets.clone().eq([place.as_str()]) && !values.is_complement {
                     return is_optional.then(|| Text::compare(&place, ["!=", "=="], "none"));
                 }
@@ -257,8 +257,8 @@ impl Printer<'_> {
     fn conjuncts(&self, cube: &Cube, names: &[String], given: usize, used: usize) -> Vec<Text> {
         let is_separated = |[first, second]: [usize; 2]| {
             cube.literals.iter().any(|(atom, values)| {
-                let (field, mut arguments) =
-                    (&self.theory.fields[atom.field], atom.arguments.iter().map(|name| position(*name)));
+                let field = &self.theory.fields[atom.field];
+                let mut arguments = atom.arguments.iter().map(|name| position(*name));
                 let is_strict = field.is_order()
                     || field.is_irreflexive() && field.witness().is_none() && values.bits() == TRUE;
                 is_strict && arguments.clone().contains(&first) && arguments.contains(&second)
@@ -324,10 +324,8 @@ impl Printer<'_> {
     pub fn invariants<'c>(&self, clauses: impl IntoIterator<Item = &'c Cube>) -> Vec<String> {
         let mut groups = indexmap::IndexMap::<String, Vec<String>>::new();
         for cube in clauses {
-            let (names, width) = (
-                self.names(cube, &[], 0),
-                cube.sorts.iter().filter(|sort| self.theory.is_component(**sort)).count(),
-            );
+            let names = self.names(cube, &[], 0);
+            let width = cube.sorts.iter().filter(|sort| self.theory.is_component(**sort)).count();
             let conjuncts = self.conjuncts(cube, &names, 0, width);
             let (mut premises, mut rest): (Vec<_>, Vec<_>) =
                 conjuncts.into_iter().partition(|text| text.is_premise);

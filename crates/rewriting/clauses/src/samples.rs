@@ -80,12 +80,13 @@ impl<'a> Samples<'a> {
 
     /// Opens some instances of the next size that has any. Returns whether there is such a size.
     pub(crate) fn grow(&mut self, effort: &Effort) -> Result<bool, Stop> {
-        let (system, before) = (&*self.translation.theory.architecture, self.instances.len());
+        let system = &*self.translation.theory.architecture;
+        let before = self.instances.len();
         while self.size < MAX_ELEMENTS && self.instances.len() == before && before < MAX_INSTANCES {
             self.size += 1;
             let signature = Signature { relations: [Relation::Above].into(), ..Signature::default() };
-            let (mut trees, mut all) =
-                (trees_within(system, self.size, &effort.budget)?.distinguished_by(&signature), Vec::new());
+            let mut trees = trees_within(system, self.size, &effort.budget)?.distinguished_by(&signature);
+            let mut all = Vec::new();
             while let Some(tree) = trees.next_within(&effort.budget)?.filter(|_| all.len() < 8 * MAX_TREES) {
                 all.push(tree);
             }
@@ -156,8 +157,8 @@ impl<'a> Samples<'a> {
         is_initial: bool,
         effort: &Effort,
     ) -> Result<Option<Hit>, Stop> {
-        let (shape, pattern) =
-            (Pattern::new(theory, &cube.shape(theory)), Pattern::new(theory, &cube.without(theory, 0)));
+        let shape = Pattern::new(theory, &cube.shape(theory));
+        let pattern = Pattern::new(theory, &cube.without(theory, 0));
         let places = self.hits(theory, &shape, Among::Shapes, 200, effort);
         for (instance, places) in &places.into_iter().chunk_by(|hit| hit.instance) {
             let own = &mut self.instances[instance];

@@ -220,8 +220,8 @@ impl<'a> Search<'a> {
         formula: &Formula,
         parameters: &[(Name, SortId)],
     ) -> Result<Vec<(Scope, Cube)>, Stop> {
-        let (blockers, mut all) =
-            (blockers(&mut self.theory, &self.effort, formula, parameters)?, Vec::new());
+        let blockers = blockers(&mut self.theory, &self.effort, formula, parameters)?;
+        let mut all = Vec::new();
         for (scope, region) in self.expander().placings(&Cube::default(), parameters)? {
             for Region { mut cube, universals, .. } in
                 self.expander().expand(vec![region], formula, &scope)?
@@ -260,7 +260,8 @@ impl<'a> Search<'a> {
         self.begin(attempt);
         self.roots =
             positions.iter().map(|position| self.add(Role::Property(*position), Cube::default())).collect();
-        let (roots, mut endings) = (self.roots.clone(), Vec::new());
+        let roots = self.roots.clone();
+        let mut endings = Vec::new();
         match self.run(&mut endings) {
             Ok(()) => {}
             Err(Stop::Work) => self.effort.budget.check()?,
@@ -403,7 +404,8 @@ impl<'a> Search<'a> {
     }
 
     fn new_duties(&self, id: ClauseId) -> Result<Vec<Duty>, Stop> {
-        let (Clause { role, cube, .. }, expander) = (&self.clauses[id], self.expander());
+        let Clause { role, cube, .. } = &self.clauses[id];
+        let expander = self.expander();
         let (origin, formula) = match role {
             Role::Property(position) => {
                 (Origin::Error(*position), &self.properties[*position].goal.condition)
@@ -472,7 +474,8 @@ impl<'a> Search<'a> {
             Reverse((self.clauses[*id].cube.sorts.len(), self.clauses[*id].cube.literals.len()))
         };
         for id in with_role(Role::Invariant).sorted_by_key(size) {
-            let (cube, others) = (&self.clauses[id].cube, invariants.iter().filter(|other| **other != id));
+            let cube = &self.clauses[id].cube;
+            let others = invariants.iter().filter(|other| **other != id);
             let others = others.copied().chain(axioms.clone().copied()).collect_vec();
             let cover = self.cover(cube, others.iter());
             if cover.solve(&self.theory, &self.effort, cube)?.is_ok() {

@@ -90,7 +90,8 @@ impl Writer<'_> {
                 match self.theory.definition(atom) {
                     Some(definition) => self.formula(&definition.negated_if(values.bits() & 1 == 1)),
                     None => {
-                        let (term, operator) = (self.term(atom), if *is_complement { "not" } else { "and" });
+                        let term = self.term(atom);
+                        let operator = if *is_complement { "not" } else { "and" };
                         let listed = names.iter().map(|own| format!("(= {term} {})", name(*own)));
                         format!(
                             "({operator} {})",
@@ -147,9 +148,10 @@ impl Writer<'_> {
 
     /// Declares a field, and asserts its range and its laws.
     fn declare(&self, id: FieldId) -> String {
-        let (field, (atom, bound)) = (&self.theory.fields[id], self.generic(id));
-        let (term, arguments) =
-            (self.term(&atom), field.arguments.iter().map(|sort| self.sort(*sort)).join(" "));
+        let field = &self.theory.fields[id];
+        let (atom, bound) = self.generic(id);
+        let term = self.term(&atom);
+        let arguments = field.arguments.iter().map(|sort| self.sort(*sort)).join(" ");
         let (sort, range) = match field.range {
             Range::Reference { sort, .. } => (
                 self.sort(Some(sort)),
@@ -227,7 +229,8 @@ pub fn obligations(theory: &Theory, goal: &Goal, proof: &Proof) -> String {
     let parameters =
         |step: &Step| step.parameters.iter().map(|(own, sort)| (*own, Some(*sort))).collect_vec();
     for step in &theory.steps {
-        let (next, parameters) = (Writer { theory, after: Some(step) }, parameters(step));
+        let next = Writer { theory, after: Some(step) };
+        let parameters = parameters(step);
         let constants = parameters
             .iter()
             .map(|(own, sort)| format!("(declare-const {} {})\n", name(*own), now.sort(*sort)));

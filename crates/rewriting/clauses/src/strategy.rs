@@ -101,7 +101,8 @@ impl<'a> Strategy<'a> {
             matches!(theory.fields[*field].meaning, Meaning::Bound(_))
                 && theory.fields[*field].arguments.len() > 1
         };
-        let (has_links, smallest) = (relations.iter().any(is_link), samples.size + 1);
+        let has_links = relations.iter().any(is_link);
+        let smallest = samples.size + 1;
         let size = |count: usize| {
             if !has_links {
                 (smallest + 1).max(3)
@@ -116,7 +117,8 @@ impl<'a> Strategy<'a> {
             return Err(Stop::Work);
         }
         // Of the transitive relations, add those that tell more than the earlier ones in the open instances.
-        let (theory, samples) = (&*theory, &*samples);
+        let theory = &*theory;
+        let samples = &*samples;
         let extension = |field: FieldId| {
             let pairs = samples.instances.iter().enumerate().flat_map(|(position, own)| {
                 let holds = move |pair: &Vec<u8>| {
@@ -130,14 +132,12 @@ impl<'a> Strategy<'a> {
             });
             pairs.collect_vec()
         };
-        let (left, closures) = (
-            extension(theory.left),
-            theory.fields.enumerate().filter_map(|(id, field)| match field.meaning {
-                Meaning::Tree(Relation::Above) => Some(id),
-                Meaning::Closure(link) if relations.contains(&link) => Some(id),
-                _ => None,
-            }),
-        );
+        let left = extension(theory.left);
+        let closures = theory.fields.enumerate().filter_map(|(id, field)| match field.meaning {
+            Meaning::Tree(Relation::Above) => Some(id),
+            Meaning::Closure(link) if relations.contains(&link) => Some(id),
+            _ => None,
+        });
         let is_partial =
             |field: &FieldId| has_links && (1..left.len() * 9 / 10).contains(&extension(*field).len());
         let links = relations.iter().copied().filter(is_link).map(extension).collect_vec();
@@ -208,8 +208,8 @@ impl<'a> Strategy<'a> {
 
     /// Returns the witness variables for the universal formulas of some steps, and of the open properties.
     fn blockers(&mut self, steps: &[StepId]) -> Result<Vec<FieldId>, Stop> {
-        let (open, Search { theory, effort, properties, relations, .. }) =
-            (self.open(false), &mut self.search);
+        let open = self.open(false);
+        let Search { theory, effort, properties, relations, .. } = &mut self.search;
         let guards = steps
             .iter()
             .map(|step| (theory.steps[*step].enabled.clone(), theory.steps[*step].parameters.clone()));
@@ -277,7 +277,8 @@ impl<'a> Strategy<'a> {
         if self.open(false).is_empty() {
             return Ok(());
         }
-        let (witnesses, max_width) = (self.blockers(&[])?, self.max_width()?);
+        let witnesses = self.blockers(&[])?;
+        let max_width = self.max_width()?;
         let first = Attempt { witnesses, max_guesses: 700, max_work: WORK, max_width, ..Attempt::default() };
         if self.depth == Depth::Quick {
             self.with_blockers(&mut Attempt { max_work: 2 * SHORT_WORK, ..first.clone() })?;
@@ -316,12 +317,10 @@ impl<'a> Strategy<'a> {
         };
         let orders =
             [None].into_iter().chain(self.search.relations.iter().copied().filter(is_order).map(Some));
-        let (templates, end) = (
-            witnesses::templates(self.search.samples.translation)
-                .into_iter()
-                .cartesian_product(orders.collect_vec()),
-            self.search.effort.spent() + WORK / 3,
-        );
+        let templates = witnesses::templates(self.search.samples.translation)
+            .into_iter()
+            .cartesian_product(orders.collect_vec());
+        let end = self.search.effort.spent() + WORK / 3;
         for (base, (template, order)) in
             [first.witnesses, second.witnesses].into_iter().dedup().cartesian_product(templates)
         {
@@ -350,8 +349,8 @@ impl<'a> Strategy<'a> {
         if self.open(true).is_empty() {
             return Ok(());
         }
-        let (blockers, max_width) =
-            (self.blockers(&self.search.theory.steps.indices().collect_vec())?, self.max_width()?);
+        let blockers = self.blockers(&self.search.theory.steps.indices().collect_vec())?;
+        let max_width = self.max_width()?;
         let Search { theory, effort, relations, .. } = &mut self.search;
         let links = relations
             .iter()

@@ -41,8 +41,8 @@ fn define(
     anchors: &[SortId],
     formula: &Formula,
 ) -> Result<Option<FieldId>, Stop> {
-    let (expander, cube) =
-        (Expander { theory, effort }, Cube { sorts: anchors.into(), literals: Vec::new() });
+    let expander = Expander { theory, effort };
+    let cube = Cube { sorts: anchors.into(), literals: Vec::new() };
     let regions = expander.expand(vec![cube.clone().into()], formula, &Scope::of(&cube))?;
     let cubes = regions.into_iter().map(|region| region.cube.export()).unique().collect_vec();
     if !cubes.iter().any(|cube| cube.sorts.len() > anchors.len())
@@ -228,7 +228,8 @@ pub(crate) fn templates(translation: &Translation<'_>) -> Vec<Template> {
         .collect_vec();
     let flag = |port| {
         let tests = variables.iter().filter_map(|&(field, sort, all)| {
-            let (Source { variable, values, .. }, ty) = (&sources[&field], theory.component_type(sort)?);
+            let Source { variable, values, .. } = &sources[&field];
+            let ty = theory.component_type(sort)?;
             let states = protocol.states[ty].as_ref().filter(|own| own.variable == *variable)?;
             let flag = hidden_flag(protocol, ty, port);
             let bits =

@@ -84,7 +84,8 @@ pub fn import(text: &str) -> Result<Imported, Vec<Diagnostic>> {
     }
     let model = translate::translate(&parsed.value)?;
     let source = Source { text, comments: &parsed.comments };
-    let (mut converted, mut comments) = (String::new(), Vec::new());
+    let mut converted = String::new();
+    let mut comments = Vec::new();
     for &comment in source.comments {
         let Span { start, end } = comment.span;
         converted += &text[converted.len()..start];

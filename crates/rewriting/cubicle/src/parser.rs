@@ -34,7 +34,8 @@ pub(crate) fn file(input: Input<'_>) -> Vec<Declaration> {
 }
 
 fn declaration(input: Input<'_>) -> ParseResult<'_, Option<Declaration>> {
-    let (start, rest) = (input.peek().span, input.advance());
+    let start = input.peek().span;
+    let rest = input.advance();
     let (rest, kind) = match input.kind() {
         TokenKind::Keyword(Keyword::Type) => {
             let (rest, name) = lower(rest)?;
@@ -104,7 +105,8 @@ fn any_name(input: Input<'_>) -> ParseResult<'_, Ident> {
 
 /// Parses `(i j)`.
 fn parameters(input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
-    let (mut input, mut names) = (token(input, "`(`")?, Vec::new());
+    let mut input = token(input, "`(`")?;
+    let mut names = Vec::new();
     while input.kind() == TokenKind::Name {
         let (rest, name) = lower(input)?;
         names.push(name);
@@ -128,7 +130,8 @@ fn arguments<'a, T>(
 }
 
 fn variable(input: Input<'_>, keyword: Keyword) -> ParseResult<'_, DeclarationKind> {
-    let ((mut input, name), mut dimensions) = (upper(input)?, 0);
+    let (mut input, name) = upper(input)?;
+    let mut dimensions = 0;
     if keyword == Keyword::Array {
         let (rest, indices) =
             token(input, "`[`")?.list(Symbol::Comma, |input| Ok((token(input, "`proc`")?, ())))?;
@@ -153,8 +156,10 @@ fn transition(input: Input<'_>) -> ParseResult<'_, DeclarationKind> {
         true => braced(input.advance()).map(|(rest, guard)| (rest, Some(guard)))?,
         false => (input, None),
     };
-    let (open, mut input) = (input.peek().span, token(input, "`{`")?);
-    let (mut lets, mut updates) = (Vec::new(), Vec::new());
+    let open = input.peek().span;
+    let mut input = token(input, "`{`")?;
+    let mut lets = Vec::new();
+    let mut updates = Vec::new();
     while input.at_keyword(Keyword::Let) {
         let (rest, name) = lower(input.advance())?;
         let (rest, value) = term(token(rest, "`=`")?)?;
@@ -167,7 +172,8 @@ fn transition(input: Input<'_>) -> ParseResult<'_, DeclarationKind> {
         updates.push(Update { span: rest.span_from(target.span), target, value });
         input = if rest.at(Symbol::RightBrace) { rest } else { token(rest, "`;`")? };
     }
-    let (rest, block) = (input.advance(), open.to(input.peek().span));
+    let rest = input.advance();
+    let block = open.to(input.peek().span);
     Ok((rest, DeclarationKind::Transition(Transition { name, parameters, guard, lets, updates, block })))
 }
 
@@ -177,7 +183,9 @@ fn value(input: Input<'_>) -> ParseResult<'_, Value> {
     } else if !input.at_keyword(Keyword::Case) {
         return term(input).map(|(rest, term)| (rest, Value::Term(term)));
     }
-    let (case, mut input, mut arms) = (input.peek().span, token(input.advance(), "`|`")?, Vec::new());
+    let case = input.peek().span;
+    let mut input = token(input.advance(), "`|`")?;
+    let mut arms = Vec::new();
     while !input.at_word("_") {
         let (rest, condition) = formula(input, 0)?;
         let (rest, value) = term(token(rest, "`:`")?)?;
@@ -194,7 +202,8 @@ fn value(input: Input<'_>) -> ParseResult<'_, Value> {
 }
 
 fn access(input: Input<'_>) -> ParseResult<'_, Access> {
-    let ((mut input, name), mut indices) = (any_name(input)?, Vec::new());
+    let (mut input, name) = any_name(input)?;
+    let mut indices = Vec::new();
     if input.at(Symbol::LeftBracket) {
         (input, indices) = input.advance().list(Symbol::Comma, any_name)?;
         input = token(input, "`]`")?;
@@ -203,7 +212,8 @@ fn access(input: Input<'_>) -> ParseResult<'_, Access> {
 }
 
 fn term(input: Input<'_>) -> ParseResult<'_, Term> {
-    let (start, digits) = (input.peek().span, input.skip(Symbol::Minus));
+    let start = input.peek().span;
+    let digits = input.skip(Symbol::Minus);
     let (rest, term) = match digits.kind() {
         TokenKind::Number if digits.is_ahead(1, Symbol::Dot) => {
             return input.fail(unsupported("a real number", start, "use `int` or an enumeration"));
@@ -270,7 +280,8 @@ fn operand(input: Input<'_>, depth: usize) -> ParseResult<'_, Start<'static, For
     ) -> Box<dyn FnOnce(Formula, Span) -> Formula> {
         Box::new(|inner, span| Formula { kind: kind(inner), span })
     }
-    let (start, rest) = (input.peek().span, input.advance());
+    let start = input.peek().span;
+    let rest = input.advance();
     if depth > MAX_DEPTH {
         return input.fail(too_large("a formula that is nested so deeply", start));
     }
@@ -285,7 +296,8 @@ fn operand(input: Input<'_>, depth: usize) -> ParseResult<'_, Start<'static, For
         }
         word @ ("forall" | "exists" | "forall_other" | "exists_other") => {
             let quantifier = if word.starts_with("forall") { Quantifier::Forall } else { Quantifier::Exists };
-            let (is_other, (rest, names)) = (word.ends_with("other"), rest.list(Symbol::NotEqual, lower)?);
+            let is_other = word.ends_with("other");
+            let (rest, names) = rest.list(Symbol::NotEqual, lower)?;
             if let (true, [_, second, ..]) = (is_other, &names[..]) {
                 return rest.fail(invalid(
                     format!("`{word}` binds only one name"),

@@ -302,12 +302,14 @@ fn quadratic_growth_is_limited() {
 
 #[test]
 fn damaged_files_are_imported_or_rejected() {
-    let (mut random, mut accepted) = (Random::new(39), 0);
+    let mut random = Random::new(39);
+    let mut accepted = 0;
     for (name, text) in examples().into_iter().filter(|(_, text)| text.len() < 4_000) {
         let words = text.split_inclusive(|letter: char| !letter.is_alphanumeric()).collect_vec();
         let mut position = || random.below(words.len() as u64) as usize;
         for round in 0..100 {
-            let (mut damaged, at) = (words.clone(), position());
+            let mut damaged = words.clone();
+            let at = position();
             match round % 4 {
                 0 => damaged.truncate(at),
                 1 => damaged[at] = "",

@@ -114,7 +114,8 @@ pub(crate) fn translate(file: &[Declaration]) -> Result<Model, Vec<Diagnostic>> 
         ..Translator::default()
     };
     each(file, |declaration| translator.declare(declaration))?;
-    let (mut actions, mut counts) = (Names::unrestricted(), FxHashMap::<&str, usize>::default());
+    let mut actions = Names::unrestricted();
+    let mut counts = FxHashMap::<&str, usize>::default();
     each(file, |Declaration { kind, span }| {
         translator.depth = 0;
         let item = match kind {
@@ -220,7 +221,8 @@ impl<'a> Translator<'a> {
     /// Translates `unsafe` or `invariant`, whose parameters are distinct processes.
     fn property(&mut self, name: Ident, condition: &'a Condition, span: Span) -> Translation<Item> {
         let (mut scope, names) = self.enter(&condition.parameters)?;
-        let (restrictions, body) = (build::distinct(&names), self.formula(&mut scope, &condition.body)?);
+        let restrictions = build::distinct(&names);
+        let body = self.formula(&mut scope, &condition.body)?;
         let body =
             within_limit(build::quantified(Quantifier::Exists, build::processes(names), restrictions, body))?;
         Ok(Item::Safety(data::Safety { kind: SafetyKind::Error, name, body, span }))
@@ -319,7 +321,8 @@ impl<'a> Translator<'a> {
             );
             return Err(error.label(outsider.span, "this value is not a process, so it has no position"));
         }
-        let (mut arrays, mut first_uses) = (Vec::new(), FxHashMap::default());
+        let mut arrays = Vec::new();
+        let mut first_uses = FxHashMap::default();
         for Declaration { kind, span } in file {
             let DeclarationKind::Variable(variable) = kind else { continue };
             first_uses.entry(Sort(&variable.sort.text)).or_insert(*span);
@@ -338,7 +341,8 @@ impl<'a> Translator<'a> {
         }
         let span =
             if arrays.is_empty() { init } else { Span::covering(arrays.iter().map(|array| array.span)) };
-        let (start, end) = (Span::new(span.start, span.start), Span::new(span.end, span.end));
+        let start = Span::new(span.start, span.start);
+        let end = Span::new(span.end, span.end);
         let items = arrays.into_iter().map(ComponentItem::Variables).collect();
         let part = data::Part {
             is_many: true,
@@ -366,7 +370,8 @@ impl<'a> Translator<'a> {
 
     /// Translates a declaration. The first index of an array becomes the component that owns the variable.
     fn variable(&mut self, variable: &Variable, span: Span) -> data::Variables {
-        let (sort, at) = (Sort(&variable.sort.text), variable.sort.span);
+        let sort = Sort(&variable.sort.text);
+        let at = variable.sort.span;
         // The value gets a span in the declaration, so that the comments before `init` stay in place.
         let initial = match self.initial_values.get(variable.name.text.as_str()) {
             Some(Some(Term::Number(number, _))) => build::number(*number, at),

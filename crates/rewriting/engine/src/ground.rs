@@ -118,7 +118,8 @@ pub fn slot_variable(slot: SlotId) -> VariableId {
 /// # Errors
 /// The commands are too large, or the budget is exhausted.
 pub fn commands(instance: &Instance<'_>, budget: &Budget) -> Result<Vec<Command>, NotBuilt> {
-    let (mut grounder, mut commands) = (Grounder::new(instance, budget), Vec::new());
+    let mut grounder = Grounder::new(instance, budget);
+    let mut commands = Vec::new();
     for (id, action) in instance.protocol.actions.enumerate() {
         let references = action.parameters.iter().filter(|parameter| parameter.ty.component().is_some());
         let references = references.map(|parameter| instance.values(&parameter.ty).filter_map(component));
@@ -141,7 +142,8 @@ pub fn commands(instance: &Instance<'_>, budget: &Budget) -> Result<Vec<Command>
 /// # Errors
 /// The command is too large, or the budget is exhausted.
 pub fn initial(instance: &Instance<'_>, budget: &Budget) -> Result<Command, NotBuilt> {
-    let (mut grounder, mut command) = (Grounder::new(instance, budget), Command::new(None, Vec::new()));
+    let mut grounder = Grounder::new(instance, budget);
+    let mut command = Command::new(None, Vec::new());
     for (id, slot) in instance.slots.enumerate() {
         let value = match &slot.initial {
             Initial::OneOf(values) if values.len() == 1 => number(values[0]),
@@ -221,7 +223,8 @@ impl Grounder<'_> {
         commands: &mut Vec<Command>,
     ) -> Result<(), NotBuilt> {
         self.start(arguments.len())?;
-        let (mut references, mut bound) = (arguments.iter().copied(), Vec::new());
+        let mut references = arguments.iter().copied();
+        let mut bound = Vec::new();
         for parameter in &action.parameters {
             let own = parameter.ty.component().and_then(|_| references.next());
             let value = match own {
@@ -265,7 +268,8 @@ impl Grounder<'_> {
         chosen: &[Expression],
         commands: &mut Vec<Command>,
     ) -> Result<(), NotBuilt> {
-        let (instance, choices) = (self.instance, std::mem::take(&mut self.choices));
+        let instance = self.instance;
+        let choices = std::mem::take(&mut self.choices);
         let participants = command.participants.clone();
         let mut parts = vec![Command { choices, transitions: vec![None; participants.len()], ..command }];
         for (at, (Participant { component, port }, chosen)) in
@@ -308,8 +312,8 @@ impl Grounder<'_> {
             };
             let mut ready = Vec::new();
             for (position, (_, transition)) in transitions.into_iter().enumerate() {
-                let (Body { guard, block }, is_chosen) =
-                    (&transition.body, Expression::same(chosen.clone(), number(position as i64)));
+                let Body { guard, block } = &transition.body;
+                let is_chosen = Expression::same(chosen.clone(), number(position as i64));
                 self.locals = vec![number(reference(component))];
                 let guard = self.term(guard)?;
                 let (effects, fault) = self.block(block, &is_chosen)?;
@@ -329,7 +333,9 @@ impl Grounder<'_> {
         block: &[Statement],
         path: &Expression,
     ) -> Result<(Vec<Effect>, Expression), NotBuilt> {
-        let (instance, mut effects, mut faults) = (self.instance, Vec::new(), Vec::new());
+        let instance = self.instance;
+        let mut effects = Vec::new();
+        let mut faults = Vec::new();
         for statement in block {
             match statement {
                 Statement::Assign { place, value } => {
@@ -372,8 +378,8 @@ impl Grounder<'_> {
                         faults.push(all([condition, fault]));
                         Ok(effects)
                     };
-                    let (then, otherwise) =
-                        (branch(then, value.clone())?, branch(otherwise, not(value.clone()))?);
+                    let then = branch(then, value.clone())?;
+                    let otherwise = branch(otherwise, not(value.clone()))?;
                     effects.extend(conditional(value, then, otherwise));
                 }
                 Statement::For(local, body) => {

@@ -68,7 +68,9 @@ impl<'a> Runs<'a> {
             .filter(|(_, atom)| atom.kind() == AtomKind::State)
             .map(|(number, atom)| Ok::<_, NotBuilt>((number, ground(atom)?)));
         let conditions: Vec<_> = conditions.try_collect()?;
-        let (mut units, mut strengths, mut commands) = (FxHashMap::default(), Vec::new(), Vec::new());
+        let mut units = FxHashMap::default();
+        let mut strengths = Vec::new();
+        let mut commands = Vec::new();
         for command in &system.commands {
             budget.check()?;
             let Some(origin) = command.origin else { unreachable!("only the initial command has no origin") };

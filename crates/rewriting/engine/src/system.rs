@@ -128,7 +128,9 @@ impl ProtocolSystem {
             }
         }));
         let is_sorted = values.iter().map(|values| matches!(values, Values::Sort { .. })).collect();
-        let (mut commands, mut compiled, mut conditions) = (Vec::new(), Vec::new(), Vec::new());
+        let mut commands = Vec::new();
+        let mut compiled = Vec::new();
+        let mut conditions = Vec::new();
         for command in ground::commands(instance, budget)? {
             budget.check()?;
             let (condition, rest) = split_guard(&command.guard, &values);
@@ -154,8 +156,10 @@ impl ProtocolSystem {
 
     fn initial_states(&self, command: &Command, max_states: usize) -> Result<Vec<Packed>, NoSystem> {
         let compiled = Compiled::new(command, command.guard.clone(), &self.is_sorted);
-        let (mut states, mut scratch) = (Vec::new(), Scratch::unset(self.layout.field_count()));
-        let (limit, mut failure) = (max_states.min(MAX_INITIAL_WORDS / (self.layout.words() + 4)), None);
+        let mut states = Vec::new();
+        let mut scratch = Scratch::unset(self.layout.field_count());
+        let limit = max_states.min(MAX_INITIAL_WORDS / (self.layout.words() + 4));
+        let mut failure = None;
         let flow = self.outcomes(
             command,
             &compiled,
@@ -196,7 +200,8 @@ impl ProtocolSystem {
             while candidates != 0 {
                 let number = group * 64 + candidates.trailing_zeros() as usize;
                 candidates &= candidates - 1;
-                let (compiled, before) = (&self.compiled[number], expanded.enabled);
+                let compiled = &self.compiled[number];
+                let before = expanded.enabled;
                 let flow = self.outcomes(&self.commands[number], compiled, from, scratch, &mut |target| {
                     expanded.enabled += 1;
                     if target.is_none() {
@@ -225,7 +230,8 @@ impl ProtocolSystem {
         is_ignored: impl Fn(&[SlotId]) -> bool,
         each: &mut impl FnMut(Packed) -> ControlFlow<()>,
     ) {
-        let (command, mut scratch) = (&self.commands[action as usize], Scratch::default());
+        let command = &self.commands[action as usize];
+        let mut scratch = Scratch::default();
         let slots = |conjunct: &Expression| {
             variables(conjunct)
                 .into_iter()
@@ -351,7 +357,8 @@ fn variables(expression: &Expression) -> Vec<usize> {
 
 /// Splits a guard into the tests of single small fields, and the other conjuncts.
 fn split_guard(guard: &[Expression], values: &IndexVec<SlotId, Values>) -> (Condition, Vec<Expression>) {
-    let (mut condition, mut rest) = (Condition::new(), Vec::new());
+    let mut condition = Condition::new();
+    let mut rest = Vec::new();
     for conjunct in guard {
         let tested = variables(conjunct).into_iter().exactly_one().ok().and_then(|slot| {
             match values.get(SlotId::new(slot))? {

@@ -61,7 +61,8 @@ impl Triples {
         let mut structure = Structure { notes: encoder.notes(), ..Structure::default() };
         encoder.variables(&mut structure)?;
         structure.labels.push("tau".to_owned());
-        let (mut origins, mut faults) = (IndexVec::new(), Vec::new());
+        let mut origins = IndexVec::new();
+        let mut faults = Vec::new();
         let mut labels: FxHashMap<String, LabelId> = FxHashMap::default();
         for (position, command) in commands.iter().enumerate() {
             let choices: Vec<_> =
@@ -173,7 +174,8 @@ impl Encoder<'_> {
 
     /// Adds a variable for each slot, and the `init` conditions.
     fn variables(&mut self, structure: &mut Structure) -> Result<(), NotBuilt> {
-        let (instance, start) = (self.instance, ground::initial(self.instance, self.budget)?);
+        let instance = self.instance;
+        let start = ground::initial(self.instance, self.budget)?;
         for (id, slot) in instance.slots.enumerate() {
             let values = Values::of(instance, instance.slot_type(id));
             let initial = match (&slot.initial, &values) {
@@ -289,7 +291,8 @@ impl Encoder<'_> {
             Origin::Action(action) => &self.instance.protocol.actions[action].parameters[..],
             Origin::Interaction(_) => &[],
         };
-        let (mut components, mut values) = (command.arguments.iter().copied(), values.iter().copied());
+        let mut components = command.arguments.iter().copied();
+        let mut values = values.iter().copied();
         let arguments = parameters.iter().filter_map(|parameter| match parameter.ty.sort() {
             _ if parameter.ty.component().is_some() => components.next().map(reference),
             Some(_) => values.next().map(|value| if value == NONE { NONE } else { value * UNIT }),
@@ -301,7 +304,8 @@ impl Encoder<'_> {
     /// Explains the numbers that the variables hold.
     fn notes(&self) -> String {
         const PER_LINE: usize = 6;
-        let (instance, mut text) = (self.instance, "values:    none = -1, false = 0, true = 1\n".to_owned());
+        let instance = self.instance;
+        let mut text = "values:    none = -1, false = 0, true = 1\n".to_owned();
         let components = instance.net.components().iter().map(|component| &component.name);
         let has_references = instance.protocol.variables.iter().any(|own| own.ty.component().is_some());
         let components = components.filter(|_| has_references).enumerate();

@@ -185,7 +185,8 @@ fn unite(system: &System, grammar: &Grammar, cases: &[Case], families: &mut Vec<
     'again: loop {
         for first in 0..families.len() {
             for other in first + 1..families.len() {
-                let (mine, theirs) = (&families[first].family, &families[other].family);
+                let mine = &families[first].family;
+                let theirs = &families[other].family;
                 if mine.root != theirs.root || places(mine) != places(theirs) {
                     continue;
                 }

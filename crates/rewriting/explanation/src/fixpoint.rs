@@ -7,7 +7,8 @@ pub(crate) fn reachable<T: Copy + Ord, Next: IntoIterator<Item = T>>(
     start: impl IntoIterator<Item = T>,
     successors: impl Fn(T) -> Next,
 ) -> BTreeSet<T> {
-    let (mut open, mut found) = (Vec::from_iter(start), BTreeSet::new());
+    let mut open = Vec::from_iter(start);
+    let mut found = BTreeSet::new();
     while let Some(node) = open.pop() {
         if found.insert(node) {
             open.extend(successors(node));

@@ -167,8 +167,8 @@ impl Dropped {
             Some((component, state(&named.from)?, state(&named.to)?))
         });
         let moves: Vec<(TypeId, StateId, StateId)> = moves.collect::<Option<_>>()?;
-        let (rule, interaction) =
-            (rule_named(system, &dropped.rule)?, InteractionId::new(dropped.interaction));
+        let rule = rule_named(system, &dropped.rule)?;
+        let interaction = InteractionId::new(dropped.interaction);
         let all = dropped.choice.as_ref().map(|choice| choice.quantified);
         let movers = movers(system, rule, interaction, all)?;
         let transitions = movers.iter().zip(&moves).map(|((port, _), &(component, from, to))| {
@@ -303,7 +303,8 @@ impl Grammar {
                 let rule = rule_named(system, &part.rule)?;
                 let mut variables = system.rules[rule].variables.enumerate();
                 let variable = variables.find(|(_, variable)| variable.name == part.variable)?.0;
-                let (kind, weights) = (part.kind.parse().ok()?, part.weights.as_deref());
+                let kind = part.kind.parse().ok()?;
+                let weights = part.weights.as_deref();
                 let content = content(system, kind, &part.component, &part.states, weights)?;
                 Some(((kind, rule, variable), content))
             })();

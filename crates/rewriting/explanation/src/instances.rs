@@ -55,8 +55,11 @@ pub(crate) fn instances(system: &System, budget: &Budget) -> Result<Instances, N
     };
     let mut first = None;
     let smallest = usize::try_from(smallest_size(system)).unwrap_or(usize::MAX);
-    let (mut others, mut checked): (Vec<Instance>, Vec<Instance>) = (Vec::new(), Vec::new());
-    let (mut examined, mut room, mut room_to_check) = (0, MAX_FURTHER, MAX_CHECKED_MARKINGS);
+    let mut others: Vec<Instance> = Vec::new();
+    let mut checked: Vec<Instance> = Vec::new();
+    let mut examined = 0;
+    let mut room = MAX_FURTHER;
+    let mut room_to_check = MAX_CHECKED_MARKINGS;
     'sizes: for size in smallest..=MAX_SIZE {
         let mut trees = trees_within(system, size, budget)?;
         while let Some(tree) = trees.next_within(budget)? {

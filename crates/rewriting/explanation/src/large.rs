@@ -67,7 +67,8 @@ pub(crate) fn has_error(
 
 impl LargeInstance<'_> {
     fn kept(&self, search: &mut Search<'_>, sets: &[Set], (family, is_exact): (&Family, bool)) -> bool {
-        let (kind, initial) = (self.grammar.shapes[family.root].kind, self.net.initial());
+        let kind = self.grammar.shapes[family.root].kind;
+        let initial = self.net.initial();
         let mut sets = sets.iter();
         sets.all(|set| search.keep(set, kind, weight(set, &initial), is_exact))
     }

@@ -140,13 +140,15 @@ fn examined(
 ) -> Result<Examined, NotExplained> {
     let error = &error.formula;
     let found = instances::instances(system, budget)?;
-    let (mut instances, mut checked) = (found.chosen_for, found.checked);
+    let mut instances = found.chosen_for;
+    let mut checked = found.checked;
     let mut put_first = |shown: Instance, instances: &mut Vec<Instance>| {
         instances.retain(|(tree, _)| *tree != shown.0);
         checked.retain(|(tree, _)| *tree != shown.0);
         instances.insert(0, shown);
     };
-    let (mut large, mut has_error) = (None, true);
+    let mut large = None;
+    let mut has_error = true;
     if let Some(shown) = representative::with_all_rules(system, error, budget)? {
         put_first(shown, &mut instances);
     } else {
@@ -178,13 +180,16 @@ fn explained(
     may_be_large: bool,
     budget: &Budget,
 ) -> Result<Explained, NotExplained> {
-    let (mut system, mut error, mut lemmas) = (system.clone(), error.clone(), Vec::new());
+    let mut system = system.clone();
+    let mut error = error.clone();
+    let mut lemmas = Vec::new();
     for written in &certificate.lemmas {
         let lemma = lemmas::resolve(&system, written).map_err(|_| NotExplained::Foreign)?;
         lemma.assume(&mut system, &mut error.formula);
         lemmas.push(lemma.statement(&system));
     }
-    let (system, error) = (&system, &error);
+    let system = &system;
+    let error = &error;
     let dropped = certificate.dropped.iter().map(|dead| Dropped::resolve(system, dead));
     let Examined { mut instances, checked, large, has_error } =
         examined(system, error, may_be_large, budget)?;
@@ -226,7 +231,8 @@ fn explained(
         let found = writer.choice(goal, &[(&claim.proof, position)], position)?;
         let reason = writer.reason(goal, found)?;
         open.extend(reason.needs().into_iter().filter(|position| needed.insert(*position)));
-        let (rule, text) = (claim.rule.clone(), sentence::interaction(system, suspect));
+        let rule = claim.rule.clone();
+        let text = sentence::interaction(system, suspect);
         never_fires.insert(position, NeverFires { rule, text, reason });
     }
     let examined = writer.instances.iter().map(|(tree, _)| tree).chain(&covered);

@@ -81,7 +81,8 @@ pub fn explain(
     wanted: Option<&RewritingTree>,
     budget: &Budget,
 ) -> Result<LivenessExplanation, Stop> {
-    let (Proved { system, violation, certificate, .. }, everything) = (proved, Fairness::finest());
+    let Proved { system, violation, certificate, .. } = proved;
+    let everything = Fairness::finest();
     let proved = if violation.is_exhaustive { Proved { fairness: &everything, ..proved } } else { proved };
     let mut explanation = LivenessExplanation {
         ending: general::ending(violation, certificate),

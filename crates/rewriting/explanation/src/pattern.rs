@@ -95,9 +95,11 @@ impl Variant {
     /// Converts a production to names. The role of a shape is its position in `shapes`.
     fn of(system: &System, production: &Production, shapes: &[usize]) -> Variant {
         let rule = &system.rules[production.rule];
-        let (mut starts, mut places) = (Vec::new(), Vec::new());
+        let mut starts = Vec::new();
+        let mut places = Vec::new();
         for (atom, initial, weights) in izip!(rule.instance_atoms(), &production.starts, &production.places) {
-            let (variable, component) = (&rule.variables[atom.variable].name, &system.types[atom.component]);
+            let variable = &rule.variables[atom.variable].name;
+            let component = &system.types[atom.component];
             if atom.initial != *initial {
                 let states = initial.iter().map(|state| component.states[*state].name.clone()).collect();
                 starts.push(Start { variable: variable.clone(), states });

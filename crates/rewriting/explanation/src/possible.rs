@@ -58,7 +58,8 @@ fn truth(system: &System, counts: &[usize], error: &ErrorFormula) -> Truth {
 
 /// Bounds a sum by putting every component into its lightest state, and into its heaviest.
 fn compared(system: &System, counts: &[usize], count: &Count) -> Truth {
-    let (mut least, mut most) = (0_u64, 0_u64);
+    let mut least = 0_u64;
+    let mut most = 0_u64;
     for (id, component) in system.types.enumerate() {
         let weight = |state| {
             let mut own = count.weights.iter().filter(|term| (term.0, term.1) == (id, state));
@@ -71,7 +72,8 @@ fn compared(system: &System, counts: &[usize], count: &Count) -> Truth {
     }
     let bound = count.bound;
     let contains = least <= bound && bound <= most;
-    let (is_below, is_above) = (least < bound, most > bound);
+    let is_below = least < bound;
+    let is_above = most > bound;
     match count.comparison {
         Comparison::AtLeast => Truth { may_hold: most >= bound, may_fail: is_below },
         Comparison::AtMost => Truth { may_hold: least <= bound, may_fail: is_above },

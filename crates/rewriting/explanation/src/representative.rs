@@ -164,8 +164,10 @@ fn best_with_error(
     budget: &Budget,
     rank: impl Fn(&Profile) -> Option<Rank>,
 ) -> Result<Option<Instance>, NotExplained> {
-    let (mut best, mut best_rank) = (None, None);
-    let (mut searched, mut searched_by_profile) = (0, BTreeMap::new());
+    let mut best = None;
+    let mut best_rank = None;
+    let mut searched = 0;
+    let mut searched_by_profile = BTreeMap::new();
     smallest_first(system, (Some(error), largest), budget, |profile, tree| {
         if rank(profile) <= best_rank || !may_have_error(system, &profile.counts, error) {
             return Ok(ControlFlow::Continue(()));

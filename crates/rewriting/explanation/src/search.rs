@@ -236,7 +236,8 @@ impl<'a> Search<'a> {
 
     /// Returns a literal that is true iff the marking satisfies `formula`, or `None` if there is no encoding.
     fn formula(&mut self, formula: &ErrorFormula) -> Option<Lit> {
-        let (net, system) = (self.net, self.system);
+        let net = self.net;
+        let system = self.system;
         let parts = |search: &mut Self, parts: &[ErrorFormula]| -> Option<Vec<Lit>> {
             parts.iter().map(|part| search.formula(part)).collect()
         };
@@ -251,7 +252,8 @@ impl<'a> Search<'a> {
                         states.filter(|(_, state)| !state.is_final).map(|(state, _)| self.place((id, state))),
                     );
                 }
-                let (is_open, can_move) = (self.any(&open), self.some_enabled(|_| true));
+                let is_open = self.any(&open);
+                let can_move = self.some_enabled(|_| true);
                 self.all(&[is_open, !can_move])
             }
             ErrorFormula::Count(count) => {

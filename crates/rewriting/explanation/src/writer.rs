@@ -69,7 +69,8 @@ impl Writer<'_> {
         proofs: &[(&Proof, usize)],
         dead_count: usize,
     ) -> Result<Found, NotExplained> {
-        let (system, budget) = (self.system, self.budget);
+        let system = self.system;
+        let budget = self.budget;
         let dropped = &self.dropped[..dead_count];
         let mut grammar = Grammar::empty(system);
         for &(proof, assumed) in proofs {
@@ -234,7 +235,8 @@ impl Writer<'_> {
     }
 
     fn set(&self, grammar: &Rc<Grammar>, cases: &[Case], chosen: Chosen) -> ShownSet {
-        let (system, family) = (self.system, &chosen.family);
+        let system = self.system;
+        let family = &chosen.family;
         let kind = grammar.shapes[family.root].kind;
         let pattern = chosen.pattern.clone();
         let productions = family.productions.iter().map(|id| &grammar.productions[*id]);

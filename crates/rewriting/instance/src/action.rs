@@ -38,7 +38,8 @@ impl FairAction {
         let type_of = |own: &Move| net.components()[own.component].component_type;
         let written = |own: &Move| fairness.written(type_of(own), own.transition);
         let Some(id) = step.interaction else {
-            let (component, statement) = (step.moves[0].component, written(&step.moves[0]));
+            let component = step.moves[0].component;
+            let statement = written(&step.moves[0]);
             let subject = Subject::Internal(type_of(&step.moves[0]), statement);
             let union = fairness.union_of(subject).map(|union| Steps::Union { node: None, union, component });
             let steps = union.unwrap_or(Steps::Internal { component, statement });

@@ -49,7 +49,8 @@ pub fn census(
 ) -> (Vec<SizeCount>, Result<(), NotUnfolded>) {
     budget.progress.enter(Phase::Listing);
     let guide = Guide::new(system, *sizes.end(), budget);
-    let (mut counts, mut total) = (Vec::new(), 0);
+    let mut counts = Vec::new();
+    let mut total = 0;
     let end = sizes.try_for_each(|size| {
         counts.push(SizeCount::none(size));
         let Some(count) = counts.last_mut() else { unreachable!("a count was just added") };
@@ -181,7 +182,8 @@ mod tests {
         // All nodes look alike, so a canonical form needs a search, which an exhausted budget prevents.
         let system = ring();
         let [two, three, four] = [2, 3, 4].map(|size| unfold(&system, &trees(&system, size).next().unwrap()));
-        let (unlimited, stopped) = (Budget::unlimited(), Budget::unlimited());
+        let unlimited = Budget::unlimited();
+        let stopped = Budget::unlimited();
         stopped.switch.stop(Stop::Interrupted);
         let mut classes = Classes::default();
         // The first net needs no form yet, so the exhausted budget does not matter.

@@ -184,7 +184,8 @@ impl Relations {
 
     /// Whether x R y, where R is of the signature.
     pub fn holds(&self, x: ComponentId, relation: Relation, y: ComponentId) -> bool {
-        let (one, other) = (&self.positions[x], &self.positions[y]);
+        let one = &self.positions[x];
+        let other = &self.positions[y];
         match relation {
             Relation::Left => one.rank < other.rank,
             Relation::Above => one.node != other.node && one.subtree.contains(&other.subtree.start),

@@ -127,7 +127,10 @@ pub(crate) fn system(
 /// with the pattern "both ends busy" in the root's rule.
 pub(crate) fn token_ring() -> System {
     const OWNED: Ownership = Ownership::Owned;
-    let (idle, busy, out, inn) = (0, 1, 0, 1);
+    let idle = 0;
+    let busy = 1;
+    let out = 0;
+    let inn = 1;
     let node =
         component("Node", &["idle", "busy"], &[idle], &[(busy, Some(out), idle), (idle, Some(inn), busy)]);
     let mut system = system(

@@ -214,7 +214,8 @@ impl Layout {
             while slots.len() < rule.variables.len() {
                 slots.push(layout.filled.push(None));
             }
-            let (mut atoms, mut calls) = (0, 0);
+            let mut atoms = 0;
+            let mut calls = 0;
             for atom in &rule.atoms {
                 match atom {
                     Atom::Instance(instance) => {

@@ -403,7 +403,8 @@ impl<'e> Learner<'e, '_> {
             let uniform =
                 [Some(Uniform::ByType), Some(Uniform::ByAtom)].into_iter().filter(|_| self.prefers_uniform);
             for (uniform, &kind) in uniform.chain([None]).cartesian_product(kinds) {
-                let (dead, budget) = (&self.dead, self.budget);
+                let dead = &self.dead;
+                let budget = self.budget;
                 let found = match uniform {
                     Some(uniform) => {
                         refute::find_uniform(&derivation.tree, net, uniform, dead, kind, &marked, budget)?

@@ -58,7 +58,8 @@ impl<T: Copy + Eq + Hash> Rows<T> {
     /// Returns the number of `row`, interning it if it is new.
     pub(crate) fn number(&mut self, row: &[T]) -> u32 {
         assert_eq!(row.len(), self.width);
-        let (next, hash) = (self.numbers.len() as u32, |row: &[T]| FxBuildHasher.hash_one(row));
+        let next = self.numbers.len() as u32;
+        let hash = |row: &[T]| FxBuildHasher.hash_one(row);
         let get = |number: &u32| &self.items[*number as usize * self.width..][..self.width];
         let entry = self.numbers.entry(hash(row), |known| get(known) == row, |known| hash(get(known)));
         let number = *entry.or_insert(next).get();

@@ -95,7 +95,8 @@ impl InvariantChoice {
     /// Returns the table for an engine that supports effort limits and all kinds.
     pub(crate) fn attempts(&self, has_quantified_interactions: bool) -> Vec<Attempt> {
         let Some(all) = self.stages.last().cloned() else { return Vec::new() };
-        let (mut table, is_early) = (Vec::new(), self.clauses && has_quantified_interactions);
+        let mut table = Vec::new();
+        let is_early = self.clauses && has_quantified_interactions;
         for kinds in self.stages.iter().cloned() {
             table.push(Attempt::Try { kinds: kinds.clone(), effort: MAX_TRY });
             table.push(Attempt::Explore { states: SHALLOW_STATES });

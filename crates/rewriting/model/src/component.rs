@@ -66,7 +66,8 @@ pub struct Transitions {
 impl Transitions {
     /// Appends a transition and returns its id.
     pub fn push(&mut self, transition: Transition) -> TransitionId {
-        let (port, from) = (transition.port, transition.from);
+        let port = transition.port;
+        let from = transition.from;
         let id = self.all.push(transition);
         self.by_port.entry(port).or_default().push(id);
         self.by_source.entry(from).or_default().push(id);

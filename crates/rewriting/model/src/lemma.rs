@@ -34,10 +34,8 @@ impl Lemma {
         let mut subformulas = IndexVec::new();
         let parts =
             members.chain(order).map(|atom| subformulas.push(Subformula::Literal(atom, true))).collect();
-        let (body, exists) = (
-            subformulas.push(Subformula::And(parts)),
-            Quantifier { is_universal: false, order: Order::First },
-        );
+        let body = subformulas.push(Subformula::And(parts));
+        let exists = Quantifier { is_universal: false, order: Order::First };
         let whole = variables
             .iter()
             .rfold(body, |body, own| subformulas.push(Subformula::Quantified(exists, *own, body)));

@@ -275,8 +275,10 @@ struct Groups {
 
 impl Groups {
     fn unite(&mut self, local: Local, other: Local) {
-        let (local, other) = (self.root(local), self.root(other));
-        let (first, second) = (local.min(other), local.max(other));
+        let local = self.root(local);
+        let other = self.root(other);
+        let first = local.min(other);
+        let second = local.max(other);
         self.parents.insert(second, first);
         self.parents.insert(first, first);
     }

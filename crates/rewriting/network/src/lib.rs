@@ -46,7 +46,8 @@ pub fn search(
         system.predicates.iter().map(|it| Behaviors { predicate: it.name.clone(), ..Behaviors::default() });
     let meter = Meter { work: MAX_WORK, ..Meter::new(usize::MAX, budget) };
     // The empty action is hidden, and so has the label `tau`. The first color is that of a state without observation.
-    let (actions, colors) = (Numbering::from_iter([Vec::new()]), Numbering::from_iter([None]));
+    let actions = Numbering::from_iter([Vec::new()]);
+    let colors = Numbering::from_iter([None]);
     let mut search = Search { system, counts, claims: claims.collect(), actions, colors, meter };
     match search.run(error) {
         Err(Error::Stopped(Stop::Work) | Error::Unsupported(_)) => Ok(None),
@@ -66,7 +67,8 @@ struct Search<'a> {
 impl Search<'_> {
     /// Computes the fixpoint. Returns whether it excludes the error.
     fn run(&mut self, error: &ErrorFormula) -> Result<bool, Error> {
-        let (system, mut applied) = (self.system, FxHashSet::default());
+        let system = self.system;
+        let mut applied = FxHashSet::default();
         'again: loop {
             let known = applied.len();
             for (id, rule) in
@@ -112,8 +114,10 @@ impl Search<'_> {
     fn apply(&mut self, rule: &Rule, choice: &[usize]) -> Result<Option<Class>, Error> {
         self.meter.spend(WORK_PER_APPLICATION, Size::default())?;
         let offers = |claims: &[Behaviors]| claims.iter().map(|claim| claim.offered.len()).sum::<usize>();
-        let (system, before, mut components, mut vectors) =
-            (self.system, offers(&self.claims), Vec::new(), Vec::new());
+        let system = self.system;
+        let before = offers(&self.claims);
+        let mut components = Vec::new();
+        let mut vectors = Vec::new();
         for (position, (atom, &chosen)) in (0..).zip(rule.atoms.iter().zip(choice)) {
             let call = match atom {
                 Atom::Predicate(call) => call,
@@ -122,8 +126,8 @@ impl Search<'_> {
                     continue;
                 }
             };
-            let (subtree, offered) =
-                (self.subtree(call.predicate, chosen), self.claims[call.predicate.index()].offered.clone());
+            let subtree = self.subtree(call.predicate, chosen);
+            let offered = self.claims[call.predicate.index()].offered.clone();
             for label in
                 subtree.lts.all_transitions().iter().map(|step| step.label).filter(|it| *it != TAU).unique()
             {
@@ -161,7 +165,8 @@ impl Search<'_> {
 
     /// Returns the vector in which these ports are taken together. Those of borrowed components form its result.
     fn vector(&mut self, rule: &Rule, ports: impl Iterator<Item = (VariableId, String)>) -> Vector {
-        let (mut by_atom, mut borrowed) = (BTreeMap::<usize, Action>::new(), Vec::new());
+        let mut by_atom = BTreeMap::<usize, Action>::new();
+        let mut borrowed = Vec::new();
         for (variable, port) in ports {
             let atom = self.system.creator(rule, variable);
             match atom.and_then(|atom| {
@@ -183,7 +188,8 @@ impl Search<'_> {
     }
 
     fn component(&mut self, instance: &InstanceAtom, chosen: usize) -> Component {
-        let (system, own) = (self.system, &self.system.types[instance.component]);
+        let system = self.system;
+        let own = &self.system.types[instance.component];
         let mut component =
             Component { initial: vec![instance.initial[chosen].index() as u32], ..Component::default() };
         for state in own.states.indices() {
@@ -246,8 +252,10 @@ impl Search<'_> {
     /// Returns the minimal deterministic automaton. Equal behaviors get equal automata, since states are numbered
     /// breadth first.
     fn normalize(&mut self, lts: &Lts, observations: &[Option<Observation>]) -> Result<Class, Error> {
-        let (mut sets, mut automaton) = (Numbering::from_iter([closure(lts, [0], true)]), Lts::default());
-        let (mut lists, mut colors) = (Numbering::default(), Vec::new());
+        let mut sets = Numbering::from_iter([closure(lts, [0], true)]);
+        let mut automaton = Lts::default();
+        let mut lists = Numbering::default();
+        let mut colors = Vec::new();
         while let Some(set) = sets.get_index(automaton.states()).cloned() {
             let all = set.iter().flat_map(|state| lts.transitions(*state));
             let labels: BTreeSet<_> =

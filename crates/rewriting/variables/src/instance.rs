@@ -114,7 +114,8 @@ struct Closure {
 
 /// Returns the relations of the rewriting tree that the steps of `protocol` or `conditions` test.
 pub fn signature<'a>(protocol: &'a Protocol, conditions: impl IntoIterator<Item = &'a Expr>) -> Signature {
-    let (mut formulas, mut relations) = (Vec::new(), Vec::new());
+    let mut formulas = Vec::new();
+    let mut relations = Vec::new();
     let mut note = |expression: &'a Expr| match &expression.kind {
         ExprKind::Related(Relation::Tree(relation), _) => relations.push(*relation),
         ExprKind::Formula(formula) => formulas.push(formula),
@@ -185,7 +186,8 @@ impl<'a> Instance<'a> {
         &mut self,
         budget: &Budget,
     ) -> Result<FxHashMap<(ComponentId, VariableId), &'a Initial>, NotBuilt> {
-        let (protocol, net) = (self.protocol, self.net);
+        let protocol = self.protocol;
+        let net = self.net;
         let participant = |taken: &Move| {
             let ty = &protocol.architecture.types[net.components()[taken.component].component_type];
             let port = ty.transitions[taken.transition]

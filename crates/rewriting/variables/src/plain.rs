@@ -99,7 +99,8 @@ impl<'a> Builder<'a> {
                 return None;
             }
             for edges in choices.into_iter().multi_cartesian_product() {
-                let (arrow, body) = (own.arrow(host, &edges[0]), own.body(host, &edges));
+                let arrow = own.arrow(host, &edges[0]);
+                let body = own.body(host, &edges);
                 port_transitions.push(PortTransition { port, arrow, body, span: Span::default() });
             }
         }
@@ -135,7 +136,8 @@ impl<'a> Builder<'a> {
 
     /// Says where the state of a type is, unless it is in `state`.
     fn note(&self, architecture: &System, ty: TypeId) -> Option<String> {
-        let (Home { host, is_shared, is_alone }, name) = (self.layout.homes[ty], &self.system.types[ty].name);
+        let Home { host, is_shared, is_alone } = self.layout.homes[ty];
+        let name = &self.system.types[ty].name;
         let variables = self.digits[ty].iter().map(|digit| &self.variables[digit.variable]);
         Some(match variables.collect_vec()[..] {
             [high, Variable { name: low, ty: Type { domain: Domain::Range { high: last, .. }, .. }, .. }] => {
@@ -152,7 +154,8 @@ impl<'a> Builder<'a> {
 
     /// Declares the variables, and returns the names of their values.
     fn declare_variables(&mut self) -> IndexSet<&'a str, rustc_hash::FxBuildHasher> {
-        let (system, mut symbols) = (self.system, IndexSet::default());
+        let system = self.system;
+        let mut symbols = IndexSet::default();
         for (id, ty) in system.types.enumerate() {
             let Home { host, is_shared, is_alone } = self.layout.homes[id];
             let name = if is_alone && !is_shared { "state" } else { &ty.name };
@@ -180,7 +183,8 @@ impl<'a> Builder<'a> {
                 };
             let declare = |(name, ty, values): (String, Type, IndexVec<StateId, i64>)| {
                 let initial = one_of(&values, &self.layout.initial[id]);
-                let (owner, span) = ((!is_shared).then_some(host), Span::default());
+                let owner = (!is_shared).then_some(host);
+                let span = Span::default();
                 let variable = Variable { name, owner, indices: Vec::new(), ty, initial, span };
                 Digit { variable: self.variables.push(variable), values }
             };
@@ -257,7 +261,8 @@ impl<'a> Builder<'a> {
 
     /// Returns the action for some internal transitions.
     fn action(&self, edges: Edges) -> Action {
-        let (Home { host, is_shared, .. }, ty) = (self.layout.homes[edges.ty], &self.system.types[edges.ty]);
+        let Home { host, is_shared, .. } = self.layout.homes[edges.ty];
+        let ty = &self.system.types[edges.ty];
         let from = edges.from.iter().map(|state| &ty.states[*state].name).join(", ");
         Action {
             name: format!("{from} -> {}", ty.states[edges.to].name),

@@ -232,7 +232,8 @@ impl<'a> Interpreter<'a> {
     pub fn initial_states(&self, partial: &State, each: &mut dyn FnMut(State) -> bool) -> Result<(), Halt> {
         let unset = partial.indices().filter(|slot| partial[*slot] == UNSET).collect_vec();
         // For each slot that has been set, its remaining values.
-        let (mut state, mut remaining) = (partial.clone(), Vec::new());
+        let mut state = partial.clone();
+        let mut remaining = Vec::new();
         loop {
             let is_possible = self.may_be_initial(&state)?;
             match unset.get(remaining.len()) {
@@ -272,7 +273,8 @@ impl<'a> Interpreter<'a> {
     /// # Errors
     /// There are too many steps, or the budget is exhausted.
     pub fn steps(&self, state: &State, known: &Known) -> Result<Vec<Step>, Stop> {
-        let (instance, mut steps) = (self.instance, Vec::new());
+        let instance = self.instance;
+        let mut steps = Vec::new();
         for (id, action) in instance.protocol.actions.enumerate() {
             let types = action.parameters.iter().map(|parameter| &parameter.ty).collect_vec();
             self.choose(&types, known, &mut |arguments, known| {
@@ -342,7 +344,8 @@ impl<'a> Interpreter<'a> {
                 }
             };
             // The last assignment to each slot takes effect.
-            let (mut target, mut open) = (state.clone(), Vec::new());
+            let mut target = state.clone();
+            let mut open = Vec::new();
             for Write { slot, value } in writes.into_iter().rev().unique_by(|write| write.slot) {
                 match value {
                     Some(value) => target[slot] = value,

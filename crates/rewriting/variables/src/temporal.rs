@@ -165,7 +165,8 @@ impl Protocol {
 
 /// Returns the action of a step, with its fairness.
 fn action_of(fairness: &Fairness, instance: &Instance<'_>, label: &Label) -> (Unit, Strength) {
-    let (protocol, system) = (instance.protocol, &instance.protocol.architecture);
+    let protocol = instance.protocol;
+    let system = &instance.protocol.architecture;
     let divided = |count, divides: &dyn Fn(TypeId, PortId) -> bool| {
         let all = label.participants.iter().zip(&label.transitions).take(count);
         all.map(|(own, transition)| {
@@ -262,10 +263,8 @@ impl Instance<'_> {
             self.net.components().indices().filter(|own| component.is_none_or(|wanted| wanted == *own));
         let test = |(own, (ty, state)): (ComponentId, &(TypeId, StateId))| {
             let Some(states) = self.protocol.states[*ty].as_ref() else { return constant(1, &Type::BOOL) };
-            let (owner, values) = (
-                constant(reference(own), &Domain::Component(*ty).into()),
-                &self.protocol.variables[states.variable].ty,
-            );
+            let owner = constant(reference(own), &Domain::Component(*ty).into());
+            let values = &self.protocol.variables[states.variable].ty;
             let place =
                 Place { variable: states.variable, owner: Some(Box::new(owner)), indices: Vec::new(), span };
             let operands = [

@@ -127,10 +127,12 @@ impl<'a> Translation<'a> {
     /// # Errors
     /// The protocol has an unsupported construct or is too large, or the budget is exhausted.
     pub fn new(protocol: &'a Protocol, budget: &Budget) -> Translated<Self> {
-        let (architecture, left) = (Arc::clone(&protocol.architecture), FieldId::new(0));
+        let architecture = Arc::clone(&protocol.architecture);
+        let left = FieldId::new(0);
         let sorts =
             architecture.types.iter().map(|ty| Sort { name: ty.name.clone(), order: Some(left) }).collect();
-        let (fields, steps) = (IndexVec::new(), IndexVec::new());
+        let fields = IndexVec::new();
+        let steps = IndexVec::new();
         let mut own = Translation {
             protocol,
             theory: Theory { architecture, sorts, fields, left, initial: Formula::constant(true), steps },
@@ -223,7 +225,8 @@ impl<'a> Translation<'a> {
     }
 
     fn declare_relations(&mut self) -> Translated<()> {
-        let (protocol, system) = (self.protocol, &*self.protocol.architecture);
+        let protocol = self.protocol;
+        let system = &*self.protocol.architecture;
         let within = system
             .predicates
             .enumerate()
@@ -237,8 +240,8 @@ impl<'a> Translation<'a> {
             self.add_relation(format!("created by {}", predicate.name), 1, Meaning::CreatedBy(id))?;
         }
         for sort in &protocol.sorts {
-            let (name, arguments) =
-                (format!("{} <", sort.name), vec![Some(theory::SortId::new(self.theory.sorts.len())); 2]);
+            let name = format!("{} <", sort.name);
+            let arguments = vec![Some(theory::SortId::new(self.theory.sorts.len())); 2];
             let less = Field { name, arguments, range: Range::boolean(), meaning: Meaning::Less };
             let order = sort.is_ordered.then(|| self.add_field(less)).transpose()?;
             self.theory.sorts.push(Sort { name: sort.name.clone(), order });
@@ -264,7 +267,8 @@ impl<'a> Translation<'a> {
     /// Declares one field for each combination of finite indices, unless the variable has too many values. Appends the
     /// constraints on their initial values to `initial`.
     fn declare_variable(&mut self, id: VariableId, initial: &mut Vec<Formula>) -> Translated<()> {
-        let (protocol, variable) = (self.protocol, &self.protocol.variables[id]);
+        let protocol = self.protocol;
+        let variable = &self.protocol.variables[id];
         let (range, values) = match (self.sort(&variable.ty), finite_values(&variable.ty, MAX_VALUES)) {
             (Some(sort), _) => (Range::Reference { sort, is_optional: variable.ty.is_optional }, Vec::new()),
             (None, None) if protocol.is_state(id) => {
@@ -285,7 +289,8 @@ impl<'a> Translation<'a> {
             Initial::OneOf(all) if all[..] == [NONE] => formula::NONE,
             _ => range.all(),
         };
-        let (mut options, mut overrides) = (vec![&variable.initial], Vec::new());
+        let mut options = vec![&variable.initial];
+        let mut overrides = Vec::new();
         for (number, own) in protocol.overrides.iter().enumerate() {
             for (_, value) in own.values.iter().filter(|(variable, _)| *variable == id) {
                 overrides.push((

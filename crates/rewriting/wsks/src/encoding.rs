@@ -197,7 +197,8 @@ impl<'a> Encoder<'a> {
             let mut cases = Vec::new();
             for case in &m.cases {
                 let component = &self.system.types[case.component];
-                let (from, to) = (&component.states[case.from].name, &component.states[case.to].name);
+                let from = &component.states[case.from].name;
+                let to = &component.states[case.to].name;
                 cases.push(format!("{} from {from} to {to}", component.name));
             }
             if let Some(case) = m.cases.first()

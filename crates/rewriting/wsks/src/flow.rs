@@ -153,7 +153,8 @@ fn of_interaction(
     interaction: &Interaction,
     limit: usize,
 ) -> Option<Vec<Firing>> {
-    let (mut menus, mut count) = (Vec::new(), 1_usize);
+    let mut menus = Vec::new();
+    let mut count = 1_usize;
     for &(port, variable) in &interaction.participants {
         let choices = choices(system, port, &system.rules[rule].variables[variable].types);
         count = count.checked_mul(choices.len()).filter(|&count| count <= limit)?;

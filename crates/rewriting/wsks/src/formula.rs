@@ -338,13 +338,15 @@ impl Store {
 
     /// The conjunction of `parts` in their order, without ⊤ and repetitions.
     pub fn and(&mut self, parts: impl IntoIterator<Item = FormulaId>) -> FormulaId {
-        let (neutral, absorbing) = (self.truth(), self.falsity());
+        let neutral = self.truth();
+        let absorbing = self.falsity();
         self.connect(parts, neutral, absorbing, Formula::And)
     }
 
     /// The disjunction of `parts` in their order, without ⊥ and repetitions.
     pub fn or(&mut self, parts: impl IntoIterator<Item = FormulaId>) -> FormulaId {
-        let (neutral, absorbing) = (self.falsity(), self.truth());
+        let neutral = self.falsity();
+        let absorbing = self.truth();
         self.connect(parts, neutral, absorbing, Formula::Or)
     }
 

@@ -477,8 +477,8 @@ impl<'a> Printer<'a> {
         match (self.notation, self.defined.get(&part)) {
             (Notation::Mona(_), Some((definition, _))) => {
                 let other = self.names.fresh(&name);
-                let (one, two) =
-                    (self.call(part, definition, None), self.call(part, definition, Some((x, &other))));
+                let one = self.call(part, definition, None);
+                let two = self.call(part, definition, Some((x, &other)));
                 let _ =
                     write!(self.out, "(ex1 {name}: ({one} & (all1 {other}: ({two} => {other} = {name}))))");
             }

@@ -230,7 +230,8 @@ fn piece(
     let found = cheapest(knowledge, root, leaves, rewrites, effort);
     let store = &knowledge.store;
     let prediction = Prediction { store, numbers: &knowledge.numbers, leaves };
-    let (before, after) = (prediction.of_formula(root), prediction.of_formula(found));
+    let before = prediction.of_formula(root);
+    let after = prediction.of_formula(found);
     let is_closed = store.free_variables(found).iter().all(|&variable| store.is_free(variable, root));
     if is_closed && after < before { (found, after) } else { (root, before) }
 }

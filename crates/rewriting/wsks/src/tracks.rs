@@ -69,9 +69,11 @@ impl Tracks {
             });
             choices.push(tracks.collect());
         }
-        let (mut marking, mut places) = (Places::new(), Places::new());
+        let mut marking = Places::new();
+        let mut places = Places::new();
         for (j, &states) in widths.iter().enumerate() {
-            let (mut xs, mut ys) = (Vec::new(), Vec::new());
+            let mut xs = Vec::new();
+            let mut ys = Vec::new();
             for s in 0..states {
                 let name = format!("{}_{}", j + 1, state_name(system, rules, j, s));
                 xs.push(store.new_set(format!("X{name}")));
@@ -153,7 +155,8 @@ impl Tracks {
             let rules: Vec<RuleId> =
                 self.labels.iter().filter(|label| sets.contains(&label.1)).map(|label| label.0).collect();
             let &[rule] = rules.as_slice() else { return Err(DecodeError::Rules(path, rules.len())) };
-            let (mut initial, mut states) = (Vec::new(), Vec::new());
+            let mut initial = Vec::new();
+            let mut states = Vec::new();
             for (j, atom) in system.rules[rule].instance_atoms().enumerate() {
                 let tracks = self.marking[j].iter().map(|&track| Some(track));
                 states.push(chosen(sets, tracks, &path)?);

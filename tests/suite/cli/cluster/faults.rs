@@ -98,7 +98,8 @@ fn a_process_that_dies_leaves_the_others_without_a_verdict() {
 #[test]
 fn a_run_killed_at_any_moment_is_resumed_to_the_same_result() {
     for attempt in 0..scale::count(1, 12) as usize {
-        let (folder, moment) = (folder("cluster-killed"), (attempt % 3, rand::random_range(0..=8)));
+        let folder = folder("cluster-killed");
+        let moment = (attempt % 3, rand::random_range(0..=8));
         let (victim, others) = disturbed(&SMALL, &folder, moment, Signal::KILL);
         for run in wait(others) {
             // The kill may have come too late.
@@ -124,7 +125,8 @@ fn a_silent_process_is_given_up() {
 }
 
 fn is_given_up_after(seconds: &str) -> bool {
-    let (hosts, folder) = (Hosts::new(2), folder("cluster-silent"));
+    let hosts = Hosts::new(2);
+    let folder = folder("cluster-silent");
     let call = resuming(&ENDLESS, &folder);
     let silent = hosts.start(&call, 0);
     let mut impatient = hosts.start(&[&call[..], &["--patience", seconds]].concat(), 1);
@@ -183,7 +185,8 @@ fn a_damaged_checkpoint_is_named_and_can_be_removed() {
     let mut bytes = fs::read(&damaged).unwrap();
     bytes[200] ^= 1;
     fs::write(&damaged, bytes).unwrap();
-    let (runs, message) = (together(&call, 2, 1), format!("`{}` is damaged", damaged.display()));
+    let runs = together(&call, 2, 1);
+    let message = format!("`{}` is damaged", damaged.display());
     assert_undecided(&runs[..1], 3, &message);
     assert_undecided(&runs[1..], 2, &message);
     fs::remove_file(damaged).unwrap();

@@ -64,7 +64,8 @@ fn all_reject_one_that_differs() {
 
 #[test]
 fn another_executable_is_rejected() {
-    let (hosts, copy) = (Hosts::new(2), folder("cluster-executable").join("paramcheck"));
+    let hosts = Hosts::new(2);
+    let copy = folder("cluster-executable").join("paramcheck");
     let usual = hosts.command(&CALL, 1);
     // A shell makes the copy. If this process wrote the file, another test's child could inherit it open, and
     // it could not be executed.
@@ -79,7 +80,8 @@ fn another_executable_is_rejected() {
 #[test]
 fn a_number_given_twice_is_rejected() {
     // The second process cannot listen. It spends only part of its `--patience` trying to notify the first.
-    let (hosts, call) = (Hosts::new(2), call(&["--patience", "3600"]));
+    let hosts = Hosts::new(2);
+    let call = call(&["--patience", "3600"]);
     let first = hosts.start(&call, 0);
     until(|| TcpStream::connect(&hosts.addresses[0]).is_ok());
     assert_reports(&wait([first, hosts.start(&call, 0)]), 2, "started with --process 0");
@@ -95,7 +97,8 @@ fn the_wait_for_the_others_ends() {
 #[test]
 fn wrong_calls_are_rejected() {
     let folder = folder("cluster-calls");
-    let (good, bad) = (file(&folder, "good", "a:1\nb:1\n"), file(&folder, "bad", "a:1\nb\n"));
+    let good = file(&folder, "good", "a:1\nb:1\n");
+    let bad = file(&folder, "bad", "a:1\nb\n");
     for (call, message) in [
         (call(&["--hosts", &bad, "--process", "0"]), "bad:2:1"),
         (call(&["--hosts", &good, "--process", "2"]), "at most 1"),

@@ -47,8 +47,8 @@ fn load_labs(text: &str) -> paramcheck_labs_model::model::System {
 }
 
 fn labs_results(cluster: &dyn Cluster, memory: Option<u64>, budget: Budget) -> Vec<&'static str> {
-    let (system, options) =
-        (load_labs(LABS), Options { memory, cluster: Some(cluster), ..Options::default() });
+    let system = load_labs(LABS);
+    let options = Options { memory, cluster: Some(cluster), ..Options::default() };
     let goals: Vec<labs::Goal<'_>> = system.properties.iter().map(labs::Goal::from).collect();
     let found = labs::decide(&system, &goals, Default::default(), &options, &budget).unwrap();
     found.results.into_iter().map(|finding| word(finding.status)).collect()
@@ -65,7 +65,8 @@ fn rcheck_results(cluster: &dyn Cluster, memory: Option<u64>, budget: Budget) ->
 /// Runs `work` in three threads that act as processes.
 fn in_three<T: Send>(work: impl Fn(usize, Dataflow) -> T + Sync) -> [T; 3] {
     let hosts = paramcheck_distributed::Hosts::parse(&Hosts::new(3).addresses.join("\n")).unwrap();
-    let (work, patience) = (&work, Duration::from_secs(600));
+    let work = &work;
+    let patience = Duration::from_secs(600);
     std::thread::scope(|scope| {
         let start = |process| {
             let meeting = Meeting {
@@ -134,7 +135,8 @@ fn a_limit_after_any_round_is_named_by_all() {
 
 #[test]
 fn a_limit_before_the_first_round_is_named_by_all() {
-    let (labs, rcheck) = ("examples/labs/robots.labs", "examples/rcheck/lock.rcp");
+    let labs = "examples/labs/robots.labs";
+    let rcheck = "examples/rcheck/lock.rcp";
     let calls = [
         &["check", labs][..],
         &["explore", labs],
@@ -146,7 +148,8 @@ fn a_limit_before_the_first_round_is_named_by_all() {
     // These limits are reached immediately on any machine.
     let limits = [["--time-limit", "0.000001"], ["--memory-limit", "14"]];
     for (call, limit) in scale::every(5, 1, iproduct!(calls, limits)) {
-        let (hosts, call) = (Hosts::new(2), [call, &["--json"]].concat());
+        let hosts = Hosts::new(2);
+        let call = [call, &["--json"]].concat();
         for run in wait([hosts.start(&call, 0), hosts.start(&[&call[..], &limit].concat(), 1)]) {
             let run = checked(&call, run);
             let printed = format!("{}{}", run.output, run.errors).replace(" limit", "-limit");
@@ -178,7 +181,8 @@ fn a_fault_in_the_level_that_does_not_fit_is_found() {
         agent A { interface = x: 0..2000; y: 0  Behavior = y <- [0..100] + 1 / x }
         check { P = always y of 0 + x of 0 != 5000 }",
     );
-    let (cluster, budget) = (Dataflow::local(2), Budget::unlimited());
+    let cluster = Dataflow::local(2);
+    let budget = Budget::unlimited();
     let options = Options { max_states: Some(2100), cluster: Some(&cluster), ..Options::default() };
     assert!(
         labs::count(&system, Default::default(), &options, &budget).unwrap().counts.unwrap().fault.is_some()

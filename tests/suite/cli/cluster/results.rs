@@ -84,7 +84,8 @@ fn examples_of_rewriting_systems() {
 #[test]
 fn examples_of_processes_and_choreographies() {
     let models = [".ccs", ".chor"].map(|extension| models(Path::new("examples"), extension)).concat();
-    let (sample, least) = (scale::every(30, 2, &models).collect_vec(), scale::count(1, 3) as usize);
+    let sample = scale::every(30, 2, &models).collect_vec();
+    let least = scale::count(1, 3) as usize;
     assert!(sample.iter().filter(|model| compare(&["check", model]).unwrap() > 0).count() >= least);
     assert!(is_shared(&["check", "examples/ccs/peterson.ccs", "--fairness", "weak"]));
     let in_turn = |model: &str| is_shared(&["check", model, "--schedule", "round-robin"]);
@@ -106,7 +107,8 @@ fn slow_processes_in_turn_or_with_too_many_steps_for_tables_are_shared_and_resum
         let model =
             file(&folder, "model.ccs", text + "check deadlock; check once = always !(did d & can d);");
         let call = [&["check", &model, "--json"], schedule].concat();
-        let (plain, levels) = (result(&run(&call)), folder.join("levels"));
+        let plain = result(&run(&call));
+        let levels = folder.join("levels");
         let resume = |limit: &[&str]| {
             together(
                 &[&call[..], &["--checkpoint", levels.to_str().unwrap(), "--resume"], limit].concat(),
@@ -145,7 +147,8 @@ fn one_instance_with_reductions_and_markings() {
 
 #[test]
 fn random_systems() {
-    let (folder, mut shared) = (folder("cluster-random"), [0; 2]);
+    let folder = folder("cluster-random");
+    let mut shared = [0; 2];
     for (seed, text, _) in random::mixed(scale::seeds(2, 16)) {
         let model = file(&folder, &format!("{seed}.rs"), text);
         let reduction = ["none", "all"][usize::from(seed % 3 == 1)];
@@ -180,8 +183,8 @@ fn the_checkpoints_of_several_inputs_are_kept_apart() {
             Behavior = x < BOUND -> x <- x + 1; Behavior }";
         file(&folder, &format!("{bound}.labs"), text.replace("BOUND", bound))
     };
-    let (call, levels) =
-        (["explore", &counter("3"), &counter("5"), "n=1..2", "--json"], folder.join("levels"));
+    let call = ["explore", &counter("3"), &counter("5"), "n=1..2", "--json"];
+    let levels = folder.join("levels");
     for _ in 0..2 {
         let resumed = run(&[&call[..], &["--checkpoint", levels.to_str().unwrap(), "--resume"]].concat());
         assert_eq!(result(&resumed), result(&run(&call)));

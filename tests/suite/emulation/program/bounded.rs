@@ -32,7 +32,8 @@ pub(super) fn is_reached(subject: &Subject, query: &Query, schedule: Schedule, s
 fn esbmc_finds_errors_at_their_exact_depth() {
     let mut subjects = data::subjects();
     subjects.extend(instances("examples/philosophers/alt-philo-sym.rws", 3..=3));
-    let (mut near, mut far) = (0, 0);
+    let mut near = 0;
+    let mut far = 0;
     for subject in &subjects {
         for schedule in [Schedule::Any, Schedule::RoundRobin] {
             for query in &subject.queries {

@@ -24,7 +24,8 @@ fn size(structure: &paramcheck_emulation::Structure) -> usize {
 /// Milner's scheduler: cells in a ring pass a token.
 fn scheduler(cells: usize) -> Subject {
     let cell = |n: usize| {
-        let (this, next) = (n + 1, (n + 1) % cells + 1);
+        let this = n + 1;
+        let next = (n + 1) % cells + 1;
         let body = format!("a{this}.(b{this}.'c{next}.W{this} + 'c{next}.b{this}.W{this})");
         let start = if n == 0 { body.clone() } else { format!("c{this}.{body}") };
         format!("S{this} = {start};\nW{this} = c{this}.{body};\n")

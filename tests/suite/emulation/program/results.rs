@@ -47,7 +47,8 @@ fn z3_agrees_with_exploration() {
     } else {
         Limits::default()
     };
-    let (mut asked, mut decided) = (0, 0);
+    let mut asked = 0;
+    let mut decided = 0;
     for Explored { subject, distances, .. } in &explored() {
         for (query, distance) in subject.queries.iter().zip(distances) {
             decided +=

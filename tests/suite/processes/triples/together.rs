@@ -16,7 +16,8 @@ fn several_processes_take_turns_as_one_does() {
         // With 0, the counts are those of the states with their turns.
         for max_lts_states in [0, 6] {
             let decide = |cluster: Option<&dyn Cluster>| {
-                let (options, budget) = (Options { cluster, ..Options::default() }, &Budget::unlimited());
+                let options = Options { cluster, ..Options::default() };
+                let budget = &Budget::unlimited();
                 let checker = ProcessChecker {
                     process,
                     schedule: Schedule::RoundRobin,
@@ -48,7 +49,8 @@ fn several_processes_take_turns_as_one_does() {
 
 #[test]
 fn interpreted_triples_do_what_tables_do() {
-    let (budget, mut reached) = (Budget::unlimited(), 0);
+    let budget = Budget::unlimited();
+    let mut reached = 0;
     each_random(100, safety_checks, |seed, system, _| {
         let structure = structure(system);
         let schedule = if seed % 3 == 0 { Schedule::RoundRobin } else { Schedule::Any };

@@ -48,13 +48,16 @@ fn protocol(random: &mut Random) -> String {
     let count = transitions.len();
     let mut edges =
         transitions.iter().enumerate().map(|(port, (from, _, to))| format!("s{from} -p{port}-> s{to};"));
-    let (mut link, mut unused) = (Vec::new(), (0..count).collect_vec());
+    let mut link = Vec::new();
+    let mut unused = (0..count).collect_vec();
     while let Some(port) = unused.pop() {
-        let (other, [near, far]) = (random.below(count), *random.pick(&[["x", "y"], ["y", "x"]]));
+        let other = random.below(count);
+        let [near, far] = *random.pick(&[["x", "y"], ["y", "x"]]);
         unused.retain(|&left| left != other || random.chance(30));
         link.push(format!("p{port}({near}) p{other}({far})"));
     }
-    let (alone, start) = (random.below(count), random.pick(&["s0", "s1", "s1", "*"]));
+    let alone = random.below(count);
+    let start = random.pick(&["s0", "s1", "s1", "*"]);
     let rules = match random.below(5) {
         0 | 1 => {
             "new x, z . <l(z, x)> C(x, z);\nC(x, z) <- <l(x, z)> (A(x), A[S](z)) | new y . <l(x, y)> (A(x), C(y, z))"
@@ -80,7 +83,8 @@ fn protocol(random: &mut Random) -> String {
 pub(crate) fn net(seed: u64) -> (String, System) {
     let mut random = Random::new(seed);
     let sizes = *random.pick::<&[usize]>(&[&[2, 2], &[3, 2], &[3, 3], &[2, 2, 2], &[3, 2, 2]]);
-    let (mut transitions, mut interactions) = (vec![Vec::new(); sizes.len()], Vec::new());
+    let mut transitions = vec![Vec::new(); sizes.len()];
+    let mut interactions = Vec::new();
     for port in 0..3 + random.below(4) {
         let first = random.below(sizes.len());
         let party = (0..sizes.len()).filter(|&one| one == first || random.chance(40)).collect_vec();
@@ -99,8 +103,8 @@ pub(crate) fn net(seed: u64) -> (String, System) {
             transitions.iter().unique().join(" ")
         )
     });
-    let (variables, atoms) =
-        (each(sizes.len(), |one| format!("x{one}")), each(sizes.len(), |one| format!("C{one}(x{one})")));
+    let variables = each(sizes.len(), |one| format!("x{one}"));
+    let atoms = each(sizes.len(), |one| format!("C{one}(x{one})"));
     let text =
         format!("{}Net() <- new {variables} . <{}> ({atoms});\n", types.join(""), interactions.join(" + "));
     let system = load(&text).system.expect(&text);
@@ -118,7 +122,8 @@ fn fairness(system: &System, random: &mut Random) -> Fairness {
             random.below(100),
         )
     };
-    let (statements, mut united) = (system.fairness.statements.clone(), Vec::new());
+    let statements = system.fairness.statements.clone();
+    let mut united = Vec::new();
     let mut fairness = Fairness {
         otherwise: declared(&[Progress, Weak, Strong], true).0,
         statements,

@@ -168,7 +168,8 @@ impl Generator {
         items.extend((0..least + self.random.below(2)).map(|_| self.action()));
         if self.random.chance(20) {
             self.scope = Scope::default();
-            let (first, second) = (self.quantified(1), self.condition(0));
+            let first = self.quantified(1);
+            let second = self.condition(0);
             items.push(format!("init {first} | {second};"));
         }
         items.extend((0..2).map(|_| self.property()));
@@ -339,7 +340,8 @@ impl Generator {
             [x, y] if kinds[0] == kinds[1] && self.random.chance(40) => vec![format!("{x} != {y}")],
             _ => Vec::new(),
         };
-        let (name, guard) = (self.name("act"), self.guard(related, 65));
+        let name = self.name("act");
+        let guard = self.guard(related, 65);
         format!("action {name}({}){ports}{guard} {}", parameters.join(", "), self.block(2))
     }
 
@@ -363,12 +365,14 @@ impl Generator {
             "take(x) some give",
             "give(x) all take left of x + take(x)",
         ];
-        let (each, edge) = (self.random.pick(&interactions), "give(x) take(y)");
+        let each = self.random.pick(&interactions);
+        let edge = "give(x) take(y)";
         let mut body = |text| {
             if self.has_ports && self.random.chance(80) { format!(" = <{text}>") } else { String::new() }
         };
         let links = format!("link each(x){};\nlink edge(x, y){};", body(*each), body(edge));
-        let (first, nodes) = (self.part(self.states.len() - 1), self.part(0));
+        let first = self.part(self.states.len() - 1);
+        let nodes = self.part(0);
         let word = match self.topology {
             Topology::Clusters => {
                 return format!(

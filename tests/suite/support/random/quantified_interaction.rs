@@ -38,7 +38,8 @@ fn attempt(mut random: Random) -> String {
 
 /// Adds a guard or the reception of a broadcast: a port that most states have, so that `all` is often enabled.
 fn add_listener(random: &mut Random, kind: &mut Kind) {
-    let (port, is_guard) = (random.below(PORTS.len()), random.chance(50));
+    let port = random.below(PORTS.len());
+    let is_guard = random.chance(50);
     for from in 0..kind.states.len() {
         let transition = (from, Some(port), if is_guard { from } else { random.below(kind.states.len()) });
         if random.chance(if is_guard { 60 } else { 90 }) && !kind.transitions.contains(&transition) {
@@ -117,7 +118,8 @@ impl Site<'_> {
         let mut text = String::new();
         let mut asked: Vec<(usize, Vec<bool>)> = Vec::new();
         for _ in 0..ports.len().min(*random.pick(&[1, 1, 1, 2, 2, 3])) {
-            let (port, (region, covered)) = (*random.pick(&ports), self.region(random));
+            let port = *random.pick(&ports);
+            let (region, covered) = self.region(random);
             let overlaps = |(other, there): &(usize, Vec<bool>)| {
                 self.kinds.iter().any(|kind| has(kind, port) && has(kind, *other))
                     && covered.iter().zip(there).any(|(&one, &other)| one && other)
@@ -134,7 +136,8 @@ impl Site<'_> {
 
     fn region(&self, random: &mut Random) -> Region {
         let atoms = &self.body.atoms;
-        let (chosen, positions) = (random.below(atoms.len()), 0..atoms.len() + 2);
+        let chosen = random.below(atoms.len());
+        let positions = 0..atoms.len() + 2;
         let (mut text, covered): Region = match &atoms[chosen] {
             _ if random.chance(35) => (String::new(), positions.map(|_| true).collect()),
             Atom::Call { predicate, arguments } => {
@@ -169,7 +172,8 @@ impl Site<'_> {
     }
 
     fn is_always_within(&self, within: usize) -> bool {
-        let (mut outside, mut waiting) = (Vec::new(), vec![0]);
+        let mut outside = Vec::new();
+        let mut waiting = vec![0];
         while let Some(next) = waiting.pop() {
             if next != within && !outside.contains(&next) {
                 outside.push(next);

@@ -261,7 +261,8 @@ fn architecture(expression: &BoxedStrategy<Expression>) -> BoxedStrategy<Item> {
 
 /// A model that starts with a constant, so that its error conditions are parsed as expressions.
 pub(super) fn model() -> BoxedStrategy<Model> {
-    let (expression, span) = (expression(), NOWHERE);
+    let expression = expression();
+    let span = NOWHERE;
     let behavior = (parameters(), option::of(expression.clone()), option::of(block(&expression)))
         .prop_map(|(parameters, guard, block)| Behavior { parameters, guard, block })
         .boxed();

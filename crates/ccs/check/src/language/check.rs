@@ -50,10 +50,8 @@ impl Checker for Named<'_> {
                 Requirement::Check(check) => checks.push(check.clone()),
                 // A comparison is alone in its group.
                 Requirement::Comparison(own) => {
-                    let (finding, property) = (
-                        crate::verdict::of_processes(own, &self.name, options, budget),
-                        &model.properties[id.index()],
-                    );
+                    let finding = crate::verdict::of_processes(own, &self.name, options, budget);
+                    let property = &model.properties[id.index()];
                     let scope = Scope::new(Extent::System, &Settings::default());
                     return Ok(vec![to_result(finding, property, scope, budget, |()| {
                         Ok(empty_trace(model, property, budget))
@@ -89,7 +87,8 @@ fn annotated(system: &System, found: Findings) -> Vec<Finding<Execution>> {
         if finding.is_proved() && !actions.is_empty() {
             let mut names =
                 actions.iter().take(MAX_NAMED).map(|labels| format!("`{}`", show::action(system, labels)));
-            let (names, more) = (names.join(", "), if actions.len() > MAX_NAMED { ", …" } else { "" });
+            let names = names.join(", ");
+            let more = if actions.len() > MAX_NAMED { ", …" } else { "" };
             finding
                 .remarks
                 .push(format!("the property mentions {names}{more}, which no reachable state offers"));

@@ -58,7 +58,8 @@ fn names<'a>(language: Language, text: &'a str, model: &'a Model) -> IndexBuilde
     }
     let tokens = lex(language, text).tokens;
     let spelling = |token: &Token<Language>| text.get(token.span.start..token.span.end).unwrap_or_default();
-    let (mut previous, mut in_peer_list) = ("", false);
+    let mut previous = "";
+    let mut in_peer_list = false;
     for (token, next) in tokens.iter().zip(tokens.iter().skip(1)) {
         let name = Name { text: spelling(token), span: token.span };
         if token.kind == TokenKind::Name {

@@ -49,7 +49,8 @@ pub(super) fn emit(
     about: &About<'_>,
     budget: &Budget,
 ) -> Result<Vec<u8>, Failure> {
-    let (system, name) = (&model.system, &model.source.name);
+    let system = &model.system;
+    let name = &model.source.name;
     let structure = || encode(system, budget).map_err(export::not_encoded);
     let text = match format {
         "triples" => Ok(table::table(&structure()?, budget)?),

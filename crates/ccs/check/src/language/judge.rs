@@ -27,7 +27,8 @@ pub(super) fn judge(
 ) -> Result<Truth, Halt> {
     let not_violated = |reason: &str| Ok(Truth::NotViolated(reason.to_owned()));
     let rejected = |step: usize| Err(Halt::Rejected(format!("step {step} is not enabled")));
-    let (mut state, mut positions) = (run.initial.clone(), Vec::new());
+    let mut state = run.initial.clone();
+    let mut positions = Vec::new();
     for taken in run.steps.iter().map(Some).chain([None]) {
         budget.check()?;
         let enabled = rules.moves(&state)?;

@@ -76,7 +76,8 @@ pub(super) fn load(
             Err(Incomplete::Stopped(_)) => return None,
             Err(_) => Vec::new(),
         };
-        let (checks, settings) = (take_properties(&mut system), settings.clone());
+        let checks = take_properties(&mut system);
+        let settings = settings.clone();
         let mut model = ProcessModel {
             info: language.info,
             source,

@@ -71,7 +71,8 @@ fn build(
     if names.len() > MAX_AUTOMATA {
         return Err(too_large("the system", MAX_AUTOMATA, "different agents"));
     }
-    let (mut automata, mut agents) = (Vec::<Automaton>::new(), Vec::new());
+    let mut automata = Vec::<Automaton>::new();
+    let mut agents = Vec::new();
     for first in initial {
         let Some(names) = names.remove(&first) else { continue };
         let mut parts = agent_parts(system, interpreter, &Part::new(names, first))?;
@@ -100,7 +101,8 @@ fn agent_parts(
     let mut is_restricted = false;
     let split = split(system, interpreter, root, &mut is_restricted).transpose();
     let mut interleaved = || {
-        let (mut part, mut state) = (root.clone(), 0);
+        let mut part = root.clone();
+        let mut state = 0;
         while state < part.states.len() {
             part.expand(system, interpreter, state)?;
             state += 1;
@@ -125,7 +127,8 @@ fn split(
     let mut parts = vec![root.clone()];
     let mut pending = VecDeque::from([(0, 0)]);
     while let Some((index, state)) = pending.pop_front() {
-        let (behavior, known) = (parts[index].states[state], parts[index].states.len());
+        let behavior = parts[index].states[state];
+        let known = parts[index].states.len();
         match interpreter.inner(behavior) {
             Inner::Alternative => return Ok(None),
             Inner::Parallel { operands, after, is_restricted: here }

@@ -39,7 +39,8 @@ impl<'a> Positions<'a> {
             let first = tokens.partition_point(|token| token.span.start < item.span().start);
             let inside = tokens[first..].windows(2).take_while(|pair| pair[1].span.end <= item.span().end);
             for pair in inside.filter(|pair| pair[1].kind == TokenKind::Name) {
-                let (action, is_co) = (spelling(pair[1].span), spelling(pair[0].span) == "'");
+                let action = spelling(pair[1].span);
+                let is_co = spelling(pair[0].span) == "'";
                 for definition in [definition, None] {
                     positions.actions.entry(Key { definition, action, is_co }).or_insert(pair[1].span);
                 }
@@ -52,7 +53,8 @@ impl<'a> Positions<'a> {
     /// For an internal step, returns the position of the `system` declaration.
     pub(super) fn of(&self, participant: &Participant) -> Option<Span> {
         let action = participant.action.trim_start_matches('\'');
-        let (is_co, action) = (action != participant.action, action.split('@').next()?);
+        let is_co = action != participant.action;
+        let action = action.split('@').next()?;
         let agent = participant.agent.split(|c: char| !c.is_alphanumeric() && c != '_').next();
         let keys = [(agent, is_co), (agent, !is_co), (None, is_co), (None, !is_co)];
         let find = |(definition, is_co)| self.actions.get(&Key { definition, action, is_co }).copied();

@@ -91,7 +91,8 @@ impl<'a> ProcessChecker<'a> {
 
     /// The triples, unless there would be too many. If the budget is exhausted, the cluster is notified.
     fn structure(&self) -> Result<Option<Structure>, Incomplete> {
-        let (system, budget) = (self.process.system, self.budget);
+        let system = self.process.system;
+        let budget = self.budget;
         let structure =
             with_interpreter(system, budget, |_| ()).and_then(|()| match encode(system, budget) {
                 Ok(structure) => Ok(Some(structure)),
@@ -128,7 +129,8 @@ impl<'a> ProcessChecker<'a> {
         incomplete: Option<Incomplete>,
         result: &dyn Fn(usize, &Budget) -> Result<Decided, Stop>,
     ) -> Vec<Decided> {
-        let (checks, budget) = (self.process.checks, self.budget);
+        let checks = self.process.checks;
+        let budget = self.budget;
         let mut results: Vec<Option<Decided>> = checks.iter().map(|_| None).collect();
         let mut late: Vec<(usize, Duration)> = Vec::new();
         let conclude = |check: usize, status: Decided| {

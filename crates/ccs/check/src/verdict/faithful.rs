@@ -129,7 +129,8 @@ impl<'a> Parts<'a> {
             let mut step = Vec::new();
             for ((agent, mut part), own) in concerned.into_iter().zip(&triple.parts) {
                 part.label = *own;
-                let (ids, parts) = (ids.get_mut(agent as usize)?, parts.get_mut(agent as usize)?);
+                let ids = ids.get_mut(agent as usize)?;
+                let parts = parts.get_mut(agent as usize)?;
                 step.push((agent, *ids.entry(part.clone()).or_insert_with(|| parts.push(part))));
             }
             steps.push((label, step));

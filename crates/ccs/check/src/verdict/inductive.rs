@@ -99,7 +99,8 @@ impl<S: system::State> Hash for Key<S> {
 
 fn check_set<S: system::State>(recheck: Recheck<'_>, states: &[S]) -> Result<(), Fault> {
     let Recheck { job, system, never, threads, budget, .. } = recheck;
-    let (structure, packing) = (system.structure, &system.packing);
+    let structure = system.structure;
+    let packing = &system.packing;
     let set: FxHashSet<Key<S>> = states.iter().cloned().map(Key).collect();
     // Returns false if the state cannot be packed.
     let look_up = |state: &State, turn, missing: &mut Vec<S>| {
@@ -115,7 +116,8 @@ fn check_set<S: system::State>(recheck: Recheck<'_>, states: &[S]) -> Result<(),
     let (of_steps, of_states): (Vec<_>, Vec<_>) =
         never.iter().copied().partition(|condition| condition.concerns_last_step());
     let judge = |never| Judge { structure, evolution: &evolution, never };
-    let (steps, all) = (judge(&of_steps), judge(&of_states));
+    let steps = judge(&of_steps);
+    let all = judge(&of_states);
     let initial = evolution.initial().into_iter().map(|initial| {
         let mut missing = Vec::new();
         if !look_up(&initial, packing.first_turn(), &mut missing) {
@@ -170,7 +172,8 @@ fn check_set<S: system::State>(recheck: Recheck<'_>, states: &[S]) -> Result<(),
     };
     let work = |chunk: &[S]| {
         budget.check().map_err(Fault::Stopped)?;
-        let (mut memory, mut missing) = (Memory::default(), Vec::new());
+        let mut memory = Memory::default();
+        let mut missing = Vec::new();
         chunk.iter().try_for_each(|state| check(state, &mut memory, &mut missing))?;
         Ok(missing)
     };
@@ -197,7 +200,8 @@ fn find_elsewhere<S: system::State>(
         return missing.try_for_each(|states| if states?.is_empty() { Ok(()) } else { Err(absent) });
     };
     // A process that has found a fault stops sending, but still takes part in the remaining rounds.
-    let (mut own, mut is_absent) = (None, false);
+    let mut own = None;
+    let mut is_absent = false;
     let sent = missing.map_while(|states| states.map_err(|fault| own = Some(fault)).ok()).fuse().flatten();
     job.deal(sent, |state| is_absent |= !set.contains(&Key(state)), budget).map_err(Fault::Stopped)?;
     let own = match own.or(is_absent.then_some(absent)) {

@@ -89,7 +89,8 @@ impl Unseen {
 
     /// The labels that the properties mention and that no state of `lts` offers.
     pub(crate) fn of(goals: &[Goal], lts: &Lts) -> Unseen {
-        let (mut unseen, mut transitions) = (Unseen::new(goals), lts.all_transitions().iter());
+        let mut unseen = Unseen::new(goals);
+        let mut transitions = lts.all_transitions().iter();
         while let Some(transition) = transitions.next().filter(|_| !unseen.labels.is_empty()) {
             unseen.labels.remove(&transition.label);
         }

@@ -125,7 +125,8 @@ impl<'a> Task<'a, '_> {
             }
             None => None,
         };
-        let (mut runs, mut unreached) = (BTreeMap::new(), Vec::new());
+        let mut runs = BTreeMap::new();
+        let mut unreached = Vec::new();
         for ((check, condition), goal) in never.iter().zip(&reached.goals) {
             match &goal.run {
                 Some(run) => runs.extend([(*check, system.steps_to(condition, run))]),

@@ -163,7 +163,8 @@ fn a_dropped_state_is_found() {
             |job| Recheck { job, system: &packed, never, steps: Steps::Compared, threads, budget: &budget };
         let alone = recheck(None).of(all.iter().map(|state| state.words()));
         let together = simulate(3, 1, |cluster| {
-            let (shape, job) = (cluster.shape(), Some(Job::of(cluster)));
+            let shape = cluster.shape();
+            let job = Some(Job::of(cluster));
             let own = all.iter().filter(|state| cluster::owner(shape, **state) == shape.process);
             Recheck { job, ..recheck(None) }.of(own.map(|state| state.words()))
         });
@@ -190,7 +191,8 @@ fn a_wrong_packed_step_is_found() {
     let [b] = of_b(&structure)[..] else { panic!("one triple has the label") };
     let a = structure.steps().next().unwrap();
     let d = structure.steps().last().unwrap();
-    let (mut misdirected, mut disabled) = (structure.clone(), structure.clone());
+    let mut misdirected = structure.clone();
+    let mut disabled = structure.clone();
     misdirected.triples[b].exit = a.1.exit.clone();
     disabled.triples[b].entry = d.1.entry.clone();
     for (searched, result) in

@@ -65,7 +65,8 @@ impl Encoder<'_> {
                     continue;
                 }
                 Occurrence::Sequence(first, second) => {
-                    let (first, second) = (*first, *second);
+                    let first = *first;
+                    let second = *second;
                     if self.is_nothing[first] {
                         todo.push((second, counter, next));
                         continue;

@@ -114,7 +114,8 @@ fn projections(arena: &mut Arena, constants: &IndexVec<ConstantId, Constant>, ro
             }
             Term::Constant(constant) => take(constants[*constant].body),
             Term::Sequence(first, second) => {
-                let (first, second) = (take(*first), take(*second));
+                let first = take(*first);
+                let second = take(*second);
                 sequence(arena, first, second)
             }
             Term::InternalChoice(parts) => {

@@ -124,7 +124,8 @@ fn diagnostic(
     let mut cycle = vec![from];
     cycle.extend(cycles.path(reference.to, from));
     let shown = if cycle.len() > MAX_CYCLE_LENGTH {
-        let (first, last) = (&cycle[..MAX_CYCLE_LENGTH / 2], &cycle[cycle.len() - MAX_CYCLE_LENGTH / 2..]);
+        let first = &cycle[..MAX_CYCLE_LENGTH / 2];
+        let last = &cycle[cycle.len() - MAX_CYCLE_LENGTH / 2..];
         let names = |part: &[ConstantId]| part.iter().map(|constant| name(*constant)).join(" -> ");
         format!("{} -> … -> {}", names(first), names(last))
     } else {

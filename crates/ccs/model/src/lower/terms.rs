@@ -296,7 +296,8 @@ impl Lowering<'_, '_> {
                 );
             }
             for is_co in [false, true] {
-                let (old, new) = (self.action(old, is_co), self.action(new, is_co));
+                let old = self.action(old, is_co);
+                let new = self.action(new, is_co);
                 map.insert(old, new);
             }
         }

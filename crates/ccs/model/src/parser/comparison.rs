@@ -37,15 +37,16 @@ fn relation(input: Input<'_>) -> ParseResult<'_, Relation> {
     if !at_operator(input) {
         return input.expected("`~`, `~~` or `<=`");
     }
-    let (is_inclusion, rest) = (input.at(Symbol::AtMost), input.advance());
+    let is_inclusion = input.at(Symbol::AtMost);
+    let rest = input.advance();
     let relation = |equivalence| Relation { equivalence, is_inclusion };
     if input.at(Symbol::DoubleTilde) {
         return Ok((rest, relation(Equivalence::Weak)));
     } else if !is_inclusion && !rest.at(Symbol::LeftBracket) {
         return Ok((rest, relation(Equivalence::Strong)));
     }
-    let (name, is_allowed) =
-        (rest.skip(Symbol::LeftBracket), |own: &Equivalence| !is_inclusion || own.is_linear());
+    let name = rest.skip(Symbol::LeftBracket);
+    let is_allowed = |own: &Equivalence| !is_inclusion || own.is_linear();
     match Equivalence::named(name.word()).filter(is_allowed) {
         Some(named) if rest.at(Symbol::LeftBracket) && name.is_ahead(1, Symbol::RightBracket) => {
             Ok((name.advance().advance(), relation(named)))

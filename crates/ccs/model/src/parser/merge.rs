@@ -56,7 +56,8 @@ fn primary_text<'t>(text: &'t str, diagnostic: &Diagnostic) -> Option<&'t str> {
 fn rewriting_system(text: &str) -> Option<Span> {
     let mut start = 0;
     for line in line::split_inclusive(text) {
-        let (trimmed, indent) = (line.trim(), line.len() - line.trim_start().len());
+        let trimmed = line.trim();
+        let indent = line.len() - line.trim_start().len();
         if trimmed.strip_prefix("component ").is_some_and(|rest| rest.contains('{')) {
             return Some(Span::new(start + indent, start + indent + trimmed.len()));
         }

@@ -78,7 +78,8 @@ impl<'a> Behaviors<'a> {
             let of = |part: &TermId| behaviors.of_term[*part];
             let behavior = match term {
                 Term::Sequence(first, second) => {
-                    let (first, second) = (of(first), of(second));
+                    let first = of(first);
+                    let second = of(second);
                     let id = behaviors.sequence(first, second);
                     behaviors.of_term.push(id);
                     continue;

@@ -86,7 +86,8 @@ impl<'a> Algebra<'a> {
             let begin = sorted.partition_point(|(other, _)| *other < complement);
             let partners = sorted[begin..].iter().take_while(|(other, _)| *other == complement);
             for (_, partner) in partners.filter(|(_, partner)| partner.operand != part.operand) {
-                let (first, second) = (part.min(partner), part.max(partner));
+                let first = part.min(partner);
+                let second = part.max(partner);
                 emit(tau(), &[*first, *second])?;
             }
         }
@@ -109,8 +110,8 @@ impl<'a> Algebra<'a> {
                 }
                 let partner = second.index();
                 for (other, _) in labels[partner].iter().enumerate().filter(|(_, other)| *other == label) {
-                    let (own, partner_step) =
-                        (Part { operand, step }, Part { operand: partner, step: other });
+                    let own = Part { operand, step };
+                    let partner_step = Part { operand: partner, step: other };
                     emit(*label, &[own.min(partner_step), own.max(partner_step)])?;
                 }
             }

@@ -94,7 +94,8 @@ fn search(
 ) -> Space {
     budget.progress.enter(Phase::Exploring);
     let mut lts = Lts::new(show::labels(system), interpreter.agent_names());
-    let (mut pace, mut visited) = (budget.pace(), 0);
+    let mut pace = budget.pace();
+    let mut visited = 0;
     let (graph, cut) =
         Graph::explore_partly([(interpreter.initial(), 0)], max_states, |(state, turn), each| {
             let mut steps = interpreter.steps(state)?;

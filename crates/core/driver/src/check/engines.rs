@@ -45,7 +45,8 @@ impl<'a> Engines<'a> {
             let possible = available.iter().copied().chain([ALL_ENGINES]);
             return Err(no_such_value(format!("this model has no engine `{name}`"), possible));
         }
-        let (wants_all, mut engines) = (requested.contains(&ALL_ENGINES), Vec::new());
+        let wants_all = requested.contains(&ALL_ENGINES);
+        let mut engines = Vec::new();
         for (position, name) in available.into_iter().enumerate() {
             let is_required =
                 requested.contains(&name) || position == 0 && (wants_all || requested.is_empty());
@@ -141,7 +142,8 @@ impl Engine<'_> {
                 Status::Unknown { unknown } => Some(unknown.clone()),
                 _ => None,
             };
-            let (engine, verdict) = (self.name.to_owned(), result.verdict());
+            let engine = self.name.to_owned();
+            let verdict = result.verdict();
             result.engines = vec![EngineRun { engine, verdict, unknown, elapsed: result.elapsed }];
         }
         Ok(by_engine)
@@ -165,7 +167,8 @@ fn proof_despite_fault(by_engine: &[Vec<Decided>]) -> Option<Bug> {
     };
     let others = by_engine.iter().filter(|results| !results.iter().flatten().any(admits_fault));
     let proof = others.flatten().flatten().find(|result| result.verdict() == Verdict::Proved)?;
-    let (prover, finder) = (&proof.engines.first()?.engine, &fault.engines.first()?.engine);
+    let prover = &proof.engines.first()?.engine;
+    let finder = &fault.engines.first()?.engine;
     let name = &proof.property.name;
     Some(Bug::new(format!(
         "the engines contradict each other: {prover} proves `{name}`, {finder} finds a runtime error"
@@ -181,7 +184,9 @@ fn combine(by_engine: impl Iterator<Item = Decided>) -> Decided {
     if let (Some(proof), Some(violation), Some(result)) =
         (with(Verdict::Proved), with(Verdict::Violated), results.first())
     {
-        let (name, proof, violation) = (&result.property.name, &proof.engine, &violation.engine);
+        let name = &result.property.name;
+        let proof = &proof.engine;
+        let violation = &violation.engine;
         let details = results.iter().flat_map(|result| &result.details);
         let details = details.map(|detail| format!("{}: {}", detail.key, detail.text));
         return Err(Bug {
@@ -203,11 +208,13 @@ mod tests {
     use super::*;
 
     fn result(engine: &str, status: Status) -> Decided {
-        let (name, formula) = ("p".to_owned(), String::new());
+        let name = "p".to_owned();
+        let formula = String::new();
         let property =
             Property { name, kind: Kind::Error, formula, span: None, group: 0, inclusion: <_>::default() };
         let result = CheckResult::new(property, Scope::new(Extent::System, &Settings::default()), status);
-        let (engine, verdict) = (engine.to_owned(), result.verdict());
+        let engine = engine.to_owned();
+        let verdict = result.verdict();
         Ok(CheckResult {
             engines: vec![EngineRun { engine, verdict, unknown: None, elapsed: result.elapsed }],
             ..result

@@ -38,7 +38,8 @@ impl<'a> Cursor<'a> {
         if lexed.comments.iter().any(is_inside) {
             return Vec::new();
         }
-        let (mut before, mut names) = (Vec::new(), FxHashSet::default());
+        let mut before = Vec::new();
+        let mut names = FxHashSet::default();
         for token in &lexed.tokens {
             let is_word = matches!(token.kind, TokenKind::Name | TokenKind::Keyword(_));
             if token.span.end > offset || is_word && token.span.end == offset || token.kind == TokenKind::End

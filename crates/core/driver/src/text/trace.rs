@@ -29,8 +29,10 @@ pub fn length(trace: &Trace) -> String {
 /// Formats a trace: the initial state, each step with its effect, and the end of the run. Internal variables
 /// and the middle of a long trace are omitted unless [`Style::full`] is set. `indent` is in columns.
 pub fn trace(trace: &Trace, style: &Style, indent: usize) -> String {
-    let (is_full, margins) = (style.full, Margins { indent, width: style.width });
-    let (variables, count) = (&trace.variables, trace.steps.len());
+    let is_full = style.full;
+    let margins = Margins { indent, width: style.width };
+    let variables = &trace.variables;
+    let count = trace.steps.len();
     let mut text =
         margins.wrap("initial state:") + &state(variables, &trace.initial, is_full, margins.indented(2));
     let digits = count.to_string().len();

@@ -41,7 +41,8 @@ impl Margins {
     /// Joins `words` with spaces, and starts a new line before each word that does not fit. Continuation
     /// lines are indented by `hanging` more columns. A word is never broken, even if it is too long.
     pub(super) fn fill<'a>(self, words: impl IntoIterator<Item = &'a str>, hanging: usize) -> String {
-        let (mut text, mut column) = (" ".repeat(self.indent), self.indent);
+        let mut text = " ".repeat(self.indent);
+        let mut column = self.indent;
         for (position, mut word) in words.into_iter().enumerate() {
             if position > 0 && column + 1 + word.chars().count() > self.width {
                 column = self.indent + hanging;
@@ -60,7 +61,9 @@ impl Margins {
 
 /// Splits `line` at spaces. A command or option in backquotes counts as one word, so that it can be copied.
 pub(super) fn words(line: &str) -> Vec<&str> {
-    let (mut words, mut start, mut is_command) = (Vec::new(), 0, false);
+    let mut words = Vec::new();
+    let mut start = 0;
+    let mut is_command = false;
     for (offset, character) in line.char_indices() {
         if character == '`' {
             let rest = &line[offset..];

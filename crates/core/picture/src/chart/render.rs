@@ -88,7 +88,8 @@ impl Chart<'_> {
     /// Draws the head of a lifeline, and one colored segment for each control state.
     fn draw_lifeline(&self, canvas: &mut Canvas, agent: usize, head: Area) {
         let Lifeline { name, shape, initial, witness_state, .. } = &self.lifelines[agent];
-        let (x, radius) = (head.center.x, corner_radius(*shape, head));
+        let x = head.center.x;
+        let radius = corner_radius(*shape, head);
         let segment = |top: f64, bottom: f64| {
             Area::new(point(x, (top + bottom) / 2.0), point(LIFELINE * 2.0, bottom - top))
         };
@@ -96,7 +97,8 @@ impl Chart<'_> {
         canvas.rectangle(head, radius, WHITE, 1.3);
         canvas.name(name, head.center + point(0.0, 4.3), Anchor::Middle, Font::HEADING);
         draw_state(canvas, initial, point(x + INDENT, 10.0));
-        let (mut color, mut top) = (initial.color, head.bottom());
+        let mut color = initial.color;
+        let mut top = head.bottom();
         for (number, row) in self.rows.iter().enumerate() {
             let target =
                 row.moves.iter().find(|step| step.agent == agent).and_then(|step| step.target.as_ref());
@@ -170,9 +172,11 @@ impl Chart<'_> {
     fn draw_loop(&self, canvas: &mut Canvas, from: usize) {
         let first = self.rows.partition_point(|row| row.steps.end <= from);
         let [top, bottom] = [first, self.rows.len()].map(|row| self.row_y(row) - ROW_HEIGHT / 2.0);
-        let (left, near) = (canvas.bounds().left(), canvas.bounds().right() + 4.0);
+        let left = canvas.bounds().left();
+        let near = canvas.bounds().right() + 4.0;
         let far = near + 22.0;
-        let (start, end) = (from.saturating_add(1), self.trace.steps.len());
+        let start = from.saturating_add(1);
+        let end = self.trace.steps.len();
         canvas.begin("loop", &format!("steps {start} to {end} repeat forever"));
         canvas.dashed(Curve::straight(point(left, top), point(near, top)), 1.0, MARK);
         canvas.line(Curve::straight(point(near, bottom), point(far, bottom)), 1.8, MARK);

@@ -48,7 +48,8 @@ impl Junction<'_> {
             (0..16)
                 .map(move |step| start + Point::at_angle(first_angle + TAU * f64::from(step) / 16.0) * radius)
         });
-        let (mut least, mut best) = (f64::INFINITY, start);
+        let mut least = f64::INFINITY;
+        let mut best = start;
         for position in std::iter::once(start).chain(around) {
             let cost = self.cost(position, known, least);
             if cost < least {

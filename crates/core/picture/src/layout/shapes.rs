@@ -138,7 +138,8 @@ pub fn snake(graph: &Graph, gap: f64) -> Option<Vec<Point>> {
     let columns = count.div_ceil((count as f64 / ideal_columns).ceil() as usize);
     let mut positions = vec![Point::default(); count];
     for (index, node) in chain.into_iter().enumerate() {
-        let (row, column) = (index / columns, index % columns);
+        let row = index / columns;
+        let column = index % columns;
         let column = if row % 2 == 0 { column } else { columns - 1 - column };
         positions[node] = point(step.x * column as f64, step.y * row as f64);
     }

@@ -16,7 +16,8 @@ pub fn stress(graph: &Graph) -> Vec<Point> {
     for _ in 0..MAX_ROUNDS {
         let mut max_move = 0.0_f64;
         for node in 0..positions.len() {
-            let (mut sum, mut weights) = (Point::default(), 0.0);
+            let mut sum = Point::default();
+            let mut weights = 0.0;
             for (other, &wanted) in distances[node].iter().enumerate().filter(|(other, _)| *other != node) {
                 let weight = 1.0 / (wanted * wanted);
                 let direction = (positions[node] - positions[other]).unit();
@@ -121,7 +122,9 @@ fn eigenvector(matrix: &[Vec<f64>], phase: f64, known: &[f64]) -> (Vec<f64>, f64
 /// Rotates and mirrors a layout so that its principal axis is horizontal and the first node is at the top left.
 fn align(positions: &mut [Point]) {
     let center = centroid(positions.iter().copied());
-    let (mut xx, mut xy, mut yy) = (0.0, 0.0, 0.0);
+    let mut xx = 0.0;
+    let mut xy = 0.0;
+    let mut yy = 0.0;
     for position in positions.iter_mut() {
         *position = *position - center;
         xx += position.x * position.x;

@@ -27,7 +27,8 @@ fn implies(left: Formula<Atom>, right: Formula<Atom>) -> Formula<Atom> {
 }
 
 fn formula(random: &mut Random, depth: usize) -> Formula<Atom> {
-    let (kind, number) = (if depth == 0 { 0 } else { random.below(15) }, random.below(4) as u32);
+    let kind = if depth == 0 { 0 } else { random.below(15) };
+    let number = random.below(4) as u32;
     let other = atom(random.below(4) as u32);
     let mut part = || formula(random, depth - 1);
     match kind {
@@ -87,7 +88,8 @@ impl Sample {
 
     /// All runs with fewer than [`MAX_LENGTH`] steps before their last position.
     fn runs(&self) -> Vec<Run<usize, usize>> {
-        let (mut runs, mut open) = (Vec::new(), vec![(Vec::new(), 0)]);
+        let mut runs = Vec::new();
+        let mut open = vec![(Vec::new(), 0)];
         while let Some((before, state)) = open.pop() {
             let with = |step| [before.as_slice(), &[(state, step)]].concat();
             runs.extend([End::Open, End::Stops].map(|end| Run { positions: with(None), end }));
@@ -106,7 +108,8 @@ impl Sample {
 
     fn is_fair(&self, run: &Run<usize, usize>) -> bool {
         let End::Loop(from) = run.end else { return true };
-        let (cycle, steps) = (&run.positions[from..], &self.graph.transitions);
+        let cycle = &run.positions[from..];
+        let steps = &self.graph.transitions;
         self.strengths.iter().enumerate().all(|(unit, strength)| {
             let is_enabled = |(state, _): &(usize, _)| steps[*state].iter().any(|(label, _)| label.1 == unit);
             let is_due = match strength {
@@ -128,10 +131,14 @@ impl Sample {
 
 #[test]
 fn verdicts_agree_with_the_definition() {
-    let (mut random, budget) = (Random::new(1), Budget::unlimited());
-    let (mut held, mut violated, mut prefixes) = (0, 0, 0);
+    let mut random = Random::new(1);
+    let budget = Budget::unlimited();
+    let mut held = 0;
+    let mut violated = 0;
+    let mut prefixes = 0;
     for case in 0..1_200 {
-        let (sample, formula) = (Sample::new(&mut random), formula(&mut random, 3));
+        let sample = Sample::new(&mut random);
+        let formula = formula(&mut random, 3);
         let mut short = sample.runs();
         short.retain(|run| sample.is_counterexample(&formula, run));
         let found = lasso(&sample.kripke(), &formula, &budget).unwrap().counterexample;

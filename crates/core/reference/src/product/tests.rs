@@ -3,7 +3,8 @@ use crate::lts::Transition;
 
 #[test]
 fn a_missing_or_additional_step_is_rejected() {
-    let (label, mut once) = (LabelId::new(1), Lts::default());
+    let label = LabelId::new(1);
+    let mut once = Lts::default();
     once.push(false, [Transition::new(label, 1)]);
     once.push(false, []);
     let together =

@@ -5,7 +5,8 @@ use crate::random;
 
 #[test]
 fn no_continuation_changes_the_value_of_a_prefix() {
-    let (mut decided, mut open) = (0, 0);
+    let mut decided = 0;
+    let mut open = 0;
     for seed in 0..5000 {
         let mut random = Random::new(seed);
         let formula = random::formula(&mut random, 1 + seed % 4);

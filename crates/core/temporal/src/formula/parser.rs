@@ -141,7 +141,8 @@ impl Seen {
         // Extending a conjunction or disjunction does not make it deeper.
         let is_continued = matches!(infix, Infix::And | Infix::Or) && left.bare == Some(infix);
         let depth = (right.depth + 1).max(left.depth + usize::from(!is_continued));
-        let (left, right) = (left.formula, right.formula);
+        let left = left.formula;
+        let right = right.formula;
         let formula = match infix {
             Infix::And => Formula::And(listed(left, right, is_continued)),
             Infix::Or => Formula::Or(listed(left, right, is_continued)),

@@ -275,7 +275,8 @@ fn parsing_is_total() {
         "a", "X", "F", "G", "U", "R", "W", "!", "&", "|", "->", "<->", "(", ")", "<<", ">>", "[[", "]]",
         "&&", "true", "1", "=", "$", "and",
     ];
-    let (mut right, mut wrong) = (0, 0);
+    let mut right = 0;
+    let mut wrong = 0;
     for seed in 0..20_000 {
         let mut random = Random::new(seed);
         let length = random.below(9);

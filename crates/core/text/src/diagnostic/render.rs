@@ -41,7 +41,8 @@ pub fn render_as(file: &SourceFile, diagnostic: &Diagnostic, severity: Severity,
         diagnostic.labels.iter().map(|label| (clamped(text, label.span), label.text.as_str())).collect();
     let mut window = lines_around(text, &labels);
     let is_cut = line::split(slice(text, window)).any(|line| line.len() > MAX_LINE_LENGTH);
-    let (mut before, mut after) = ("", "");
+    let mut before = "";
+    let mut after = "";
     if is_cut {
         labels.truncate(1);
         let line;

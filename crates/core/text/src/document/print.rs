@@ -73,7 +73,8 @@ pub trait Print<'a>: Copy {
         sign: &str,
         spaced: fn(Doc) -> [Doc; N],
     ) -> (Vec<Doc>, bool) {
-        let (mut docs, mut is_broken) = (Vec::new(), false);
+        let mut docs = Vec::new();
+        let mut is_broken = false;
         let mut previous: Option<Span> = None;
         for (doc, span) in parts {
             if let Some(previous) = previous.replace(span) {

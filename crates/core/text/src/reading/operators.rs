@@ -134,7 +134,8 @@ impl<'f, T> Pending<'f, T> {
         mut is_due: impl FnMut(&Node<'f, T>) -> bool,
     ) -> ParseResult<'a, V, Operand<T>> {
         while let Some((operator, node)) = self.0.pop_if(|(_, node)| is_due(node)) {
-            let (span, last) = (input.span_from(operator.start), operand.1);
+            let span = input.span_from(operator.start);
+            let last = operand.1;
             let tree = match node {
                 Node::Prefix(build) | Node::Binder(build) | Node::Open(_, _, build) => build(last, span),
                 Node::Binary(_, left, build) => {

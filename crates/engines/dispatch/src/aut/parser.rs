@@ -62,7 +62,8 @@ pub(super) fn parse(text: &str) -> Result<Parsed, Diagnostic> {
         if state < states { Ok(state) } else { Err(missing()) }
     };
     exists(header, initial)?;
-    let (mut labels, mut edges) = (Numbering::from_iter(["tau"]), Vec::new());
+    let mut labels = Numbering::from_iter(["tau"]);
+    let mut edges = Vec::new();
     for line in lines {
         let Some((from, Some(text), to)) = fields(line).map(|(from, text, to)| (from, label(text), to))
         else {

@@ -151,7 +151,8 @@ impl Symbolic {
 
     fn by_ic3(self, program: &Program<'_>, budget: &Budget) -> Result<Found, Failure> {
         let circuit = Circuit::new(program, budget)?;
-        let (machine, work) = (Sequential::new(&circuit), self.work.unwrap_or(MAX_IC3_WORK));
+        let machine = Sequential::new(&circuit);
+        let work = self.work.unwrap_or(MAX_IC3_WORK);
         match ic3::decide(&circuit, &machine, work, budget) {
             Ok(Outcome::Violated(run)) => Ok(Status::Violated(run)),
             Ok(Outcome::Holds(cubes)) => {

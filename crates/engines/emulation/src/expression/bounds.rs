@@ -53,7 +53,9 @@ impl<A> Expr<A> {
     /// Returns `None` if the expression may have no value, apart from guarded divisions.
     fn estimate(&self, divisors: Divisors, atom: &impl Fn(&A) -> Option<Estimate>) -> Option<Estimate> {
         // The bounds of the last two operands.
-        let (mut left, mut right, mut extent) = (BOOLEAN, BOOLEAN, BOOLEAN);
+        let mut left = BOOLEAN;
+        let mut right = BOOLEAN;
+        let mut extent = BOOLEAN;
         for operand in self.operands() {
             let own = operand.estimate(divisors, atom)?;
             (left, right, extent) = (right, own.value, hull(extent, own.extent));

@@ -103,10 +103,12 @@ impl Labeled for Observed<'_> {
         each: &mut dyn FnMut(Step<'_, Packed, u32>),
     ) -> Expanded {
         let system = self.system;
-        let (mut evaluator, mut expanded) = (Evaluator::new(system, self.budget), Expanded::default());
+        let mut evaluator = Evaluator::new(system, self.budget);
+        let mut expanded = Expanded::default();
         let (steps, turn) = system.allowed(from);
         for step in steps {
-            let (action, next) = (step.index() as Action, system.after(from, step, turn));
+            let action = step.index() as Action;
+            let next = system.after(from, step, turn);
             letter.clear();
             letter.resize(self.kinds.len().div_ceil(64), 0);
             if let Err(halt) = self.evaluate(&mut evaluator, &next, Some(system.label(step)), letter) {

@@ -87,7 +87,8 @@ impl<'a> PackedTriples<'a> {
         let packing = Packing::new(structure, schedule == Schedule::RoundRobin);
         let holders = Holders::new(structure, budget)?;
         let mut linked = Linked::new(structure, structure.silent().map(|(_, triple)| triple).collect());
-        let (mut effects, mut joins) = (IndexVec::new(), Vec::new());
+        let mut effects = IndexVec::new();
+        let mut joins = Vec::new();
         let mut pace = budget.pace();
         for (id, triple) in structure.triples.enumerate() {
             pace()?;
@@ -142,7 +143,8 @@ impl<'a> PackedTriples<'a> {
         if let Some(tables) = &self.tables {
             return Either::Left(tables.enabled(state));
         }
-        let (mut unpacked, mut steps) = (evolution::State::default(), Vec::new());
+        let mut unpacked = evolution::State::default();
+        let mut steps = Vec::new();
         self.packing.unpack_into(state, &mut unpacked);
         self.evolution.candidates(&unpacked, &mut steps);
         Either::Right(steps.into_iter())
@@ -151,7 +153,8 @@ impl<'a> PackedTriples<'a> {
     /// The state after an allowed step and the joins that it enables.
     #[inline]
     pub(super) fn after(&self, state: &Packed, step: TripleId, turn: Option<u32>) -> Packed {
-        let (effect, layout) = (&self.effects[step], &self.packing.layout);
+        let effect = &self.effects[step];
+        let layout = &self.packing.layout;
         let mut next = Packed::from_words(state.words());
         effect.apply(&mut next);
         for (entry, join) in effect.joins.iter().map(|position| &self.joins[*position]) {

@@ -60,7 +60,8 @@ impl Tables {
         holders: &Holders,
         budget: &Budget,
     ) -> Result<Option<Tables>, Stop> {
-        let (mut cubes, mut steps) = (Vec::new(), Vec::new());
+        let mut cubes = Vec::new();
+        let mut steps = Vec::new();
         let mut pace = budget.pace();
         for (id, triple) in structure.steps() {
             pace()?;

@@ -70,7 +70,8 @@ impl<'a> Walk<'a> {
 
     /// Takes a step, with a random outcome. Returns `None` unless it is [enabled](Walk::enabled).
     pub fn take(&mut self, step: TripleId, random: &mut Random) -> Option<()> {
-        let (structure, state) = (self.program.structure, self.moment.state.clone());
+        let structure = self.program.structure;
+        let state = self.moment.state.clone();
         self.moment.successors.iter().find(|(id, _)| *id == step)?;
         let turn = self.moment.turn_after(structure, step)?;
         let outcomes: Vec<_> = self.evolution.outcomes(state, step).take(MAX_OUTCOMES).collect();
@@ -93,7 +94,8 @@ impl<'a> Walk<'a> {
             });
             size
         };
-        let (structure, mut sizes) = (program.structure, IndexVec::new());
+        let structure = program.structure;
+        let mut sizes = IndexVec::new();
         for definition in &structure.definitions {
             sizes.push(size(&sizes, &definition.value));
         }

@@ -100,7 +100,8 @@ impl Syntax {
     }
 
     fn chain(&self, connective: Connective, parts: &[impl AsRef<str>]) -> String {
-        let (neutral, decisive) = (self.neutral(connective), self.constants[connective as usize]);
+        let neutral = self.neutral(connective);
+        let decisive = self.constants[connective as usize];
         let parts: Vec<&str> = parts.iter().map(AsRef::as_ref).filter(|part| *part != neutral).collect();
         match parts.as_slice() {
             [] => neutral.to_owned(),

@@ -139,7 +139,8 @@ struct Writer<'a> {
 impl<'a> Writer<'a> {
     fn new(plan: Plan<'a>) -> Self {
         let structure = plan.structure;
-        let (is_fair, schedule) = (plan.is_fair(), plan.schedule);
+        let is_fair = plan.is_fair();
+        let schedule = plan.schedule;
         // Properties have their own namespace.
         let mut properties = Names::new(KEYWORDS);
         let property =

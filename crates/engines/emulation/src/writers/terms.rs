@@ -236,7 +236,8 @@ impl Notation for Terms<'_> {
                 format!("{}[{}]", self.arrays[*array], self.number(index))
             }
             Reference::Element(array, index) => {
-                let (index, equal) = (self.number(index), self.dialect.equal);
+                let index = self.number(index);
+                let equal = self.dialect.equal;
                 let elements = self.structure().arrays[*array].variables();
                 let names = elements.map(|id| self.variables[id.index()].clone());
                 self.syntax().select(names, |position| format!("{index} {equal} {position}"))

@@ -145,7 +145,9 @@ impl<'a> Hierarchy<'a> {
             meter.spend(1, Size::default())?;
             by_context.entry(context).or_default().insert(inside);
         }
-        let (id, mut labels, mut vectors) = (self.subsystems.len(), Numbering::default(), Vec::new());
+        let id = self.subsystems.len();
+        let mut labels = Numbering::default();
+        let mut vectors = Vec::new();
         self.involving.push(Vec::new());
         for (mut context, insides) in by_context {
             if context.parts.is_empty() && context.result == TAU {
@@ -183,8 +185,9 @@ impl<'a> Hierarchy<'a> {
         observer: &mut Observer<'_>,
         meter: &mut Meter<'_>,
     ) -> Result<Subsystem, Error> {
-        let (components, mut tuples, mut pace) =
-            (self.behaviors(&operands), Numbering::default(), meter.budget.pace());
+        let components = self.behaviors(&operands);
+        let mut tuples = Numbering::default();
+        let mut pace = meter.budget.pace();
         let product = Product::checked(&components, vectors, meter)?;
         let mut colors = Vec::with_capacity(product.lts.states());
         for state in 0..product.lts.states() as u32 {

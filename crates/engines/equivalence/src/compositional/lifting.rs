@@ -25,8 +25,9 @@ pub(super) fn run(
     meter: &mut Meter<'_>,
 ) -> Result<Outcome, Error> {
     let Hierarchy { network, subsystems, .. } = hierarchy;
-    let (whole, mut states, mut state) =
-        (subsystems.len() - 1, vec![0; subsystems.len()], network.slots.scratch());
+    let whole = subsystems.len() - 1;
+    let mut states = vec![0; subsystems.len()];
+    let mut state = network.slots.scratch();
     states[whole] = path.first;
     for (id, subsystem) in subsystems.iter().enumerate().rev() {
         for (&operand, block) in subsystem.operands.iter().zip(subsystem.product.tuple(states[id])) {
@@ -52,7 +53,8 @@ pub(super) fn run(
         }
     }
     // A cycle of classes may take several rounds to return to the same state.
-    let (mut starts, mut loop_start) = (FxHashMap::default(), None);
+    let mut starts = FxHashMap::default();
+    let mut loop_start = None;
     while !path.cycle.is_empty() && loop_start.is_none() {
         loop_start = starts.insert(lifting.states.clone(), lifting.steps.len());
         path.cycle
@@ -76,7 +78,8 @@ impl Lifting<'_, '_> {
     /// Takes a step of a product. Returns the steps of its components if the vector is still open.
     fn fire(&mut self, id: usize, step: &Transition) -> Result<Vec<Part>, Error> {
         self.meter.spend(1, Size::default())?;
-        let (Subsystem { operands, product, .. }, mut parts) = (&self.hierarchy.subsystems[id], Vec::new());
+        let Subsystem { operands, product, .. } = &self.hierarchy.subsystems[id];
+        let mut parts = Vec::new();
         for (part, target) in product.moves(&self.hierarchy.behaviors(operands), self.states[id], step) {
             parts.extend(self.follow(operands[part.component as usize], part.label, target)?);
         }

@@ -68,7 +68,8 @@ impl<'a> Network<'a> {
         shown: &dyn Fn(LabelId) -> LabelId,
         meter: &mut Meter<'_>,
     ) -> Result<Self, Error> {
-        let (structure, count) = (slots.structure, slots.names.len());
+        let structure = slots.structure;
+        let count = slots.names.len();
         let shares = (0..count).map(|_| Vec::new()).collect();
         let mut builder = Builder {
             slots,
@@ -123,14 +124,16 @@ impl<'a> Builder<'a, '_, '_> {
 
     /// Gives each component its share of a triple, and returns the parts of the vectors.
     fn split(&mut self, triple: &'a Triple) -> Result<Vec<Vec<Part>>, Error> {
-        let (slots, mut shares) = (self.slots, BTreeMap::<u32, Share<'_>>::new());
+        let slots = self.slots;
+        let mut shares = BTreeMap::<u32, Share<'_>>::new();
         let counters = triple
             .entry
             .iter()
             .map(|(counter, _)| *counter)
             .chain(triple.targets().map(|(counter, _)| counter));
         shares.extend(counters.map(|counter| (slots.owners[counter.index()], Share::default())));
-        let (mut sent, mut global) = (BTreeSet::new(), Vec::new());
+        let mut sent = BTreeSet::new();
+        let mut global = Vec::new();
         for conjunct in slots.conjuncts(&triple.guard).into_iter().filter(|it| !it.is_true()) {
             let read = slots.read_by(conjunct);
             if let Some(owner) = self.only_owner(&read) {
@@ -189,7 +192,8 @@ impl<'a> Builder<'a, '_, '_> {
 
     /// Returns the values of some slots of one component that its bounds and invariants allow.
     fn domain(&mut self, component: u32, own: &[usize]) -> Result<Vec<Vec<i64>>, Error> {
-        let (slots, structure) = (self.slots, self.slots.structure);
+        let slots = self.slots;
+        let structure = self.slots.structure;
         let ranges = own.iter().map(|&slot| match slots.variable(slot) {
             Some(id) => structure.variables[id].least..=structure.variables[id].greatest,
             None => 0..=structure.counters[CounterId::new(slot)].locations.len() as i64 - 1,
@@ -209,13 +213,16 @@ impl<'a> Builder<'a, '_, '_> {
         component: usize,
         assumptions: &[&Expression],
     ) -> Result<Numbering<Vec<i64>>, Error> {
-        let (slots, structure, own) = (self.slots, self.slots.structure, &self.slots.owned[component]);
+        let slots = self.slots;
+        let structure = self.slots.structure;
+        let own = &self.slots.owned[component];
         let choices = own.iter().map(|&slot| match slots.variable(slot) {
             Some(id) => structure.variables[id].initial.clone(),
             None => vec![structure.counters[CounterId::new(slot)].initial.index() as i64],
         });
         require_few(choices.clone().map(|values| values.len()))?;
-        let (mut states, shares) = (Numbering::default(), &self.shares[component]);
+        let mut states = Numbering::default();
+        let shares = &self.shares[component];
         for values in choices.multi_cartesian_product() {
             slots.set(&mut self.state, own, &values);
             if assumptions.iter().all(|assumption| slots.holds(assumption, &self.state)) {
@@ -231,10 +238,12 @@ impl<'a> Builder<'a, '_, '_> {
         component: usize,
         states: &mut Numbering<Vec<i64>>,
     ) -> Result<(Lts, FxHashMap<LabelId, LabelId>), Error> {
-        let (slots, shares, state) =
-            (self.slots, std::mem::take(&mut self.shares[component]), &mut self.state);
-        let (own, mut by_label, mut size) =
-            (&slots.owned[component], BTreeMap::<_, Vec<_>>::new(), Size::default());
+        let slots = self.slots;
+        let shares = std::mem::take(&mut self.shares[component]);
+        let state = &mut self.state;
+        let own = &slots.owned[component];
+        let mut by_label = BTreeMap::<_, Vec<_>>::new();
+        let mut size = Size::default();
         for source in 0.. {
             let Some(values) = states.get_index(source).cloned() else { break };
             for (triple, share) in shares.iter().filter(|(triple, _)| triple.label().is_some()) {
@@ -260,7 +269,8 @@ impl<'a> Builder<'a, '_, '_> {
             .into_iter()
             .map(|(label, pairs)| (label, LabelId::new(distinct.insert_full(pairs).0 + 1)))
             .collect();
-        let (mut lts, mut steps) = (Lts::default(), vec![Vec::new(); states.len()]);
+        let mut lts = Lts::default();
+        let mut steps = vec![Vec::new(); states.len()];
         for (pairs, label) in distinct.into_iter().zip(1..) {
             pairs.into_iter().for_each(|(source, target)| {
                 steps[source].push(Transition::new(LabelId::new(label), target))
@@ -305,7 +315,8 @@ fn outcomes(
     share: &Share<'_>,
     state: &State,
 ) -> Vec<Vec<i64>> {
-    let (structure, own) = (slots.structure, &slots.owned[component]);
+    let structure = slots.structure;
+    let own = &slots.owned[component];
     let position = |slot: usize| own.binary_search(&slot).ok();
     let is_offered = triple.entry.iter().all(|(counter, offer)| {
         position(counter.index()).is_none()

@@ -41,7 +41,8 @@ pub(super) struct Observer<'a> {
 impl<'a> Observer<'a> {
     pub(super) fn new(slots: &'a Slots<'a>, condition: &Condition) -> Self {
         let (steps, read, palettes) = Default::default();
-        let (state, is_known) = (slots.scratch(), vec![false; slots.owners.len()]);
+        let state = slots.scratch();
+        let is_known = vec![false; slots.owners.len()];
         let mut observer =
             Observer { slots, condition: Condition::Stuck, steps, read, state, is_known, palettes };
         observer.condition = observer.split(condition, true);
@@ -50,7 +51,8 @@ impl<'a> Observer<'a> {
 
     /// Returns an equivalent condition with smaller atoms, and records what it observes.
     fn split(&mut self, condition: &Condition, is_positive: bool) -> Condition {
-        let (slots, structure) = (self.slots, self.slots.structure);
+        let slots = self.slots;
+        let structure = self.slots.structure;
         let mut all = |parts: &[Condition]| parts.iter().map(|part| self.split(part, is_positive)).collect();
         match condition {
             Condition::And(parts) => return Condition::And(all(parts)),
@@ -116,7 +118,8 @@ impl<'a> Observer<'a> {
 
     /// Adds the palette of a component, and returns the colors of its states.
     pub(super) fn of_component(&mut self, component: usize, states: &Numbering<Vec<i64>>) -> Vec<u32> {
-        let (slots, own) = (self.slots, &self.slots.owned[component]);
+        let slots = self.slots;
+        let own = &self.slots.owned[component];
         self.begin(own.iter().copied().filter(|slot| self.read.contains(slot)).collect());
         let colors = states.iter().map(|values| {
             slots.set(&mut self.state, own, values);
@@ -165,7 +168,8 @@ impl<'a> Observer<'a> {
                 unknown.is_empty().then(|| self.slots.holds(expression, &self.state))
             }
             Condition::Count(terms, comparison, bound) => {
-                let (mut least, mut rest) = (0_u64, 0_u64);
+                let mut least = 0_u64;
+                let mut rest = 0_u64;
                 for term in terms {
                     if !self.is_known[term.counter.index()] {
                         rest = rest.saturating_add(term.weight);
@@ -179,7 +183,8 @@ impl<'a> Observer<'a> {
                 critical.into_iter().map(|sum| comparison.holds(sum, *bound)).all_equal_value().ok()
             }
             Condition::And(parts) | Condition::Or(parts) => {
-                let (decisive, start) = (matches!(condition, Condition::Or(_)), code.len());
+                let decisive = matches!(condition, Condition::Or(_));
+                let start = code.len();
                 for (position, part) in (0..).zip(parts) {
                     let before = code.len();
                     code.push(position);

@@ -37,14 +37,16 @@ impl Cube {
     /// The conjunction of two cubes, or `None` if it is unsatisfiable.
     pub fn and(&self, other: &Cube) -> Option<Cube> {
         let mut all = Vec::with_capacity(self.0.len() + other.0.len());
-        let (mut left, mut right) = (self.0.iter().peekable(), other.0.iter().peekable());
+        let mut left = self.0.iter().peekable();
+        let mut right = other.0.iter().peekable();
         loop {
             match (left.peek(), right.peek()) {
                 (Some(one), Some(two)) if one.word == two.word => {
                     if (one.value ^ two.value) & one.mask & two.mask != 0 {
                         return None;
                     }
-                    let (mask, value) = (one.mask | two.mask, one.value | two.value);
+                    let mask = one.mask | two.mask;
+                    let value = one.value | two.value;
                     all.push(Part { word: one.word, mask, value });
                     left.next();
                     right.next();

@@ -142,8 +142,10 @@ impl Arena {
             Formula::Iff(left, right) => {
                 // Uses the cached negation: translating both sides with both signs would be exponential in
                 // the depth.
-                let (left, right) = (self.signed(left, true), self.signed(right, holds));
-                let (not_left, not_right) = (self.negation(left), self.negation(right));
+                let left = self.signed(left, true);
+                let right = self.signed(right, holds);
+                let not_left = self.negation(left);
+                let not_right = self.negation(right);
                 let both = [self.and(vec![left, right]), self.and(vec![not_left, not_right])];
                 self.or(both.to_vec())
             }
@@ -156,7 +158,8 @@ impl Arena {
                 }
             }
             Formula::Binary(operator, left, right) => {
-                let (left, right) = (self.signed(left, holds), self.signed(right, holds));
+                let left = self.signed(left, holds);
+                let right = self.signed(right, holds);
                 match (operator, holds) {
                     (Binary::Until, true) | (Binary::Release, false) => self.until(left, right),
                     (Binary::Until, false) | (Binary::Release, true) => self.release(left, right),
@@ -212,11 +215,13 @@ impl Arena {
                 self.next(inner)
             }
             Node::Until(left, right) => {
-                let (left, right) = (self.negation(left), self.negation(right));
+                let left = self.negation(left);
+                let right = self.negation(right);
                 self.release(left, right)
             }
             Node::Release(left, right) => {
-                let (left, right) = (self.negation(left), self.negation(right));
+                let left = self.negation(left);
+                let right = self.negation(right);
                 self.until(left, right)
             }
         };

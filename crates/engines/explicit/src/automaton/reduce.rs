@@ -71,7 +71,8 @@ impl Automaton {
         let targets = self.targets();
         let component = components(self.states.len(), |state| &targets[state]);
         let count = component.iter().max().map_or(0, |most| *most as usize + 1);
-        let (mut marks, mut has_edge) = (vec![0; count], vec![false; count]);
+        let mut marks = vec![0; count];
+        let mut has_edge = vec![false; count];
         for (state, transitions) in self.states.iter().enumerate() {
             for transition in transitions {
                 if component[state] == component[transition.target as usize] {

@@ -138,7 +138,8 @@ fn spread(atom: Atom) -> Atom {
 #[test]
 fn a_word_is_read_if_and_only_if_it_satisfies_the_formula() {
     let atoms = 6 * 40;
-    let (mut read, mut count) = (0, 0);
+    let mut read = 0;
+    let mut count = 0;
     for seed in 0..6000 {
         let mut random = Random::new(seed);
         let formula = random::formula(&mut random, 1 + seed % 5);
@@ -168,7 +169,8 @@ fn a_word_is_read_if_and_only_if_it_satisfies_the_formula() {
 
 #[test]
 fn reduction_makes_automata_smaller() {
-    let (mut before, mut after) = (0, 0);
+    let mut before = 0;
+    let mut after = 0;
     for seed in 0..300 {
         let formula = random::formula(&mut Random::new(seed), 4);
         let mut arena = Arena::new();

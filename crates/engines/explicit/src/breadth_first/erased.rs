@@ -273,8 +273,11 @@ fn search_as<S: State + 'static>(
         End::StateLimit | End::TooLarge => Some(Incomplete::States),
         End::Exhausted | End::Undecided => None,
     };
-    let (states, depth, words) = (found.states(), found.depth(), system.hints.words);
-    let (transitions, dead) = (found.transitions, found.dead);
+    let states = found.states();
+    let depth = found.depth();
+    let words = system.hints.words;
+    let transitions = found.transitions;
+    let dead = found.dead;
     Reached {
         incomplete,
         states,

@@ -287,7 +287,8 @@ impl<T: TransitionSystem> Search<'_, T> {
             lane.done = 0;
         }
         let wanted = left.min(most);
-        let (mut used, mut free) = (0, 0);
+        let mut used = 0;
+        let mut free = 0;
         for mut part in visited.give(self.level, wanted) {
             while part.len() > 0 {
                 if free == 0 {
@@ -317,7 +318,10 @@ impl<T: TransitionSystem> Search<'_, T> {
     fn visit(&mut self, successors: Successors) -> Result<(), End> {
         let keeps = successors == Successors::Keep && !self.is_over();
         let level = self.level;
-        let (system, goals, budget, visited) = (self.system, self.goals, &self.budget, &self.found.visited);
+        let system = self.system;
+        let goals = self.goals;
+        let budget = &self.budget;
+        let visited = &self.found.visited;
         let states: usize = self.lanes.iter().flat_map(|lane| &lane.parts).map(Part::len).sum();
         let work = states * (self.system.hints().weight + 8);
         let threads = if work < WORTH_THREADS { 1 } else { self.limits.threads };

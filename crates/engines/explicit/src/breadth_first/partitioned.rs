@@ -46,7 +46,8 @@ pub(super) fn explore<T: TransitionSystem>(
     let initial = system.initial();
     let width = initial.first().map_or(1, |state| state.words().len());
     let hash = initial.iter().fold(0, |sum: u64, state| sum.wrapping_add(state.hash()));
-    let (shape, budget) = (job.shape(), limits.budget);
+    let shape = job.shape();
+    let budget = limits.budget;
     let are_required: Vec<_> = goals.iter().map(|goal| goal.role == Role::Required).collect();
     let query = (width, hash, limits.depth, are_required);
     let job = job.part((shape.processes, shape.workers, query));
@@ -95,7 +96,9 @@ impl<T: TransitionSystem> Search<'_, T> {
         self.add_up()?;
         while self.tally.stop.is_none() {
             if let Some(checkpoints) = checkpoints.filter(|_| self.level >= kept && !self.tally.is_cut) {
-                let (job, level, tally) = (self.job.name, self.level, self.tally.to_words());
+                let job = self.job.name;
+                let level = self.level;
+                let tally = self.tally.to_words();
                 parallel::each(self.threads(), &mut self.partitions, |partition| {
                     partition.save(checkpoints, job, level, &tally)
                 });
@@ -115,7 +118,9 @@ impl<T: TransitionSystem> Search<'_, T> {
     /// Loads `levels` levels, or as many as fit within the state limit. The last one loaded remains to be
     /// expanded.
     fn resume(&mut self, checkpoints: &dyn Checkpoints, levels: usize) -> Result<(), Stop> {
-        let (job, max_states, budget) = (self.job.name, self.limits.max_states, self.budget);
+        let job = self.job.name;
+        let max_states = self.limits.max_states;
+        let budget = self.budget;
         let mut read: Vec<_> =
             self.partitions.iter_mut().map(|partition| (partition, Ok(Vec::new()))).collect();
         parallel::each(read.len(), &mut read, |(partition, tally)| {
@@ -142,9 +147,11 @@ impl<T: TransitionSystem> Search<'_, T> {
             partition.visited.begin_level();
         }
         system.expect_more(self.tally.states);
-        let (threads, mut states) = (self.threads(), self.tally.states);
+        let threads = self.threads();
+        let mut states = self.tally.states;
         // Twice the allowance of a single process, which reaches the limit in a different order.
-        let (more, mut at_limit) = (evaluation_allowance(self.limits.max_states as u64).saturating_mul(2), 0);
+        let more = evaluation_allowance(self.limits.max_states as u64).saturating_mul(2);
+        let mut at_limit = 0;
         loop {
             let fits = states <= self.limits.max_states;
             let keeps = fits && self.limits.depth != Some(level);
@@ -258,7 +265,8 @@ impl<T: TransitionSystem> Search<'_, T> {
     /// Reconstructs a trace backward. At each level, every process proposes its greatest predecessor, and the
     /// greatest proposal is taken.
     fn trace(&self, level: usize, mut target: T::State) -> Result<Vec<Step<T::State>>, Stop> {
-        let (mut steps, threads) = (Vec::new(), self.partitions.len());
+        let mut steps = Vec::new();
+        let threads = self.partitions.len();
         for before in (0..level).rev() {
             let own = self.partitions.iter().filter_map(|partition| {
                 predecessor(&partition.visited, self.system, before, &target, threads)

@@ -116,7 +116,8 @@ impl Table {
     pub(super) fn find(&self, hash: Hash, is_match: impl Fn(usize) -> bool) -> Result<usize, usize> {
         let mut number = hash.line(self.lines.len());
         loop {
-            let (line, used) = (&self.lines[number], usize::from(self.used[number]));
+            let line = &self.lines[number];
+            let used = usize::from(self.used[number]);
             let mut found = line.with_tag(hash.tag());
             while found != 0 {
                 let position = line.position(entry_of(found));

@@ -60,7 +60,8 @@ struct Grid {
 
 impl Grid {
     fn neighbors(&self, [cell]: [u64; 1]) -> Vec<(u32, [u64; 1])> {
-        let (x, y) = (cell / self.side, cell % self.side);
+        let x = cell / self.side;
+        let y = cell % self.side;
         let mut list = Vec::new();
         let mut go = |action, x: u64, y: u64| list.push((action, [x * self.side + y]));
         // Some cells lead nowhere.
@@ -170,7 +171,8 @@ fn check(grid: &Grid, found: &Exploration<[u64; 1]>) {
         assert_eq!(trace[level].1, state);
         assert_eq!(distances[&trace[0].1], 0);
         for pair in trace.windows(2) {
-            let ((_, one), (action, two)) = (pair[0], pair[1]);
+            let (_, one) = pair[0];
+            let (action, two) = pair[1];
             let first = grid.neighbors(one).into_iter().find(|(_, next)| *next == two).unwrap();
             assert_eq!(Some(first.0), action, "the first action");
             // The search for it takes too long in a large grid.
@@ -232,7 +234,8 @@ fn direct_insertion_matches_batches() {
                 &Budget::unlimited(),
             )
         };
-        let (one, other) = (run(1, 1), run(1_000, 2));
+        let one = run(1, 1);
+        let other = run(1_000, 2);
         assert_eq!((one.end, one.transitions, one.dead), (other.end, other.transitions, other.dead));
         assert_eq!((one.levels, &one.goals), (other.levels, &other.goals));
         assert!(one.visited.iter().eq(other.visited.iter()), "the same states in the same order");
@@ -288,7 +291,9 @@ impl TransitionSystem for Burst {
 #[test]
 #[ignore = "eleven searches of a million states each"]
 fn slow_a_level_is_divided_before_its_end_if_it_must_be() {
-    let (prefix, many, more) = (4_000, 1_000, 1_100);
+    let prefix = 4_000;
+    let many = 1_000;
+    let more = 1_100;
     let third = many * more;
     let all = (prefix + many + third + 1) as usize;
     for (weight, threads) in [(1, 1), (1, 4), (1_000, 1), (1_000, 4)] {
@@ -319,7 +324,9 @@ fn slow_a_level_is_divided_before_its_end_if_it_must_be() {
             let options = Options { threads, max_states, ..Options::default() };
             explore(&Burst { prefix, many, more, weight }, &[], &options, &Budget::unlimited())
         };
-        let (one, other, batches) = (run(1, 1), run(1, 3), run(1_000, 2));
+        let one = run(1, 1);
+        let other = run(1, 3);
+        let batches = run(1_000, 2);
         for found in [&one, &other, &batches] {
             assert_eq!((found.end, found.visited.len()), (End::StateLimit, max_states));
         }

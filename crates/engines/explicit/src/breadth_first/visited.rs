@@ -497,7 +497,8 @@ impl<S: State> Visited<S> {
         if wanted <= self.shard_bits {
             return;
         }
-        let (old_bits, levels) = (self.shard_bits, self.levels);
+        let old_bits = self.shard_bits;
+        let levels = self.levels;
         let mut new: Vec<Shard<S>> = (0..1 << wanted).map(|_| Shard::new(levels)).collect();
         for mut old in std::mem::take(&mut self.shards) {
             // Free the old table first.
@@ -509,7 +510,8 @@ impl<S: State> Visited<S> {
             let start = |back: usize| {
                 old.levels.len().checked_sub(back).map_or(0, |level| old.levels[level] as usize)
             };
-            let (newest, before) = (start(1), start(2));
+            let newest = start(1);
+            let before = start(2);
             let mut level = 0;
             let mut own = Vec::new();
             for (position, state) in old.states.into_iter().enumerate() {

@@ -152,9 +152,11 @@ fn deep_systems_need_no_stack() {
 
 #[test]
 fn limits_give_no_verdict() {
-    let (large, budget) = (Counter { size: 200_000, units: 1, ..LINE }, Budget::unlimited());
+    let large = Counter { size: 200_000, units: 1, ..LINE };
+    let budget = Budget::unlimited();
     for formula in [p(4).negated().globally(), p(0).finally().globally()] {
-        let (all, short) = (Limits::new(&budget), budget.with_work(20));
+        let all = Limits::new(&budget);
+        let short = budget.with_work(20);
         for (limits, expected) in [
             (Limits { max_states: 1000, ..all }, CheckResult::Unknown(Incomplete::States)),
             (Limits { memory: Some(1 << 20), ..all }, CheckResult::Unknown(Stop::Memory.into())),

@@ -58,7 +58,8 @@ fn spelled(formula: &Formula<Atom>) -> String {
             format!("({operator} {})", spelled(inner))
         }
         Formula::Binary(operator, left, right) => {
-            let (left, right) = (spelled(left), spelled(right));
+            let left = spelled(left);
+            let right = spelled(right);
             match operator {
                 Binary::Until => format!("({left} U {right})"),
                 Binary::Release => format!("({left} V {right})"),
@@ -100,7 +101,8 @@ fn model(graph: &Graph, units: usize, formulas: &[Formula<Atom>]) -> String {
 fn engine_and_nusmv_agree() {
     let folder = std::env::temp_dir().join(format!("paramcheck-temporal-{}", std::process::id()));
     std::fs::create_dir_all(&folder).unwrap();
-    let (mut violated, mut count) = (0, 0);
+    let mut violated = 0;
+    let mut count = 0;
     for seed in seeds(20) {
         let mut random = Random::new(seed);
         let fairness = if random.below(2) == 0 { Strength::Unfair } else { Strength::Weak };

@@ -59,10 +59,12 @@ fn with_assumptions(random: &mut Random) -> Formula<Atom> {
 }
 
 fn agree(strengths: &[Strength], formula: fn(&mut Random) -> Formula<Atom>) {
-    let (budget, mut verdicts) = (Budget::unlimited(), [0, 0]);
+    let budget = Budget::unlimited();
+    let mut verdicts = [0, 0];
     for seed in seeds(1_000) {
         let mut random = Random::new(seed);
-        let (system, formula) = (Tiny::random(&mut random, 6, strengths), formula(&mut random));
+        let system = Tiny::random(&mut random, 6, strengths);
+        let formula = formula(&mut random);
         let expected = holds(&system, &formula);
         let stored = Stored::new(&system, [0, 2_300, usize::MAX][random.below(3) as usize]);
         for order in [Order::DepthFirst, Order::NearestFirst] {
@@ -105,7 +107,8 @@ fn ltl_under_mixed_fairness_and_assumptions() {
 
 #[test]
 fn faults_and_limits_give_no_false_verdict() {
-    let (budget, mut counts) = (Budget::unlimited(), [0; 3]);
+    let budget = Budget::unlimited();
+    let mut counts = [0; 3];
     for seed in seeds(1_500) {
         let mut random = Random::new(seed);
         let whole = Tiny::random(&mut random, 6, &[Unfair, Weak, Strong]);
@@ -162,7 +165,8 @@ fn closed_sets_are_found_by_a_shortest_run() {
     let budget = Budget::unlimited();
     for seed in seeds(1_000) {
         let mut random = Random::new(seed);
-        let (system, ends) = (Tiny::random(&mut random, 8, &[Weak]), random.below(2));
+        let system = Tiny::random(&mut random, 8, &[Weak]);
+        let ends = random.below(2);
         let is_hopeless = |state: &usize| {
             levels(&system, &[*state], 0).concat().iter().all(|to| system.letters[*to] & 1 == 0)
         };

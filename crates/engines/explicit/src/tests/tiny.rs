@@ -41,7 +41,9 @@ pub(super) struct Tiny {
 impl Tiny {
     /// A system with at most `max_states` states, whose units get some of `strengths`.
     pub(super) fn random(random: &mut Random, max_states: u64, strengths: &[Strength]) -> Tiny {
-        let (count, density, units) = (1 + random.below(max_states), random.below(4), 1 + random.below(4));
+        let count = 1 + random.below(max_states);
+        let density = random.below(4);
+        let units = 1 + random.below(4);
         let step = |random: &mut Random| TinyStep {
             atoms: random.number() & random.number() & (OF_STEP | OF_LAST),
             units: if random.below(3) == 0 { random.below(1 << units) } else { 1 << random.below(units) },
@@ -93,7 +95,8 @@ impl Tiny {
             End::Stops => positions.extend_from_within(back - 1..),
             End::Open => {}
         }
-        let (mut letters, mut last) = (Vec::new(), 0);
+        let mut letters = Vec::new();
+        let mut last = 0;
         for (state, step) in &positions {
             letters.push(vec![self.letters[*state] | last | step.map_or(0, |step| step.atoms & OF_STEP)]);
             last = step.map_or(if self.keeps_last { last } else { 0 }, |step| step.atoms & OF_LAST);

@@ -51,7 +51,8 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
         if stuck != Node::FALSE {
             return Ok(Some(self.trace(initial, within, stuck)?.run(self.circuit)));
         }
-        let (relations, mut before) = (self.relations(), Node::FALSE);
+        let relations = self.relations();
+        let mut before = Node::FALSE;
         while endless != before {
             (before, endless) = (endless, self.neighbors(endless, &relations, endless, Direction::Backward)?);
             for agent in agents {
@@ -72,12 +73,15 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
 
     /// Returns a fair lasso from `initial` through `endless`, the fixpoint of [`Space::maximal_run`].
     fn lasso(&mut self, initial: Node, endless: Node, agents: &[Agent]) -> Result<Run, Stop> {
-        let (first, relations) = (self.pick(initial)?, self.relations());
+        let first = self.pick(initial)?;
+        let relations = self.relations();
         let mut path = Path { last: first.clone(), first, triples: Vec::new(), is_shortest: false };
         // The first state of each round, and the number of triples before it.
-        let (mut rounds, mut starts) = (Vec::new(), Node::FALSE);
+        let mut rounds = Vec::new();
+        let mut starts = Node::FALSE;
         loop {
-            let (only, length) = (self.singleton(&path.last)?, path.triples.len());
+            let only = self.singleton(&path.last)?;
+            let length = path.triples.len();
             rounds.push((path.last.clone(), length));
             starts = self.diagrams.or(starts, only)?;
             for agent in agents {

@@ -185,8 +185,9 @@ impl<'m, 'id: 'm> Diagrams<'m, 'id> {
         }
         self.meter.spend(1)?;
         let level = self.level(set).min(self.level(written)).min(self.level(pairs) & !1);
-        let (sets, by_source, [_, below]) =
-            (self.split(set, level)?, self.split(pairs, level)?, self.split(written, level)?);
+        let sets = self.split(set, level)?;
+        let by_source = self.split(pairs, level)?;
+        let [_, below] = self.split(written, level)?;
         let mut children = [Node::FALSE; 2];
         for (source, pairs) in by_source.into_iter().enumerate() {
             if below == written {

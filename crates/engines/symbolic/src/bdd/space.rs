@@ -65,7 +65,8 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
             (_, Gate::Input(bit)) => self.variable(self.levels[bit] + 1)?,
             (_, Gate::And([first, second])) => {
                 self.diagrams.meter.spend(1)?;
-                let (first, second) = (self.of(first)?, self.of(second)?);
+                let first = self.of(first)?;
+                let second = self.of(second)?;
                 self.diagrams.and(first, second)?
             }
         };
@@ -74,11 +75,13 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
     }
 
     pub(super) fn relation(&mut self, step: &Step) -> Result<Relation, Stop> {
-        let (guard, choice) = (self.of(step.guard)?, self.of(step.choice)?);
+        let guard = self.of(step.guard)?;
+        let choice = self.of(step.choice)?;
         let mut relation = Relation { pairs: self.diagrams.and(guard, choice)?, written: Node::TRUE };
         let writes = step.writes.iter().map(|(bit, value)| (self.levels[*bit], *value)).sorted();
         for (level, value) in writes.rev() {
-            let (next, value) = (self.variable(level + 1)?, self.of(value)?);
+            let next = self.variable(level + 1)?;
+            let value = self.of(value)?;
             let assigned = self.diagrams.equivalent(next, value)?;
             relation.pairs = self.diagrams.and(relation.pairs, assigned)?;
             relation.written = self.diagrams.node(level, [Node::FALSE, relation.written])?;
@@ -99,7 +102,8 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
         let Some((&(top, part), below)) = parts.split_first().filter(|_| set != Node::FALSE) else {
             return Ok(set);
         };
-        let (key, level) = ((set, part, parts.len() as u32), self.diagrams.level(set));
+        let key = (set, part, parts.len() as u32);
+        let level = self.diagrams.level(set);
         if let Some(known) = memo.get(&key) {
             return Ok(*known);
         }
@@ -159,7 +163,8 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
         self.diagrams.meter.spend(1)?;
         let level = self.diagrams.level(set).min(self.diagrams.level(within));
         if level < top {
-            let (sets, bounds) = (self.diagrams.split(set, level)?, self.diagrams.split(within, level)?);
+            let sets = self.diagrams.split(set, level)?;
+            let bounds = self.diagrams.split(within, level)?;
             let low = self.saturate_from((sets[0], bounds[0], group), direction, memo)?;
             let high = self.saturate_from((sets[1], bounds[1], group), direction, memo)?;
             set = self.diagrams.node(level, [low, high])?;

@@ -57,7 +57,8 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
         let Some(firings) = firings else { unreachable!("only the breadth-first search gives up") };
         let last = self.diagrams.and(firings.last().map_or(initial, |it| it.reached), goal)?;
         let last = self.pick(last)?;
-        let (mut state, mut triples) = (last.clone(), Vec::new());
+        let mut state = last.clone();
+        let mut triples = Vec::new();
         while !self.contains(initial, &state) {
             let first = firings.partition_point(|firing| !self.contains(firing.reached, &state));
             let target = self.singleton(&state)?;
@@ -73,8 +74,11 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
 
     /// Walks toward one state of `goal`, as long as some step reduces the number of bits that differ from it.
     fn approach(&mut self, initial: Node, goal: Node) -> Result<Option<Path>, Stop> {
-        let (first, target, circuit) = (self.pick(initial)?, self.pick(goal)?, self.circuit);
-        let (mut state, mut triples) = (first.clone(), Vec::new());
+        let first = self.pick(initial)?;
+        let target = self.pick(goal)?;
+        let circuit = self.circuit;
+        let mut state = first.clone();
+        let mut triples = Vec::new();
         while !self.contains(goal, &state) {
             self.diagrams.meter.spend(1 + circuit.size() as u64 / GATES_PER_UNIT)?;
             let gates = circuit.graph.evaluate(&state, |bit| target[bit]);
@@ -101,7 +105,9 @@ impl<'m, 'id: 'm> Space<'m, 'id> {
         by_layers: bool,
     ) -> Result<Option<Vec<Firing>>, Stop> {
         let mut relations = self.relations();
-        let (mut firings, mut reached, start) = (Vec::new(), initial, self.diagrams.meter.left);
+        let mut firings = Vec::new();
+        let mut reached = initial;
+        let start = self.diagrams.meter.left;
         while self.diagrams.and(reached, goal)? == Node::FALSE {
             let layer = reached;
             for &relation in &relations {

@@ -15,7 +15,8 @@ pub(super) fn check(machine: &Sequential, cubes: &[Cube], budget: &Budget) -> Re
         "a clause has an unknown latch",
     )?;
     require(cubes.iter().all(|cube| cube.iter().any(|(_, value)| *value)), "a clause is false at first")?;
-    let (mut solver, own) = (BasicSolver::default(), budget.clone());
+    let mut solver = BasicSolver::default();
+    let own = budget.clone();
     solver.cb_mut().set_stop(move || own.check().is_err());
     let variables = machine.graph.gates.iter().map(|_| solver.new_var_default()).collect_vec();
     let lit = |literal: Literal| Lit::new(variables[literal.gate()], !literal.is_negated());
@@ -23,7 +24,8 @@ pub(super) fn check(machine: &Sequential, cubes: &[Cube], budget: &Budget) -> Re
     add(vec![lit(Literal::TRUE)]);
     for (gate, variable) in machine.graph.gates.iter().zip(&variables) {
         if let Gate::And(operands) = gate {
-            let (output, [first, second]) = (Lit::new(*variable, true), operands.map(lit));
+            let output = Lit::new(*variable, true);
+            let [first, second] = operands.map(lit);
             [vec![output, !first, !second], vec![!output, first], vec![!output, second]]
                 .into_iter()
                 .for_each(&mut add);

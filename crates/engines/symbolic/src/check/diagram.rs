@@ -94,8 +94,8 @@ impl<'a> Checker<'a> {
     }
 
     fn check(&mut self, set: &Diagram, tested: &[u32], is_safety: bool) -> Result<(), Rejection> {
-        let (mut nodes, mut pace) =
-            (vec![self.everything.not()?, self.everything.clone()], self.budget.pace());
+        let mut nodes = vec![self.everything.not()?, self.everything.clone()];
+        let mut pace = self.budget.pace();
         // For each node, the first position from which on it is what remains of the set, given the bits above.
         let mut first = vec![u32::MAX; tested.len()];
         first[set.root as usize] = 0;
@@ -114,8 +114,8 @@ impl<'a> Checker<'a> {
         // A step that touches no bit above some position preserves the set if it preserves all that can remain there.
         let possible = self.circuit.steps.iter().filter(|step| step.guard != Literal::FALSE);
         let steps: Vec<_> = possible.map(|step| self.relation(step)).try_collect()?;
-        let (mut waiting, mut remaining) =
-            ((1..nodes.len()).sorted_by_key(|it| first[*it]).peekable(), Vec::new());
+        let mut waiting = (1..nodes.len()).sorted_by_key(|it| first[*it]).peekable();
+        let mut remaining = Vec::new();
         let steps = steps.into_iter().map(|(top, pairs, written)| ((top, written), pairs));
         for ((top, written), all) in steps.into_group_map().into_iter().sorted_by_key(|((top, _), _)| *top) {
             remaining.extend(waiting.peeking_take_while(|node| first[*node] <= top));
@@ -162,7 +162,8 @@ impl<'a> Checker<'a> {
         let writes =
             step.writes.iter().map(|(bit, value)| (self.positions[*bit], *value)).sorted().collect_vec();
         for &(position, value) in writes.iter().rev() {
-            let (value, [_, next]) = (self.of(value)?, &self.variables[position]);
+            let value = self.of(value)?;
+            let [_, next] = &self.variables[position];
             pairs = pairs.and(&next.equiv(&value)?)?;
         }
         let written = writes.into_iter().map(|(position, _)| position).collect_vec();

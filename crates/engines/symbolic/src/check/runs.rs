@@ -33,11 +33,13 @@ pub(super) fn compare(
     work: u64,
     budget: &Budget,
 ) -> Result<(), Rejection> {
-    let (evolution, random) = (&Evolution::new(program.structure), &mut Random::new(0));
+    let evolution = &Evolution::new(program.structure);
+    let random = &mut Random::new(0);
     let mut left = (MAX_OPERATIONS / Walk::cost(program).saturating_add(circuit.size())).max(MIN_STATES);
     let mut uses: IndexVec<_, usize> = circuit.steps.iter().map(|_| 0).collect();
     let bits = |walk: &Walk<'_>| circuit.encode(walk.state(), walk.turn(), walk.last());
-    let (mut compared, mut taken) = (FxHashSet::default(), FxHashSet::default());
+    let mut compared = FxHashSet::default();
+    let mut taken = FxHashSet::default();
     for _ in 0..work.div_ceil(WORK_PER_RUN).min(RUNS) {
         let Some(mut walk) = (left > 0).then(|| Walk::new(program, evolution, random)).flatten() else {
             break;
@@ -45,7 +47,8 @@ pub(super) fn compare(
         for _ in 0..LENGTH.min(left) {
             budget.check()?;
             left -= 1;
-            let (state, enabled) = (bits(&walk), walk.enabled());
+            let state = bits(&walk);
+            let enabled = walk.enabled();
             if compared.insert(state.clone()) {
                 let gates = circuit.graph.evaluate(&state, |_| false);
                 require(is_invariant(&state), "a reachable state is missing")?;
@@ -61,7 +64,8 @@ pub(super) fn compare(
             let Some(&&id) = random.choose(&enabled.iter().min_set_by_key(|id| uses[**id])) else { break };
             uses[id] += 1;
             require(walk.take(id, random).is_some(), "an enabled step cannot be taken")?;
-            let (step, target) = (&circuit.steps[id], bits(&walk));
+            let step = &circuit.steps[id];
+            let target = bits(&walk);
             if taken.insert((state.clone(), id, target.clone())) {
                 require(
                     after(circuit, step, state, &target) == Some(target),

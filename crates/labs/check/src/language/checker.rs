@@ -115,21 +115,23 @@ impl Engine<'_> {
 
     fn to_result(&self, property: &Property, mut finding: Finding<Violation>, budget: &Budget) -> Decided {
         if let Some(ClosedSet { states, is_rechecked }) = finding.violation().and_then(|found| found.closed) {
-            let (count, rechecked) =
-                (plural(states, "state"), if is_rechecked { "rechecked" } else { "not rechecked" });
+            let count = plural(states, "state");
+            let rechecked = if is_rechecked { "rechecked" } else { "not rechecked" };
             let text =
                 format!("the formula is false in every state that is still reachable ({count}, {rechecked})");
             let value = json!({ "states": states, "rechecked": is_rechecked });
             finding.details.push(Detail::new("closed-set", text).with_value(value));
         }
-        let (model, max_steps) = (self.model, self.options.max_steps);
+        let model = self.model;
+        let max_steps = self.options.max_steps;
         let trace =
             |found: Violation| Ok(Recorder::new(model, max_steps).trace(&found.run, property, budget));
         to_result(finding, property, model.scope(max_steps), budget, trace)
     }
 
     fn fault_result(&self, property: &Property, mut finding: Finding<FaultyRun>, budget: &Budget) -> Decided {
-        let (model, max_steps) = (self.model, self.options.max_steps);
+        let model = self.model;
+        let max_steps = self.options.max_steps;
         let place = finding.violation().and_then(|run| run.place);
         finding.remarks.extend(place.map(|span| fault_position(&model.source, span)));
         let trace = |run| Ok(Recorder::new(model, max_steps).faulty_trace(&run, property, budget));
@@ -179,11 +181,14 @@ fn written<'a>(goals: &[Goal<'a>]) -> impl Iterator<Item = &'a model::Property> 
 
 /// The fraction of runs in which a property holds, with its Wilson score interval.
 fn frequency_detail(held: &[bool], seed: u64) -> Detail {
-    let (runs, held) = (held.len(), held.iter().filter(|held| **held).count());
+    let runs = held.len();
+    let held = held.iter().filter(|held| **held).count();
     let (low, high) = if runs == 0 {
         (0.0, 1.0)
     } else {
-        let (n, share, square) = (runs as f64, held as f64 / runs as f64, QUANTILE * QUANTILE);
+        let n = runs as f64;
+        let share = held as f64 / runs as f64;
+        let square = QUANTILE * QUANTILE;
         let middle = share + square / (2.0 * n);
         let half = QUANTILE * (share * (1.0 - share) / n + square / (4.0 * n * n)).sqrt();
         let scale = 1.0 + square / n;

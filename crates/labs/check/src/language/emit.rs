@@ -106,7 +106,8 @@ fn meaning<'a>(
 }
 
 fn program(model: &LabsModel, format: &str, about: &About<'_>, budget: &Budget) -> Result<Vec<u8>, Failure> {
-    let (meaning, max_steps) = (meaning(model, format, about)?, about.options.max_steps);
+    let meaning = meaning(model, format, about)?;
+    let max_steps = about.options.max_steps;
     let goal = match meaning {
         Some(Meaning::Written(property)) => Goal::Property(property),
         Some(Meaning::Fault) | None => Goal::Fault,

@@ -96,7 +96,9 @@ impl<'a> Part<'a> {
             None => vec![structure.initial],
             Some(_) => starts.filter_map(|triple| target(triple, component)).sorted().dedup().collect(),
         };
-        let (initial_count, mut arrows, mut from) = (locations.len(), Vec::new(), 0);
+        let initial_count = locations.len();
+        let mut arrows = Vec::new();
+        let mut from = 0;
         while let Some(location) = locations.get(from).map(|&id| &own.locations[id]) {
             let steps = location
                 .offers
@@ -119,7 +121,8 @@ impl<'a> Part<'a> {
         let own = &self.structure.components[self.component];
         let describe = |id: TripleId| {
             let triple = &self.structure.triples[id];
-            let (guard, action) = (texts.guard(triple), texts.action(triple));
+            let guard = texts.guard(triple);
+            let action = texts.action(triple);
             let text = if guard.is_empty() { action } else { format!("{guard} → {action}") };
             if triple.acting == triple.component {
                 text
@@ -141,7 +144,8 @@ impl<'a> Part<'a> {
             label: triple.map_or_else(|| JOIN.to_owned(), label),
         });
         let states = self.locations.iter().enumerate().map(|(index, &id)| {
-            let (location, is_final) = (&own.locations[id], id.index() == 0);
+            let location = &own.locations[id];
+            let is_final = id.index() == 0;
             let (name, tooltip) = if location.joined.is_some() {
                 let operands = own.children.iter().map(|child| names[child.index()].clone()).collect_vec();
                 (parallel_name(&operands), operands.join(" | "))

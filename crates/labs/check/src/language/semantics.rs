@@ -94,7 +94,8 @@ impl<'a> Reference<'a> {
             let only = |value: evaluate::Value| {
                 value.map_or(Initial::Undefined, |number| Initial::OneOf(vec![number]))
             };
-            let (mut narrowed, budget) = (system.clone(), self.budget.with_work(MAX_COMBINATIONS));
+            let mut narrowed = system.clone();
+            let budget = self.budget.with_work(MAX_COMBINATIONS);
             narrowed.initial.splice(..cell, before.iter().copied().map(only));
             values.retain(|value| {
                 narrowed.initial[cell] = only(*value);

@@ -89,7 +89,8 @@ impl<'a> Recorder<'a> {
         let mut slots = Vec::from_iter((model.rules.schedule != Schedule::Free).then_some(Slot::Turn));
         slots.extend((0..system.environment.iter().map(|variable| variable.size()).sum()).map(Slot::Cell));
         for (agent, kind) in system.agents.enumerate() {
-            let (first, kind) = (system.first_cells[agent], &system.kinds[*kind]);
+            let first = system.first_cells[agent];
+            let kind = &system.kinds[*kind];
             slots.extend((first..first + kind.cells).map(Slot::Cell));
             for (tuple, _) in
                 system.tuples.enumerate().filter(|(_, tuple)| kind.stigmergies.contains(&tuple.stigmergy))
@@ -120,7 +121,8 @@ impl<'a> Recorder<'a> {
 
     /// The event of a step between two stores. `span` is the source position of its action.
     pub(super) fn event(&self, label: &Label, span: Option<Span>, from: &Store, to: &Store) -> Event {
-        let (system, actor) = (&self.model.system, label.agent());
+        let system = &self.model.system;
+        let actor = label.agent();
         let adopts = |agent: AgentId, tuple: TupleId| {
             let rank = |store: &Store, agent| store.rank(system, agent, tuple);
             rank(from, agent) < rank(from, actor) && rank(to, agent) == rank(to, actor)
@@ -142,7 +144,8 @@ impl<'a> Recorder<'a> {
             }
         };
         let receivers = receivers.into_iter().map(|agent| system.agent_name(agent)).collect_vec();
-        let (name, action) = (system.agent_name(actor), self.model.action(label, span));
+        let name = system.agent_name(actor);
+        let action = self.model.action(label, span);
         let arrow = if receivers.is_empty() { "" } else { " -> " };
         let text = format!("{name}: {action}{arrow}{}", receivers.join(", "));
         let form = if receivers.is_empty() { Form::Local } else { Form::Message };
@@ -214,7 +217,8 @@ impl LabsModel {
 
     /// Describes a runtime error in a step.
     pub(super) fn step_fault(&self, fault: Fault, label: &Label, span: Option<Span>) -> String {
-        let (agent, action) = (self.system.agent_name(label.agent()), self.action(label, span));
+        let agent = self.system.agent_name(label.agent());
+        let action = self.action(label, span);
         format!("{} in the step of {agent}: {action}", fault_name(fault))
     }
 }

@@ -96,7 +96,9 @@ pub(super) fn search<'g>(
 /// The path to the current state of `tree`, as a run that is stuck there.
 fn run_to(stepper: &mut Stepper<'_>, tree: &Tree<State, Label>) -> ReplayedRun {
     let (mut from, steps) = tree.path();
-    let (mut labels, mut stores, mut places) = (Vec::new(), vec![from.store.clone()], Vec::new());
+    let mut labels = Vec::new();
+    let mut stores = vec![from.store.clone()];
+    let mut places = Vec::new();
     for (label, target) in steps {
         places.push(stepper.step_span(from, label, &Ok(target.clone())));
         labels.push(label.clone());

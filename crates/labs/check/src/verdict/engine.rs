@@ -180,7 +180,8 @@ impl Search<'_> {
     /// Like [`Search::claims`], but the goals that a cluster shares come first. They get no time slices, because the
     /// clocks of the processes would end a slice at different points.
     fn shared_first<'g>(&mut self, goals: &[Goal<'g>]) -> Result<Claims<'g>, NoStart> {
-        let (mut shared, mut rest) = (Vec::new(), Vec::new());
+        let mut shared = Vec::new();
+        let mut rest = Vec::new();
         for (position, &goal) in goals.iter().enumerate() {
             if self.job.is_none() || !goal.is_shared(self.options.max_steps) {
                 rest.push(goal);
@@ -255,7 +256,8 @@ impl Search<'_> {
     /// Searches for a deadlock on the reference semantics. The engine cannot find the path to one, but it can show
     /// much faster that every state of a large system has a successor.
     fn deadlock<'g>(&mut self, budget: &Budget) -> Result<Claim<'g>, NoStart> {
-        let (limit, max_steps) = (self.options.state_limit(), self.options.max_steps);
+        let limit = self.options.state_limit();
+        let max_steps = self.options.max_steps;
         let mut search =
             |limit| deadlock::search(self.system, self.rules, limit, max_steps, budget, &mut self.fault);
         let claim = search(limit.min(MAX_RECHECKED_STATES))?;

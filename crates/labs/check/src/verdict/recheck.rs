@@ -43,7 +43,8 @@ pub(super) fn unroll_lasso(
     budget: &Budget,
 ) -> (Run, Ending) {
     let round = run.steps.get(step..).unwrap_or_default().to_vec();
-    let (mut longer, budget) = (run.clone(), for_replay(budget));
+    let mut longer = run.clone();
+    let budget = for_replay(budget);
     for rounds in 0..MAX_ROUNDS {
         for begin in (0..=rounds).rev().map(|before| step + before * round.len()) {
             let ending = Ending::BackTo(begin);

@@ -102,7 +102,9 @@ fn judge_all(
     threads: usize,
     budget: &Budget,
 ) -> (Vec<Judged>, Option<Unsupported>) {
-    let (next, steps, stopped) = (AtomicU64::new(0), AtomicU64::new(0), OnceLock::new());
+    let next = AtomicU64::new(0);
+    let steps = AtomicU64::new(0);
+    let stopped = OnceLock::new();
     let work = || {
         let numbers = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
         let runs =
@@ -152,7 +154,8 @@ impl Again<'_> {
         let steps = if property.modality == Modality::Always { length } else { self.steps as u64 };
         let recorded = self.simulator.and_then(|simulator| simulator.record_first(number, steps).ok());
         let (evidence, end) = recorded.ok_or(Stop::Work)?;
-        let (run, ending) = (run(evidence), if end == End::Stuck { Ending::Stuck } else { Ending::Open });
+        let run = run(evidence);
+        let ending = if end == End::Stuck { Ending::Stuck } else { Ending::Open };
         let claimed = Claimed { run, ending, searched: None };
         let judging = for_replay(self.budget);
         confirm(self.system, self.rules, property, &claimed, Some(self.steps), self.budget, &judging)

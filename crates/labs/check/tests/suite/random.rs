@@ -53,7 +53,9 @@ fn properties(system: &System) -> Vec<Property> {
 
 #[test]
 fn no_result_is_at_odds_with_its_recheck() {
-    let (mut proved, mut values, mut closed) = (0, 0, 0);
+    let mut proved = 0;
+    let mut values = 0;
+    let mut closed = 0;
     for seed in seeds(10, 80) {
         let text = random::system(seed);
         let what = format!("seed {seed}, {:?}\n{text}", rules(seed));
@@ -118,7 +120,8 @@ fn temporal_formulas_agree_with_other_modalities_and_the_rules() {
         let text = with_pairs(seed);
         let what = format!("seed {seed}, {:?}\n{text}", rules(seed));
         let loaded = |text: &str| load(text, &Parameters::new()).system.expect(&what);
-        let (system, printed) = (loaded(&text), loaded(&format(&text).expect(&what)));
+        let system = loaded(&text);
+        let printed = loaded(&format(&text).expect(&what));
         assert!(
             system.properties.iter().zip(&printed.properties).all(|(a, b)| a.modality == b.modality),
             "{what}"

@@ -107,11 +107,13 @@ impl<'a> View<'a> {
             }
             Expr::Not(inner) => Values::between(0, 1).or_undefined(self.value(inner).is_undefined),
             Expr::Binary(operator, operands) => {
-                let (left, right) = (self.value(&operands[0]), self.value(&operands[1]));
+                let left = self.value(&operands[0]);
+                let right = self.value(&operands[1]);
                 self.binary(*operator, &left, &right)
             }
             Expr::AnyOf(ends) => {
-                let (from, to) = (self.value(&ends[0]), self.value(&ends[1]));
+                let from = self.value(&ends[0]);
+                let to = self.value(&ends[1]);
                 let is_undefined = from.is_undefined || to.is_undefined;
                 match (from.bounds(), to.bounds()) {
                     (Some((low, _)), Some((_, high))) => {
@@ -121,11 +123,13 @@ impl<'a> View<'a> {
                 }
             }
             Expr::Least(operands) => {
-                let (left, right) = (self.value(&operands[0]), self.value(&operands[1]));
+                let left = self.value(&operands[0]);
+                let right = self.value(&operands[1]);
                 left.combine(&right, |left, right| (left.0.min(right.0), left.1.min(right.1)))
             }
             Expr::Greatest(operands) => {
-                let (left, right) = (self.value(&operands[0]), self.value(&operands[1]));
+                let left = self.value(&operands[0]);
+                let right = self.value(&operands[1]);
                 left.combine(&right, |left, right| (left.0.max(right.0), left.1.max(right.1)))
             }
             Expr::If(parts) => {

@@ -34,7 +34,8 @@ impl View<'_> {
     /// Assumes that a comparison is true. Unless `is_positive`, it may also be undefined.
     fn compare(&mut self, operator: Operator, left: &Expr, right: &Expr, is_positive: bool) -> bool {
         let Some(var) = self.cell(left) else { return true };
-        let (own, other) = (self.own_value(var), self.value(right));
+        let own = self.own_value(var);
+        let other = self.value(right);
         let Some((low, high)) = other.bounds() else { return !is_positive };
         let mut known = match operator {
             Operator::Equal => own.meet(&other),

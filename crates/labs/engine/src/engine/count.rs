@@ -82,7 +82,8 @@ fn stores(
     limits: &Limits<'_>,
     is_selected: &mut dyn FnMut(&[u64]) -> Result<bool, Stop>,
 ) -> Result<u64, Stop> {
-    let (mut pace, mut checked) = (limits.budget.pace(), Ok(()));
+    let mut pace = limits.budget.pace();
+    let mut checked = Ok(());
     let selected = reached.own_states().map_while(|words| {
         let is_selected = pace().and_then(|()| is_selected(words)).inspect_err(|stop| checked = Err(*stop));
         Some(is_selected.ok()?.then(|| store(space, words)))

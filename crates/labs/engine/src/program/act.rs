@@ -36,7 +36,9 @@ pub(super) fn branches(
     let mut all = Vec::new();
     loop {
         budget.check()?;
-        let (cells, locals, choices) = (cells.clone(), Vec::new(), &mut enumeration);
+        let cells = cells.clone();
+        let locals = Vec::new();
+        let choices = &mut enumeration;
         let execution = Execution { cells, locals, choices, definitions, width, alive: TRUE, fault: FALSE };
         all.push(execution.run(triple)?);
         if all.len() > MAX_CHOICES {

@@ -56,7 +56,8 @@ pub(super) struct Builder<'a, 'm> {
 
 impl Builder<'_, '_> {
     pub(super) fn finish(mut self, goal: Goal<'_>, joins: Vec<Triple>) -> Result<AgentProgram, Unsupported> {
-        let (machine, width) = (self.machine, self.machine.width());
+        let machine = self.machine;
+        let width = self.machine.width();
         let system = machine.system;
         let pending = self.pending()?;
         self.messages(&pending)?;
@@ -87,7 +88,8 @@ impl Builder<'_, '_> {
         };
         // The constraint on initial states cannot use definitions, so they are inlined.
         let mut inlined = Definitions::inlined();
-        let (mut assumption, mut may_fault_initially) = (TRUE, false);
+        let mut assumption = TRUE;
+        let mut may_fault_initially = false;
         for own in &machine.assumptions {
             let value = act::of_store(own, &self.cells, width, &mut inlined)?;
             may_fault_initially |= value.fault != FALSE;
@@ -112,7 +114,8 @@ impl Builder<'_, '_> {
         demand.each_expression(&mut |expression| expressions.push(expression));
         let structure = self.definitions.finish(expressions);
         let query = Query { name, demand };
-        let (cells, shared) = (self.cells, self.shared);
+        let cells = self.cells;
+        let shared = self.shared;
         Ok(AgentProgram {
             structure,
             query,
@@ -177,7 +180,8 @@ impl Builder<'_, '_> {
         let mut able: Vec<Vec<Expression>> = vec![Vec::new(); machine.agents.len()];
         let first = self.drafts.len();
         for (id, agent) in machine.agents.enumerate() {
-            let (number, kind) = (id.index(), system.agents[id]);
+            let number = id.index();
+            let kind = system.agents[id];
             for (triple, prepared) in agent.triples.enumerate() {
                 let branches = act::branches(
                     prepared,

@@ -39,7 +39,8 @@ impl Place {
         match self {
             Place::Fixed(value) => value.map_or_else(Value::undefined, Value::constant),
             Place::Variable { id, values, undefined } => {
-                let (held, (low, high)) = (held(*id), number_bounds(values));
+                let held = held(*id);
+                let (low, high) = number_bounds(values);
                 let defined = undefined.map_or(TRUE, |undefined| not(equal(held.clone(), number(undefined))));
                 Value { defined, ..Value::of(held, low, high) }
             }
@@ -73,7 +74,8 @@ impl Cells {
             system.kinds[*kind].variables.iter().map(move |variable| (Some(agent), variable))
         });
         for (agent, variable) in environment.chain(of_agents) {
-            let (first, size) = (cells.places.len(), variable.size());
+            let first = cells.places.len();
+            let size = variable.size();
             let is_array = size > 1;
             let joint = Values::union(&values[first..first + size]);
             let begin = structure.variables.len();
@@ -266,7 +268,8 @@ fn place(
     };
     first.sort_unstable();
     first.dedup();
-    let (least, agent) = (undefined.unwrap_or(low), agent.map(|agent| agent.index() as u32));
+    let least = undefined.unwrap_or(low);
+    let agent = agent.map(|agent| agent.index() as u32);
     // Some target languages treat a variable with a single value as a constant.
     let id = structure.variables.push(Variable {
         name,

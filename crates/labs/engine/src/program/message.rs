@@ -29,7 +29,8 @@ pub(super) fn sent(
     shared: &Shared,
     definitions: &mut Definitions,
 ) -> Result<Sent, Unsupported> {
-    let (tuple, own) = (message.tuple, message.copy);
+    let tuple = message.tuple;
+    let own = message.copy;
     let is_confirm = matches!(message.label, Label::Confirm(..));
     let holders = &machine.tuples[tuple];
     let copies = &shared.copies[tuple];

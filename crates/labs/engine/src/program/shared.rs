@@ -96,7 +96,8 @@ impl Shared {
 
     /// The messages of an agent, in the order in which a synchronous step sends them: confirmations first.
     pub(super) fn messages(&self, machine: &Machine<'_>, agent: AgentId) -> Vec<Message> {
-        let (mut confirmed, mut propagated) = (Vec::new(), Vec::new());
+        let mut confirmed = Vec::new();
+        let mut propagated = Vec::new();
         for &Held { tuple, copy } in &machine.agents[agent].held {
             let own = &self.copies[tuple][copy];
             let message = |label, bit| Message { label, tuple, copy, bit };

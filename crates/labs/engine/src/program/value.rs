@@ -139,12 +139,15 @@ impl Evaluator<'_> {
             Code::Local(at) => self.locals.get(*at).cloned().unwrap_or_else(Value::undefined),
             Code::Foreign => return Err(Unsupported::Foreign),
             Code::Both(sign, operands) => {
-                let (left, right) = (self.value(&operands[0])?, self.value(&operands[1])?);
+                let left = self.value(&operands[0])?;
+                let right = self.value(&operands[1])?;
                 self.operate(*sign, &left, &right)
             }
             Code::And(operands) => {
-                let (left, right) = (self.value(&operands[0])?, self.value(&operands[1])?);
-                let (is_number, is_true) = (left.is_number(), left.is_true());
+                let left = self.value(&operands[0])?;
+                let right = self.value(&operands[1])?;
+                let is_number = left.is_number();
+                let is_true = left.is_true();
                 // If the left operand is false, a runtime error in the right operand is ignored.
                 let defined = and(left.defined.clone(), or(right.fault.clone(), right.defined.clone()));
                 let fault = or(left.fault.clone(), and(is_true, right.fault.clone()));
@@ -161,19 +164,23 @@ impl Evaluator<'_> {
             Code::Negative(inner) => {
                 let inner = self.value(inner)?;
                 let number = minus(FALSE, inner.number.clone());
-                let (low, high) = (-inner.high, -inner.low);
+                let low = -inner.high;
+                let high = -inner.low;
                 self.fit(Value { number, low, high, ..inner })
             }
             Code::Absolute(inner) => {
                 let inner = self.value(inner)?;
                 let number = absolute(inner.number.clone(), inner.low, inner.high);
-                let (low, high) = (inner.low.max(-inner.high).max(0), inner.high.max(-inner.low));
+                let low = inner.low.max(-inner.high).max(0);
+                let high = inner.high.max(-inner.low);
                 self.fit(Value { number, low, high, ..inner })
             }
             Code::Least(operands) | Code::Greatest(operands) => {
-                let (left, right) = (self.value(&operands[0])?, self.value(&operands[1])?);
+                let left = self.value(&operands[0])?;
+                let right = self.value(&operands[1])?;
                 let is_less = at_most(left.number.clone(), right.number.clone());
-                let (smaller, greater) = (left.number.clone(), right.number.clone());
+                let smaller = left.number.clone();
+                let greater = right.number.clone();
                 let (number, low, high) = if matches!(code, Code::Least(_)) {
                     (choose(is_less, smaller, greater), left.low.min(right.low), left.high.min(right.high))
                 } else {
@@ -210,7 +217,8 @@ impl Evaluator<'_> {
                 self.fit(sum)
             }
             Code::AnyOf(ends) => {
-                let (low, high) = (self.value(&ends[0])?, self.value(&ends[1])?);
+                let low = self.value(&ends[0])?;
+                let high = self.value(&ends[1])?;
                 self.any_of(&low, &high)?
             }
             Code::Element(array, indices) => self.element(array, indices)?,
@@ -239,7 +247,8 @@ impl Evaluator<'_> {
 
     /// Applies an operator to two evaluated operands.
     fn operate(&self, sign: Sign, left: &Value, right: &Value) -> Value {
-        let (a, b) = (|| left.number.clone(), || right.number.clone());
+        let a = || left.number.clone();
+        let b = || right.number.clone();
         let both = left.both(right);
         let with = |number, low, high| Value { number, low, high, ..both.clone() };
         let compared = |number: Expression, is_always: bool, is_never: bool| match (is_always, is_never) {
@@ -313,7 +322,8 @@ impl Evaluator<'_> {
             return Value { number, low: least, high: greatest, ..value };
         }
         let is_out = or(less(own.clone(), number(least)), less(number(greatest), own));
-        let (low, high) = (value.low.max(least), value.high.min(greatest));
+        let low = value.low.max(least);
+        let high = value.high.min(greatest);
         let is_empty = low > high;
         let mut value = value.with_fault(is_out);
         let (low, high) = if is_empty { (least, greatest) } else { (low, high) };
@@ -339,7 +349,8 @@ impl Evaluator<'_> {
         };
         let own = all([not(fault.clone()), not(blocked.clone()), defined.clone(), not(is_some)]);
         let blocked = or(blocked, own);
-        let (low, high) = (low.low + chosen, (low.high + chosen).min(high.high - 1).max(low.low + chosen));
+        let high = (low.high + chosen).min(high.high - 1).max(low.low + chosen);
+        let low = low.low + chosen;
         Ok(Value { number: known(value, low, high), low, high, defined, fault, blocked })
     }
 
@@ -347,10 +358,12 @@ impl Evaluator<'_> {
     pub(super) fn flat(&mut self, array: &Array, indices: &[Code]) -> Result<Value, Unsupported> {
         let mut flat = Value::constant(0);
         for (extent, index) in array.extents.iter().zip(indices) {
-            let (index, extent) = (self.index(index, *extent)?, *extent as i64);
+            let index = self.index(index, *extent)?;
+            let extent = *extent as i64;
             let before = arithmetic(Operator::Multiply, flat.number.clone(), number(extent));
             let value = plus(before, index.number.clone());
-            let (low, high) = (flat.low * extent + index.low, flat.high * extent + index.high);
+            let low = flat.low * extent + index.low;
+            let high = flat.high * extent + index.high;
             flat = Value { number: value, low, high, ..flat.both(&index) };
         }
         Ok(flat)
@@ -364,10 +377,12 @@ impl Evaluator<'_> {
 
     /// A number below `count`. Any other value is a runtime error.
     fn index(&mut self, code: &Code, count: usize) -> Result<Value, Unsupported> {
-        let (value, last) = (self.value(code)?, count as i64 - 1);
+        let value = self.value(code)?;
+        let last = count as i64 - 1;
         let below = if value.low < 0 { less(value.number.clone(), FALSE) } else { FALSE };
         let above = if value.high > last { less(number(last), value.number.clone()) } else { FALSE };
-        let (low, high) = (value.low.clamp(0, last.max(0)), value.high.clamp(0, last.max(0)));
+        let low = value.low.clamp(0, last.max(0));
+        let high = value.high.clamp(0, last.max(0));
         let value = value.with_fault(or(below, above));
         Ok(Value { number: known(value.number, low, high), low, high, ..value })
     }

@@ -134,7 +134,8 @@ impl Unfolding<'_> {
 
     /// Sends the idle messages, and finds the step of the system that a step of `space` represents.
     fn matching(&mut self, action: Action, wanted: &Target) -> Result<(Action, Target), Unsupported> {
-        let (is_reduced, is_sliced) = (self.space.reduction.is_some(), self.space.machine.kept.is_some());
+        let is_reduced = self.space.reduction.is_some();
+        let is_sliced = self.space.machine.kept.is_some();
         if !is_reduced && !is_sliced {
             return Ok((action, wanted.clone()));
         }

@@ -54,7 +54,8 @@ impl InitialSampler {
     /// # Errors
     /// There is no initial state, an assumption causes a runtime error, or the budget is exhausted.
     pub(super) fn new(machine: &Machine<'_>, budget: &Budget) -> Result<Self, Unsupported> {
-        let (cells, mut fields) = (machine.system.initial.len(), initial::fields(machine));
+        let cells = machine.system.initial.len();
+        let mut fields = initial::fields(machine);
         let mut candidates: Vec<_> = (0..cells).map(|cell| Candidates::new(machine, cell)).collect();
         let mut groups: Vec<Group> = Vec::new();
         for part in conjuncts(&machine.assumptions) {
@@ -79,7 +80,8 @@ impl InitialSampler {
         }
         let is_free =
             |own: &Candidates| groups.iter().flat_map(|group| &group.cells).all(|it| it.cell != own.cell);
-        let (free, mut words) = (candidates.into_iter().filter(is_free).collect(), 0);
+        let free = candidates.into_iter().filter(is_free).collect();
+        let mut words = 0;
         for group in &mut groups {
             group.listed = listed(machine, group, &mut fields, MAX_WORDS - words, budget)?;
             words += group.listed.as_ref().map_or(0, Vec::len);
@@ -119,7 +121,8 @@ impl InitialSampler {
             }
             let rotate =
                 |own: &Candidates| Candidates { first: rng.below(own.values.count()), ..own.clone() };
-            let (cells, limited) = (cells.iter().map(rotate).collect_vec(), budget.with_work(MAX_CHECKS));
+            let cells = cells.iter().map(rotate).collect_vec();
+            let limited = budget.with_work(MAX_CHECKS);
             match initial::each(machine, &cells, parts, &mut fields, &limited, |_| Ok(false)) {
                 Ok(false) => {}
                 Ok(true) => return Err(Unsupported::NoInitialState),

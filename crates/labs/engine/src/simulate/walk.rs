@@ -55,7 +55,8 @@ impl<'e, 'a> Walker<'e, 'a> {
     pub(super) fn step(&mut self, rng: &mut Random) -> Result<ControlFlow<End, Label>, Stop> {
         self.candidates.clear();
         let machine = self.machine;
-        let (agents, turn) = (machine.agents.len(), self.scratch.index(machine.turn));
+        let agents = machine.agents.len();
+        let turn = self.scratch.index(machine.turn);
         match machine.rules.schedule {
             Schedule::Free => {
                 for agent in machine.agents.indices() {
@@ -157,7 +158,8 @@ impl<'e, 'a> Walker<'e, 'a> {
         triple: &Prepared,
         rng: &mut Random,
     ) -> Result<Option<Choices>, Stop> {
-        let (mut chosen, mut count) = (None, 0);
+        let mut chosen = None;
+        let mut count = 0;
         self.scratch.choices.in_order();
         for number in 0.. {
             if number % CHOICES_PER_CHECK == 0 || self.machine.is_large {

@@ -47,8 +47,10 @@ pub fn table(texts: Texts<'_>, all: &IndexVec<KindId, Structure>, budget: &Budge
     let Texts { system, rules, .. } = texts;
     let count = all.iter().map(|structure| structure.triples.len()).sum::<usize>();
     let held: usize = system.tuples.indices().map(|tuple| system.holders(tuple).count()).sum();
-    let (triples, kinds) = (plural(count, "triple"), plural(all.len(), "kind"));
-    let (sent, agents) = (plural(2 * held, "message"), plural(system.agents.len(), "agent"));
+    let triples = plural(count, "triple");
+    let kinds = plural(all.len(), "kind");
+    let sent = plural(2 * held, "message");
+    let agents = plural(system.agents.len(), "agent");
     let mut out = format!("{triples} of {kinds}, {sent} of {agents}\n{KEY}{}\n", enabled(rules));
     for (kind, structure) in all.enumerate() {
         let mut rows = Vec::new();

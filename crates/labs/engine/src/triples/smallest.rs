@@ -41,7 +41,8 @@ fn refine(structure: &Structure, classes: &Classes, budget: &Budget) -> Result<C
     let mut pace = budget.pace();
     let mut finer = IndexVec::new();
     for (id, component) in structure.components.enumerate() {
-        let (mut known, mut own) = (Numbering::default(), Vec::new());
+        let mut known = Numbering::default();
+        let mut own = Vec::new();
         for (number, location) in component.locations.enumerate() {
             pace()?;
             let joined = location.joined.map(|joined| classes[id][joined.index()]);
@@ -62,7 +63,8 @@ fn shape(triple: &Triple, classes: &Classes) -> Shape {
 }
 
 fn quotient(structure: &Structure, classes: &Classes) -> Structure {
-    let (mut triples, mut components) = (Numbering::default(), IndexVec::new());
+    let mut triples = Numbering::default();
+    let mut components = IndexVec::new();
     for (id, component) in structure.components.enumerate() {
         let mut locations: IndexVec<LocationId, Location> = IndexVec::new();
         for (number, location) in component.locations.enumerate() {

@@ -52,8 +52,12 @@ fn rules(seed: u64) -> Rules {
 
 #[test]
 fn engine_and_rules_agree_on_random_systems() {
-    let (mut compared, mut violated, mut held, mut faults) = (0, 0, 0, 0);
-    let (mut symmetric, mut nearby) = (0, 0);
+    let mut compared = 0;
+    let mut violated = 0;
+    let mut held = 0;
+    let mut faults = 0;
+    let mut symmetric = 0;
+    let mut nearby = 0;
     let seeds = seeds(60, 600);
     for seed in seeds.clone() {
         let text = random::system(seed);

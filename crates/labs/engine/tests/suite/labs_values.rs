@@ -59,7 +59,8 @@ fn assert_rejected_without_values(
 
 #[test]
 fn values_are_inductive_and_wrong_ones_are_rejected() {
-    let (mut accepted, mut rejected) = (0, 0);
+    let mut accepted = 0;
+    let mut rejected = 0;
     for seed in seeds(100, 1_000) {
         let text = random::system(seed);
         let what = format!("seed {seed}, {:?}\n{text}", rules(seed));

@@ -36,7 +36,8 @@ pub(super) fn constant(
             apply(*operator, value(left)?, value(right)?).map_err(fault)?
         }
         ExprKind::Extreme { is_max, operands } => {
-            let (left, right) = (value(&operands[0])?, value(&operands[1])?);
+            let left = value(&operands[0])?;
+            let right = value(&operands[1])?;
             if *is_max { left.max(right) } else { left.min(right) }
         }
         ExprKind::If(parts) => {

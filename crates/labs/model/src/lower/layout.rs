@@ -56,7 +56,8 @@ pub(super) fn layout(
 
 fn sections<'a>(file: &'a File, diagnostics: &mut Vec<Diagnostic>) -> Option<Sections<'a>> {
     let mut system: Option<&SystemSection> = None;
-    let (mut stigmergies, mut agents) = (Vec::new(), Vec::new());
+    let mut stigmergies = Vec::new();
+    let mut agents = Vec::new();
     for section in &file.sections {
         match section {
             Section::System(section) => match system {
@@ -185,7 +186,8 @@ impl Layout<'_> {
                 .push(Stigmergy { name: section.name.text.clone(), link: Expr::Number(1) });
             for tuple in &section.tuples {
                 if tuple.variables.len() != tuple.initials.len() {
-                    let (variables, values) = (tuple.variables.len(), tuple.initials.len());
+                    let variables = tuple.variables.len();
+                    let values = tuple.initials.len();
                     let message =
                         format!("wrong number of initial values: expected {variables}, found {values}");
                     let span = tuple.variables.first().map_or(section.span, |variable| variable.name.span);
@@ -242,7 +244,8 @@ impl Layout<'_> {
                 cell = cell.saturating_add(kind.cells);
             }
         }
-        let (agents, cells) = (self.system.agents.len(), cell);
+        let agents = self.system.agents.len();
+        let cells = cell;
         if agents == 0 && !self.diagnostics.iter().any(Diagnostic::is_error) {
             self.diagnostics.push(
                 Diagnostic::new(
@@ -409,7 +412,8 @@ impl Layout<'_> {
             }
             ast::Initial::Range(low, high) => {
                 let span = low.span.to(high.span);
-                let (low, high) = (self.constant(low, id), self.constant(high, id));
+                let low = self.constant(low, id);
+                let high = self.constant(high, id);
                 low.zip(high).and_then(|(low, high)| {
                     if low < high {
                         return Some(Initial::Range(low, high));

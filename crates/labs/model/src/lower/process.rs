@@ -73,7 +73,8 @@ pub(super) fn behaviors(file: &File, system: &System, diagnostics: &mut Vec<Diag
     let mut lowered = Behaviors { behavior, ..Behaviors::default() };
     let kinds: BTreeMap<&str, KindId> =
         system.kinds.enumerate().map(|(id, kind)| (&*kind.name, id)).collect();
-    let (named, mut work) = (by_name(common), Work::default());
+    let named = by_name(common);
+    let mut work = Work::default();
     for section in &file.sections {
         if let Section::Agent(section) = section
             && let Some(&kind) = kinds.get(section.name.text.as_str())
@@ -230,7 +231,8 @@ impl<'a> Lowering<'a> {
     }
 
     fn action(&mut self, process: &ast::Process, statements: &[ast::Statement]) -> ActionId {
-        let (span, is_block) = (process.span, matches!(process.kind, ProcessKind::Block(_)));
+        let span = process.span;
+        let is_block = matches!(process.kind, ProcessKind::Block(_));
         let mut resolver = Resolver::new(self.system, Setting::Process(self.kind), self.diagnostics);
         resolver.later = statements.iter().flat_map(locals_of).map(str::to_owned).collect();
         let mut lowering =
@@ -348,7 +350,8 @@ impl ActionLowering<'_> {
                 Target::Environment(at, indices(self, wanted))
             }
             (Arrow::Attribute | Arrow::Stigmergy, _, Some(place)) => {
-                let (wanted, tuple) = (place.extents.len(), place.tuple);
+                let wanted = place.extents.len();
+                let tuple = place.tuple;
                 let indices = indices(self, wanted);
                 let (id, _) =
                     self.resolver.system.names.enumerate().find(|(_, entry)| entry.text == name.text)?;

@@ -44,8 +44,8 @@ pub(super) fn check(file: &File, system: &System, diagnostics: &mut Vec<Diagnost
     for (id, all) in calls.enumerate() {
         let returns = |component: &[u32], call: &Call| component[call.to.index()] == component[id.index()];
         if all.iter().any(|call| call.at.is_first && returns(&in_front, call)) {
-            let (what, help) =
-                ("can call itself without taking a step", "add a step before the recursive call");
+            let what = "can call itself without taking a step";
+            let help = "add a step before the recursive call";
             report(file, system, id, diagnostics, &codes::UNGUARDED_CALL, what, help);
         } else if all.iter().any(|call| !call.at.is_last && returns(&any, call)) {
             let what = "has a recursive call that is not in tail position";

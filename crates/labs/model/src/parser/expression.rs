@@ -308,7 +308,8 @@ fn parameter(input: Input<'_>) -> ParseResult<'_, Subtree> {
 fn parenthesized(input: Input<'_>, scope: Scope) -> ParseResult<'_, Subtree> {
     let open = input.peek().span;
     let scope = Scope { is_atom: false, ..scope };
-    let (at, scope) = (input.advance(), scope.deeper(input)?);
+    let at = input.advance();
+    let scope = scope.deeper(input)?;
     let is_count = scope.context == Context::Property && at.at_keyword(Keyword::Count);
     let (rest, inner) = if is_count { count(at, scope)? } else { binary(at, scope, Level::Logic)? };
     let (rest, ()) = rest.close(open, Symbol::RightParen)?;

@@ -342,7 +342,8 @@ fn definition(input: Input<'_>) -> ParseResult<'_, [Definition; 1]> {
     if !input.at_form(Form::Uppercase) {
         input.report(wrong_name(input, Form::Uppercase, "a process"));
     }
-    let (rest, mut name) = (input.advance(), input.ident());
+    let rest = input.advance();
+    let mut name = input.ident();
     if name.text == "Behaviour" {
         name.text = "Behavior".to_owned();
     }

@@ -163,7 +163,8 @@ impl Printer<'_> {
         };
         let frame = formula.map(hole);
         let mut atoms = formula.atoms().into_iter();
-        let (mut parts, mut at) = (Vec::new(), start);
+        let mut parts = Vec::new();
+        let mut at = start;
         for between in frame.to_string().split(HOLE) {
             let atom = atoms.next();
             let end = atom.map_or(usize::MAX, |atom| atom.span.start);

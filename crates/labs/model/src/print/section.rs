@@ -58,7 +58,8 @@ impl Printer<'_> {
             inside.push(part.doc);
             was_definition = part.is_definition;
         }
-        let (open, close) = (self.after("{", end), self.text("}", span.end.saturating_sub(1)));
+        let open = self.after("{", end);
+        let close = self.text("}", span.end.saturating_sub(1));
         let parts =
             vec![self.text(head, span.start), Doc::Blank, open, Doc::Indented(inside), Doc::Hard, close];
         Doc::group(parts).broken()
@@ -87,7 +88,8 @@ impl Printer<'_> {
 
     fn definitions(self, parts: &mut Vec<Option<Part>>, definitions: &[Definition]) {
         parts.extend(definitions.iter().map(|definition| {
-            let (doc, start) = (self.definition(definition), definition.name.span.start);
+            let doc = self.definition(definition);
+            let start = definition.name.span.start;
             Some(Part { doc, start, is_definition: true })
         }));
     }
@@ -120,7 +122,8 @@ impl Printer<'_> {
             tuple.variables.iter().map(|variable| self.variable(variable)).collect();
         let initials: Vec<(Doc, Span)> = tuple.initials.iter().map(|initial| self.initial(initial)).collect();
         let span = |parts: &[(Doc, Span)]| Span::covering(parts.iter().map(|(_, span)| *span));
-        let (left, right) = (span(&variables), span(&initials));
+        let left = span(&variables);
+        let right = span(&initials);
         let colon = self.after(":", left.end);
         let parts = vec![self.separated(variables, ","), colon, Doc::Blank, self.separated(initials, ",")];
         (self.group(parts, left.to(right)), left.to(right))
@@ -196,7 +199,8 @@ impl Printer<'_> {
                     values.iter().map(|value| (self.number(value, Grammar::Plain), value.span)).collect();
                 let signs = ["[", "{"].iter();
                 let at = signs.filter_map(|sign| self.source.word_before(sign, span.start)).max();
-                let (open, close) = (Doc::Text("[".to_owned(), at), Doc::plain("]"));
+                let open = Doc::Text("[".to_owned(), at);
+                let close = Doc::plain("]");
                 (self.group(vec![open, self.separated(values, ","), close], span), span)
             }
         }

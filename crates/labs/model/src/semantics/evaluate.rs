@@ -244,7 +244,8 @@ impl<'a> Evaluator<'a> {
 
     fn both(&mut self, operands: &[Expr; 2], choices: &mut Choices) -> Result<Option<(i64, i64)>, Halt> {
         let [left, right] = operands;
-        let (left, right) = (self.value(left, choices)?, self.value(right, choices)?);
+        let left = self.value(left, choices)?;
+        let right = self.value(right, choices)?;
         Ok(left.zip(right))
     }
 

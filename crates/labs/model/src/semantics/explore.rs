@@ -186,7 +186,8 @@ pub struct Summand {
 pub fn deciding_prefix(mut summands: Vec<Summand>, mut is_allowed: impl FnMut(i64) -> bool) -> Option<usize> {
     summands.sort_by_key(|summand| summand.prefix);
     let allowed: Vec<_> = (0..=summands.len()).filter(|count| is_allowed(*count as i64)).collect();
-    let (mut least, mut greatest) = (0, summands.len());
+    let mut least = 0;
+    let mut greatest = summands.len();
     let last = summands.iter().find(|summand| {
         if summand.is_counted {
             least += 1
@@ -238,13 +239,17 @@ pub fn explore_by(
     ends: impl Fn(&Store) -> bool,
 ) -> Result<Space, NoSpace> {
     stepper.set_budget(budget);
-    let (system, rules) = (stepper.system(), stepper.rules());
-    let (mut initial, mut pace) = (Vec::new(), budget.pace());
+    let system = stepper.system();
+    let rules = stepper.rules();
+    let mut initial = Vec::new();
+    let mut pace = budget.pace();
     for cells in initial_values(system, &rules, max_states, budget)? {
         pace().map_err(NoSpace::Stopped)?;
         initial.push(stepper.initial(cells));
     }
-    let (mut fault, mut faulty, mut number) = (None, FxHashSet::default(), 0);
+    let mut fault = None;
+    let mut faulty = FxHashSet::default();
+    let mut number = 0;
     let graph = Graph::explore(initial, max_states, |state, each| {
         budget.check().map_err(NoSpace::Stopped)?;
         let successors = if ends(&state.store) { Vec::new() } else { stepper.successors(state) };

@@ -49,7 +49,8 @@ pub fn judge(
         stores.map(|cells| holds_in(system, formula, cells, &rules)).collect()
     };
     let holds = truths(&property.formula)?;
-    let (never, holds_at_end) = (holds.iter().all(|holds| !holds), holds[holds.len() - 1]);
+    let never = holds.iter().all(|holds| !holds);
+    let holds_at_end = holds[holds.len() - 1];
     let is_long = max_steps.is_some_and(|limit| holds.len() > limit);
     let is_over = matches!(ending, Ending::Stuck | Ending::BackTo(_)) || is_long;
     let continues = "the run can continue, and the formula may hold later";
@@ -91,7 +92,8 @@ pub fn judge(
                 let round = if let Ending::BackTo(step) = ending { &values[step + 1..] } else { &[] };
                 Ok::<_, Halt>([&values, round, round].concat())
             };
-            let (first, holds) = (within.first().map(&truths).transpose()?, truths(&property.formula)?);
+            let first = within.first().map(&truths).transpose()?;
+            let holds = truths(&property.formula)?;
             let scopes = Scopes {
                 opens: truths(opens)?,
                 closes: truths(closes)?,

@@ -109,7 +109,8 @@ impl Replayed<'_> {
     /// Returns the source span of the action in the step with the zero-based index `step`. Messages have no
     /// span.
     pub fn step_span(&mut self, step: usize, label: &Label) -> Option<Span> {
-        let (before, after) = (self.states.get(step)?, self.states.get(step + 1)?);
+        let before = self.states.get(step)?;
+        let after = self.states.get(step + 1)?;
         self.stepper.step_span(before, label, &Ok(after.clone()))
     }
 
@@ -254,7 +255,8 @@ fn exceeds_work_limit(stepper: &Stepper<'_>) -> bool {
 
 /// Returns the path to the state with index `end` in the last layer.
 fn path_to(layers: &[Vec<Reached>], end: usize) -> Vec<State> {
-    let (mut at, mut states) = (end, Vec::new());
+    let mut at = end;
+    let mut states = Vec::new();
     for layer in layers.iter().rev() {
         states.push(layer[at].state.clone());
         at = layer[at].parent;

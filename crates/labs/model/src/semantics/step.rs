@@ -310,7 +310,8 @@ impl<'a> Stepper<'a> {
     /// Whether the turn stays with `agent`. An agent is skipped only if it is known to have no step.
     fn keeps_turn(&mut self, state: &State, agent: AgentId) -> bool {
         // If the agent keeps the turn, its outcomes are tried again and counted then.
-        let (was_cut, tried) = (std::mem::take(&mut self.is_cut), self.tried);
+        let was_cut = std::mem::take(&mut self.is_cut);
+        let tried = self.tried;
         let keeps = state.store.is_pending(self.system, agent)
             || !self.acts_of(state, agent, Some(&|_| true)).is_empty()
             || self.is_last_cut();

@@ -28,7 +28,8 @@ impl Store {
     /// Creates a store with the values `cells` and no pending messages. Copies are ranked by agent ID, so the
     /// last agent has the newest.
     pub fn new(system: &System, cells: Vec<Value>) -> Self {
-        let (agents, tuples) = (system.agents.len(), system.tuples.len());
+        let agents = system.agents.len();
+        let tuples = system.tuples.len();
         let mut ranks = vec![0; agents * tuples];
         for tuple in system.tuples.indices() {
             for (rank, agent) in (0..).zip(system.holders(tuple)) {

@@ -38,7 +38,8 @@ impl Temporal {
         ending: &Ending,
         rules: &Rules,
     ) -> Result<bool, Halt> {
-        let (alphabet, mut positions) = (self.alphabet(), Vec::new());
+        let alphabet = self.alphabet();
+        let mut positions = Vec::new();
         for (at, state) in states.iter().enumerate() {
             positions.push((
                 self.letter(system, state, rules)?,

@@ -81,14 +81,18 @@ impl Writer {
 
     fn system(&mut self) -> String {
         let mut out = String::from("system {\n");
-        let (e, f) = (self.init(), self.init());
+        let e = self.init();
+        let f = self.init();
         let _ = writeln!(out, "  environment = e: {e}; f[2]: {f}");
         let spawn: Vec<String> =
             self.kinds.iter().map(|kind| format!("{}: {}", kind.name, kind.agents)).collect();
         let _ = writeln!(out, "  spawn = {}", spawn.join(", "));
         self.own = 0;
         let _ = writeln!(out, "}}");
-        let (s, t, u, v) = (self.init(), self.init(), self.init(), self.init());
+        let s = self.init();
+        let t = self.init();
+        let u = self.init();
+        let v = self.init();
         let link = self.link();
         let _ = writeln!(out, "stigmergy S {{ link = {link}\n  s, t: {s}, {t}; u: {u}; v[2]: {v} }}");
         for own in 0..self.kinds.len() {
@@ -105,7 +109,8 @@ impl Writer {
             let _ = writeln!(out, "  P{number} = {modality} {}", self.property());
         }
         for number in 0..3 {
-            let (opens, closes) = (self.property(), self.property());
+            let opens = self.property();
+            let closes = self.property();
             let within = match self.chance.below(3) {
                 0 => "thereIs".to_owned(),
                 1 => "always".to_owned(),
@@ -139,8 +144,10 @@ impl Writer {
 
     fn agent(&mut self) -> String {
         let kind = &self.kinds[self.own];
-        let (name, has_stigmergy) = (kind.name, kind.has_stigmergy);
-        let (x, y) = (self.init(), self.init());
+        let name = kind.name;
+        let has_stigmergy = kind.has_stigmergy;
+        let x = self.init();
+        let y = self.init();
         let mut out = format!("agent {name} {{\n  interface = x: {x}; y: {y}");
         // Only one agent type has this attribute.
         if self.own == 0 {
@@ -154,13 +161,16 @@ impl Writer {
             0 => self.process(2),
             1 | 2 => format!("{}; Behavior", self.process(2)),
             3 => {
-                let (first, second) = (self.condition(1), self.process(1));
+                let first = self.condition(1);
+                let second = self.process(1);
                 format!("({first} -> {second}; Behavior) ++ {}; Loop", self.process(1))
             }
             _ => format!("{}; Loop", self.process(1)),
         };
         let _ = writeln!(out, "  Behavior = {behavior}");
-        let (guard, first, second) = (self.condition(1), self.action(), self.process(1));
+        let guard = self.condition(1);
+        let first = self.action();
+        let second = self.process(1);
         let arrow = self.chance.pick(&["->", "=>"]);
         let _ = writeln!(out, "  Loop = ({guard} {arrow} {first}; Loop) ++ ({second}; Behavior)");
         let _ = writeln!(out, "  Sub = {}", self.sub());
@@ -168,7 +178,8 @@ impl Writer {
     }
 
     fn sub(&mut self) -> String {
-        let (first, second) = (self.action(), self.action());
+        let first = self.action();
+        let second = self.action();
         match self.chance.below(4) {
             0 => first,
             1 => format!("{first}; {second}"),
@@ -187,7 +198,8 @@ impl Writer {
                 _ => self.action(),
             };
         }
-        let (first, second) = (self.process(depth - 1), self.process(depth - 1));
+        let first = self.process(depth - 1);
+        let second = self.process(depth - 1);
         match self.chance.below(9) {
             0 | 1 => format!("({first}; {second})"),
             2 => format!("({first} ++ {second})"),
@@ -268,7 +280,8 @@ impl Writer {
         if depth == 0 {
             return self.small();
         }
-        let (first, second) = (self.number(depth - 1), self.number(depth - 1));
+        let first = self.number(depth - 1);
+        let second = self.number(depth - 1);
         match self.chance.below(14) {
             0..=3 => format!("(({first} + {second}) % 3)"),
             4 => format!("min({first}, {second})"),
@@ -328,13 +341,15 @@ impl Writer {
     }
 
     fn comparison(&mut self) -> String {
-        let (first, second) = (self.number(0), self.number(0));
+        let first = self.number(0);
+        let second = self.number(0);
         format!("{first} {} {second}", self.chance.pick(&["=", "!=", "<", "<=", ">", ">="]))
     }
 
     fn property(&mut self) -> String {
         let kind = self.kinds[self.chance.below(self.kinds.len() as u64) as usize].name;
-        let (quantifier, constant) = (self.pick(&["forall", "exists"]), self.chance.below(3));
+        let quantifier = self.pick(&["forall", "exists"]);
+        let constant = self.chance.below(3);
         let operator = self.pick(&["=", "!=", "<", ">="]);
         match self.chance.below(8) {
             0 => format!("e {operator} {constant}"),

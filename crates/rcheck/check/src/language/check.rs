@@ -47,7 +47,9 @@ impl Checker for Engine<'_> {
 
 impl Engine<'_> {
     fn to_result(&self, id: PropertyId, mut outcome: Outcome, budget: &Budget) -> Decided {
-        let (model, property, states) = (self.model, &self.model.properties[id.index()], outcome.states);
+        let model = self.model;
+        let property = &self.model.properties[id.index()];
+        let states = outcome.states;
         match (&self.verifier, model.goals[id]) {
             (None, _) => {
                 outcome.details.push(Detail::verbose("states", plural(states, "state")).with_value(states))

@@ -38,7 +38,8 @@ pub(super) fn explain(system: &System, state: &State, filter: Filter<'_>) -> Res
     let offers = offers(system, state)?;
     let suppliers = system.instances.indices().map(|supplier| exchanges(system, state, supplier));
     let exchanges: Vec<Exchange> = suppliers.flatten_ok().try_collect()?;
-    let (name, mut text) = (|id: InstanceId| system.instances[id].name.as_str(), String::new());
+    let name = |id: InstanceId| system.instances[id].name.as_str();
+    let mut text = String::new();
     for (id, location) in system.instances.indices().zip(&state.locations) {
         for (position, command) in system.agent_of(id).commands.iter().enumerate() {
             let initiator = (id, position);
@@ -77,7 +78,8 @@ fn send(system: &System, offer: Option<&Offer>) -> Attempt {
         let outcome = "waits: its condition does not hold".to_owned();
         return Attempt { outcome, is_enabled: false, reactions: Vec::new() };
     };
-    let (channel, data) = (system.show(Type::Channel, offer.channel), assignments(system, &offer.data));
+    let channel = system.show(Type::Channel, offer.channel);
+    let data = assignments(system, &offer.data);
     let is_enabled = offer.is_possible();
     Attempt {
         outcome: format!("{channel}({data}) {}", if is_enabled { "can be sent" } else { "is blocked" }),
@@ -130,8 +132,8 @@ fn receiver(system: &System, instance: InstanceId, role: &Role) -> Reaction {
 }
 
 fn supplier(system: &System, exchange: &Exchange) -> Reaction {
-    let (command, name) =
-        (command_name(system, exchange.supplier), |id: InstanceId| &system.instances[id].name);
+    let command = command_name(system, exchange.supplier);
+    let name = |id: InstanceId| &system.instances[id].name;
     let reason = match exchange.step {
         Ok(_) => format!("by {command}"),
         Err(NotServed::NotAddressed) => format!("not addressed, at {command}"),

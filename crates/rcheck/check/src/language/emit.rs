@@ -36,7 +36,8 @@ pub(super) fn emit(
     about: &About<'_>,
     budget: &Budget,
 ) -> Result<Vec<u8>, Failure> {
-    let (system, source) = (&model.system, &model.source);
+    let system = &model.system;
+    let source = &model.source;
     let text = match format {
         "triples" => Ok(triples::table(system, &source.text, budget)?),
         "triples-dot" => Ok(triples::dot(system, &source.text, &source.name, budget)?),

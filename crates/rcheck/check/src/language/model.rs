@@ -39,7 +39,8 @@ pub(super) fn load(source: Arc<SourceFile>, settings: &Settings) -> Loaded {
     let Lowered { system, diagnostics } =
         paramcheck_rcheck_model::load(&source.text, parser_options(settings));
     let model = system.map(|mut system| {
-        let (specs, settings) = (std::mem::take(&mut system.specs), settings.clone());
+        let specs = std::mem::take(&mut system.specs);
+        let settings = settings.clone();
         let mut model =
             RcheckModel { source, system, settings, properties: Vec::new(), goals: IndexVec::new() };
         // If the model has no SPEC, it is checked for runtime errors by default.
@@ -102,7 +103,8 @@ impl RcheckModel {
         let program = Program { model: &self.source.name, structure, query, schedule: Schedule::Any };
         let Counts { states, matching, .. } =
             verifiers::count(&program, &made.state_variables(), options, budget)?;
-        let (states, deadlocks) = (states.observed.to_string(), Some(matching.observed.to_string()));
+        let states = states.observed.to_string();
+        let deadlocks = Some(matching.observed.to_string());
         Ok(counting::Counted { states, deadlocks, details: Vec::new() })
     }
 }

@@ -42,7 +42,8 @@ fn automaton(agent: &Agent, text: &str) -> Automaton {
     for (index, command) in agent.commands.iter().enumerate() {
         let written = excerpt(Rcheck::default(), text, command.span);
         let body = written.strip_prefix(command.label.as_deref().unwrap_or_default()).unwrap_or(&written);
-        let (label, meaning) = (action(agent, index), body.trim_start_matches([' ', ':']).to_owned());
+        let label = action(agent, index);
+        let meaning = body.trim_start_matches([' ', ':']).to_owned();
         outgoing[command.source].push(meaning.clone());
         automaton.transitions.push(Transition {
             from: command.source,

@@ -110,7 +110,8 @@ impl Semantics for Rules<'_> {
             agent: system.instances[id].name.clone(),
             action: system.agent_of(id).command_name(command),
         };
-        let (sender, data) = (participant(message.producer), assignments(system, &message.data));
+        let sender = participant(message.producer);
+        let data = assignments(system, &message.data);
         let receivers = message.receivers.iter().map(|receiver| participant(*receiver)).collect_vec();
         let sent = match message.channel {
             Some(channel) => format!("{}({data})", system.show(Type::Channel, channel)),
@@ -140,7 +141,8 @@ impl Semantics for Rules<'_> {
     }
 
     fn initial(&mut self, chosen: &[Option<Value>]) -> Result<Start<State>, Halt> {
-        let (mut locals, mut first) = (Vec::new(), 0);
+        let mut locals = Vec::new();
+        let mut first = 0;
         for (id, all) in self.initial.enumerate() {
             let declared = self.system.agent_of(id).locals.as_slice();
             let chosen = chosen.get(first + 1..).unwrap_or_default();
@@ -214,7 +216,8 @@ impl Semantics for Rules<'_> {
         let parsed = match self.condition.take().filter(|(text, _)| text == condition) {
             Some(parsed) => parsed,
             None => {
-                let (text, options) = (&self.model.source.text, parser_options(&self.model.settings));
+                let text = &self.model.source.text;
+                let options = parser_options(&self.model.settings);
                 // The condition is parsed as an additional property of the source text. That text lacks the
                 // properties that were defined after loading, so remove them here too.
                 let mut system = self.system.clone();

@@ -63,8 +63,8 @@ impl Foreign<'_> {
             Ok(made) => made,
         };
         let Sequential { structure, query, .. } = &made;
-        let (verifier, program) =
-            (self.verifier, Program { model: self.name, structure, query, schedule: Schedule::Any });
+        let verifier = self.verifier;
+        let program = Program { model: self.name, structure, query, schedule: Schedule::Any };
         let mut finding = match goal {
             Goal::Fault if !made.may_fail => verifier.proved(),
             _ => verifier.decide(&program, budget, |run| self.violation(goal, &made, run)),
@@ -77,7 +77,8 @@ impl Foreign<'_> {
 
     /// Confirms a run of a program as a violation.
     fn violation(&self, goal: Goal, made: &Sequential, replayed: &Replayed) -> Result<Violation, Failure> {
-        let (system, budget) = (self.system, &for_replay(self.budget));
+        let system = self.system;
+        let budget = &for_replay(self.budget);
         let space = self.engine.space(budget);
         let mut run = made.run(space, replayed).ok_or_else(|| Bug::new("the system has no such steps"))?;
         // The automaton may recognize a bad prefix earlier than the definition, which then needs a complete
@@ -92,7 +93,8 @@ impl Foreign<'_> {
                 found.is_none_or(|found| starved(system, fairness, &found.run).is_none())
             };
             // Each round continues the walk, so its cycle grows until every instance has had its turn.
-            let (prefix, mut state) = (run.positions.len(), last);
+            let prefix = run.positions.len();
+            let mut state = last;
             for seed in 1.. {
                 let rest = random_run(&space, state.clone(), seed, budget)
                     .filter(|_| seed <= MAX_ROUNDS)

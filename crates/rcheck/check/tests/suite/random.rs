@@ -44,7 +44,8 @@ fn word(result: &Outcome) -> &'static str {
 
 #[test]
 fn evidence_about_random_systems_passes_its_recheck() {
-    let (mut violated, mut proved) = (0, 0);
+    let mut violated = 0;
+    let mut proved = 0;
     let plain = (1..60).map(|seed| (seed, random::Systems::new(seed).text(3), false));
     let sensitive = (1..30).map(|seed| (seed, random::Systems::sensitive(seed), true));
     for (seed, text, as_rcheck) in plain.chain(sensitive) {

@@ -54,9 +54,11 @@ impl Builder<'_, '_> {
     /// Declares the fields of an instance. Returns the joint constraint on its initial values.
     fn declare(&mut self, id: InstanceId, values: &Values, integers: Integers) -> Built<Expression> {
         let system = self.engine.system;
-        let (instance, agent) = (&system.instances[id], system.agent_of(id));
+        let instance = &system.instances[id];
+        let agent = system.agent_of(id);
         let initial = initial_values(system, id, Quota::ALL).map_err(|_| NotProgrammed::TooLarge)?;
-        let (layout, unit) = (&self.engine.machine.layout, self.engine.machine.units[id]);
+        let layout = &self.engine.machine.layout;
+        let unit = self.engine.machine.units[id];
         self.field(id, [&format!("{} at", instance.name), "(at)"], layout.bounds(unit.base), vec![0]);
 
         let mut combinations: usize = 1;
@@ -150,7 +152,9 @@ impl Builder<'_, '_> {
     }
 
     fn binary(&self, operator: Operator, left: Value, right: Value) -> Built<Value> {
-        let (mut fails, left, mut right) = (or(left.fails, right.fails), left.value, right.value);
+        let mut fails = or(left.fails, right.fails);
+        let left = left.value;
+        let mut right = right.value;
         if operator == Operator::Divide {
             let is_zero = self.same(right.clone(), number(0));
             right = choose(is_zero.clone(), number(1), right);

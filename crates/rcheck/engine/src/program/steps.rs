@@ -71,8 +71,8 @@ impl<'e> Builder<'e, '_> {
             }
             let variable = self.definitions.structure.variables[choice].clone();
             for value in 1..=variable.greatest {
-                let (label, assignments) =
-                    (format!("{} {value}", variable.name), vec![(choice, number(value))]);
+                let label = format!("{} {value}", variable.name);
+                let assignments = vec![(choice, number(value))];
                 self.add(
                     Draft { label, guard: is(choice, 0), assignments, meaning: Meaning::Nothing },
                     Phase::Step,
@@ -154,7 +154,8 @@ impl<'e> Builder<'e, '_> {
         let sent = &self.data(myself, &send.edge, &sends)?;
         let is_broadcast = self.same(channel.clone(), number(BROADCAST));
         let multicasts = and(sends.clone(), not(is_broadcast.clone()));
-        let (mut guard, mut parts) = (vec![sends.clone()], vec![Part::sure(own, &send.edge)]);
+        let mut guard = vec![sends.clone()];
+        let mut parts = vec![Part::sure(own, &send.edge)];
         for (yourself, other) in machine.units.enumerate().filter(|(other, _)| *other != myself) {
             let theirs = View { sent, channel, ..View::of(yourself) };
             let listens = self.evaluate(&machine.kinds[other.kind].receive_guard, theirs, &multicasts)?;
@@ -263,11 +264,13 @@ impl<'e> Builder<'e, '_> {
         };
         let meet = and(meet, self.fits(&supply.edge.data_limits, View::of(supplier))?);
         let meet = and(meet, self.fits(&get.edge.data_limits, theirs)?);
-        let (sent, reply) = (self.data(supplier, &supply.edge, &meet)?, self.data(getter, &get.edge, &meet)?);
+        let sent = self.data(supplier, &supply.edge, &meet)?;
+        let reply = self.data(getter, &get.edge, &meet)?;
         if !supply.edge.needs.is_subset(&get.edge.gives) || !get.edge.needs.is_subset(&supply.edge.gives) {
             return Ok(None);
         }
-        let (own, theirs) = (View { sent: &reply, ..View::of(supplier) }, View { sent: &sent, ..theirs });
+        let own = View { sent: &reply, ..View::of(supplier) };
+        let theirs = View { sent: &sent, ..theirs };
         let supplies = self.admits(&meet, &supply.edge, own)?;
         let guard = self.admits(&supplies, &get.edge, theirs)?;
         let label = format!("{} to {}", self.title(supplier, &supply.edge), self.title(getter, &get.edge));
@@ -278,7 +281,8 @@ impl<'e> Builder<'e, '_> {
     /// The step in which these commands are executed together.
     fn joined(&mut self, label: String, guard: Expression, parts: Vec<Part<'_>>) -> Built<Draft> {
         let guard = self.named("possible", guard)?;
-        let (mut assigned, mut commands) = (std::collections::BTreeMap::new(), Vec::new());
+        let mut assigned = std::collections::BTreeMap::new();
+        let mut commands = Vec::new();
         for Part { view, edge, is_ready, is_taken } in parts {
             let unit = self.engine.machine.units[view.myself];
             let when = and(guard.clone(), is_ready);

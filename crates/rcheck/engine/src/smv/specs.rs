@@ -36,7 +36,8 @@ impl Specs<'_> {
             Formula::Binary(Binary::Until, left, right) => format!("({} U {})", part(left), part(right)),
             Formula::Binary(Binary::Release, left, right) => format!("({} V {})", part(left), part(right)),
             Formula::Binary(Binary::WeakUntil, left, right) => {
-                let (left, right) = (part(left), part(right));
+                let left = part(left);
+                let right = part(right);
                 format!("(({left} U {right}) | (G {left}))")
             }
             Formula::Observation(modality, Observed(observation), body) => {
@@ -106,7 +107,8 @@ impl Specs<'_> {
             known.pop();
             text
         };
-        let (yes, no) = (case(true), case(false));
+        let yes = case(true);
+        let no = case(false);
         format!("(({label} & {yes}) | (!{label} & {no}))")
     }
 }

@@ -14,14 +14,16 @@ impl Writer<'_> {
         for ((id, position), command, channel, to) in self.sends() {
             let name = |what: &str| self.names.of_command(id, position, what);
             let mut define = |name: &str, value: &str| *text += &format!("DEFINE {name} := {value};\n");
-            let (send, is_possible) = (name("send"), name("can"));
+            let send = name("send");
+            let is_possible = name("can");
             let on = self.number(View::of(id), channel);
             define(&send, &all(&[self.at(id, command), self.admits(View::of(id), command)]));
             let mut free = vec![send.clone()];
             for other in self.instances().into_iter().filter(|other| *other != id) {
                 let of_pair = |what: &str| self.names.of_pair(id, position, other, what);
-                let (is_connected, is_addressed, takes) =
-                    (of_pair("connected"), of_pair("addressed"), of_pair("takes"));
+                let is_connected = of_pair("connected");
+                let is_addressed = of_pair("addressed");
+                let takes = of_pair("takes");
                 let guard = View { channel: Some(&on), ..View::of(other) };
                 let receive_guard = self.condition(guard, &self.system.agent_of(other).receive_guard);
                 define(&is_connected, &any(&[compared(Comparison::Equal, &on, "0"), receive_guard]));

@@ -54,7 +54,8 @@ impl Agent {
             PartKind::Repeat(process) => Some(process),
             _ => None,
         });
-        let (mut open, mut found) = (repeated.collect::<Vec<_>>(), Vec::new());
+        let mut open = repeated.collect::<Vec<_>>();
+        let mut found = Vec::new();
         while let Some(process) = open.pop() {
             found.push(process);
             match &process.kind {

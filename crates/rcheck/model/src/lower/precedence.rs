@@ -38,7 +38,8 @@ pub(super) fn check(formula: &Expr, text: &str, diagnostics: &mut Vec<Diagnostic
     while let Some(root) = roots.pop() {
         let mut region = Region::default();
         region.flatten(root, &mut roots);
-        let (mut ours, (mut standard, prefixed)) = (region.groups, standard_groups(&region.pieces));
+        let mut ours = region.groups;
+        let (mut standard, prefixed) = standard_groups(&region.pieces);
         if ours == standard {
             continue;
         }
@@ -110,7 +111,8 @@ impl Region {
 /// Returns the standard reading, and the operands that need parentheses in R-CHECK to keep their prefix
 /// operator from extending to the right.
 fn standard_groups(pieces: &[Piece]) -> (Groups, Groups) {
-    let (mut groups, mut prefixed) = (Groups::new(), Groups::new());
+    let mut groups = Groups::new();
+    let mut prefixed = Groups::new();
     let mut open = vec![pieces];
     while let Some(pieces) = open.pop() {
         // The operators after a quantifier belong to its body.
@@ -155,7 +157,8 @@ fn parenthesized(text: &str, span: Span, groups: &Groups) -> String {
     let mut marks: Vec<(usize, &str)> =
         groups.iter().flat_map(|(start, end)| [(*start, "("), (*end, ")")]).collect();
     marks.sort_unstable();
-    let (mut result, mut from) = (String::new(), span.start);
+    let mut result = String::new();
+    let mut from = span.start;
     for (at, mark) in marks.into_iter().chain([(span.end, "")]) {
         result.extend([text.get(from..at).unwrap_or(""), mark]);
         from = at;

@@ -45,7 +45,8 @@ pub(super) fn specs(context: &mut Context<'_>, file: &File, names: &Names<'_>, s
         };
         let formula = lowering.formula(context, expr);
         let text = super::precedence::check(expr, context.text, &mut context.diagnostics);
-        let (number, observations) = (specs.len() + 1, lowering.observations);
+        let number = specs.len() + 1;
+        let observations = lowering.observations;
         specs.extend(formula.map(|formula| Spec { number, text, span: expr.span, formula, observations }));
     }
     system.specs = specs;
@@ -88,7 +89,8 @@ impl SpecLowering<'_, '_> {
             ExprKind::Observed { is_diamond, observation, body } => {
                 let lowered = observation::lower(context, self.names, self.system, &self.bound, observation);
                 let body = self.formula(context, body);
-                let (lowered, body) = (lowered?, body?);
+                let lowered = lowered?;
+                let body = body?;
                 let known = self.observations.iter().position(|earlier| *earlier == lowered);
                 let observation = known.unwrap_or_else(|| {
                     self.observations.push(lowered);

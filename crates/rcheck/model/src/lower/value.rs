@@ -105,7 +105,8 @@ impl<'f, S: Scope> Lowering<'_, 'f, S> {
         if value.ty.fits(ty) {
             return Some(value);
         }
-        let (wanted, is) = (type_name(self.system, ty), type_name(self.system, value.ty));
+        let wanted = type_name(self.system, ty);
+        let is = type_name(self.system, value.ty);
         let message = format!("expected {wanted}, found {is}");
         context.report(Diagnostic::new(&codes::WRONG_TYPE, message, span, format!("this is {is}")));
         None

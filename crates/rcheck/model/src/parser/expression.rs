@@ -140,7 +140,8 @@ fn binary<'a>(input: Input<'a>, scope: Scope<'_>, least: u8) -> ParseResult<'a, 
             let found =
                 operator(input, scope.context).filter(|(found, _)| strength(*found, as_rcheck) >= least);
             let Some((operator, rest)) = found else { return Ok((input, Next::End)) };
-            let (level, sign) = (strength(operator, as_rcheck), input.peek().span);
+            let level = strength(operator, as_rcheck);
+            let sign = input.peek().span;
             if let Some(first) = pending.infix(level).filter(|_| operator.level() == Level::Comparison) {
                 return input.fail(chained(sign, first.sign));
             }

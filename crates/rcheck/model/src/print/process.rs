@@ -44,7 +44,8 @@ impl Printer<'_> {
                 self.group(parts, process.span)
             }
             ProcessKind::Parenthesized(inner) => {
-                let (open, close) = (self.text("(", process.span.start), self.last(")", process.span));
+                let open = self.text("(", process.span.start);
+                let close = self.last(")", process.span);
                 self.parenthesized(process.span, open, inner, close)
             }
             ProcessKind::Command(command) => self.command(process.span, command),

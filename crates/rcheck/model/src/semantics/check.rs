@@ -60,7 +60,8 @@ fn decide(
     let property = Property::new(system, spec);
     let alphabet = property.alphabet(Kind::State);
     let mut kripke = Kripke::new(alphabet.clone(), space.initial, vec![fairness; system.instances.len()]);
-    let (mut meter, mut errors) = (Meter::new(budget), Vec::new());
+    let mut meter = Meter::new(budget);
+    let mut errors = Vec::new();
     for (number, (state, transitions)) in space.states.iter().zip(&space.transitions).enumerate() {
         meter.charge((1 + transitions.len()) * (1 + property.atoms() / ATOMS_PER_UNIT))?;
         let step = |(message, target): &(Message, usize)| {

@@ -68,7 +68,8 @@ pub fn evaluate<A: Copy>(
         }
         Term::Iff(left, right) => i64::from(evaluate(left, atom)? == evaluate(right, atom)?),
         Term::Compare(comparison, left, right) => {
-            let (left, right) = (evaluate(left, atom)?, evaluate(right, atom)?);
+            let left = evaluate(left, atom)?;
+            let right = evaluate(right, atom)?;
             i64::from(match comparison {
                 Comparison::Equal => left == right,
                 Comparison::NotEqual => left != right,
@@ -79,7 +80,8 @@ pub fn evaluate<A: Copy>(
             })
         }
         Term::Compute(operation, left, right) => {
-            let (left, right) = (evaluate(left, atom)?, evaluate(right, atom)?);
+            let left = evaluate(left, atom)?;
+            let right = evaluate(right, atom)?;
             let value = match operation {
                 Arithmetic::Add => left.checked_add(right),
                 Arithmetic::Subtract => left.checked_sub(right),

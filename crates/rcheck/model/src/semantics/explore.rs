@@ -50,7 +50,9 @@ pub fn explore(system: &System, max_states: usize, budget: &Budget) -> Result<Sp
     if initial.len() > max_states {
         return Err(Incomplete::TooManyStates);
     }
-    let (mut fault, mut faulty, mut number) = (None, BTreeSet::new(), 0);
+    let mut fault = None;
+    let mut faulty = BTreeSet::new();
+    let mut number = 0;
     let graph = Graph::explore(initial.iter(), max_states, |state, each| {
         budget.check().map_err(Incomplete::Stopped)?;
         match steps_within(system, state, MAX_FEW_VALUES) {

@@ -123,7 +123,8 @@ impl<'a> Environment<'a> {
         let Some(to) = self.send_guard() else { return Ok(is_universal) };
         // Variables that neither the send guard nor the body mentions are irrelevant, and are not enumerated.
         let mentioned = [to.properties(), body.properties()].concat();
-        let (mut ranges, mut size) = (Vec::new(), 1_u64);
+        let mut ranges = Vec::new();
+        let mut size = 1_u64;
         // The first variable varies fastest.
         for id in self.system.properties.indices().rev().filter(|id| mentioned.contains(id)) {
             let (low, high) = self.system.bounds(self.system.properties[id].ty).ok_or(NoValue::TooMany)?;

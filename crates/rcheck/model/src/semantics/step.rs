@@ -477,7 +477,8 @@ pub fn steps(system: &System, state: &State) -> Result<Vec<Step>, Halt> {
 pub fn steps_within(system: &System, state: &State, max_values: usize) -> Result<Vec<Step>, Halt> {
     let now = Now { system, state };
     let size: usize = state.locals.iter().map(|locals| locals.len() + INSTANCE_VALUES).sum();
-    let (mut steps, most) = (Vec::new(), max_values / size.max(1));
+    let mut steps = Vec::new();
+    let most = max_values / size.max(1);
     for id in system.instances.indices() {
         for offer in now.offers_of(id)? {
             now.steps_of(&offer, &mut steps, most)?;

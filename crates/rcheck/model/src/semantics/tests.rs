@@ -134,7 +134,8 @@ fn formula(random: &mut Random, depth: u64) -> String {
 
 /// Generates a random run that continues until it stops or repeats a position.
 fn lasso(random: &mut Random, space: &Space) -> Run<usize, usize> {
-    let (mut positions, mut state) = (Vec::new(), 0);
+    let mut positions = Vec::new();
+    let mut state = 0;
     loop {
         let count = space.transitions[state].len() as u64;
         if count == 0 {
@@ -157,7 +158,8 @@ fn satisfies(system: &System, space: &Space, spec: &Spec, run: &Run<usize, usize
 #[test]
 fn verdicts_agree_with_evaluation_on_single_runs() {
     let mut random = Random::new(5);
-    let (mut held, mut violated) = (0, 0);
+    let mut held = 0;
+    let mut violated = 0;
     for _ in 0..60 {
         let formula = formula(&mut random, 3);
         let system = system(&format!("{TALKERS} SPEC {formula}; SPEC !({formula});"));

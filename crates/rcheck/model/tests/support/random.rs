@@ -41,7 +41,8 @@ impl Systems {
         let mut systems = Systems { is_wild: true, ..Systems::new(seed) };
         let mut text = systems.text(1);
         for label in 1..=text.split("agent Two").next().unwrap_or("").matches(": {").count() {
-            let (label, body) = (format!("k{label}"), systems.formula(1).replace('?', "v-b"));
+            let label = format!("k{label}");
+            let body = systems.formula(1).replace('?', "v-b");
             text +=
                 &format!("SPEC G (u-{label} -> ({body}));\nSPEC forall k : One . G F (k-{label} = k-b);\n");
             text += &format!("SPEC (X u-{label}) | u-{label} | w-{label};\n");
@@ -153,7 +154,8 @@ impl Systems {
                 format!("k{}: ", self.labels)
             }
         };
-        let (types, received) = (self.some_types(), self.some_types());
+        let types = self.some_types();
+        let received = self.some_types();
         let channel = self.one(&["*", "*", "c", "c", "d", "h"]);
         let plain = Environment::default();
         let receives = Environment { sent: &received, ..plain };

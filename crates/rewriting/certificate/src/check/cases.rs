@@ -35,7 +35,8 @@ pub(super) fn formulas(
     loop {
         budget.check()?;
         if let Some(formula) = next {
-            let (index, text) = (found.len(), print_formula(system, &formula));
+            let index = found.len();
+            let text = print_formula(system, &formula);
             if listed.get(index).is_some_and(|case| case.formula == text) {
                 found.push(formula);
             } else if split(system, &formula, false).is_some() {

@@ -120,7 +120,8 @@ impl Invariant {
             ("kind", certificate.kind.clone(), KIND.to_owned()),
             ("error", certificate.error.clone(), name.to_owned()),
         ])?;
-        let (own, other) = (&self.certificate, certificate);
+        let own = &self.certificate;
+        let other = certificate;
         if (&own.witnesses, &own.clauses, &own.start) != (&other.witnesses, &other.clauses, &other.start) {
             return reject("the certificate has other clauses than those that were checked");
         }
@@ -154,10 +155,8 @@ impl Checker<'_> {
     fn induction(&self, proof: &Proof) -> Result<Clauses, Rejection> {
         let Tableau { theory, .. } = self.tableau;
         let axioms: Vec<Cube> = theory.fields.indices().flat_map(|field| theory.axioms(field)).collect();
-        let (starts, clauses) = (
-            Clauses::new(proof.starts.iter().chain(&axioms)),
-            Clauses::new(proof.clauses.iter().chain(&axioms)),
-        );
+        let starts = Clauses::new(proof.starts.iter().chain(&axioms));
+        let clauses = Clauses::new(proof.clauses.iter().chain(&axioms));
         for (index, cube) in proof.clauses.iter().enumerate() {
             if !self.covers(&starts, Branch::new(cube).with(cube.body()).with(theory.initial.clone()), 1)? {
                 return reject(format!("clause {index} may be false in an initial state"));
@@ -219,7 +218,8 @@ impl Checker<'_> {
 
     /// Whether `clauses` cover the states from which `step` leads into `cube`.
     fn preserves(&self, clauses: &Clauses, cube: &Cube, step: &Step) -> Result<bool, Rejection> {
-        let (body, before) = (cube.body(), self.tableau.before(step, &cube.body()));
+        let body = cube.body();
+        let before = self.tableau.before(step, &cube.body());
         if before == body {
             return Ok(true);
         }

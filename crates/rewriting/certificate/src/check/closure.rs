@@ -338,7 +338,8 @@ impl<'a> Closure<'a> {
         of_marking: impl Fn(&mut Store<'a>, &mut Marking, Notes) -> Noted<Notes>,
         of_set: impl Fn(&mut Store<'a>, &mut Shape, Notes) -> Noted<Notes>,
     ) -> Result<Rows, Stop> {
-        let (store, mut rows) = (&mut self.store, Rows::default());
+        let store = &mut self.store;
+        let mut rows = Rows::default();
         let mut entries: FxHashMap<u32, Option<Entry>> = FxHashMap::default();
         let mut entry_sets: FxHashMap<EntrySetId, EntrySetId> = FxHashMap::default();
         for (Cell { mut marking, notes }, old_sets) in old {
@@ -402,8 +403,10 @@ impl<'a> Closure<'a> {
             let entry_sets = instance.initial.iter().map(|initial| {
                 self.store.entry_set(choices.iter().filter_map(|&(kind, id)| {
                     let part = self.resolved.parts.get(id);
-                    let (start, now) = (part.weight(*initial), part.weight(state));
-                    let (initial, marked) = (kind.initial_of(start), kind.marked_of(start, now));
+                    let start = part.weight(*initial);
+                    let now = part.weight(state);
+                    let initial = kind.initial_of(start);
+                    let marked = kind.marked_of(start, now);
                     kind.is_useful(initial, marked).then(|| entry(kind, &[id], initial, marked))
                 }))
             });

@@ -291,11 +291,13 @@ impl Formula {
             );
         }
         if state.patterns.len() != self.pattern_count {
-            let (found, expected) = (state.patterns.len(), self.pattern_count);
+            let found = state.patterns.len();
+            let expected = self.pattern_count;
             return Some(format!("{found} patterns instead of {expected}"));
         }
         if state.counts.len() != self.sums.len() {
-            let (found, expected) = (state.counts.len(), self.sums.len());
+            let found = state.counts.len();
+            let expected = self.sums.len();
             return Some(format!("{found} counts instead of {expected}"));
         }
         let above = state.counts.iter().zip(&self.sums).find(|(value, sum)| **value > sum.cap);

@@ -41,10 +41,12 @@ pub(super) fn check(
     lemmas: &[data::Lemma],
     budget: &Budget,
 ) -> Result<(System, NamedError), Rejection> {
-    let (mut system, mut error) = (system.clone(), error.clone());
+    let mut system = system.clone();
+    let mut error = error.clone();
     for (index, written) in lemmas.iter().enumerate() {
         let reject = |problem| Rejection::Lemma { index, problem };
-        let (lemma, plain) = (resolve(&system, written).map_err(reject)?, without_patterns(&system));
+        let lemma = resolve(&system, written).map_err(reject)?;
+        let plain = without_patterns(&system);
         let checked = match &written.proof {
             LemmaProof::Sets(own) => super::check(&plain, &lemma.error(&plain), own, budget),
             LemmaProof::Clauses(own) => clauses::check_system(&plain, &lemma.error(&plain), own, budget),

@@ -258,7 +258,8 @@ impl<'a> Body<'a> {
 
     /// Whether `class` accepts every sequence of actions from `initial`, and lists every observation after it.
     fn is_within(&self, initial: &[usize], class: &Class, budget: &Budget) -> Result<bool, Rejection> {
-        let (mut seen, mut open) = (FxHashSet::default(), vec![(initial.to_vec(), 0)]);
+        let mut seen = FxHashSet::default();
+        let mut open = vec![(initial.to_vec(), 0)];
         while let Some((state, at)) = open.pop() {
             if !seen.insert((state.clone(), at)) {
                 continue;

@@ -40,7 +40,8 @@ pub(super) fn extend<'a>(
     budget: &Budget,
 ) -> Result<(), Rejection> {
     let Query { system, formula, suspect, dropped, section, .. } = query;
-    let (mut of_sets, mut of_markings) = (None, None);
+    let mut of_sets = None;
+    let mut of_markings = None;
     if system.has_quantified_interactions() {
         // Markings follow the dropped choices, the suspect, and all steps if the error mentions deadlock.
         let mut ready: Vec<_> =
@@ -171,7 +172,8 @@ impl Extension<Shape> for Summaries<'_> {
             component: part.component,
             weigh: |from, to| Some((part.weight(from), part.weight(to))),
         });
-        let (scale, bound) = (Scale::Set(shape.kind), bound.collect::<Vec<_>>());
+        let scale = Scale::Set(shape.kind);
+        let bound = bound.collect::<Vec<_>>();
         Ok(Some(self.notes.intern(self.quantified_interactions.factors(
             scale,
             site,

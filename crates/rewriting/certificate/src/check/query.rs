@@ -179,7 +179,8 @@ impl Query<'_> {
         for ((port, _), part) in interaction.participants.iter().zip(parts) {
             let mut next = Histogram::new();
             for (_, transition) in self.system.types[part.component].transitions_on(*port) {
-                let (takes, gives) = (part.weight(transition.from), part.weight(transition.to));
+                let takes = part.weight(transition.from);
+                let gives = part.weight(transition.to);
                 for &((pre, post), count) in &histogram {
                     let sums = (pre + takes, post + gives);
                     match next.binary_search_by_key(&sums, |bucket| bucket.0) {
@@ -195,7 +196,8 @@ impl Query<'_> {
             if !types.eq(parts.iter().map(|part| part.component)) {
                 continue;
             }
-            let (mut pre, mut post) = (0, 0);
+            let mut pre = 0;
+            let mut post = 0;
             for ((_, from, to), part) in combination.moves.iter().zip(parts) {
                 pre += part.weight(*from);
                 post += part.weight(*to);

@@ -126,11 +126,13 @@ struct Resolver<'a> {
 /// # Errors
 /// Rejects the first malformed item.
 pub(super) fn resolve(query: &Query<'_>, names: &Names<'_>, proof: &Proof) -> Result<Resolved, Rejection> {
-    let (resolver, section) = (Resolver { system: query.system, names, query }, query.section);
+    let resolver = Resolver { system: query.system, names, query };
+    let section = query.section;
     let mut parts = Interner::default();
     let mut choices: FxHashMap<_, Vec<_>> = FxHashMap::default();
     for (site, kind, part) in section.read_each("parts", &proof.parts, |part| resolver.part(part))? {
-        let (choice, known) = ((kind, parts.intern(part)), choices.entry(site).or_default());
+        let choice = (kind, parts.intern(part));
+        let known = choices.entry(site).or_default();
         if !known.contains(&choice) {
             known.push(choice);
         }

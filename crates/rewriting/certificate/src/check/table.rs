@@ -86,7 +86,8 @@ impl Store<'_> {
 
     /// A hash of what a partner of an entry must agree on: its kind, and its parts at `positions`.
     fn agreement(&self, number: u32, positions: impl Iterator<Item = usize>) -> u32 {
-        let (shape, mut hasher) = (&self.entries.get(number).shape, FxHasher::default());
+        let shape = &self.entries.get(number).shape;
+        let mut hasher = FxHasher::default();
         shape.kind.hash(&mut hasher);
         for position in positions {
             shape.parts[position].hash(&mut hasher);
@@ -152,7 +153,8 @@ impl Plan {
     ) -> Plan {
         let find = |variables: &[VariableId], wanted| variables.iter().position(|known| *known == wanted);
         let mut joined: Vec<VariableId> = left.to_vec();
-        let (mut shared, mut new) = (Vec::new(), Vec::new());
+        let mut shared = Vec::new();
+        let mut new = Vec::new();
         for (position, variable) in right.iter().enumerate() {
             match find(left, *variable) {
                 Some(known) => shared.push(Shared { left: known, right: position }),
@@ -210,7 +212,8 @@ impl Plan {
             is_open[variable.index()] = true;
         }
         let is_joined = is_open.clone();
-        let (mut width, mut done) = (0, 0);
+        let mut width = 0;
+        let mut done = 0;
         let mut keep = |variable: VariableId| {
             if is_open.get(variable.index()) == Some(&true) {
                 is_open[variable.index()] = false;
@@ -372,8 +375,11 @@ impl Store<'_> {
         left: u32,
         right: u32,
     ) -> Result<Option<u32>, Stop> {
-        let (one, other) = (self.entries.get(left), self.entries.get(right));
-        let (left, right, kind) = (&one.shape, &other.shape, one.shape.kind);
+        let one = self.entries.get(left);
+        let other = self.entries.get(right);
+        let left = &one.shape;
+        let right = &other.shape;
+        let kind = one.shape.kind;
         if kind != right.kind
             || plan.shared.iter().any(|both| left.parts[both.left] != right.parts[both.right])
         {

@@ -106,7 +106,8 @@ impl Terms {
         if let Some(known) = self.successors.get(&(row, number)) {
             return Ok(*known);
         }
-        let (terms, event) = (self.automata.iter_mut().zip(self.rows.get(row)), self.events.get(number));
+        let terms = self.automata.iter_mut().zip(self.rows.get(row));
+        let event = self.events.get(number);
         let next =
             terms.map(|(one, term)| one.after(*term, (number, event), meter)).collect::<Result<_, _>>()?;
         let next = self.rows.intern(next);
@@ -255,7 +256,8 @@ impl Automaton {
             }
             connective => (matches!(connective, Subformula::And(_)), parts.clone()),
         };
-        let (neutral, decisive) = (Term::Decided(is_all), Term::Decided(!is_all));
+        let neutral = Term::Decided(is_all);
+        let decisive = Term::Decided(!is_all);
         if operands.contains(&decisive) {
             return decisive;
         }
@@ -312,7 +314,8 @@ impl Automaton {
         if let Some(known) = self.joins.get(&key) {
             return Ok(*known);
         }
-        let (left, right) = (self.nodes.get(key.0).clone(), self.nodes.get(key.1).clone());
+        let left = self.nodes.get(key.0).clone();
+        let right = self.nodes.get(key.1).clone();
         if let Subformula::Literal(atom, _) = &self.formula.subformulas[left.of] {
             return Ok(self.literal(left.of, literal::join(atom, left.open, right.open)));
         }
@@ -362,7 +365,8 @@ impl Automaton {
         if let Some(known) = self.order.get(&key) {
             return *known;
         }
-        let (low, high) = (self.nodes.get(key.0).clone(), self.nodes.get(key.1).clone());
+        let low = self.nodes.get(key.0).clone();
+        let high = self.nodes.get(key.1).clone();
         let result = low.parts.iter().zip(&high.parts).all(|(low, high)| self.is_below(*low, *high))
             && match self.formula.subformulas[low.of] {
                 Subformula::Literal(_, true) => literal::is_below(&low.open, &high.open),

@@ -238,7 +238,8 @@ impl<S> Feature<S> {
         Ok(match self {
             Feature::Need(moves) => Feature::Need(convert(Table::Moves, moves)?),
             &Feature::Atom { is_negated, ref takes, test, ref places } => {
-                let (takes, places) = (convert(Table::Moves, takes)?, convert(Table::Places, places)?);
+                let takes = convert(Table::Moves, takes)?;
+                let places = convert(Table::Places, places)?;
                 Feature::Atom { is_negated, takes, test, places }
             }
         })
@@ -369,7 +370,8 @@ impl Slot<TypeId, numbering::Set> {
         within: numbering::Set,
         witness: numbering::Set,
     ) -> Self {
-        let (allowed, ahead) = (numbering.moves([]), numbering.places([]));
+        let allowed = numbering.moves([]);
+        let ahead = numbering.places([]);
         Slot { component, within, witness, meets: Vec::new(), allowed, takes: Vec::new(), ahead }
     }
 }

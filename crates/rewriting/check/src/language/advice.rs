@@ -34,7 +34,8 @@ const MAX_TYPES: usize = 2;
 pub(super) fn advise(core: &Core, result: &mut CheckResult, options: &Options<'_>, budget: &Budget) {
     let (Some(evidence), Ok(tuning)) = (Evidence::of(result), Tuning::new(options)) else { return };
     let advisor = Advisor { system: &core.system, property: &result.property, budget };
-    let (mut all, mut details) = (Vec::from_iter(result.stop().and_then(after_limit)), Vec::new());
+    let mut all = Vec::from_iter(result.stop().and_then(after_limit));
+    let mut details = Vec::new();
     match evidence {
         Evidence::Safety(verdict) => {
             let Status::Unknown(unresolved) = &verdict.status else { return };
@@ -162,8 +163,8 @@ impl Advisor<'_> {
         &self,
         PotentialCounterexample { tree, net, marking, reach }: &PotentialCounterexample,
     ) -> Advice {
-        let (tree, marking) =
-            (print_term(self.system, tree), words::marking_argument(self.system, net, marking));
+        let tree = print_term(self.system, tree);
+        let marking = words::marking_argument(self.system, net, marking);
         let state = ["--tree", &tree, "--marking", &marking];
         if *reach == Reach::Unreached {
             return self.with_command(
@@ -237,7 +238,8 @@ impl Advisor<'_> {
     fn history(&self, settling: &Settling) -> Advice {
         let Settling { memories, kinds, system, error } = settling;
         let changes = memories.iter().map(|memory| self.memory(memory)).join("; and ");
-        let (name, kinds) = (&self.property.name, kinds.iter().join(" + "));
+        let name = &self.property.name;
+        let kinds = kinds.iter().join(" + ");
         let mut text = format!("{changes}. Then `{name}` is proved, by {kinds}");
         if error.formula.has_structure() {
             text += ". In its formula, replace each state with all its copies";
@@ -329,7 +331,8 @@ impl Advisor<'_> {
     }
 
     fn port_per_partner(&self, SharedPort { component, port, rule, partners }: &SharedPort) -> String {
-        let (rule, port) = (&self.system.rules[*rule], &self.system.ports[*port]);
+        let rule = &self.system.rules[*rule];
+        let port = &self.system.ports[*port];
         format!(
             "{} uses the port `{port}` for {} in rule {}, so it counts them but cannot distinguish them. Try one port \
              for each ({}), and states that record which came first",

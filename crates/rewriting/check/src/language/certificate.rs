@@ -61,7 +61,8 @@ pub(super) fn certify(core: &Core, file: &SourceFile, budget: &Budget) -> Result
     let definition = SourceFile::new(&file.name, format!("{name} = {formula}"));
     let id =
         declared.or_else(|| core.define(&definition, Some(kind)).property).ok_or_else(|| undefined(name))?;
-    let (system, (property, goal)) = (&*core.system, core.get(id)?);
+    let system = &*core.system;
+    let (property, goal) = core.get(id)?;
     let (outcome, mut result) = match (&document, goal) {
         (Document::Safety(certificate), Goal::Error(error)) => {
             let scope = relevant_scope(Scope::new(Extent::AllSizes, &core.settings), property);

@@ -65,7 +65,9 @@ impl<'a> AllSizesChecker<'a> {
     }
 
     fn decide_one(&self, id: PropertyId) -> Decided {
-        let (core, tuning, budget) = (self.core, &self.tuning, &self.tuning.budget);
+        let core = self.core;
+        let tuning = &self.tuning;
+        let budget = &self.tuning.budget;
         let (property, goal) = core.get(id)?;
         let (result, evidence) = match goal {
             Goal::Error(error) => {

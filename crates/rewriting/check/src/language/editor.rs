@@ -91,7 +91,8 @@ pub(super) fn complete(source: &SourceFile, offset: usize) -> Vec<Completion> {
     }
     let model = parse(&text).model;
     let indexer = Indexer::of(&model, &text);
-    let (environment, index) = (indexer.environment.clone(), indexer.finish());
+    let environment = indexer.environment.clone();
+    let index = indexer.finish();
     Cursor::complete(Rewriting, &source.text, &index, offset, &|cursor| {
         completion::suggest(cursor, &environment)
     })

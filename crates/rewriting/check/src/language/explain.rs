@@ -69,8 +69,8 @@ pub(super) fn explain(
 /// Describes a network invariant by the sizes of its automata.
 fn network(proved: &Proved) -> Explanation {
     let sizes = proved.network().iter().filter(|own| !own.classes.is_empty()).map(|own| {
-        let (count, largest) =
-            (plural(own.classes.len(), "behavior"), own.classes.iter().map(Vec::len).fold(0, usize::max));
+        let count = plural(own.classes.len(), "behavior");
+        let largest = own.classes.iter().map(Vec::len).fold(0, usize::max);
         format!(
             "every subtree of `{}` has one of {count}, with at most {}",
             own.predicate,
@@ -91,7 +91,8 @@ struct Explainer<'a> {
 impl Explainer<'_> {
     /// An explanation in the instance of `tree`, without invariants or pictures.
     fn within(&self, tree: &RewritingTree, remarks: Vec<String>) -> Explanation {
-        let (instance, size) = (Some(print_term(self.system, tree)), Some(tree.size()));
+        let instance = Some(print_term(self.system, tree));
+        let size = Some(tree.size());
         Explanation { instance, size, remarks, ..Explanation::default() }
     }
 
@@ -134,7 +135,8 @@ impl Explainer<'_> {
         let Some(potential_counterexample) = &unresolved.potential_counterexample else {
             return Explanation::default();
         };
-        let (system, net) = (self.system, &potential_counterexample.net);
+        let system = self.system;
+        let net = &potential_counterexample.net;
         let remark = format!(
             "potential counterexample: the state {} satisfies `{}`, and no invariant found excludes it",
             words::marking(system, net, &potential_counterexample.marking),

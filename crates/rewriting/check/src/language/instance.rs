@@ -174,7 +174,8 @@ impl Model for InstanceModel {
     }
 
     fn draw(&self, picture: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
-        let (system, instance) = (&self.core.system, self.one(budget)?);
+        let system = &self.core.system;
+        let instance = self.one(budget)?;
         let Instance { net, marking, .. } = &*instance;
         let marking = &marking.clone().unwrap_or_else(|| net.initial());
         let error = match about.properties.first().map(|&id| self.core.get(id)).transpose()? {

@@ -38,7 +38,9 @@ pub(super) fn to_result(
     property: &Property,
     verdict: &LivenessVerdict,
 ) -> Result<CheckResult, Bug> {
-    let (system, live, granted) = (&*core.system, &verdict.live, core.fairness());
+    let system = &*core.system;
+    let live = &verdict.live;
+    let granted = core.fairness();
     let new = |extent, fairness, status| {
         CheckResult::new(property.clone(), scope(core, live, extent, strongest(fairness)), status)
     };
@@ -60,7 +62,8 @@ pub(super) fn to_result(
             result
         }
         Status::Violated(violated) => {
-            let (tree, net) = (&violated.tree, &violated.net);
+            let tree = &violated.tree;
+            let net = &violated.net;
             let recorder = Recorder { system, settings: &core.settings, tree, net };
             let trace = recorder.lasso(property, &violated.lasso)?;
             let mut result = new(instance::extent(system, tree), &granted, trace.into());

@@ -89,8 +89,8 @@ impl Core {
 
     /// Sets the source position of each declared property, and the kind and text of each invariant.
     fn locate(&mut self, model: &Model) {
-        let (mut spans, mut invariants) =
-            (rustc_hash::FxHashMap::default(), rustc_hash::FxHashMap::default());
+        let mut spans = rustc_hash::FxHashMap::default();
+        let mut invariants = rustc_hash::FxHashMap::default();
         for item in &model.items {
             let (name, span) = match item {
                 Item::Error(error) => (error.name.text.as_str(), error.span),
@@ -218,7 +218,8 @@ pub(super) fn lower_any_kind<T>(
     kind: Option<Kind>,
     lower_as: impl Fn(&str, Kind) -> Result<Result<T, Vec<Diagnostic>>, Vec<Diagnostic>>,
 ) -> Result<T, Vec<Diagnostic>> {
-    let (declared, kind) = (declared_kind(text), declared_kind(text).or(kind));
+    let declared = declared_kind(text);
+    let kind = declared_kind(text).or(kind);
     // Models have no LTL declarations, so the parser does not know the keyword.
     let text = if declared == Some(Kind::Ltl) { text.replacen("ltl", "   ", 1) } else { text.to_owned() };
     // Try liveness first, because `terminates` also parses as the name of an error condition.
@@ -254,8 +255,8 @@ pub(super) fn redefinition(known: &[Property], added: &Property, text: &SourceFi
         return Some(Defined { property: Some(PropertyId::new(earlier)), diagnostics: Vec::new() });
     }
     let start = text.text.find(&added.name).unwrap_or(0);
-    let (message, span) =
-        (format!("`{}` is defined twice", added.name), Span::new(start, start + added.name.len()));
+    let message = format!("`{}` is defined twice", added.name);
+    let span = Span::new(start, start + added.name.len());
     let duplicate = Diagnostic::new(&DUPLICATE_DEFINITION, message, span, "second definition");
     Some(Defined { property: None, diagnostics: vec![duplicate.help("give each property its own name")] })
 }

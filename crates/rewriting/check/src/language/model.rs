@@ -192,7 +192,8 @@ fn unbounded_types(system: &System) -> Vec<&str> {
 /// The rules that may occur in a tree whose root rewrites `start`.
 fn rules_below(system: &System, start: PredicateId) -> Vec<&Rule> {
     let mut is_seen = vec![false; system.predicates.len()];
-    let (mut rules, mut pending) = (Vec::new(), vec![start]);
+    let mut rules = Vec::new();
+    let mut pending = vec![start];
     while let Some(predicate) = pending.pop() {
         if std::mem::replace(&mut is_seen[predicate.index()], true) {
             continue;

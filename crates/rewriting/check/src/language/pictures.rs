@@ -130,7 +130,8 @@ pub(super) fn draw(
     };
     match picture {
         "tree" => {
-            let (scene, initial) = (instance()?, instance()?.net.initial());
+            let scene = instance()?;
+            let initial = instance()?.net.initial();
             let scene = if scene.valuation.is_some() { scene } else { Scene { marking: &initial, ..scene } };
             Ok(if about.as_dot { dot::tree(scene) } else { tree::draw(scene, about.is_full)? })
         }
@@ -176,7 +177,8 @@ fn draw_state(scene: Scene<'_>, error: Option<&NamedError>, about: &About<'_>) -
     let mut view = View { is_full, is_animated: about.is_animated, ..View::default() };
     let mut marking = scene.marking.clone();
     if let Some(trace) = about.trace.filter(|_| !about.is_animated) {
-        let (length, position) = (trace.steps.len(), position(trace, about));
+        let length = trace.steps.len();
+        let position = position(trace, about);
         if scene.valuation.is_none() {
             marking = marking_after(scene, trace, position)?;
         }

@@ -43,7 +43,8 @@ pub(super) fn to_result(core: &Core, property: &Property, verdict: &Verdict) -> 
             ..new(Extent::AllSizes, proof(proved).into())
         },
         Status::Violated(violated) => {
-            let (tree, net) = (&violated.tree, &violated.net);
+            let tree = &violated.tree;
+            let net = &violated.net;
             let recorder = Recorder { system, settings: &core.settings, tree, net };
             let trace = recorder.error(property, &verdict.error.formula, &violated.trace)?;
             let mut remarks = Vec::from_iter(idle_components(net));
@@ -177,7 +178,8 @@ fn not_final(system: &System, net: &Net, marking: &Marking) -> Option<String> {
         return None;
     }
     let names = states.iter().map(|&(id, state)| format!("`{}`", system.state_name(id, state))).collect_vec();
-    let (names, them) = (words::listed(&names), if states.len() == 1 { "it" } else { "them" });
+    let names = words::listed(&names);
+    let them = if states.len() == 1 { "it" } else { "them" };
     Some(format!(
         "no transition leaves {names}; declare {them} `final` if this is termination and not a deadlock"
     ))
@@ -189,7 +191,8 @@ fn unknown_details(system: &System, unresolved: &Unresolved) -> Vec<Detail> {
     for (position, PotentialCounterexample { net, marking, reach, .. }) in
         unresolved.potential_counterexample.iter().chain(&unresolved.others).enumerate()
     {
-        let (scene, lines) = (Scene::new(system, net, marking), [words::marking(system, net, marking)]);
+        let scene = Scene::new(system, net, marking);
+        let lines = [words::marking(system, net, marking)];
         let spurious = (*reach == Reach::Unreached).then_some("this state is unreachable");
         details
             .push(Detail { is_verbose: position > 0, ..potential_counterexample(scene, spurious, &lines) });
@@ -236,7 +239,8 @@ fn formula(system: &System, error: &str, query: &QueryRecord) -> Detail {
     let slowest = query.automata.iter().sorted_by_key(|automaton| std::cmp::Reverse(automaton.time));
     lines.extend(slowest.take(MAX_AUTOMATA).map(|automaton| {
         let subformula = automaton.subformula.as_deref().unwrap_or("conjuncts so far");
-        let (states, nodes) = (automaton.states, automaton.nodes);
+        let states = automaton.states;
+        let nodes = automaton.nodes;
         format!("{states:>6} states {nodes:>7} nodes {:>7}  {subformula}", time(automaton.time))
     }));
     Detail::verbose("formula", lines.join("\n")).with_value(json!({

@@ -63,7 +63,8 @@ pub(super) fn extent(system: &System, sizes: RangeInclusive<usize>) -> Extent {
 
 /// The sizes of the instances whose number of components is in `sizes`.
 pub(super) fn of_range(system: &System, sizes: &RangeInclusive<usize>) -> String {
-    let (min_size, max_size) = (*sizes.start(), *sizes.end());
+    let min_size = *sizes.start();
+    let max_size = *sizes.end();
     match min_size {
         _ if min_size == max_size => of_total(system, max_size),
         0 | 1 => up_to(system, max_size),
@@ -83,7 +84,8 @@ fn per_type(system: &System, total: usize) -> Option<Counts> {
 /// over the rules. Returns `None` if there is no such instance, or if the computation is too expensive.
 fn maximum_counts(system: &System, total: usize) -> Option<Counts> {
     let mut maxima = vec![Maxima::new(); system.predicates.len()];
-    let (mut work, mut is_changed) = (MAX_WORK, true);
+    let mut work = MAX_WORK;
+    let mut is_changed = true;
     while std::mem::take(&mut is_changed) {
         for rule in system.rules.iter() {
             work = work.checked_sub(system.types.len())?;

@@ -174,7 +174,8 @@ impl Query<'_> {
                 Err(stop) => return Err(stop),
             }
         }
-        let (given, default) = (&options.invariants, InvariantChoice::default());
+        let given = &options.invariants;
+        let default = InvariantChoice::default();
 
         let in_use = with_last_resort(given);
         let lacks_means = !given.dead_interactions || !given.clauses && !unknown.clauses;

@@ -156,7 +156,8 @@ impl<'a> Explorer<'a> {
     }
 
     fn found(&mut self, tree: &RewritingTree, net: &Net, trace: Trace, is_shortest: bool) {
-        let (tree, net) = (tree.clone(), net.clone());
+        let tree = tree.clone();
+        let net = net.clone();
         self.reached = Some(Box::new(ReachedError { tree, net, trace, is_shortest }));
     }
 
@@ -279,7 +280,9 @@ pub(super) fn each_net(
     budget: &Budget,
     mut each: impl FnMut(&RewritingTree, &Net) -> bool,
 ) -> Option<usize> {
-    let (mut sizes, mut complete, mut current) = (Sizes::new(system), None, None);
+    let mut sizes = Sizes::new(system);
+    let mut complete = None;
+    let mut current = None;
     let mut visit_all = || {
         while let Some(size) = sizes.next_within(budget).ok()? {
             if size < sizes.smallest {
@@ -354,7 +357,9 @@ pub(super) fn see_firings(net: &Net, left: &mut usize, budget: &Budget, alive: &
             }
         }
         for roles in net.roles() {
-            let (rule, interaction, choices) = (roles.rule, roles.interaction, roles.enabled(marking));
+            let rule = roles.rule;
+            let interaction = roles.interaction;
+            let choices = roles.enabled(marking);
             for number in 0..choices.count().min(*left) {
                 let mut own = Vec::new();
                 for (role, one) in choices.moves(number) {

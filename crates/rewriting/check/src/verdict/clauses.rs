@@ -90,8 +90,8 @@ fn prove_all<T: Clone>(
     budget: &Budget,
     finish: impl Fn(Accepted<'_>) -> T,
 ) -> Result<Vec<Option<T>>, Bug> {
-    let (all, mut proofs) =
-        (errors.iter().chain(others.iter().copied()).collect_vec(), vec![None; errors.len()]);
+    let all = errors.iter().chain(others.iter().copied()).collect_vec();
+    let mut proofs = vec![None; errors.len()];
     let Some(embedding) = embed(system, &all.iter().map(|error| &error.formula).collect_vec()) else {
         return Ok(proofs);
     };
@@ -165,8 +165,10 @@ type Place = (TypeId, StateId);
 fn conjectures(system: &System, budget: &Budget) -> Vec<Lemma> {
     let places =
         system.types.enumerate().flat_map(|(id, ty)| ty.states.indices().map(move |state| (id, state)));
-    let (places, mut left) = (places.collect_vec(), SAMPLE_STATES);
-    let (mut seen, mut before) = (BTreeSet::<Place>::new(), BTreeSet::<(Place, Place)>::new());
+    let places = places.collect_vec();
+    let mut left = SAMPLE_STATES;
+    let mut seen = BTreeSet::<Place>::new();
+    let mut before = BTreeSet::<(Place, Place)>::new();
     if places.len() > MAX_PLACES {
         return Vec::new();
     }
@@ -202,8 +204,8 @@ fn conjectures(system: &System, budget: &Budget) -> Vec<Lemma> {
         let is_related = |pair: (Place, Place)| is_apart(pair) && types.contains(&(pair.0.0, pair.1.0));
         let all =
             |test: &dyn Fn(Place) -> bool| places.iter().copied().filter(|it| test(*it)).collect::<Places>();
-        let (rights, lefts) =
-            (all(&|other| is_related((own, other))), all(&|other| is_related((other, own))));
+        let rights = all(&|other| is_related((own, other)));
+        let lefts = all(&|other| is_related((other, own)));
         let of_rights = all(&|other| rights.iter().all(|right| is_apart((other, *right))));
         let of_lefts = all(&|other| lefts.iter().all(|left| is_apart((*left, other))));
         let is_informative = |set: &Places| set.iter().any(|place| seen.contains(place));
@@ -269,8 +271,8 @@ impl Strengthened<'_> {
         marked: &paramcheck_rewriting_model::tree::TreeMarking,
         lemma: &Lemma,
     ) -> Option<bool> {
-        let (net, error) =
-            (try_unfold(&self.system, tree, usize::MAX, self.budget).ok()?, lemma.error(&self.system));
+        let net = try_unfold(&self.system, tree, usize::MAX, self.budget).ok()?;
+        let error = lemma.error(&self.system);
         ErrorCheck::new(&self.system, &net, &error.formula).holds(&net, &marking::from_tree(&net, marked)?)
     }
 
@@ -322,8 +324,8 @@ pub(crate) fn with_lemmas(
     choice: &InvariantChoice,
     budget: &Budget,
 ) -> Result<Option<Certificate>, Bug> {
-    let (choice, budget) =
-        (InvariantChoice { clauses: false, ..choice.clone() }, &budget.with_work(MAX_WORK));
+    let choice = InvariantChoice { clauses: false, ..choice.clone() };
+    let budget = &budget.with_work(MAX_WORK);
     let mut own =
         Strengthened { system: system.clone(), error: error.clone(), lemmas: Vec::new(), choice, budget };
     let mut open = conjectures(system, budget);

@@ -80,10 +80,12 @@ pub fn sweep(system: &System, errors: &[NamedError], plan: &Plan, budget: &Budge
     while let Some(instance) = sweep.next_within(budget) {
         for (found, smallest) in instance.found.errors.into_iter().zip(&mut smallest) {
             let Some(trace) = found.trace else { continue };
-            let (tree, net) = (&instance.tree, &instance.net);
+            let tree = &instance.tree;
+            let net = &instance.net;
             let known = smallest.as_ref().map(|known| length(&known.tree, &known.trace));
             if known.is_none_or(|known| length(tree, &trace) < known) {
-                let (tree, net) = (tree.clone(), net.clone());
+                let tree = tree.clone();
+                let net = net.clone();
                 *smallest = Some(Box::new(ReachedError { tree, net, trace, is_shortest: true }));
             }
         }
@@ -105,7 +107,8 @@ pub fn compare(
     plan: &Plan,
     budget: &Budget,
 ) -> Result<Seen, Bug> {
-    let (error, smallest) = (&verdict.error, verdict.smallest.size());
+    let error = &verdict.error;
+    let smallest = verdict.smallest.size();
     if let Some(reached) = &observed.smallest[position] {
         check_trace(system, error, &reached.tree, &reached.trace)?;
     }
@@ -143,7 +146,8 @@ pub fn compare_liveness(
     plan: &Plan,
     budget: &Budget,
 ) -> Result<Seen, Bug> {
-    let (live, granted) = (&verdict.live, &granted(verdict.choice, &system.fairness));
+    let live = &verdict.live;
+    let granted = &granted(verdict.choice, &system.fairness);
     let (claim, fairness) = match &verdict.status {
         Status::Proved(proved) => (Status::Proved(()), &proved.fairness),
         Status::Violated(violated) => (Status::Violated(violated.tree.size()), granted),
@@ -202,7 +206,9 @@ fn check_length(
     plan: &Plan,
     budget: &Budget,
 ) -> Result<(), Bug> {
-    let (name, net, claimed) = (&error.name, unfold(system, &violated.tree), violated.trace.steps.len());
+    let name = &error.name;
+    let net = unfold(system, &violated.tree);
+    let claimed = violated.trace.steps.len();
     let limits = Limits { threads: plan.threads, max_states: plan.max_states, ..Limits::new(budget) };
     let mut found =
         explore_net(system, &net, &[&error.formula], Reduction::default(), &limits, Until::Reached);

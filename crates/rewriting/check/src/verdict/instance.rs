@@ -35,7 +35,8 @@ pub struct InstanceRun {
 
 /// Whether repeating the steps of `trace` from `begin` on is fair to every component.
 fn is_fair(net: &Net, trace: &Trace, begin: usize, fairness: Fairness) -> bool {
-    let (steps, markings) = (&trace.steps[begin..], &trace.markings[begin..]);
+    let steps = &trace.steps[begin..];
+    let markings = &trace.markings[begin..];
     let moved: FxHashSet<_> =
         steps.iter().flat_map(|step| &step.moves).map(|local_move| local_move.component).collect();
     net.components().indices().filter(|id| !moved.contains(id)).all(|id| {

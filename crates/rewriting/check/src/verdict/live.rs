@@ -249,7 +249,8 @@ impl Query<'_> {
                 let checked =
                     check::live::check(self.system, self.live, fairness, &certificate, &options.budget);
                 let Err(stop) = accepted(&self.live.name, checked)? else {
-                    let (fairness, is_vacuous) = (fairness.clone(), self.is_vacuous()?);
+                    let fairness = fairness.clone();
+                    let is_vacuous = self.is_vacuous()?;
                     return Ok(Status::Proved(LivenessProved { fairness, certificate, is_vacuous }));
                 };
                 ((stop != Stop::Work).then(|| stop.into()), None)
@@ -297,7 +298,8 @@ impl Query<'_> {
 
     /// The engine's budget, which reserves most of the time for the last fairness level.
     fn engine_budget(&self, is_last: bool) -> Budget {
-        let (budget, now) = (&self.options.budget, Instant::now());
+        let budget = &self.options.budget;
+        let now = Instant::now();
         match budget.deadline {
             Some(deadline) if !is_last => budget.within(deadline.saturating_duration_since(now) / 4),
             _ => engine_budget(budget, now),

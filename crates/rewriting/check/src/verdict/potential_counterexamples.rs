@@ -36,7 +36,8 @@ impl Query<'_, '_> {
         explorer: &mut Explorer<'_>,
     ) -> Vec<PotentialCounterexample> {
         let Query { system, error, options, .. } = *self;
-        let (budget, max_states) = (&options.budget, options.sweep_states());
+        let budget = &options.budget;
+        let max_states = options.sweep_states();
         let Ok(engine) = Direct::within(system, budget) else { return Vec::new() };
         let engine = engine.with_effort(EFFORT);
         let mut invariants = InvariantChoice::only(unknown.tried.iter().copied());

@@ -140,7 +140,8 @@ pub fn search(
         Violation::Fault => Ok(None),
         Violation::Condition(error) => error_condition(instance, error, limits.budget).map(Some),
     });
-    let (conditions, is_final) = (conditions.collect_vec(), is_final(instance));
+    let conditions = conditions.collect_vec();
+    let is_final = is_final(instance);
     let goals = conditions.iter().flatten().map(|condition| match condition {
         Some(condition) => system.goal(condition),
         None => Goal::of_halt(|halt| matches!(halt, Halt::Fault(..))),
@@ -159,7 +160,8 @@ pub fn search(
         None => breadth_first(system, &goals, limits),
     };
     let limit = reached.incomplete.map(|reason| incomplete(reason, limits.max_states));
-    let (mut goals, budget) = (reached.goals[1..].iter(), limits.budget.for_evidence());
+    let mut goals = reached.goals[1..].iter();
+    let budget = limits.budget.for_evidence();
     let found = conditions.iter().zip(violations).map(|(condition, violation)| {
         if let Err(reason) = condition {
             return Ok(Status::Unknown(not_built(*reason)));
@@ -276,7 +278,8 @@ fn is_crowded(known: &Known) -> bool {
 
 /// Numbers opaque values by their first appearance in the run, and ordered values by their rank in the whole run.
 fn renumbered(interpreter: &Interpreter<'_>, mut run: Counterexample) -> Counterexample {
-    let (instance, protocol) = (interpreter.instance, interpreter.instance.protocol);
+    let instance = interpreter.instance;
+    let protocol = interpreter.instance.protocol;
     // The values of each sort in the order of their new numbers. An opaque value that has disappeared is replaced
     // by `none`, so that it gets a new number if it is chosen again.
     let mut numbered: Known = protocol.sorts.iter().map(|_| Vec::new()).collect();

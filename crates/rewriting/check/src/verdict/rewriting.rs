@@ -45,7 +45,8 @@ impl Decider<'_> {
     /// # Errors
     /// See [`decide`].
     pub fn decide(&self, error: &NamedError, options: &Tuning) -> Result<Verdict, Bug> {
-        let (system, smallest) = (self.system, smallest(self.system)?);
+        let system = self.system;
+        let smallest = smallest(self.system)?;
         let query = Query { shared: self, system, error, options };
         let (mut status, queries) = match &options.engine {
             EngineChoice::Direct => (query.direct()?, Vec::new()),
@@ -188,7 +189,8 @@ impl Query<'_, '_> {
 
     fn mona(&self, setup: &super::MonaSetup) -> Result<(Status, Vec<super::QueryRecord>), Bug> {
         let Query { system, error, options, .. } = *self;
-        let (worker, budget) = (setup.worker.clone(), options.budget.clone());
+        let worker = setup.worker.clone();
+        let budget = options.budget.clone();
         let means = paramcheck_rewriting_wsks::mona::Means { worker, budget, memory: setup.memory };
         let mut explorer = Explorer::new(system, error, options.threads, &options.budget);
         let mut engine = paramcheck_rewriting_wsks::engine::Wsks::new(system, &means);

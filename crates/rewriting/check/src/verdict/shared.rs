@@ -84,7 +84,8 @@ impl<'a> Decider<'a> {
             is_whole.then_some((net, markings))
         });
         known.is_some_and(|(net, markings)| {
-            let (check, mut pace) = (ErrorCheck::new(self.system, net, &error.formula), budget.pace());
+            let check = ErrorCheck::new(self.system, net, &error.formula);
+            let mut pace = budget.pace();
             markings.iter().all(|marking| pace().is_ok() && check.holds(net, marking) == Some(false))
         })
     }

@@ -116,7 +116,8 @@ pub fn parse_invariants(text: &str) -> Result<InvariantChoice, Failure> {
     let invalid =
         |reason: String| Failure::invalid(format!("invalid value `{text}` for --invariants"), reason);
     let mut kinds = Vec::new();
-    let (mut dead_interactions, mut clauses) = (false, false);
+    let mut dead_interactions = false;
+    let mut clauses = false;
     for name in text.split(',').map(str::trim) {
         match name.split_once(':') {
             None if name.is_empty() => return Err(invalid("a name is missing in the list".to_owned())),

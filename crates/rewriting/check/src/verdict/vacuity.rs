@@ -165,7 +165,8 @@ impl Open {
     fn explore(&mut self, system: &System, budget: &Budget) -> Option<usize> {
         let mut left = MAX_WORK;
 
-        let (mut rules, mut types) = (BTreeSet::new(), BTreeSet::new());
+        let mut rules = BTreeSet::new();
+        let mut types = BTreeSet::new();
         let explored = each_net(system, budget, |tree, net| {
             left = left.saturating_sub(WORK_PER_INSTANCE + net.member_count());
             if left == 0 || !self.see(net, &mut left) {

@@ -133,7 +133,8 @@ fn or_stopped<T>(result: Result<T, NotBuilt>) -> Result<Option<T>, Stop> {
 
 /// Returns the component of each variable at each node of the rewriting tree.
 fn bindings(theory: &Theory, net: &Net) -> Vec<Vec<Element>> {
-    let (nodes, mut components) = (&net.tree().nodes, Vec::new());
+    let nodes = &net.tree().nodes;
+    let mut components = Vec::new();
     // Each variable that `new` binds gets a position in `components`.
     let mut positions: Vec<Vec<usize>> = vec![Vec::new(); nodes.len()];
     for (own, node) in nodes.iter().enumerate() {
@@ -159,8 +160,11 @@ fn bindings(theory: &Theory, net: &Net) -> Vec<Vec<Element>> {
 
 /// Returns the places of `instance` at which a relation holds. `whole` has its components.
 fn relations(translation: &Translation<'_>, instance: &Instance<'_>, whole: &Cube) -> FxHashSet<Place> {
-    let (theory, net, mut relations) = (&translation.theory, instance.net, FxHashSet::default());
-    let (nodes, bindings) = (&net.tree().nodes, bindings(theory, net));
+    let theory = &translation.theory;
+    let net = instance.net;
+    let mut relations = FxHashSet::default();
+    let nodes = &net.tree().nodes;
+    let bindings = bindings(theory, net);
     let components =
         |place: Place| place.arguments().map(|element| ComponentId::new(element.into())).collect_vec();
     for (&relation, &field) in translation.relations.iter().filter(|(it, _)| !matches!(it, Relation::Link(_)))
@@ -224,8 +228,9 @@ impl Sampled {
         };
         effort.spend(200 * system.commands.len())?;
         let sorts = net.components().iter().map(|component| SortId::new(component.component_type.index()));
-        let (whole, mut slots, mut count) =
-            (Cube { sorts: sorts.collect(), literals: Vec::new() }, IndexMap::default(), 0);
+        let whole = Cube { sorts: sorts.collect(), literals: Vec::new() };
+        let mut slots = IndexMap::default();
+        let mut count = 0;
         // The columns of opaque and ordered values come last, since they are not features.
         let is_value =
             |field: FieldId| theory.fields[field].range.sort().is_some_and(|sort| !theory.is_component(sort));
@@ -233,7 +238,8 @@ impl Sampled {
         for (&field, source) in
             translation.sources.iter().sorted_by_key(|(field, _)| (is_value(**field), **field))
         {
-            let (values, sort) = (Rc::<[i64]>::from(&source.values[..]), theory.fields[field].range.sort());
+            let values = Rc::<[i64]>::from(&source.values[..]);
+            let sort = theory.fields[field].range.sort();
             let columns = sort.map_or(values.len(), |sort| {
                 if theory.is_component(sort) { tree.size() + 1 } else { MAX_ELEMENTS + 2 }
             });
@@ -251,10 +257,8 @@ impl Sampled {
                     owner.map(|owner| ComponentId::new(owner.into())),
                     &indices,
                 );
-                let (id, sort) = (
-                    id.unwrap_or_else(|| unreachable!("the place exists")),
-                    sort.filter(|sort| !theory.is_component(*sort)),
-                );
+                let id = id.unwrap_or_else(|| unreachable!("the place exists"));
+                let sort = sort.filter(|sort| !theory.is_component(*sort));
                 slots.insert(
                     place,
                     Slot { id, columns: count..count + columns, values: Rc::clone(&values), sort },
@@ -390,9 +394,12 @@ impl Sampled {
     }
 
     fn add(&mut self, sample: Sample, parent: Parent) -> SampleId {
-        let (ghost, entry) = (sample.ghost, self.samples.entry(sample));
-        let (id, is_new) = (SampleId::new(entry.index()), matches!(entry, indexmap::map::Entry::Vacant(_)));
-        let (word, bit) = (id.index() / 64, 1 << (id.index() % 64));
+        let ghost = sample.ghost;
+        let entry = self.samples.entry(sample);
+        let id = SampleId::new(entry.index());
+        let is_new = matches!(entry, indexmap::map::Entry::Vacant(_));
+        let word = id.index() / 64;
+        let bit = 1 << (id.index() % 64);
         entry.or_insert(parent);
         if is_new && bit == 1 {
             self.columns
@@ -413,14 +420,16 @@ impl Sampled {
         }
         let (sample, _) = self.samples.last().unwrap_or_else(|| unreachable!("it has just been added"));
         self.system.layout.unpack_values(sample.state.words(), &mut self.values);
-        let (mut features, mut changed) = (Vec::with_capacity(self.slots.len()), Vec::new());
+        let mut features = Vec::with_capacity(self.slots.len());
+        let mut changed = Vec::new();
         for slot in self.slots.values() {
             let value = self.values[slot.id.index()];
             let position = match slot.values.is_empty() {
                 true => ((value - NONE) as usize).min(slot.columns.len() - 1),
                 false => slot.values.partition_point(|own| *own < value),
             };
-            let (feature, from) = (slot.columns.start + position, parent.from.map(|(from, _)| from.index()));
+            let feature = slot.columns.start + position;
+            let from = parent.from.map(|(from, _)| from.index());
             self.columns[feature][word] |= bit;
             if slot.sort.is_none() {
                 features.push(feature);
@@ -455,7 +464,8 @@ impl Sampled {
 
     /// Returns the enabled commands of a sample with their targets.
     fn successors(&mut self, id: SampleId, effort: &Effort) -> Vec<(Action, Packed)> {
-        let (state, mut all) = (self.state(id).clone(), Vec::new());
+        let state = self.state(id).clone();
+        let mut all = Vec::new();
         self.system.expand(&state, &mut self.scratch, &mut |command, target| {
             all.extend(target.map(|target| (command, target)));
             if all.len() < MAX_SUCCESSORS { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
@@ -576,7 +586,8 @@ impl Sampled {
 
     /// Takes random steps from a reachable sample. It prefers new states, and actions that have had few results.
     pub(crate) fn walk(&mut self, mut at: SampleId, random: &mut Random, effort: &Effort) {
-        let (ghost, mut repeats) = (None, 0);
+        let ghost = None;
+        let mut repeats = 0;
         for _ in 0..WALK {
             self.steps += 1;
             let successors = self.successors(at, effort);
@@ -606,7 +617,8 @@ impl Sampled {
         random: &mut Random,
         effort: &Effort,
     ) -> Result<(), Stop> {
-        let (end, mut last_success) = (self.steps + steps, self.steps);
+        let end = self.steps + steps;
+        let mut last_success = self.steps;
         let mut draws = if self.steps == 0 || steps >= 10 * WALK { 4 + steps / (20 * WALK) } else { 0 };
         while self.steps < end && self.steps - last_success < 100 + self.samples.len() / 2 {
             effort.spend(0)?;
@@ -651,7 +663,8 @@ impl Sampled {
         random: &mut Random,
         effort: &Effort,
     ) -> Result<Option<(SampleId, Elements)>, Stop> {
-        let (instance, mut states) = (self.instance(translation, effort)?, Vec::new());
+        let instance = self.instance(translation, effort)?;
+        let mut states = Vec::new();
         let interpreter = Interpreter::new(&instance, &effort.budget);
         // The values of the cube get ranks that respect their order, if it is transitively closed.
         let is_less = |it: &&Literal| {

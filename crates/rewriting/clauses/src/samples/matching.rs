@@ -47,7 +47,8 @@ type Each<'a> = &'a mut dyn FnMut(&[Element], &[Row]) -> ControlFlow<()>;
 
 fn narrow(rows: &[Row], word: impl Fn(usize) -> u64) -> Vec<Row> {
     // This is the innermost loop of the engine, and a branch in it could not be predicted.
-    let (mut kept, mut count) = (rows.to_vec(), 0);
+    let mut kept = rows.to_vec();
+    let mut count = 0;
     for row in rows {
         kept[count] = Row { bits: row.bits & word(row.word), ..*row };
         count += usize::from(kept[count].bits != 0);
@@ -120,7 +121,8 @@ impl Sampled {
             let column = self.witness_column(theory, place, effort);
             return narrow(rows, |word| if mask & TRUE != 0 { column[word] } else { !column[word] });
         };
-        let (all, columns) = (u64::MAX >> (64 - slot.columns.len()), &self.columns[slot.columns.clone()]);
+        let all = u64::MAX >> (64 - slot.columns.len());
+        let columns = &self.columns[slot.columns.clone()];
         let flip = if (mask & all).count_ones() * 2 > all.count_ones() { u64::MAX } else { 0 };
         let listed: SmallVec<[&[u64]; 4]> =
             bits((mask ^ flip) & all).map(|bit| &columns[usize::from(bit)][..]).collect();
@@ -134,8 +136,8 @@ impl Sampled {
         let mut cache = self.witnesses.borrow_mut();
         let column = cache.entry(place).or_default();
         if column.count < self.samples.len() {
-            let (rows, anchors) =
-                (self.rows_from(column.count, |_| u64::MAX), place.arguments().collect::<Elements>());
+            let rows = self.rows_from(column.count, |_| u64::MAX);
+            let anchors = place.arguments().collect::<Elements>();
             let words = Rc::make_mut(&mut column.words);
             words.truncate(column.count / 64);
             words.resize(self.samples.len().div_ceil(64), 0);
@@ -166,7 +168,8 @@ struct Search<'a> {
 impl Search<'_> {
     fn run(&mut self, rows: &[Row]) -> ControlFlow<()> {
         let Search { instance, theory, pattern, effort, .. } = *self;
-        let (level, mut narrowed) = (self.image.len(), None::<Vec<Row>>);
+        let level = self.image.len();
+        let mut narrowed = None::<Vec<Row>>;
         // There are factorially many images. Missing some only leads to a bad guess, and the caller then stops too.
         if level >= 3 && effort.spend(1).is_err() {
             return ControlFlow::Continue(());

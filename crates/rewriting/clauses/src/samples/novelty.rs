@@ -23,7 +23,8 @@ impl Novelty {
     pub(super) fn record(&mut self, all: &[usize], changed: &[usize]) -> bool {
         let mut set = vec![0_u64; self.features.div_ceil(64).max(1)];
         all.iter().for_each(|feature| set[feature / 64] |= 1 << (feature % 64));
-        let (rows, mut new) = (self.table.len() / set.len(), 0);
+        let rows = self.table.len() / set.len();
+        let mut new = 0;
         for (first, second) in changed.iter().flat_map(|first| all.iter().map(move |second| (first, second)))
         {
             let pair = first * self.features + second;

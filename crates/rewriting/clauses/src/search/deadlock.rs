@@ -58,10 +58,12 @@ impl Search<'_> {
         hit: &Hit,
         forced: &[Place],
     ) -> Result<Literal, Interrupt> {
-        let (theory, effort) = (&self.theory, &self.effort);
-        let (width, instance) = (leaf.cube.width(theory), &mut self.samples.instances[hit.instance]);
-        let (named, rows) =
-            (set_of(hit.image[..width].iter().copied()), instance.rows(Among::One(hit.sample)));
+        let theory = &self.theory;
+        let effort = &self.effort;
+        let width = leaf.cube.width(theory);
+        let instance = &mut self.samples.instances[hit.instance];
+        let named = set_of(hit.image[..width].iter().copied());
+        let rows = instance.rows(Among::One(hit.sample));
         let movers = instance.movers(hit.sample, effort);
         let in_leaf = |own: Element| leaf.elements.iter().position(|it| *it == own);
         // Each candidate has the components that it would name in the sample.

@@ -49,8 +49,9 @@ pub(super) struct Context {
 impl Search<'_> {
     /// Returns the clauses that cover a duty.
     pub(super) fn discharge(&mut self, id: DutyId) -> Result<Vec<ClauseId>, Interrupt> {
-        let (owner, origin, mut region) =
-            (self.duties[id].owner, self.duties[id].origin, self.duties[id].region.clone());
+        let owner = self.duties[id].owner;
+        let origin = self.duties[id].origin;
+        let mut region = self.duties[id].region.clone();
         let is_deadlock =
             matches!(origin, Origin::Error(position) if self.properties[position].goal.is_deadlock);
         let has_splits = is_deadlock || matches!(origin, Origin::Error(_)) && region.universals.is_empty();
@@ -147,7 +148,8 @@ impl Search<'_> {
 
     /// Returns the clauses that cover `region`, or `None` if that would take a guess and none is allowed.
     fn close(&mut self, context: Context, mut region: Region) -> Result<Option<Vec<ClauseId>>, Interrupt> {
-        let (mut used, mut is_first) = (Vec::new(), true);
+        let mut used = Vec::new();
+        let mut is_first = true;
         loop {
             let splits = self.splits.iter().filter(|_| context.has_splits);
             let cover = self.cover(&region.cube, self.live.iter().chain(splits));
@@ -219,7 +221,8 @@ impl Search<'_> {
         cover: &Cover,
         mut escape: Escape,
     ) -> Result<(Escape, Vec<Place>), Stop> {
-        let (theory, scope) = (&self.theory, Scope::of(cube));
+        let theory = &self.theory;
+        let scope = Scope::of(cube);
         let is_open = |place: &Place| {
             let has_witness = |definition| self.expander().implies(cube, &definition, &scope, true);
             place.arguments().all(|anchor| usize::from(anchor) < anchors)
@@ -233,7 +236,9 @@ impl Search<'_> {
             .flat_map(|witness| cube.places(theory, *witness))
             .filter(is_open)
             .collect_vec();
-        let (mut current, mut forced, mut open) = (cube.clone(), Vec::new(), vec![&places[..]]);
+        let mut current = cube.clone();
+        let mut forced = Vec::new();
+        let mut open = vec![&places[..]];
         while let Some(some) = open.pop().filter(|some| !some.is_empty()) {
             let mut next = current.clone();
             next.literals.extend(some.iter().map(|&place| Literal { place, mask: FALSE }));
@@ -249,11 +254,14 @@ impl Search<'_> {
 
     /// Returns the cases of `region` in which `literal` holds, each with a name for the witness or the target.
     pub(super) fn cases(&self, region: &Region, literal: Literal) -> Result<Vec<Region>, Stop> {
-        let (mut region, atom, expander) = (region.clone(), literal.place.atom(), self.expander());
+        let mut region = region.clone();
+        let atom = literal.place.atom();
+        let expander = self.expander();
         if !region.cube.restrict(&self.theory, literal) {
             return Ok(Vec::new());
         }
-        let (scope, first) = (Scope::of(&region.cube), region.cube.elements().end);
+        let scope = Scope::of(&region.cube);
+        let first = region.cube.elements().end;
         let named = || {
             Formula::Target(
                 paramcheck_rewriting_model::logic::cube::element(first.into()),
@@ -370,8 +378,8 @@ impl Search<'_> {
         if self.properties[position].goal.is_deadlock && !own.is_dead(hit.sample) {
             return Ok(false);
         }
-        let (instance, state) =
-            (own.instance(self.samples.translation, &self.effort)?, own.system.unpack(own.state(hit.sample)));
+        let instance = own.instance(self.samples.translation, &self.effort)?;
+        let state = own.system.unpack(own.state(hit.sample));
         let interpreter = Interpreter::new(&instance, &self.effort.budget);
         Ok(match self.properties[position].source {
             Goal::Condition(error) => interpreter.holds(error, &state)? != Ok(false),
@@ -384,7 +392,9 @@ impl Search<'_> {
     /// Gives up on the duty's clause although a sample in `cube` is blocked: strikes out the other components, and
     /// fires the step. Returns the interrupt.
     pub(super) fn haunt(&mut self, context: Context, hit: &Hit, leaf: &Leaf) -> Interrupt {
-        let (theory, effort, pattern) = (&self.theory, &self.effort, &self.clauses[context.owner].pattern);
+        let theory = &self.theory;
+        let effort = &self.effort;
+        let pattern = &self.clauses[context.owner].pattern;
         let instance = &mut self.samples.instances[hit.instance];
         let mut forced = instance.forced(hit.sample);
         if let Origin::Step(step) = context.origin {

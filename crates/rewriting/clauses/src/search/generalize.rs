@@ -158,7 +158,8 @@ impl Search<'_> {
 
     /// Adds a clause that has only relations, and so is proved by `start`.
     fn add_shape(&mut self, cube: Cube, start: crate::cover::ClauseId) {
-        let (owner, region) = (self.add(Role::Invariant, cube.clone()), cube.into());
+        let owner = self.add(Role::Invariant, cube.clone());
+        let region = cube.into();
         let duty = self.duties.push(super::Duty {
             owner,
             origin: super::Origin::Start,
@@ -253,7 +254,8 @@ impl Search<'_> {
     /// Chooses one state of the leaf's elements. Returns a guess of bounded width that excludes it, or else makes it a
     /// ghost.
     fn narrow(&mut self, context: Context, leaf: &Leaf) -> Result<Cube, Interrupt> {
-        let (theory, mut whole) = (&self.theory, leaf.cube.clone());
+        let theory = &self.theory;
+        let mut whole = leaf.cube.clone();
         let is_chosen = |field: &_| {
             let field = &theory.fields[*field];
             matches!(field.meaning, Meaning::Variable { .. })

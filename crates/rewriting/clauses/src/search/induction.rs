@@ -85,7 +85,9 @@ impl Search<'_> {
 
     /// Returns the smallest step into one of `errors` that the clauses allow, and the clauses that exclude others.
     fn counterexamples(&self, errors: &[&Cube]) -> Result<(Option<Counterexample>, Vec<ClauseId>), Stop> {
-        let (theory, mut found, mut used) = (&self.theory, Vec::new(), Vec::new());
+        let theory = &self.theory;
+        let mut found = Vec::new();
+        let mut used = Vec::new();
         let literals = errors.iter().flat_map(|cube| &cube.literals);
         let read = literals.map(|literal| literal.place.field()).unique().collect_vec();
         for (error, (id, step)) in errors.iter().cartesian_product(theory.steps.enumerate().collect_vec()) {
@@ -134,7 +136,8 @@ impl Search<'_> {
             let (escape, forced) = self.without_witnesses(anchors, &region.cube, &cover, escape)?;
             let mut named = None;
             'splitting: for place in forced.into_iter().filter(|_| depth > 0) {
-                let (literal, mut own) = (Literal { place, mask: TRUE }, Vec::new());
+                let literal = Literal { place, mask: TRUE };
+                let mut own = Vec::new();
                 for case in self.cases(&region, literal)? {
                     match self.cover_by_cases(case, anchors, depth - 1)? {
                         Ok(clauses) => own.extend(clauses),

@@ -347,7 +347,8 @@ impl<'a> Translator<'a> {
             let earlier = self.predicates.iter().filter(|(_, predicate)| is_earlier(predicate));
             return Err(unknown("predicate", name, earlier.map(|(name, _)| *name)));
         };
-        let (Condition { parameters, body }, span) = (predicate.condition, predicate.span);
+        let Condition { parameters, body } = predicate.condition;
+        let span = predicate.span;
         check_count(name, "arguments", parameters.len(), sorts.len())?;
         let fits = |instance: &&Instance<'_>| {
             instance.sorts == sorts && instance.excluded.is_none_or(|own| own == excluded)

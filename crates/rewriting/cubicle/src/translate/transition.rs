@@ -56,7 +56,8 @@ impl<'a> Translator<'a> {
         let guard = transition.guard.as_ref().map(|guard| self.formula(&mut scope, guard)).transpose()?;
         let guard =
             build::and(build::distinct(&names).into_iter().chain(guard)).map(within_limit).transpose()?;
-        let (mut statements, mut assignments) = (Vec::new(), Vec::new());
+        let mut statements = Vec::new();
+        let mut assignments = Vec::new();
         for (name, value) in &transition.lets {
             let Typed { expression, sort } = self.term(&mut scope, value)?;
             let name = self.bind(&mut scope, &name.text, sort, name.span)?;
@@ -92,7 +93,8 @@ impl<'a> Translator<'a> {
                 format!("write `{}[j] := case | j = {} : …`", name.text, index.text),
             ));
         }
-        let (outer, mut assignments) = (scope.locals.len(), Vec::new());
+        let outer = scope.locals.len();
+        let mut assignments = Vec::new();
         if let Some(owners) =
             default.and_then(|default| selected_parameters(scope, &update.target, arms, default))
         {
@@ -137,8 +139,8 @@ impl<'a> Translator<'a> {
         };
         let mut conditions = Vec::new();
         for arm in arms.iter().rev() {
-            let (condition, then) =
-                (self.formula(scope, &arm.condition)?, self.term(scope, &arm.value)?.of_sort(sort)?);
+            let condition = self.formula(scope, &arm.condition)?;
+            let then = self.term(scope, &arm.value)?.of_sort(sort)?;
             let span = condition.span.to(value.span);
             conditions.extend(default.is_none().then(|| condition.clone()));
             // `any` cannot be an operand, so the last arm takes its place.
@@ -148,7 +150,8 @@ impl<'a> Translator<'a> {
         conditions.reverse();
         let condition =
             (!conditions.is_empty()).then(|| within_limit(build::or(conditions, update.span))).transpose()?;
-        let (value, reads) = (within_limit(value)?, std::mem::take(&mut scope.reads));
+        let value = within_limit(value)?;
+        let reads = std::mem::take(&mut scope.reads);
         Ok(Assignment {
             variable: &name.text,
             target,
@@ -197,7 +200,9 @@ fn sorted(mut assignments: Vec<Assignment<'_>>) -> Vec<Statement> {
         assignment.reads.retain(|variable| readers.contains_key(variable));
         assignment.reads.iter().for_each(|variable| *readers.entry(variable).or_default() += 1);
     }
-    let (mut lets, mut statements, mut names) = (Vec::new(), Vec::new(), FxHashSet::default());
+    let mut lets = Vec::new();
+    let mut statements = Vec::new();
+    let mut names = FxHashSet::default();
     while !assignments.is_empty() {
         let is_ready =
             |own: &Assignment<'_>| readers[own.variable] == usize::from(own.reads.contains(own.variable));

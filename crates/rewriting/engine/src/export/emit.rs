@@ -66,7 +66,8 @@ pub enum NotEmitted {
 /// Promela cannot express the instance.
 pub fn promela(instance: &Instance<'_>) -> Result<String, NotEmitted> {
     let queries = instance.queries(|formula| *formula != ErrorFormula::Deadlock)?;
-    let (structure, legend) = (encode(instance.system, instance.net)?, instance.legend());
+    let structure = encode(instance.system, instance.net)?;
+    let legend = instance.legend();
     Ok(writers::promela::with_legend(&structure, &queries, &legend)?)
 }
 
@@ -76,7 +77,8 @@ pub fn promela(instance: &Instance<'_>) -> Result<String, NotEmitted> {
 /// NuSMV cannot express the instance.
 pub fn smv(instance: &Instance<'_>) -> Result<String, NotEmitted> {
     let queries = instance.queries(|_| true)?;
-    let (structure, legend) = (encode(instance.system, instance.net)?, instance.legend());
+    let structure = encode(instance.system, instance.net)?;
+    let legend = instance.legend();
     Ok(writers::smv::with_legend(&structure, &queries, &legend)?)
 }
 

@@ -137,7 +137,8 @@ fn of_count(net: &Net, count: &Count) -> Result<Condition, NoCondition> {
     // All weights above the bound are equivalent.
     let cap = count.bound.saturating_add(1);
     let mut terms: Vec<(u64, ComponentId, Vec<StateId>)> = Vec::new();
-    let (mut least, mut most) = (0_u64, 0_u64);
+    let mut least = 0_u64;
+    let mut most = 0_u64;
     for (id, component) in net.components().enumerate() {
         let first = terms.len();
         let own = count.weights.iter().filter(|weight| weight.0 == component.component_type);

@@ -131,28 +131,32 @@ impl<'a> Grounder<'a> {
             ExprKind::And(operands) => self.junction(operands, false)?,
             ExprKind::Or(operands) => self.junction(operands, true)?,
             ExprKind::Arithmetic(operator, both) => {
-                let (left, right) = (self.term(&both[0])?, self.term(&both[1])?);
+                let left = self.term(&both[0])?;
+                let right = self.term(&both[1])?;
                 Term {
                     value: arithmetic(*operator, &both[0].ty, left.value, right.value),
                     fault: any([left.fault, right.fault]),
                 }
             }
             ExprKind::Compare(comparison, both) => {
-                let (left, right) = (self.term(&both[0])?, self.term(&both[1])?);
+                let left = self.term(&both[0])?;
+                let right = self.term(&both[1])?;
                 Term {
                     value: compare(*comparison, left.value, right.value),
                     fault: any([left.fault, right.fault]),
                 }
             }
             ExprKind::If(parts) => {
-                let (condition, then, otherwise) =
-                    (self.term(&parts[0])?, self.term(&parts[1])?, self.term(&parts[2])?);
+                let condition = self.term(&parts[0])?;
+                let then = self.term(&parts[1])?;
+                let otherwise = self.term(&parts[2])?;
                 let fault =
                     any([condition.fault, branch(self.copy(&condition.value)?, then.fault, otherwise.fault)]);
                 Term { value: branch(condition.value, then.value, otherwise.value), fault }
             }
             ExprKind::Quantified(quantifier, local, body) => {
-                let (mut values, mut faults) = (Vec::new(), Vec::new());
+                let mut values = Vec::new();
+                let mut faults = Vec::new();
                 for value in instance.values(&local.ty) {
                     self.bind(local.id, number(value));
                     let Term { value, fault } = self.term(body)?;
@@ -165,7 +169,8 @@ impl<'a> Grounder<'a> {
                 }
             }
             ExprKind::Related(relation, arguments) => {
-                let (mut selectors, mut faults) = (Vec::new(), Vec::new());
+                let mut selectors = Vec::new();
+                let mut faults = Vec::new();
                 for argument in arguments {
                     let Term { value, fault } = self.term(argument)?;
                     selectors.push(self.selector(value, &argument.ty)?);
@@ -202,7 +207,8 @@ impl<'a> Grounder<'a> {
 
     /// Grounds a conjunction or, if the `decisive` value is true, a disjunction.
     pub(super) fn junction(&mut self, operands: &[Expr], decisive: bool) -> Result<Term, NotBuilt> {
-        let (mut values, mut faults) = (Vec::new(), Vec::new());
+        let mut values = Vec::new();
+        let mut faults = Vec::new();
         for operand in operands {
             let Term { value, fault } = self.term(operand)?;
             if fault != FALSE {
@@ -252,7 +258,8 @@ impl<'a> Grounder<'a> {
     pub(super) fn address(&mut self, place: &Place) -> Result<(Vec<Selector>, Expression), NotBuilt> {
         let declared = &self.instance.protocol.variables[place.variable];
         let owner = declared.owner.map(|owner| Type::from(Domain::Component(owner)));
-        let (mut selectors, mut faults) = (Vec::new(), Vec::new());
+        let mut selectors = Vec::new();
+        let mut faults = Vec::new();
         for (operand, ty) in place.operands().zip(owner.iter().chain(&declared.indices)) {
             let Term { value, fault } = self.checked(operand, ty)?;
             selectors.push(self.selector(value, ty)?);

@@ -100,7 +100,8 @@ impl ProtocolSystem {
         scratch: &mut Scratch,
         each: &mut impl FnMut(Option<Packed>) -> ControlFlow<()>,
     ) -> Flow {
-        let (slots, count) = (self.layout.field_count(), command.choices.len());
+        let slots = self.layout.field_count();
+        let count = command.choices.len();
         if !holds(&compiled.checks[0], &scratch.values) {
             return Flow::Continue(());
         } else if count == 0 {
@@ -139,7 +140,8 @@ impl ProtocolSystem {
 
     /// Lists the values that the choice at `depth` has to try.
     fn offer(&self, command: &Command, depth: usize, scratch: &mut Scratch) -> Flow {
-        let (Scratch { values, remaining, order, .. }, choice) = (scratch, &command.choices[depth]);
+        let Scratch { values, remaining, order, .. } = scratch;
+        let choice = &command.choices[depth];
         let Remaining { range, listed } = &mut remaining[depth];
         *range = 0..0;
         listed.clear();

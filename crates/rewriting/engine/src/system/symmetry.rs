@@ -159,7 +159,8 @@ impl<'a> Quotient<'a> {
     pub fn lift(&self, run: &Run) -> Option<Run> {
         let states = || run.positions.iter().map(|(state, _)| state);
         let first = self.initial.iter().position(|state| Some(state) == states().next())?;
-        let (mut state, mut positions) = (self.system.initial[first].clone(), Vec::new());
+        let mut state = self.system.initial[first].clone();
+        let mut positions = Vec::new();
         // For each component of the representative, the corresponding component of `state`.
         let mut names = self.least(&state, &mut 0).sources;
         for (from, to) in states().tuple_windows() {
@@ -195,7 +196,8 @@ impl<'a> Quotient<'a> {
 
     /// Like [`Quotient::representative`], but returns the slots and the permutation.
     fn least(&self, state: &Packed, work: &mut usize) -> Arranged {
-        let (mut values, mut own) = (Vec::new(), 0);
+        let mut values = Vec::new();
+        let mut own = 0;
         self.system.layout.unpack_values(state.words(), &mut values);
         let least = self.search(&values, self.orbits.clone(), &mut own);
         *work += own;
@@ -321,7 +323,8 @@ impl TransitionSystem for Quotient<'_> {
         scratch: &mut Scratch,
         each: &mut impl FnMut(Action, Packed) -> ControlFlow<()>,
     ) -> Expanded {
-        let (mut work, mut stop) = (0, None);
+        let mut work = 0;
+        let mut stop = None;
         let expanded = self.system.successors(from, None, scratch, &mut |action, target| {
             stop = (work > MAX_WORK).then(|| self.system.budget.check().err()).flatten();
             if stop.is_some() {
@@ -349,7 +352,8 @@ fn families_of(
     system: &ProtocolSystem,
     conditions: &[&Expr],
 ) -> Result<Vec<Family>, Stop> {
-    let (protocol, mut formulas) = (instance.protocol, Vec::new());
+    let protocol = instance.protocol;
+    let mut formulas = Vec::new();
     for condition in conditions {
         condition.visit(&mut |part| {
             if let ExprKind::Formula(formula) = &part.kind {

@@ -86,7 +86,8 @@ impl Numbering {
 
 /// Adds the join triple that restores the normal form, and the counter that enables it.
 pub(super) fn add(structure: &mut Structure, renumber: Triple, instance: &Instance<'_>) {
-    let (offer, [done, due]) = (OfferId(1), [0, 1].map(LocationId::new));
+    let offer = OfferId(1);
+    let [done, due] = [0, 1].map(LocationId::new);
     let location = |name: &str, offers| Location { offers, is_final: false, name: name.to_owned() };
     let locations = [location("done", Vec::new()), location("due", vec![offer])].into_iter().collect();
     let counter = Counter { name: "renumbering".to_owned(), agent: 0, parent: None, locations, initial: due };

@@ -45,7 +45,8 @@ pub(super) fn split_families(
 }
 
 fn parts(system: &System, whole: &Pattern) -> Vec<Pattern> {
-    let (mut done, mut open) = (Vec::new(), vec![whole.clone()]);
+    let mut done = Vec::new();
+    let mut open = vec![whole.clone()];
     while let Some(pattern) = open.pop() {
         let Some((role, groups)) = differing_variants(&pattern) else {
             done.push(pattern);

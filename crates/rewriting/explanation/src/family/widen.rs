@@ -150,7 +150,8 @@ impl Family {
     /// Adds all paths of empty productions from the root to the family's first places, so that the set may
     /// start at any node.
     pub(crate) fn add_paths(&mut self, grammar: &Grammar) {
-        let (nothing, idle) = (grammar.nothing(), self.idle(grammar));
+        let nothing = grammar.nothing();
+        let idle = self.idle(grammar);
         let own: BTreeSet<usize> = self.productions.iter().map(|id| grammar.productions[*id].shape).collect();
         let needs_no_more = self.needs_no_more(grammar);
         // For an empty production that leads to a single child: its shape and the shape of that child.
@@ -222,8 +223,8 @@ impl Family {
         let known = || self.productions.iter().map(|id| &grammar.productions[*id]);
         // An idle shape should stay idle. For a new shape, an empty production is only a tie-breaker.
         let idle = self.idle(grammar);
-        let (is_idle, is_known) =
-            (idle.contains(&shape), known().any(|production| production.shape == shape));
+        let is_idle = idle.contains(&shape);
+        let is_known = known().any(|production| production.shape == shape);
         let alike = |id: &usize| {
             let production = &grammar.productions[*id];
             let new = production.children.iter().filter(|child| !seen.contains(child)).count();

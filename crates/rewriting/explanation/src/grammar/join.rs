@@ -77,7 +77,8 @@ impl Join<'_, '_> {
                 for shape in 0..self.grammar.shapes.len() {
                     let Shape { kind, predicate, contents, initial, .. } = &self.grammar.shapes[shape];
                     if (*kind, *predicate) == (self.steps.kind, call.predicate) {
-                        let (contents, initial) = (contents.clone(), *initial);
+                        let contents = contents.clone();
+                        let initial = *initial;
                         self.children.push(shape);
                         self.initial += initial;
                         self.bind(&call.arguments, &contents, |join| join.atoms(position + 1))?;
@@ -246,7 +247,8 @@ impl Steps<'_> {
 
     /// Applies [`Steps::keeps`] to all interactions that are not quantified.
     pub(super) fn all_keep(&self, bound: &[Content]) -> Option<(BTreeSet<usize>, bool)> {
-        let (mut needs, mut is_constant) = (BTreeSet::new(), true);
+        let mut needs = BTreeSet::new();
+        let mut is_constant = true;
         for (interaction, _) in
             self.rule.1.interactions.enumerate().filter(|(_, interaction)| !interaction.is_quantified())
         {
@@ -286,7 +288,8 @@ impl Steps<'_> {
             if !is_here {
                 continue;
             }
-            let (mut pre, mut post) = (0, 0);
+            let mut pre = 0;
+            let mut post = 0;
             for ((_, from, to), (_, variable)) in dropped.moves.iter().zip(participants) {
                 let weights = &bound[variable.index()].1;
                 pre += weights[from.index()];

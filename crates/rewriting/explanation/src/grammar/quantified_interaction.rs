@@ -67,11 +67,14 @@ impl<'a> QuantifiedInteractions<'a> {
         below: &[&Summary],
     ) -> (Summary, bool) {
         let Some(plan) = &self.plan else { return (Summary::default(), true) };
-        let (rule, measure, algebra) = (&self.system.rules[id], Measure::Set(kind), &mut self.algebra);
+        let rule = &self.system.rules[id];
+        let measure = Measure::Set(kind);
+        let algebra = &mut self.algebra;
         let weights: Vec<Vec<i8>> =
             bound.iter().map(|(_, all)| all.iter().map(|weight| *weight as i8).collect()).collect();
         let member = |variable: usize| Member::Weighted(bound[variable].0, &weights[variable]);
-        let (mut below, mut factors) = (below.iter(), Vec::new());
+        let mut below = below.iter();
+        let mut factors = Vec::new();
         for (at, atom) in rule.atoms.iter().enumerate() {
             let members: Vec<_> = atom.variables().iter().map(|variable| member(variable.index())).collect();
             let below = if let Atom::Predicate(_) = atom { below.next() } else { None };

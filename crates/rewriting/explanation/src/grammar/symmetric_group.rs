@@ -96,7 +96,8 @@ impl Grammar {
     }
 
     fn sets_in(&self, family: &Family, case: &Case) -> Vec<Started> {
-        let (kind, initial) = (self.shapes[family.root].kind, case.net.initial());
+        let kind = self.shapes[family.root].kind;
+        let initial = case.net.initial();
         family
             .sets(self, &case.tree, &case.net)
             .0
@@ -160,7 +161,8 @@ impl Grammar {
         symmetric_group: &SymmetricGroup,
         budget: &Budget,
     ) -> Result<Option<Family>, NotExplained> {
-        let (root, first) = (self.shapes.len(), self.productions.len());
+        let root = self.shapes.len();
+        let first = self.productions.len();
         let Some((predicates, productions)) = symmetric_group.productions(system, root) else {
             return Ok(None);
         };
@@ -210,7 +212,8 @@ impl SymmetricGroup {
             for &id in &system.predicates[predicate].rules {
                 let rule = &system.rules[id];
                 for shares in self.shares(rule, &chosen)? {
-                    let (mut places, mut children) = (Vec::new(), Vec::new());
+                    let mut places = Vec::new();
+                    let mut children = Vec::new();
                     for (atom, share) in rule.atoms.iter().zip(shares) {
                         match atom {
                             Atom::Instance(instance) => places.push(

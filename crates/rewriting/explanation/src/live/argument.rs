@@ -30,7 +30,8 @@ pub(super) fn refute(
             true,
         ));
     }
-    let (mut sentences, mut is_whole) = (Vec::new(), true);
+    let mut sentences = Vec::new();
+    let mut is_whole = true;
     let mut open = assumptions
         .into_iter()
         .rev()
@@ -41,7 +42,8 @@ pub(super) fn refute(
             return Ok((sentences, false));
         }
         sentences.push(Sentence { depth, text });
-        let (mut case, depth) = (Case { instance, suffix }, depth + 1);
+        let mut case = Case { instance, suffix };
+        let depth = depth + 1;
         loop {
             budget.check()?;
             if let Some(text) = case.contradiction() {
@@ -93,7 +95,8 @@ impl<'a> Case<'a> {
     }
 
     fn contradiction(&self) -> Option<String> {
-        let (instance, markings) = (self.instance, self.markings());
+        let instance = self.instance;
+        let markings = self.markings();
         if let Some(&id) = self.suffix.recurring.iter().find(|id| !self.suffix.left.contains(id)) {
             return Some(format!("but {} was assumed to keep firing", instance.step(id)));
         }
@@ -160,8 +163,8 @@ impl<'a> Case<'a> {
             states(step).contains(&step.from).then_some((id, step))
         })?;
         self.suffix.states[step.component].remove(&step.from);
-        let (name, state) =
-            (self.instance.name(step.component), self.instance.either(step.component, [&step.from]));
+        let name = self.instance.name(step.component);
+        let state = self.instance.either(step.component, [&step.from]);
         Some(format!(
             "{name} eventually avoids {state}, or else strong fairness would make {} fire",
             self.instance.step(id)
@@ -170,7 +173,8 @@ impl<'a> Case<'a> {
 
     /// Reasons about the reachable markings. The proof for all sizes uses invariants instead.
     fn by_markings(&mut self) -> Option<String> {
-        let (net, markings) = (self.instance.net, self.markings());
+        let net = self.instance.net;
+        let markings = self.markings();
         let enabling = |id| markings.iter().filter(move |marking| net.is_enabled(id, marking));
         if let Some(stops) = self.stop(|_, id| enabling(id).next().is_none()) {
             return Some(format!("no remaining reachable state enables them, so {stops}"));
@@ -204,7 +208,9 @@ impl<'a> Case<'a> {
         let Some(&id) = suffix.left.iter().find(|id| !suffix.recurring.contains(id)) else {
             return Vec::new();
         };
-        let (mut stops, mut continues, name) = (suffix.clone(), suffix.clone(), instance.step(id));
+        let mut stops = suffix.clone();
+        let mut continues = suffix.clone();
+        let name = instance.step(id);
         stops.left.retain(|&other| other != id);
         continues.recurring.push(id);
         vec![(format!("{name} stops firing"), stops), (format!("{name} keeps firing"), continues)]

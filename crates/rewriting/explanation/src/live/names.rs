@@ -53,7 +53,8 @@ impl Instance<'_> {
 
     /// The name of a transition, followed by its moves if the name alone is ambiguous.
     pub(super) fn step(&self, id: NetTransitionId) -> String {
-        let (all, own) = (self.net.transitions(), &self.net.transitions()[id]);
+        let all = self.net.transitions();
+        let own = &self.net.transitions()[id];
         let name = self.label(own);
         let is_alike = |other: &&NetTransition| match self.proved.translation {
             Some(_) => self.label(other) == name,
@@ -91,8 +92,8 @@ impl Instance<'_> {
                 .map(|(port, own)| format!("{}({})", system.ports[port], self.name(own.component)))
                 .join(" ");
         };
-        let (action, components) =
-            (&translation.actions[case.action], visible.map(|own| self.name(own.component)).join(", "));
+        let action = &translation.actions[case.action];
+        let components = visible.map(|own| self.name(own.component)).join(", ");
         if action.contains("->") {
             format!("{components}: {action}")
         } else {

@@ -100,7 +100,8 @@ impl<'a> Instance<'a> {
 
     /// The cases in which an infinite run could violate the property, each with a description.
     pub(super) fn violations(&self, violation: &Violation) -> Vec<(String, Suffix)> {
-        let (net, ids) = (self.net, || self.net.components().indices());
+        let net = self.net;
+        let ids = || self.net.components().indices();
         let own = |id: ComponentId, places: &Places| -> States {
             places
                 .iter()

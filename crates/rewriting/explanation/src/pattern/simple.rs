@@ -55,7 +55,8 @@ pub(crate) fn rules_of<'a>(system: &'a System, predicate: &str) -> Vec<&'a Rule>
 /// `None` if there are too many.
 fn starts_of<'a>(system: &'a System, rule: &'a Rule) -> Option<Vec<Vec<(&'a str, &'a str)>>> {
     let starts = rule.instance_atoms().map(|atom| {
-        let (variable, states) = (&rule.variables[atom.variable].name, &system.types[atom.component].states);
+        let variable = &rule.variables[atom.variable].name;
+        let states = &system.types[atom.component].states;
         atom.initial.iter().map(move |state| (variable.as_str(), states[*state].name.as_str()))
     });
     let all = starts.multi_cartesian_product().take(MAX_STARTS + 1).collect_vec();
@@ -261,7 +262,8 @@ fn both(system: &System, first: &Wide, other: &Wide, canonical: &impl Fn(Any) ->
         rule.instance_atoms().map(start).collect()
     };
     let free = all(&Variant { starts: Vec::new(), ..first.0.clone() });
-    let (mut mine, theirs) = (all(&first.0), all(&other.0));
+    let mut mine = all(&first.0);
+    let theirs = all(&other.0);
     let positions: Vec<usize> = (0..mine.len()).filter(|at| mine[*at] != theirs[*at]).collect();
     let [at] = positions[..] else { return None };
     let is_in = |state: &String| mine[at].states.contains(state) || theirs[at].states.contains(state);

@@ -40,7 +40,8 @@ impl<'a> Nodes<'a> {
     pub(super) fn of(system: &'a System, pattern: &'a Pattern) -> Nodes<'a> {
         let mut nodes = Nodes { system, pattern, order: Vec::new() };
         // In reverse postorder, every role follows its predecessors, except along back edges.
-        let (mut seen, mut post) = (BTreeSet::new(), Vec::new());
+        let mut seen = BTreeSet::new();
+        let mut post = Vec::new();
         let mut open: Vec<(usize, Vec<usize>)> = Vec::new();
         let mut roots: Vec<usize> = nodes.targets(0).into_iter().rev().collect();
         loop {
@@ -196,7 +197,8 @@ impl<'a> Nodes<'a> {
     fn only_by(&self, role: usize) -> Option<String> {
         let start = (self.pattern.roles[role].predicate.as_str(), BTreeSet::from([role]));
         let mut known = vec![start];
-        let (mut position, mut is_free) = (0, true);
+        let mut position = 0;
+        let mut is_free = true;
         let mut offers: BTreeMap<&str, BTreeSet<(usize, &str)>> = BTreeMap::new();
         let mut used: BTreeSet<(&str, usize, usize)> = BTreeSet::new();
         while let Some((predicate, roles)) = known.get(position).cloned() {

@@ -30,7 +30,8 @@ pub(crate) fn words(system: &System, pattern: &Pattern, claim: Claim, is_everywh
         return claim.about(&uniform_groups(system, &by_rule));
     }
     let nodes = Nodes::of(system, pattern);
-    let (mut terms, mut lines) = (Vec::new(), nodes.lines());
+    let mut terms = Vec::new();
+    let mut lines = nodes.lines();
     for &role in &nodes.order {
         if has_alternatives(&nodes, role) {
             let (symbols, definitions) = alternatives(&nodes, role);

@@ -72,7 +72,9 @@ impl Steps {
         happens: impl Fn(&NetTransition) -> bool,
     ) {
         let choices = net.quantified_interactions().iter().flat_map(|quantified| {
-            let (node, rule, interaction) = (quantified.node, quantified.rule, Some(quantified.interaction));
+            let node = quantified.node;
+            let rule = quantified.rule;
+            let interaction = Some(quantified.interaction);
             quantified.choices().take(MAX_CHOICES).map(move |moves| NetTransition {
                 node,
                 rule,

@@ -303,7 +303,8 @@ impl Combined {
                 work.spend(first.0.len() * child.0.len())?;
                 for one in &first.0 {
                     for other in &child.0 {
-                        let (height, parts) = (one.height.max(other.height), one.parts.max(other.parts));
+                        let height = one.height.max(other.height);
+                        let parts = one.parts.max(other.parts);
                         found.insert(Shape { height, parts });
                     }
                 }

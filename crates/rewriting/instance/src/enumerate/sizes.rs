@@ -31,8 +31,12 @@ impl SizeSet {
     /// Adds the sizes of `other`, each greater by `by`, a word at a time. Returns whether any is new.
     fn add_shifted(&mut self, other: &SizeSet, by: usize) -> bool {
         const BITS: usize = usize::BITS as usize;
-        let (skip, shift, bound) = (by / BITS, by % BITS, self.0.len() - 1);
-        let (words, sources, mut is_changed) = (self.0.as_mut_slice(), other.0.as_slice(), false);
+        let skip = by / BITS;
+        let shift = by % BITS;
+        let bound = self.0.len() - 1;
+        let words = self.0.as_mut_slice();
+        let sources = other.0.as_slice();
+        let mut is_changed = false;
         for (position, own) in words.iter_mut().enumerate().take(bound / BITS + 1).skip(skip) {
             let source = position - skip;
             let mut word = sources[source] << shift;
@@ -116,7 +120,8 @@ impl Sizes {
                 if created(id) > bound {
                     continue;
                 }
-                let (head, sizes) = (system.rules[id].head, children(&predicates, id));
+                let head = system.rules[id].head;
+                let sizes = children(&predicates, id);
                 if !predicates[head].add_shifted(&sizes, created(id)) {
                     continue;
                 }

@@ -202,7 +202,8 @@ fn the_cheapest_rules_are_those_found_round_by_round() {
         random = random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
         (random >> 33) as usize % bound
     };
-    let (mut known, mut ties) = (0, 0);
+    let mut known = 0;
+    let mut ties = 0;
     for _ in 0..500 {
         let predicates: [(&str, &[Ownership]); 6] =
             [("A", &[]), ("B", &[]), ("C", &[]), ("D", &[]), ("E", &[]), ("F", &[])];

@@ -247,7 +247,8 @@ fn nets_with_equal_colorings_have_different_forms() {
         ),
     ];
     for (count, one, other) in pairs {
-        let (one, other) = (form(&graph(count, one)), form(&graph(count, other)));
+        let one = form(&graph(count, one));
+        let other = form(&graph(count, other));
         assert!(one.is_some() && other.is_some());
         assert_ne!(one, other);
     }

@@ -71,7 +71,8 @@ fn common_to_sets(system: &System, sets: usize) -> ErrorFormula {
     let mut whole = builder.add(Part::And(parts));
     for number in (0..=sets).rev() {
         let order = if number == sets { Order::First } else { Order::Second };
-        let (quantifier, variable) = (quantifier(order), variable(number));
+        let quantifier = quantifier(order);
+        let variable = variable(number);
         whole =
             builder.add(Part::Quantified { quantifier, variable, name: format!("v{number}"), body: whole });
     }
@@ -122,7 +123,8 @@ fn work_on_many_markings_of_a_net_ends_too() {
     let sets = [0, 1].map(|set| builder.add(Part::In(variable(2), SetTerm::Variable(variable(set)))));
     let mut whole = builder.add(Part::And([sets.as_slice(), &[inside, outside]].concat()));
     for (number, order) in [(2, Order::First), (1, Order::Second), (0, Order::Second)] {
-        let (quantifier, name) = (Quantifier { is_universal: false, order }, format!("v{number}"));
+        let quantifier = Quantifier { is_universal: false, order };
+        let name = format!("v{number}");
         whole = builder.add(Part::Quantified { quantifier, variable: variable(number), name, body: whole });
     }
     let formula = ErrorFormula::Components(Arc::new(builder.finish(whole, &system.types, |_| true)));

@@ -197,7 +197,8 @@ impl<'a> Grounder<'a> {
 
 /// The conjunction or disjunction of `parts`, with short-circuit evaluation.
 fn connect(is_and: bool, parts: impl IntoIterator<Item = Option<Ground>>) -> Option<Ground> {
-    let (mut open, mut size) = (Vec::new(), 0);
+    let mut open = Vec::new();
+    let mut size = 0;
     for part in parts {
         let part = part?;
         size += part.size();

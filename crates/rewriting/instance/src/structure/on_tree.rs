@@ -93,7 +93,8 @@ impl OnTree {
 
     /// The term of a node whose children have theirs. `atoms` is a buffer.
     fn term(&mut self, net: &Net, position: usize, atoms: &mut Vec<TermId>) -> Option<TermId> {
-        let (applied, node) = (&net.tree().nodes[position], &self.nodes[position]);
+        let applied = &net.tree().nodes[position];
+        let node = &self.nodes[position];
         let rule = &self.system.rules[applied.rule];
         let mut children = applied.children.iter();
         atoms.clear();

@@ -119,7 +119,8 @@ impl Rows {
             // Formulas evaluated here bind no set variables.
             Set::Variable(_) => false,
         };
-        let (count, words) = (marking.len(), self.all_components.len());
+        let count = marking.len();
+        let words = self.all_components.len();
         let mut unary = Vec::with_capacity(self.formula.subformulas.len() * words);
         for subformula in &self.formula.subformulas {
             match subformula {

@@ -187,7 +187,8 @@ impl<'a> Parser<'a> {
             let (span, word) = self.expect(TokenKind::Name, "a state", || states_of(system, atom))?;
             let known = system.types[atom.component].state_named(word);
             let Some(state) = known.filter(|state| atom.initial.contains(state)) else {
-                let (name, word) = (shortened(&system.types[atom.component].name), shortened(word));
+                let name = shortened(&system.types[atom.component].name);
+                let word = shortened(word);
                 let message = match known {
                     Some(_) => format!("`{name}` cannot start in `{word}` here"),
                     None => format!("`{name}` has no state `{word}`"),

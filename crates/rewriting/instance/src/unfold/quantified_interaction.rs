@@ -138,7 +138,8 @@ impl<'a> Document<'a> {
         let mut above = std::iter::successors(Some(node), |&node| self.parents[node]);
         let head = |node: usize| self.system.rules[self.tree.nodes[node].rule].head;
         let top = &self.borders[within.and_then(|end| above.find(|&node| head(node) == end)).unwrap_or(0)];
-        let (first, end) = (top[0], top[top.len() - 1]);
+        let first = top[0];
+        let end = top[top.len() - 1];
         vec![match side {
             None => first..end,
             Some((Side::Left, of)) => first..own[of],

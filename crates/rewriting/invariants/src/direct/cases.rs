@@ -44,7 +44,8 @@ fn cheapest(system: &System, formula: ErrorFormula, room: &mut usize) -> (Vec<Er
     let is_promising = |count: usize| count <= *room && CASE_COST * (count as u64) < whole;
     if let Some(parts) = disjuncts(system, &formula, true).filter(|parts| is_promising(parts.len())) {
         *room -= parts.len();
-        let (mut cases, mut cost) = (Vec::new(), 0u64);
+        let mut cases = Vec::new();
+        let mut cost = 0u64;
         for part in parts {
             let (more, added) = cheapest(system, part, room);
             cases.extend(more);
@@ -187,7 +188,8 @@ impl<'e, 'a> Session<'e, 'a> {
         if let ([whole], []) = (&mut open[..], &proved[..]) {
             return attempt(learner, whole);
         }
-        let (mut at, mut is_exhausted) = (0, false);
+        let mut at = 0;
+        let mut is_exhausted = false;
         while let Some(case) = open.get_mut(at) {
             case.swap_learned(learner);
             let result = attempt(learner, case);

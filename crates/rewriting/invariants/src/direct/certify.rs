@@ -71,7 +71,9 @@ pub(crate) fn proof(
     needed: &IndexVec<SymbolId, Vec<u32>>,
     budget: &Budget,
 ) -> Result<Proof, Stop> {
-    let (frame, sets, mut pace) = (&*fixpoint.frame, fixpoint.sets, budget.pace());
+    let frame = &*fixpoint.frame;
+    let sets = fixpoint.sets;
+    let mut pace = budget.pace();
     let mut proof = Proof { parts: parts(system, sets), ..Proof::default() };
     let mut table = TermTable::default();
     for (id, predicate) in system.predicates.enumerate() {
@@ -112,7 +114,8 @@ pub(crate) fn proof(
                 let state = if is_any { UNOBSERVED } else { &definition.states[state].name };
                 Place { component: definition.name.clone(), state: state.to_owned() }
             });
-            let (Cell { error, note, .. }, predicate) = (frame.cell(symbol, cell), predicate.name.clone());
+            let Cell { error, note, .. } = frame.cell(symbol, cell);
+            let predicate = predicate.name.clone();
             let error = frame.error.state(error);
             let mut listed = Configuration { predicate, places: places.collect(), error, refuting };
             frame.extension.write(id, note, &mut table, &mut listed);

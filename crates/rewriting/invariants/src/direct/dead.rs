@@ -45,7 +45,8 @@ impl DeadInteractions {
         };
         let mut left = Vec::new();
         for mut quantified_interaction in net.quantified_interactions().iter().cloned() {
-            let (rule, interaction) = (quantified_interaction.rule, quantified_interaction.interaction);
+            let rule = quantified_interaction.rule;
+            let interaction = quantified_interaction.interaction;
             let own =
                 self.firings.iter().filter(|firing| (firing.rule, firing.interaction) == (rule, interaction));
             for choice in own.filter_map(|firing| firing.choice) {

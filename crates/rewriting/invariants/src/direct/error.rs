@@ -247,7 +247,8 @@ impl ErrorAutomaton {
         let mut row = std::mem::take(&mut self.scratch);
         row.clear();
         row.extend(self.view(a).0);
-        let (flags, other) = (row.len().min(2), self.view(b).0);
+        let flags = row.len().min(2);
+        let other = self.view(b).0;
         for (mine, more) in row[..flags].iter_mut().zip(other) {
             *mine |= more;
         }

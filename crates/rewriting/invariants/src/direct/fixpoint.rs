@@ -190,7 +190,8 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
             let leaf = self.frame.leaves[position];
             self.leaf(&leaf);
         }
-        let (mut settled, mut done) = (0u64, 0u64);
+        let mut settled = 0u64;
+        let mut done = 0u64;
         let mut first_failed = None;
         let mut made = Vec::new();
         while let Some((size, (symbol, id))) = self.queue.pop() {
@@ -343,7 +344,8 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
             }
             next = other.next;
         }
-        let (mut first, mut before) = (first, None::<u32>);
+        let mut first = first;
+        let mut before = None::<u32>;
         let mut next = first;
         while let Some(id) = next {
             let other = &mut state.configurations[id as usize];
@@ -440,7 +442,8 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
                 continue;
             };
             while let Some(other) = next {
-                let (before, (left, right)) = (self.joined, ordered(id, other));
+                let before = self.joined;
+                let (left, right) = ordered(id, other);
                 self.joined += 1;
                 made.push(self.combine(production, result, left, Some(right)));
                 pause.step(self.joined - before, budget)?;
@@ -454,7 +457,8 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
     fn combine(&mut self, id: ProductionId, cell: CellId, left: u32, right: Option<u32>) -> Joined {
         let production = &self.frame.grammar.productions[id];
         let x = self.configuration(production.left, left);
-        let (mut size, left_refuting) = (x.size, x.refuting);
+        let mut size = x.size;
+        let left_refuting = x.refuting;
         let mut right_refuting = None;
         if let (Some(symbol), Some(right)) = (production.right, right) {
             let y = self.configuration(symbol, right);
@@ -462,7 +466,8 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
             right_refuting = Some((symbol, y.refuting));
         }
         let per_table = PER_TABLE.div_ceil(self.frame.grammar.symbols[production.left].as_left.len() as u32);
-        let (table, joins) = ((left_refuting / per_table) as usize, &mut self.symbols[production.left].joins);
+        let table = (left_refuting / per_table) as usize;
+        let joins = &mut self.symbols[production.left].joins;
         if joins.len() <= table {
             joins.resize_with(table + 1, FxHashMap::default);
         }

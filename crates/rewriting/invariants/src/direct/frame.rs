@@ -217,8 +217,8 @@ impl<'a, E: Extension> Frame<'a, E> {
 
     fn result(&mut self, id: ProductionId, left: CellId, right: CellId) -> Option<CellId> {
         let production = &self.grammar.productions[id];
-        let (left, right) =
-            (self.cell(production.left, left), production.right.map(|symbol| self.cell(symbol, right)));
+        let left = self.cell(production.left, left);
+        let right = production.right.map(|symbol| self.cell(symbol, right));
         let error = right.map_or(left.error, |right| self.error.sum(left.error, right.error));
         if self.error.is_hopeless(error) {
             return None;
@@ -284,7 +284,8 @@ impl<'a, E: Extension> Frame<'a, E> {
     }
 
     fn seed(&mut self) {
-        let (system, grammar) = (self.system, self.grammar);
+        let system = self.system;
+        let grammar = self.grammar;
         for (symbol, definition) in grammar.symbols.enumerate() {
             match definition.kind {
                 SymbolKind::Instance { rule, atom, .. } => {
@@ -340,7 +341,8 @@ impl<'a, E: Extension> Frame<'a, E> {
             self.bound.extend(self.symbols[symbol].places.get(right));
         }
         let bound = &self.bound[..];
-        let (mut live, mut patterns) = (false, 0u64);
+        let mut live = false;
+        let mut patterns = 0u64;
         for interaction in production.interactions.iter().take_while(|_| self.follows_enabling) {
             if !interaction
                 .participants

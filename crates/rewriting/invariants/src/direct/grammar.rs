@@ -235,7 +235,8 @@ impl Grammar {
     fn parts(&mut self, system: &System, rule_id: RuleId) -> Vec<Part> {
         let rule = &system.rules[rule_id];
         let mut parts = Vec::new();
-        let (mut instances, mut predicates) = (0, 0);
+        let mut instances = 0;
+        let mut predicates = 0;
         for (position, atom) in rule.atoms.iter().enumerate() {
             let site = Some(Site::Atom(position));
             match atom {
@@ -467,7 +468,8 @@ impl<'a> Waiting<'a> {
         places: &Places,
         bound: &[VariableId],
     ) -> (Vec<SlotInteraction>, Vec<SlotPattern>) {
-        let (mut interactions, mut patterns) = (Vec::new(), Vec::new());
+        let mut interactions = Vec::new();
+        let mut patterns = Vec::new();
         let mut ready = std::mem::take(&mut self.ready);
         if ready.is_empty() {
             return (interactions, patterns);

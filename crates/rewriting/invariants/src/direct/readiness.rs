@@ -87,7 +87,8 @@ impl Extension for Readiness<'_> {
         parts: [SummaryId; 2],
         error: &mut ErrorSoFar<'_>,
     ) -> Option<SummaryId> {
-        let (id, Direct { places, grammar, .. }) = (join.production, self.engine);
+        let id = join.production;
+        let Direct { places, grammar, .. } = self.engine;
         let mut lift = |side: usize| {
             let (number, slots) = join.places[side];
             *self.lifted.entry((id, side, number, parts[side])).or_insert_with(|| {
@@ -97,7 +98,8 @@ impl Extension for Readiness<'_> {
                 self.summaries.lift(Measure::Ready, id, side, parts[side], &members)
             })
         };
-        let (left, right) = (lift(0), grammar.productions[id].right.map(|_| lift(1)));
+        let left = lift(0);
+        let right = grammar.productions[id].right.map(|_| lift(1));
         let mut is_reachable = true;
         let summary = self
             .summaries

@@ -173,7 +173,8 @@ impl<'a> Encoder<'a> {
         kind: InvariantKind,
         marking: &Marking,
     ) -> Result<Option<Vec<i8>>, Stop> {
-        let (initial, marked) = (self.marked(net, &net.initial()), self.marked(net, marking));
+        let initial = self.marked(net, &net.initial());
+        let marked = self.marked(net, marking);
         self.refutes(kind, &initial, &marked);
         Ok(self.minimal()?.map(|members| members.into_iter().map(i8::from).collect()))
     }
@@ -291,14 +292,16 @@ impl<'a> Encoder<'a> {
                 }
             }
             InvariantKind::AtLeast(c) => {
-                let (taken, given) = (self.counter(pre, c.into()), self.counter(post, c.into()));
+                let taken = self.counter(pre, c.into());
+                let given = self.counter(post, c.into());
                 for (taken, given) in taken.into_iter().zip(given) {
                     self.clause([!taken, given]);
                 }
             }
             InvariantKind::Exactly(c) | InvariantKind::AtMost(c) => {
                 let cap = usize::from(c) + 1;
-                let (taken, given) = (self.counter(pre, cap), self.counter(post, cap));
+                let taken = self.counter(pre, cap);
+                let given = self.counter(post, cap);
                 let over = taken[cap - 1];
                 for j in 0..cap {
                     self.clause([over, !given[j], taken[j]]);
@@ -321,20 +324,23 @@ impl<'a> Encoder<'a> {
         match kind {
             InvariantKind::AtLeast(c) => {
                 let c = usize::from(c);
-                let (first, now) = (self.counter(initial, c), self.counter(marked, c));
+                let first = self.counter(initial, c);
+                let now = self.counter(marked, c);
                 self.clause([first[c - 1]]);
                 self.clause([!now[c - 1]]);
             }
             InvariantKind::Exactly(c) => {
                 let c = usize::from(c);
-                let (first, now) = (self.counter(initial, c + 1), self.counter(marked, c + 1));
+                let first = self.counter(initial, c + 1);
+                let now = self.counter(marked, c + 1);
                 self.clause([first[c - 1]]);
                 self.clause([!first[c]]);
                 self.clause([!now[c - 1], now[c]]);
             }
             InvariantKind::AtMost(c) => {
                 let c = usize::from(c);
-                let (first, now) = (self.counter(initial, c + 1), self.counter(marked, c + 1));
+                let first = self.counter(initial, c + 1);
+                let now = self.counter(marked, c + 1);
                 self.clause([!first[c]]);
                 self.clause([now[c]]);
             }

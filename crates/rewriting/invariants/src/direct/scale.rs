@@ -30,9 +30,12 @@ pub(crate) struct Scale {
 
 impl Scale {
     pub(crate) fn of(system: &System, grammar: &Grammar) -> Self {
-        let (mut markings, mut breadth, mut most_types) = (0, 0, 0);
+        let mut markings = 0;
+        let mut breadth = 0;
+        let mut most_types = 0;
         for Production { rule, variables, .. } in grammar.productions.iter() {
-            let (mut product, mut widest) = (1usize, 0);
+            let mut product = 1usize;
+            let mut widest = 0;
             for &variable in variables.iter().sorted_unstable().dedup() {
                 let types = &system.rules[*rule].variables[variable].types;
                 let states: usize =

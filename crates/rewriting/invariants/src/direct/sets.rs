@@ -429,7 +429,8 @@ impl<'a> Sets<'a> {
             if part.component != component {
                 continue;
             }
-            let (mut marked, mut initial) = (0, 0);
+            let mut marked = 0;
+            let mut initial = 0;
             if let Some(start) = start {
                 marked = i64::from(part.weights[state.index()]);
                 initial = i64::from(part.weights[start.index()]);
@@ -470,7 +471,8 @@ impl<'a> Sets<'a> {
             }
             work += targets.len();
             for &Target { with, to } in targets {
-                let (with, to) = (with as usize, to as usize);
+                let with = with as usize;
+                let to = to as usize;
                 let Some(right) = right else {
                     set_level(bits, to, kind, count);
                     continue;

@@ -122,7 +122,8 @@ impl Extension for Structure<'_> {
             return None;
         }
         let row = self.make(|all, formula| {
-            let (terms, steps) = (&mut all.automata[formula], &all.steps[join.production]);
+            let terms = &mut all.automata[formula];
+            let steps = &all.steps[join.production];
             let part = |side: usize| &all.rows.get(parts[side])[formula];
             let mut joined = if steps[0].is_some() { terms.nothing()?.into() } else { part(0).clone() };
             for (side, step) in steps.iter().enumerate() {

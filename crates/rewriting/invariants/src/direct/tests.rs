@@ -55,7 +55,8 @@ fn markings(net: &Net) -> Vec<Marking> {
 fn refutes(net: &Net, kind: InvariantKind, set: &[i8], marking: &Marking) -> bool {
     let weight = |component, state| i64::from(set[net.place(component, state).index()]);
     let count = |marking: &Marking| marking.enumerate().map(|(id, &state)| weight(id, state)).sum();
-    let (initial, marked) = (count(&net.initial()), count(marking));
+    let initial = count(&net.initial());
+    let marked = count(marking);
     kind.admits_initial(initial)
         && kind.refutes(initial, marked)
         && net.transitions().iter().all(|transition| {

@@ -86,8 +86,8 @@ fn the_default_table() {
 
 #[test]
 fn the_table_up_to_a_bound() {
-    let (default, up_to_3) =
-        (InvariantChoice::default().attempts(false), InvariantChoice::up_to(3).attempts(false));
+    let default = InvariantChoice::default().attempts(false);
+    let up_to_3 = InvariantChoice::up_to(3).attempts(false);
     assert_eq!(default.len(), up_to_3.len());
     let differ: Vec<Attempt> =
         up_to_3.into_iter().zip(default).filter(|(one, other)| one != other).map(|(one, _)| one).collect();

@@ -121,7 +121,8 @@ struct Planner<'a> {
 impl Planner<'_> {
     fn key(&mut self, predicate: PredicateId, purpose: Purpose, key: Key) -> usize {
         let keys = &mut self.plan.keys[predicate];
-        let (count, number) = (keys.values().len(), keys.number((purpose, key)) as usize);
+        let count = keys.values().len();
+        let number = keys.number((purpose, key)) as usize;
         self.open.extend((number == count).then_some((predicate, number)));
         number
     }
@@ -212,7 +213,8 @@ impl Planner<'_> {
         all: impl Iterator<Item = (Term, Option<Beyond>)>,
     ) {
         let head = self.plan.system.rules[rule].head;
-        let (mut terms, mut ends) = (Vec::new(), 0);
+        let mut terms = Vec::new();
+        let mut ends = 0;
         for (term, beyond) in all {
             match beyond {
                 Some(beyond) => terms.push((term, beyond)),

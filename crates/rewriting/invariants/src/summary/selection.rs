@@ -69,7 +69,8 @@ impl<'a> Selection<'a> {
 
     /// Returns the choices that belong to none of the `dropped` firings.
     pub(super) fn without(mut self, system: &System, dropped: &[InteractionFiring]) -> Vec<Self> {
-        let (rule, interaction) = (self.rule, self.interaction);
+        let rule = self.rule;
+        let interaction = self.interaction;
         let own = || dropped.iter().filter(|firing| (firing.rule, firing.interaction) == (rule, interaction));
         for Choice { quantified, component, transition } in own().filter_map(|firing| firing.choice) {
             self.terms[quantified].0.menu.retain(|&other| other != (component, transition));

@@ -50,7 +50,8 @@ impl Measure {
 
     fn value(self, picked: u16, pre: i16, post: i16) -> Option<Value> {
         let Measure::Set(kind) = self else { return Some(Value { picked, pre: pre.min(1), post: 0 }) };
-        let (cap, change) = (i16::from(kind.cap()), post - pre);
+        let cap = i16::from(kind.cap());
+        let change = post - pre;
         let (pre, post) = match kind {
             InvariantKind::AtLeast(_) => (post < cap).then_some((pre.min(cap), post))?,
             InvariantKind::Exactly(_) | InvariantKind::AtMost(_) => {
@@ -121,7 +122,8 @@ impl Algebra {
         if let Some(&known) = self.products.get(&(left, right)) {
             return known;
         }
-        let ((measure, ones), (_, others)) = (self.get(left), self.get(right));
+        let (measure, ones) = self.get(left);
+        let (_, others) = self.get(right);
         let sums =
             ones.iter().flat_map(|&one| others.iter().filter_map(move |&other| measure.sum(one, other)));
         let product = self.intern(measure, sums.collect());
@@ -153,7 +155,8 @@ impl Algebra {
     /// `large`.
     pub(crate) fn includes(&self, large: ValuesId, small: ValuesId) -> bool {
         large == small || {
-            let ((measure, large), (_, small)) = (self.get(large), self.get(small));
+            let (measure, large) = self.get(large);
+            let (_, small) = self.get(small);
             small.iter().all(|&value| large.iter().any(|&other| measure.dominates(other, value)))
         }
     }

@@ -48,10 +48,8 @@ mod tests {
             component Fan { states on; init on; on -lift-> on; on -drop-> on; }
             Main() <- new g, f . <lift(g) lift(f) + drop(g) drop(f)> (Gate[shut, open](g), Fan(f));";
         let system = load(text).system.unwrap();
-        let (printed, rules) = (
-            system.types.indices().map(|id| print_component(&system, id)).collect::<Vec<_>>(),
-            text.split_once("Main").map(|(_, rules)| format!("Main{rules}")).unwrap(),
-        );
+        let printed = system.types.indices().map(|id| print_component(&system, id)).collect::<Vec<_>>();
+        let rules = text.split_once("Main").map(|(_, rules)| format!("Main{rules}")).unwrap();
         assert_eq!(printed[1].lines().next(), Some("component Fan {"));
         let again = load(&format!("{}\n{rules}", printed.join("\n"))).system.unwrap();
         assert_eq!(again.types, system.types);

@@ -131,7 +131,8 @@ pub struct Actions<'a> {
 impl Actions<'_> {
     /// Returns the units of a rule, other than the [internal](Unit::internal) ones.
     pub fn units(&self, id: RuleId, exclusions: &[Exclusion]) -> Vec<Unit> {
-        let (rule, mut units) = (&self.system.rules[id], Vec::new());
+        let rule = &self.system.rules[id];
+        let mut units = Vec::new();
         for interactions in self.groups(id) {
             let named = interactions.iter().flat_map(|own| &rule.interactions[*own].participants);
             let variables = named.map(|(_, variable)| *variable).sorted().dedup().collect();
@@ -219,7 +220,8 @@ impl Actions<'_> {
     }
 
     fn guard(&self, role: Role, places: &Places) -> Party {
-        let (moves, states) = (self.numbering.moves([]), complement(&self.numbering.places([])));
+        let moves = self.numbering.moves([]);
+        let states = complement(&self.numbering.places([]));
         Party { role, moves, states, ready: self.numbering.set(places), parameter: None }
     }
 
@@ -279,14 +281,16 @@ impl Actions<'_> {
         class: Class,
         type_of: &dyn Fn(VariableId) -> TypeId,
     ) -> impl Iterator<Item = Member> {
-        let (interaction, mut choices) = (&self.system.rules[rule].interactions[id], Vec::new());
+        let interaction = &self.system.rules[rule].interactions[id];
+        let mut choices = Vec::new();
         for &(port, variable) in &interaction.participants {
             let parts = self.parts(class, port, self.on_port([type_of(variable)], port));
             choices.push(
                 parts.iter().map(|(moves, _)| self.party(Role::Named(variable), moves, None)).collect(),
             );
         }
-        let (case, mut picks) = (self.fairness.cases.get(&(rule, id)), 0);
+        let case = self.fairness.cases.get(&(rule, id));
+        let mut picks = 0;
         for term in &interaction.quantified {
             let scope = |moves: &Moves| {
                 // A component of another type need not be taken out of the region.
@@ -324,7 +328,8 @@ fn never(parties: Vec<Party>) -> Action {
 
 /// Merges the actions that have the same key.
 fn united(actions: impl IntoIterator<Item = (Option<usize>, Action)>) -> Vec<Action> {
-    let (mut all, mut positions) = (Vec::<Action>::new(), BTreeMap::new());
+    let mut all = Vec::<Action>::new();
+    let mut positions = BTreeMap::new();
     for (key, action) in actions {
         match key.map(|key| *positions.entry(key).or_insert(all.len())).and_then(|at| all.get_mut(at)) {
             Some(union) => {

@@ -48,7 +48,8 @@ impl Numbering {
         let (places_by_type, moves_by_type, states, ends) = Default::default();
         let mut all = Numbering { places_by_type, moves_by_type, states, ends };
         for (id, component) in system.types.enumerate() {
-            let (first_place, first_move) = (all.states.len(), all.ends.len());
+            let first_place = all.states.len();
+            let first_move = all.ends.len();
             all.states.extend(component.states.indices().map(|state| (id, state)));
             let ends = component.transitions.iter().map(|transition| [transition.from, transition.to]);
             all.ends.extend(ends.map(|both| both.map(|state| first_place + state.index())));

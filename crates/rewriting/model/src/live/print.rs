@@ -27,7 +27,8 @@ pub fn fairness(system: &System, fairness: &Fairness) -> String {
 
 /// Returns a name for a transition that no other one has, such as `Node.idle -take-> busy`.
 pub fn transition(system: &System, (component, id): (TypeId, TransitionId)) -> String {
-    let (own, transition) = (&system.types[component], &system.types[component].transitions[id]);
+    let own = &system.types[component];
+    let transition = &system.types[component].transitions[id];
     let port = transition.port.map(|port| format!("-{}", system.ports[port])).unwrap_or_default();
     format!("{} {port}-> {}", system.state_name(component, transition.from), own.states[transition.to].name)
 }

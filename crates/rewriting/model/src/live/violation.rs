@@ -106,7 +106,8 @@ pub struct Domain {
 impl Liveness {
     /// Describes the runs that violate the property.
     pub fn violation(&self, system: &System) -> Violation {
-        let (none, is_exhaustive) = (Violation::default(), self.is_possibility());
+        let none = Violation::default();
+        let is_exhaustive = self.is_possibility();
         match self.clone() {
             Liveness::Terminates => Violation { is_infinite: true, ..none },
             Liveness::Response { from, to } => Violation { waiting: Some(from), serving: to, ..none },
@@ -181,7 +182,8 @@ fn express(system: &mut System, group: PatternGroupId, exclusions: &[Exclusion])
 
 /// Returns `system` without patterns, error conditions and liveness properties.
 pub fn bare(system: &System) -> System {
-    let (pattern_groups, lives) = (IndexVec::new(), Vec::new());
+    let pattern_groups = IndexVec::new();
+    let lives = Vec::new();
     System { pattern_groups, lives, fairness: Fairness::default(), ..without_patterns(system) }
 }
 
@@ -240,7 +242,8 @@ impl Violation {
             }
             _ => None,
         });
-        let (never, own) = (never.collect_vec(), &system.types[atom.component]);
+        let never = never.collect_vec();
+        let own = &system.types[atom.component];
         let is_in = |places: &Places, state: StateId| places.binary_search(&(atom.component, state)).is_ok();
         let reach = |start: Vec<StateId>, avoided: &[&Places]| {
             let is_open = |state: &StateId| !never.iter().chain(avoided).any(|places| is_in(places, *state));
@@ -277,7 +280,8 @@ impl Violation {
             .into_iter()
             .map(ErrorFormula::negated)
             .collect_vec();
-        let (mut unfair, mut needs_deadlock) = (Vec::new(), false);
+        let mut unfair = Vec::new();
+        let mut needs_deadlock = false;
         let uncertain =
             fairness.uncertain.iter().filter_map(|&(ty, own)| system.types[ty].transitions[own].port);
         let uncertain: BTreeSet<PortId> = uncertain.collect();
@@ -351,7 +355,8 @@ fn fair_typings(
     fairness: &Fairness,
     (id, own): (RuleId, InteractionId),
 ) -> (Vec<Vec<TypeId>>, bool) {
-    let (rule, named) = (&system.rules[id], &system.rules[id].interactions[own].participants);
+    let rule = &system.rules[id];
+    let named = &system.rules[id].interactions[own].participants;
     let types = named.iter().map(|&(port, variable)| {
         rule.variables[variable]
             .types
@@ -400,7 +405,8 @@ fn add_switch(system: &mut System, fairness: &Fairness, mut unfair: Vec<(RuleId,
     if unfair.is_empty() {
         return;
     }
-    let (port, [on, off]) = (system.ports.push("(on)".to_owned()), [0, 1].map(StateId::new));
+    let port = system.ports.push("(on)".to_owned());
+    let [on, off] = [0, 1].map(StateId::new);
     for (rule, own) in unfair {
         let region = Region::Around { side: None, within: None };
         system.rules[rule].interactions[own].quantified.push(Quantified {
@@ -421,7 +427,8 @@ fn add_switch(system: &mut System, fairness: &Fairness, mut unfair: Vec<(RuleId,
             .map(|(port, to)| Transition { from: on, port, to })
             .collect(),
     });
-    let (name, variable) = (format!("({})", system.name()), VariableId::new(0));
+    let name = format!("({})", system.name());
+    let variable = VariableId::new(0);
     let rule = system.rules.push(Rule {
         head: PredicateId::new(system.predicates.len()),
         label: format!("{name}.1"),

@@ -56,7 +56,8 @@ impl Cube {
         let names = first.iter().copied().chain(rest).collect_vec();
         let rename = |name| names[position(name)];
         (first.len()..names.len()).rfold(self.body().renamed(&rename).negated_if(!truth), |body, own| {
-            let (name, sort) = (names[own], self.sorts[own]);
+            let name = names[own];
+            let sort = self.sorts[own];
             let others = (0..own).filter(|other| self.sorts[*other] == sort);
             let body = Formula::junction(
                 truth,

@@ -178,12 +178,15 @@ impl Builder<'_> {
 
     /// Translates a cube whose first elements are `first`, where `level` variables are in scope.
     fn cube(&mut self, cube: &Cube, first: &[Option<Variable>], level: usize, truth: bool) -> SubformulaId {
-        let (theory, rest) = (self.theory, &cube.sorts[first.len()..]);
+        let theory = self.theory;
+        let rest = &cube.sorts[first.len()..];
         // Values are not represented, which could only make a negation stronger.
         if !truth && !rest.iter().all(|sort| theory.is_component(*sort)) {
             return self.constant(true);
         }
-        let (mut elements, mut bound, mut parts) = (first.to_vec(), Vec::new(), Vec::new());
+        let mut elements = first.to_vec();
+        let mut bound = Vec::new();
+        let mut parts = Vec::new();
         for &sort in rest {
             let own = theory.is_component(sort).then(|| variable(level + bound.len()));
             if let Some(x) = own {
@@ -218,7 +221,8 @@ impl Builder<'_> {
             // The other bits stand for the elements.
             Range::Reference { .. } => values.bits() & NONE | !NONE,
         };
-        let (truth, components) = (mask == TRUE, arguments.iter().copied().collect::<Option<Vec<_>>>());
+        let truth = mask == TRUE;
+        let components = arguments.iter().copied().collect::<Option<Vec<_>>>();
         match (&field.meaning, components.as_deref()) {
             (Meaning::Variable { initial, overrides }, Some(&[x, ..])) if !overrides.is_empty() => {
                 let local = &self.skeleton.local;

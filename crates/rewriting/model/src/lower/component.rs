@@ -223,7 +223,8 @@ impl<'a> Components<'a> {
             }
             return;
         }
-        let (mut repeated, mut first) = (None, None);
+        let mut repeated = None;
+        let mut first = None;
         for transition in transitions {
             match spans.entry((transition.from, transition.port, transition.to)) {
                 Entry::Occupied(known) => repeated = repeated.or(Some((transition.from, *known.get()))),

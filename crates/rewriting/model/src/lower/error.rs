@@ -365,7 +365,8 @@ impl Lowerer<'_, '_, '_> {
         report: &mut Report,
     ) -> Option<Measured> {
         let mut formulas = Vec::new();
-        let (mut size, mut deepest) = (1, 0);
+        let mut size = 1;
+        let mut deepest = 0;
         let mut is_broken = false;
         for part in parts {
             let Some(lowered_part) = self.expression(part, depth + 1, report) else {

@@ -122,7 +122,8 @@ impl Values {
 
     /// Returns the values for which a comparison has the value `truth`.
     fn of(count: &Count, truth: bool) -> Self {
-        let (bound, any) = (count.bound, Values::any());
+        let bound = count.bound;
+        let any = Values::any();
         let none = || Values { least: 1, most: Some(0), ..Values::any() };
         match (count.comparison, truth) {
             (Comparison::AtLeast, true) | (Comparison::Less, false) => Values { least: bound, ..any },

@@ -134,7 +134,9 @@ impl<'a> Declarations<'a> {
 
     /// Returns the errors in the use of `each` and `|` for the interactions of `system`.
     pub fn check(&self, system: &System) -> Vec<Diagnostic> {
-        let (mut single, mut covered, mut errors) = (FxHashSet::default(), FxHashSet::default(), Vec::new());
+        let mut single = FxHashSet::default();
+        let mut covered = FxHashSet::default();
+        let mut errors = Vec::new();
         for interaction in system.rules.iter().flat_map(|rule| &rule.interactions) {
             single.extend(
                 interaction
@@ -173,7 +175,9 @@ impl<'a> Declarations<'a> {
     }
 
     fn check_unions(&self, system: &System, id: RuleId) -> Option<Diagnostic> {
-        let (rule, fairness, mut strengths) = (&system.rules[id], &self.fairness, BTreeMap::new());
+        let rule = &system.rules[id];
+        let fairness = &self.fairness;
+        let mut strengths = BTreeMap::new();
         let problem = |own: InteractionId, strengths: &mut BTreeMap<_, _>| {
             let interaction = &rule.interactions[own];
             let subjects = |types: &[TypeId], port| {
@@ -237,7 +241,8 @@ fn merge<'a>(
 ) -> Option<Diagnostic> {
     let (old, first) = *known;
     if old.strength != new.strength {
-        let (before, now) = (declaration(old.strength), declaration(new.strength));
+        let before = declaration(old.strength);
+        let now = declaration(new.strength);
         let message = format!("`{item}` is declared both `{before}` and `{now}`");
         let error = Diagnostic::new(&errors::FAIRNESS_TWICE, message, item.span(), format!("`{now}` here"));
         let help = "an action has only one kind of fairness; only `*` can be overridden";
@@ -261,7 +266,8 @@ pub(super) fn lower_fairness<'a>(
     components: &Components,
     report: &mut Report,
 ) -> Declarations<'a> {
-    let (statements, mut errors) = (components.statements.clone(), Vec::new());
+    let statements = components.statements.clone();
+    let mut errors = Vec::new();
     let subject = |(component, id): Part| match components.types[component].transitions[id].port {
         Some(port) => (Subject::Port(component, port), Some(component)),
         None => (

@@ -61,7 +61,8 @@ pub(super) fn finish(
         *ordinal += 1;
         let label = format!("{}.{ordinal}", predicates[rule.head].name);
         if let Some(first) = seen.insert(duplicate::canonical(rule, is_ordered), id) {
-            let (span, first_span) = (rule_span(rule), rule_span(&draft.rules[first]));
+            let span = rule_span(rule);
+            let first_span = rule_span(&draft.rules[first]);
             let message = format!("duplicate rule for `{}`", draft.predicates[rule.head].head.text);
             let diagnostic = Diagnostic::new(&warnings::DUPLICATE_RULE, message, span, "ignored");
             report.add(diagnostic.label(first_span, "first defined here"));

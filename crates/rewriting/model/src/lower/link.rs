@@ -243,7 +243,8 @@ impl<'a> Links<'a> {
         budget: &mut Budget,
         report: &mut Report,
     ) -> (Collector<'a>, Vec<LinkId>) {
-        let (mut collector, mut used_links) = (Collector::default(), Vec::new());
+        let mut collector = Collector::default();
+        let mut used_links = Vec::new();
         for interaction in interactions {
             match resolver.interaction(interaction, scope, report) {
                 Some(Resolved::Interaction(interaction)) => collector.add_interaction(interaction, report),

@@ -87,7 +87,8 @@ fn named(
         return None;
     }
     let [from, to] = [&definition.from, &definition.to].map(|side| places(components, side, report));
-    let (from, to) = (from?, to?);
+    let from = from?;
+    let to = to?;
     let types: BTreeSet<TypeId> = to.iter().map(|&(component, _)| component).collect();
     if let Some(&(unserved, _)) = from.iter().find(|(component, _)| !types.contains(component))
         && definition.form == Form::Response

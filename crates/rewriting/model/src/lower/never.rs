@@ -80,7 +80,8 @@ fn states_never_entered(draft: &Draft, starts: &Starts, report: &mut Report) {
             (span, text)
         });
         let Some((span, label)) = labels.next() else { continue };
-        let (names, name) = (state_names(component, spans.iter().map(|&(_, state)| state)), &component.name);
+        let names = state_names(component, spans.iter().map(|&(_, state)| state));
+        let name = &component.name;
         let message = format!("`{name}` never enters {names}");
         let diagnostic = Diagnostic::new(&warnings::NEVER_ENTERED, message, span, label);
         let diagnostic = labels.fold(diagnostic, |diagnostic, (span, label)| diagnostic.label(span, label));
@@ -171,8 +172,10 @@ impl Blocked {
         let mut spans = self.ports.iter().take(SHOWN_LABELS).filter_map(place);
         let (Some(&(component, port)), Some(first)) = (self.ports.first(), spans.next()) else { return };
         let type_name = |component: TypeId| &components.types[component].name;
-        let (owner, partner) = (type_name(component), &components.types[self.cause.0]);
-        let (port, partner_port) = (&components.ports[port], &components.ports[self.cause.1]);
+        let owner = type_name(component);
+        let partner = &components.types[self.cause.0];
+        let port = &components.ports[port];
+        let partner_port = &components.ports[self.cause.1];
         let message = format!("port `{port}` of `{owner}` never fires because its partner is never ready");
         let mut diagnostic = Diagnostic::new(&warnings::NEVER_FIRES, message, first, "never fires");
         for span in spans {
@@ -329,7 +332,8 @@ impl Approximation {
     /// Adds the requirement of a quantified participant of the interaction `wait`, and returns its index. The
     /// requirement of an `all` is met from the start, because its region may be empty.
     fn add_quantified(&mut self, draft: &Draft, quantified: &QuantifiedDraft, wait: usize) -> usize {
-        let (components, port) = (&draft.components, quantified.port);
+        let components = &draft.components;
+        let port = quantified.port;
         let types = components.types.indices().filter(|&id| components.offers(id, port)).collect();
         let is_met = quantified.quantifier == Quantifier::All;
         self.requirements.push(Requirement { port, types, is_met, waiting: vec![wait] });

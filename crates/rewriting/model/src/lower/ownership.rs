@@ -293,7 +293,8 @@ fn check_mixed(
             let (Some(lacking), Some(creating)) = (*lacking, creating) else { continue };
             let variable = VariableId::new(position);
             let atom = owners.owner[creating].get(variable).copied().flatten();
-            let (lacking, creating) = (&draft.rules[lacking], &draft.rules[creating]);
+            let lacking = &draft.rules[lacking];
+            let creating = &draft.rules[creating];
             let name = &lacking.variables[variable].name.text;
             let other = &creating.variables[variable].name.text;
             let head = &predicate.head.text;

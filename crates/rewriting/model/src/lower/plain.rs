@@ -163,7 +163,8 @@ fn condition(expression: &Expression, constants: &Constants) -> Option<ErrorExpr
                 Ok(bound) => (&operands[0], *comparison, bound),
                 Err(_) => (&operands[1], mirrored(*comparison), constants.value(&operands[0]).ok()?),
             };
-            let (terms, bound) = (terms(sum, constants)?, u64::try_from(bound).ok()?);
+            let terms = terms(sum, constants)?;
+            let bound = u64::try_from(bound).ok()?;
             ErrorExpression::Count(Count { terms, comparison, bound, span: expression.span })
         }
         _ => return None,
@@ -203,7 +204,8 @@ fn terms(sum: &Expression, constants: &Constants) -> Option<Vec<CountTerm>> {
                 Ok(factor) => (factor, &operands[1]),
                 Err(_) => (constants.value(&operands[1]).ok()?, &operands[0]),
             };
-            let (factor, inner) = (usize::try_from(factor).ok()?, terms(inner, constants)?);
+            let factor = usize::try_from(factor).ok()?;
+            let inner = terms(inner, constants)?;
             (1..=MAX_REPEATED)
                 .contains(&factor.saturating_mul(inner.len()))
                 .then(|| vec![inner; factor].concat())

@@ -32,7 +32,8 @@ pub fn expand_shape(model: &Model) -> Result<Model, Diagnostic> {
         if let Item::System(system) = item
             && types.contains(&system.predicate.text)
         {
-            let (name, span) = (system.predicate.clone(), system.span);
+            let name = system.predicate.clone();
+            let span = system.span;
             let parts = vec![Part { is_many: false, name, initial: None, values: Vec::new(), span }];
             *item = Item::Shape(Shape { topology: Topology::Clique, parts, links: Vec::new(), span });
         }
@@ -164,7 +165,8 @@ impl<'a> Builder<'a> {
     }
 
     fn call(&self, name: &str, arguments: &[&str]) -> Atom {
-        let (name, arguments) = (self.predicate(name), self.idents(arguments));
+        let name = self.predicate(name);
+        let arguments = self.idents(arguments);
         Atom { name, initial: None, values: Vec::new(), arguments, span: self.shape.span }
     }
 
@@ -221,7 +223,8 @@ impl<'a> Builder<'a> {
             _ => self.create(&["x"], &parts[0], None, calls(&["x"]).collect()),
         };
         let rules = parts.iter().enumerate().skip(hub.len()).map(|(number, part)| {
-            let (name, pair) = (part_name(number), hub.first().map(|hub| [*hub, "x"]));
+            let name = part_name(number);
+            let pair = hub.first().map(|hub| [*hub, "x"]);
             let last = self.create(&["x"], part, pair, Vec::new());
             let more = part.is_many.then(|| self.create(&["x"], part, pair, vec![self.call(&name, hub)]));
             self.rule(&name, hub, [last].into_iter().chain(more).collect())
@@ -259,8 +262,8 @@ impl<'a> Builder<'a> {
     /// The rules of a tree. `Children` creates no component, so that `above` does not relate siblings.
     fn tree(&self) -> Vec<Rule> {
         let [root, node] = [&self.shape.parts[0], &self.shape.parts[1]];
-        let (children, child) =
-            (|parent| self.call("Children", &[parent]), || self.call("Child", &["parent"]));
+        let children = |parent| self.call("Children", &[parent]);
+        let child = || self.call("Child", &["parent"]);
         let create = |calls| self.create(&["x"], node, Some(["parent", "x"]), calls);
         vec![
             self.rule("System", &[], vec![self.create(&["x"], root, None, vec![children("x")])]),

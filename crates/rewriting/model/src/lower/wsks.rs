@@ -137,7 +137,8 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
         right: &'w WsksFormula,
         depth: usize,
     ) -> Option<Box<(Resolved, Resolved)>> {
-        let (left, right) = (self.formula(left, depth), self.formula(right, depth));
+        let left = self.formula(left, depth);
+        let right = self.formula(right, depth);
         Some(Box::new((left?, right?)))
     }
 
@@ -227,7 +228,8 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
                 Some(if atom.relation == WsksRelation::NotIn { part.negated() } else { part })
             }
             WsksRelation::Sub => {
-                let (left, right) = (self.set(&atom.left), self.set(&atom.right));
+                let left = self.set(&atom.left);
+                let right = self.set(&atom.right);
                 Some(Resolved::Subset(left?, right?))
             }
             WsksRelation::Equal | WsksRelation::NotEqual => {

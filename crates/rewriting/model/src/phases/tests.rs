@@ -28,7 +28,8 @@ fn phases(system: &System, fired: &[[Local; 2]]) -> Phases {
 #[test]
 fn transitions_that_fire_together_share_a_phase() {
     let system = load(ROUNDS).system.unwrap();
-    let (get, put) = (PortId::new(0), PortId::new(1));
+    let get = PortId::new(0);
+    let put = PortId::new(1);
     assert_eq!((&system.ports[get][..], &system.ports[put][..]), ("get", "put"));
     let found = phases(&system, &[[boss(0), worker(0)], [boss(1), worker(1)]]);
     assert!(found.mixes(&vec![boss(0), worker(1)]) && !found.mixes(&vec![boss(0), worker(0)]));

@@ -105,7 +105,8 @@ const LANGUAGES: [Language; 9] = [
 pub(super) fn recognized(text: &str) -> Option<Diagnostic> {
     let mut counts = [0_usize; LANGUAGES.len()];
     let mut first = [None; LANGUAGES.len()];
-    let (has_peers, mut begin) = (text.contains('@'), 0);
+    let has_peers = text.contains('@');
+    let mut begin = 0;
     for whole in line::split_inclusive(text).take(MAX_LINES) {
         let line = whole.trim();
         if begins(line, "component error critical link forbid") {
@@ -122,7 +123,8 @@ pub(super) fn recognized(text: &str) -> Option<Diagnostic> {
     }
     let most = counts.iter().copied().max().filter(|most| *most > 0)?;
     let number = counts.iter().position(|count| *count == most)?;
-    let (language, span) = (&LANGUAGES[number], first[number]?);
+    let language = &LANGUAGES[number];
+    let span = first[number]?;
     let message = format!("this is not a rewriting system: it looks like {}", language.what);
     Some(Diagnostic::new(&OTHER_LANGUAGE, message, span, "").help(language.help))
 }

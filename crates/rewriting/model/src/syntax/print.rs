@@ -210,7 +210,8 @@ fn construct(start: usize, construct: &Construct, source: Source<'_>) -> Doc {
 /// Lays out the body of a rule or link, preceded by `|` if it `is_alternative`. Each segment starts a new
 /// line unless all fit on one.
 fn body(segments: &[Segment], is_alternative: bool, source: Source<'_>) -> Option<[Doc; 3]> {
-    let (first, last) = (segments.first()?.first()?, segments.last()?.last()?);
+    let first = segments.first()?.first()?;
+    let last = segments.last()?.last()?;
     let mut parts = Vec::new();
     for (piece, others) in segments.iter().filter_map(|segment| segment.split_first()) {
         if !parts.is_empty() {

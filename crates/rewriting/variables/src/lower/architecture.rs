@@ -129,7 +129,8 @@ fn component<'a>(
     markers: impl Iterator<Item = &'a String>,
     has_finals: bool,
 ) -> Component {
-    let (name, span) = (written.name.clone(), written.span);
+    let name = written.name.clone();
+    let span = written.span;
     let kept = written
         .items
         .iter()

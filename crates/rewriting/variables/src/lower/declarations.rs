@@ -179,7 +179,8 @@ impl Declarer<'_> {
         }
         for definition in items!(model, Type) {
             // Follow the chain of aliases to a type that is known or written out.
-            let (mut name, mut chain) = (definition.name.text.as_str(), FxHashSet::default());
+            let mut name = definition.name.text.as_str();
+            let mut chain = FxHashSet::default();
             let resolved = loop {
                 let Some(&alias) = aliases.get(name) else { break None };
                 if !chain.insert(name) {

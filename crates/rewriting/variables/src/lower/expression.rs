@@ -206,7 +206,8 @@ impl<'a> Scope<'a> {
     }
 
     fn name(&mut self, name: &Ident) -> Lowering<Expr> {
-        let (protocol, span) = (self.protocol, name.span);
+        let protocol = self.protocol;
+        let span = name.span;
         if let Some(value) = self.binding(&name.text).map(|binding| binding.value.clone()) {
             return match value.kind {
                 ExprKind::Local(_) => Ok(Expr { span, ..value }),
@@ -229,7 +230,8 @@ impl<'a> Scope<'a> {
 
     /// Lowers a name that no variable, value or definition has: a keyword, or the name of a property.
     fn word(&mut self, name: &Ident) -> Lowering<Expr> {
-        let (protocol, span) = (self.protocol, name.span);
+        let protocol = self.protocol;
+        let span = name.span;
         let misplaced =
             |message: &str, help: &str| Diagnostic::new(&codes::MISPLACED, message, span, "").help(help);
         match (name.text.as_str(), protocol.names.errors.get(&name.text)) {
@@ -282,7 +284,8 @@ impl<'a> Scope<'a> {
     }
 
     fn unknown(&self, name: &Ident) -> Diagnostic {
-        let (protocol, text) = (self.protocol, &name.text);
+        let protocol = self.protocol;
+        let text = &name.text;
         let own = protocol
             .variables
             .iter()
@@ -355,7 +358,8 @@ impl<'a> Scope<'a> {
 
     /// Lowers a variable or an array element.
     pub(super) fn place(&mut self, expression: &Expression) -> Lowering<Place> {
-        let (protocol, span) = (self.protocol, expression.span);
+        let protocol = self.protocol;
+        let span = expression.span;
         let (base, written) = match &expression.kind {
             Kind::Index(base, indices) => (&**base, &indices[..]),
             _ => (expression, &[][..]),
@@ -470,7 +474,8 @@ impl<'a> Scope<'a> {
             let message = format!("unknown link or definition `{}`", name.text);
             return Err(Diagnostic::new(&codes::UNKNOWN_NAME, message, name.span, "not declared").help(help));
         };
-        let (ports, relation) = (&protocol.links[id].ports, relation(id));
+        let ports = &protocol.links[id].ports;
+        let relation = relation(id);
         check_arity(name, ports.len(), arguments.len(), span)?;
         if matches!(relation, Relation::Closure(_)) && ports.len() != 2 {
             let message = "only a link with two parameters has a transitive closure";
@@ -533,7 +538,8 @@ impl<'a> Scope<'a> {
             let help = "a definition is expanded where it is used; for a chain of links, write `next+(x, y)`";
             return Err(Diagnostic::new(&codes::RECURSIVE, message, name.span, "").help(help));
         }
-        let (outer, count) = (self.hidden, self.bindings.len());
+        let outer = self.hidden;
+        let count = self.bindings.len();
         self.hidden = count;
         self.bindings.extend(bindings);
         self.expanding.push(body);

@@ -79,7 +79,8 @@ impl Scope<'_> {
 
     /// Lowers an expression that is stored in a variable of type `ty`, or used as an index of that type.
     pub(super) fn assignable(&mut self, expression: &Expression, ty: &Type) -> Lowering<Expr> {
-        let (value, name) = (self.compatible(expression, ty)?, self.protocol.type_name(ty));
+        let value = self.compatible(expression, ty)?;
+        let name = self.protocol.type_name(ty);
         match (&value.ty.domain, &ty.domain) {
             (Domain::Empty, _) if !ty.is_optional => {
                 let error = Diagnostic::new(
@@ -198,7 +199,8 @@ impl Scope<'_> {
                 .mismatch(operand, &Type::range(0, i32::MAX.into()))
                 .help("arithmetic applies to ranges only")),
         };
-        let (left, right) = (bounds(&operands[0])?, bounds(&operands[1])?);
+        let left = bounds(&operands[0])?;
+        let right = bounds(&operands[1])?;
         let extremes = match (operator, &operands[1].kind) {
             (Arithmetic::Modulo, ExprKind::Constant(divisor @ 1..)) => vec![Some(0), Some(divisor - 1)],
             (Arithmetic::Modulo, _) => {

@@ -50,7 +50,8 @@ impl Scope<'_> {
         otherwise: Option<&Block>,
     ) -> Lowering<Statement> {
         let [(condition, then), rest @ ..] = branches else { unreachable!("an `if` has a condition") };
-        let (condition, count) = (self.condition(condition)?, self.written.len());
+        let condition = self.condition(condition)?;
+        let count = self.written.len();
         let then = self.block(then)?;
         // One branch does not see the assignments of the other.
         let written = self.written.split_off(count);
@@ -64,7 +65,8 @@ impl Scope<'_> {
     }
 
     fn assignment(&mut self, target: &Expression, value: &Expression) -> Lowering<Statement> {
-        let (protocol, place) = (self.protocol, self.place(target)?);
+        let protocol = self.protocol;
+        let place = self.place(target)?;
         let is_own =
             self.owner.is_some() && place.owner.as_ref().is_some_and(|owner| owner.is_local(LocalId::new(0)));
         if is_own && protocol.is_state(place.variable) {

@@ -76,7 +76,8 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
 /// Lowers an invariant or an error condition.
 pub(super) fn safety(scope: &mut Scope<'_>, safety: &data::Safety) -> Lowering<Safety> {
     scope.enter(Context::Property);
-    let (kind, condition) = (safety.kind, scope.condition(&safety.body)?);
+    let kind = safety.kind;
+    let condition = scope.condition(&safety.body)?;
     let error = if kind == SafetyKind::Invariant { condition.negated() } else { condition };
     Ok(Safety {
         name: safety.name.text.clone(),
@@ -126,7 +127,8 @@ impl<'a> Lowerer<'a> {
             Item::Safety(written) => self.protocol.properties.push(safety(&mut self.scope, written)?),
             Item::Error(ast::ErrorDefinition { name, body, span }) => {
                 self.scope.enter(Context::Property);
-                let (error, text) = (self.scope.error_formula(body, *span)?, print::expression(body));
+                let error = self.scope.error_formula(body, *span)?;
+                let text = print::expression(body);
                 self.protocol.properties.push(Safety {
                     name: name.text.clone(),
                     kind: SafetyKind::Error,
@@ -321,8 +323,8 @@ impl<'a> Lowerer<'a> {
 
     fn transition(&mut self, owner: TypeId, written: &WrittenTransition<'_>) -> Lowering<()> {
         let WrittenTransition { port, behavior, span, .. } = *written;
-        let (from, to) =
-            (self.state_set(owner, written.from)?, written.to.map(|to| self.state(owner, to)).transpose()?);
+        let from = self.state_set(owner, written.from)?;
+        let to = written.to.map(|to| self.state(owner, to)).transpose()?;
         if let (Some(_), Some(first)) = (port, behavior.parameters.first()) {
             let error = Diagnostic::new(
                 &codes::PORT_NOT_LOCAL,
@@ -337,7 +339,8 @@ impl<'a> Lowerer<'a> {
         locals.extend(parameters(&mut self.scope, &behavior.parameters)?);
         let Body { guard, mut block } = self.body(behavior, span)?;
 
-        let (states, declarations) = (self.states_of(owner, span)?, self.scope.protocol);
+        let states = self.states_of(owner, span)?;
+        let declarations = self.scope.protocol;
         let ty = &declarations.variables[states.variable].ty;
         let own = Expr { kind: ExprKind::Local(LocalId::new(0)), ty: locals[0].ty.clone(), span };
         let place =
@@ -356,10 +359,8 @@ impl<'a> Lowerer<'a> {
         block.splice(0..0, to.map(|to| Statement::Assign { place, value: Some(value(to)) }));
         let body = Body { guard: Expr::condition(ExprKind::And(vec![is_source, guard]), span), block };
 
-        let (guard, block) = (
-            behavior.guard.as_ref().map(|guard| guard.span),
-            behavior.block.as_ref().map(|block| block.span),
-        );
+        let guard = behavior.guard.as_ref().map(|guard| guard.span);
+        let block = behavior.block.as_ref().map(|block| block.span);
         let arrow = Arrow { owner, from, to, guard, block };
         if let Some(port) = port {
             self.protocol.port_transitions.push(PortTransition {

@@ -135,7 +135,8 @@ pub fn lower_response(protocol: &Protocol, definition: &ResponseDefinition) -> R
         .into_iter()
         .flatten()
         .fold(from, |from, guard| Expr::condition(ExprKind::And(vec![guard, from]), definition.span));
-    let (name, text) = (definition.name.text.clone(), print::response(definition));
+    let name = definition.name.text.clone();
+    let text = print::response(definition);
     Ok(Response { name, text, locals, from, to: scope.condition(&definition.to)?, span: None })
 }
 

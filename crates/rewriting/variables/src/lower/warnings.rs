@@ -53,7 +53,8 @@ pub(super) fn swallowed(binder: &Binder, body: &Expression) -> Option<Diagnostic
     // A nested quantifier with `other` depends on the bound names without mentioning them.
     let is_plain =
         |conjunct: &&Expression| !matches!(&conjunct.kind, Kind::Quantified(_, inner, _) if inner.is_other);
-    let (conjunct, name) = (conjuncts.iter().filter(is_plain).find(is_free)?, &binder.names[0]);
+    let conjunct = conjuncts.iter().filter(is_plain).find(is_free)?;
+    let name = &binder.names[0];
     let message = format!("this condition is inside the quantifier, but does not mention `{}`", name.text);
     Some(
         Diagnostic::new(&codes::SWALLOWED, message, conjunct.span, "")

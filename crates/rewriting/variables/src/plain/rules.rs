@@ -126,7 +126,9 @@ impl<'a> Rewriter<'a> {
 
     /// Returns a type with one self-loop for each port. A group is named after a predicate that creates it.
     fn component_type(&self, host: TypeId) -> ComponentType {
-        let (system, group, first) = (self.system, &self.layout.groups[host], StateId::new(0));
+        let system = self.system;
+        let group = &self.layout.groups[host];
+        let first = StateId::new(0);
         let creates =
             |rule: &&Rule| group.len() > 1 && rule.instance_atoms().any(|own| own.component == group[0]);
         let creator = system.rules.iter().rfind(creates).map(|rule| &system.predicates[rule.head].name);
@@ -232,7 +234,8 @@ impl<'a> Rewriter<'a> {
 
     /// Regroups the participants of an interaction. Its variables and atoms keep their numbers.
     fn interaction(&mut self, rule: &Rule, interaction: &Interaction) -> Option<Interaction> {
-        let (layout, Interaction { participants, quantified, .. }) = (self.layout, interaction);
+        let layout = self.layout;
+        let Interaction { participants, quantified, .. } = interaction;
         let host = |ty: TypeId| layout.homes[ty].host;
         let covered = quantified.iter().flat_map(|term| self.holders(term.port).map(move |ty| (ty, term)));
         let covered = covered.collect_vec();

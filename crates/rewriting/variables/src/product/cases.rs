@@ -177,7 +177,8 @@ impl<'a> Splitter<'a> {
 
     /// Returns the cases of all steps, once they lead to no new local state.
     pub(super) fn behavior(&mut self) -> Result<Behavior, NoProduct> {
-        let (shared, protocol) = (self.layout.shared, self.layout.protocol);
+        let shared = self.layout.shared;
+        let protocol = self.layout.protocol;
         let mut initial = self.states(shared).collect_vec();
         // The start step comes first, so it needs only the initial states.
         let Cases { regular: start, faulty } =
@@ -197,7 +198,8 @@ impl<'a> Splitter<'a> {
         };
         let total = |splitter: &Self| splitter.states.iter().map(IndexSet::len).sum::<usize>();
         loop {
-            let (before, mut actions) = (total(self), Vec::new());
+            let before = total(self);
+            let mut actions = Vec::new();
             for (id, action) in protocol.actions.enumerate() {
                 let subject = format!("the step `{}`", action.name);
                 actions.push(self.cases(Purpose::Step, &subject, |run| run.action(id))?);
@@ -283,7 +285,8 @@ impl<'a> Splitter<'a> {
             }
         };
         let everyone: IndexVec<TypeId, Group> = self.states.indices().map(rows).collect();
-        let (mut cases, mut choices) = (Cases::default(), Vec::<Range<usize>>::new());
+        let mut cases = Cases::default();
+        let mut choices = Vec::<Range<usize>>::new();
         loop {
             self.spend(everyone.iter().map(|group| group.rows.len() + 1).sum())?;
             let mut run = Run::new(self, &mut choices, purpose, everyone.clone());
@@ -333,7 +336,8 @@ impl Run<'_, '_> {
 
     /// Returns the moves of a group: as one party, or as one per position if they depend on the position.
     fn parties(&mut self, Group { ty, rows }: &Group, fires: bool) -> Running<Vec<Party>> {
-        let (layout, ty) = (self.splitter.layout, *ty);
+        let layout = self.splitter.layout;
+        let ty = *ty;
         let mut moves = [Moves::new(), Moves::new()];
         self.splitter.spend(rows.len())?;
         for row in rows {
@@ -354,7 +358,8 @@ impl Run<'_, '_> {
             let position = usize::from(row.is_related && self.premises.anchor.is_some());
             moves[position].extend(targets.into_iter().map(|to| (row.from, to)));
         }
-        let (party, [unrelated, related]) = (|is_related, moves| Party { ty, is_related, moves }, moves);
+        let party = |is_related, moves| Party { ty, is_related, moves };
+        let [unrelated, related] = moves;
         Ok(match self.premises.anchor.is_none() || unrelated == related {
             true => vec![party(None, unrelated)],
             false => vec![party(Some(false), unrelated), party(Some(true), related)],

@@ -36,7 +36,8 @@ impl Cone {
         kept.retain(|id| !omitted.contains(id));
         loop {
             budget.check()?;
-            let (mut sliced, count) = (protocol.clone(), kept.len());
+            let mut sliced = protocol.clone();
+            let count = kept.len();
             let ports = sliced.port_transitions.iter_mut().map(|transition| &mut transition.body);
             for body in sliced.actions.iter_mut().map(|action| &mut action.body).chain(ports) {
                 slice(protocol, &kept, &mut body.block);

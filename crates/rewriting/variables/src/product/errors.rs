@@ -130,7 +130,8 @@ impl Builder<'_> {
             }
             self.add_port_faults(behavior, &mut faults);
         }
-        let (is_exact, fault) = (!faults.is_weakened, self.finish(faults));
+        let is_exact = !faults.is_weakened;
+        let fault = self.finish(faults);
         // A step with a fault does not fire in the product, but it prevents a deadlock.
         let deadlock = |truth| match truth {
             true => all([ErrorFormula::Deadlock].into_iter().chain(is_exact.then(|| not(fault.clone())))),
@@ -183,7 +184,8 @@ impl Builder<'_> {
     ) -> Result<(), NoProduct> {
         let linked =
             case.premises.link.iter().flat_map(|(_, arguments)| arguments.iter().copied().chain([SHARED]));
-        let (linked, is_free) = (linked.collect_vec(), case.named[SHARED].moves == self.running());
+        let linked = linked.collect_vec();
+        let is_free = case.named[SHARED].moves == self.running();
         let counted =
             (0..case.named.len()).filter(|who| !linked.contains(who) && (*who != SHARED || !is_free));
         for ty in counted

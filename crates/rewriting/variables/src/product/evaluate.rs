@@ -199,7 +199,8 @@ impl<'r, 'a> Run<'r, 'a> {
 
     /// Chooses the value of a cell of a component or, without a cell, its position.
     fn read(&mut self, who: usize, cell: Option<&Cell>) -> Running<i64> {
-        let (ty, mut rows) = (self.group(who).ty, std::mem::take(&mut self.group(who).rows));
+        let ty = self.group(who).ty;
+        let mut rows = std::mem::take(&mut self.group(who).rows);
         self.splitter.spend(rows.len())?;
         let cell = cell.map(|cell| self.splitter.layout.position(ty, cell));
         let value = |splitter: &Splitter<'_>, row: &Row| {
@@ -214,7 +215,8 @@ impl<'r, 'a> Run<'r, 'a> {
 
     fn write(&mut self, who: usize, cell: &Cell, value: Option<i64>) -> Running<()> {
         let Group { ty, rows } = self.group(who);
-        let (ty, count) = (*ty, rows.len());
+        let ty = *ty;
+        let count = rows.len();
         self.splitter.spend(count)?;
         let write = Write { cell: self.splitter.layout.position(ty, cell), value };
         self.group(who).rows.iter_mut().for_each(|row| row.writes.push(write.clone()));
@@ -250,7 +252,8 @@ impl<'r, 'a> Run<'r, 'a> {
         value: fn(&mut Self, &Expr) -> Running<i64>,
     ) -> Running<(usize, Cell)> {
         let component = |value| usize::try_from(value).map_err(|_| Exit::Fault);
-        let (mut who, mut indices) = (SHARED, Vec::new());
+        let mut who = SHARED;
+        let mut indices = Vec::new();
         if let Some(owner) = &place.owner {
             who = component(value(self, owner)?)?;
         }
@@ -288,7 +291,8 @@ impl<'r, 'a> Run<'r, 'a> {
             ExprKind::Constant(value) => *value,
             ExprKind::Local(local) => *self.locals.get(local).ok_or(Exit::Unknown)?,
             ExprKind::Read(place) => {
-                let ((who, cell), layout) = (self.locate(place, Self::value)?, self.splitter.layout);
+                let (who, cell) = self.locate(place, Self::value)?;
+                let layout = self.splitter.layout;
                 let ty = &layout.protocol.variables[place.variable].ty;
                 match ty.component() {
                     _ if !layout.kept.contains(&place.variable) => {
@@ -356,8 +360,10 @@ impl<'r, 'a> Run<'r, 'a> {
     }
 
     fn compare(&mut self, comparison: Comparison, both: &[Expr; 2]) -> Running<bool> {
-        let (mut on_left, mut on_right) = (Vec::new(), Vec::new());
-        let (left, right) = (self.sum(&both[0], &mut on_left)?, self.sum(&both[1], &mut on_right)?);
+        let mut on_left = Vec::new();
+        let mut on_right = Vec::new();
+        let left = self.sum(&both[0], &mut on_left)?;
+        let right = self.sum(&both[1], &mut on_right)?;
         if both[0].ty.sort().is_some() && left != NONE && right != NONE {
             return Err(Exit::Unsupported("compares opaque or ordered values"));
         }
@@ -427,11 +433,13 @@ impl<'r, 'a> Run<'r, 'a> {
         if self.generic.is_some() {
             return Err(Exit::Unsupported("has nested quantifiers or loops"));
         }
-        let (mut rows, mut faulty) = (Vec::new(), FxHashSet::default());
+        let mut rows = Vec::new();
+        let mut faulty = FxHashSet::default();
         for row in self.rest[ty].rows.clone() {
             let key = (row.from, row.is_related);
             self.generic = Some(Group { ty, rows: vec![row] });
-            let (result, generic) = (evaluate(self, GENERIC as i64), self.generic.take());
+            let result = evaluate(self, GENERIC as i64);
+            let generic = self.generic.take();
             if matches!(result, Err(Exit::Fault)) {
                 faulty.insert(key);
                 continue;
@@ -480,7 +488,9 @@ impl<'r, 'a> Run<'r, 'a> {
     }
 
     fn satisfy_known(&mut self, condition: &Expr, truth: bool) -> Running<()> {
-        let (mut size, mut is_plain, mut can_fault) = (0, true, false);
+        let mut size = 0;
+        let mut is_plain = true;
+        let mut can_fault = false;
         condition.visit(&mut |part| {
             size += 1;
             can_fault |= self.splitter.layout.protocol.is_unsafe_read(part);
@@ -528,7 +538,8 @@ impl<'r, 'a> Run<'r, 'a> {
                             && truth == (*comparison == Comparison::Equal))) =>
             {
                 // Data independence: map one of the two values that differ to 1, and all other values to 0.
-                let (left, right) = (self.value(&both[0])?, self.value(&both[1])?);
+                let left = self.value(&both[0])?;
+                let right = self.value(&both[1])?;
                 let is_equal = truth == (*comparison == Comparison::Equal);
                 let is_difference = !is_equal && left != NONE && right != NONE;
                 let is_second = is_difference && std::mem::replace(&mut self.has_difference, true);
@@ -558,8 +569,8 @@ impl<'r, 'a> Run<'r, 'a> {
 
     fn assign(&mut self, place: &Place, value: Option<&Expr>) -> Running<()> {
         let layout = self.splitter.layout;
-        let (ty, is_kept) =
-            (&layout.protocol.variables[place.variable].ty, layout.kept.contains(&place.variable));
+        let ty = &layout.protocol.variables[place.variable].ty;
+        let is_kept = layout.kept.contains(&place.variable);
         let is_test = self.assumed.is_some();
         let (who, cell) = match self.locate(place, if is_kept { Self::any_value } else { Self::value }) {
             Err(Exit::Unknown) if !is_test => return Ok(()),
@@ -583,7 +594,8 @@ impl<'r, 'a> Run<'r, 'a> {
 
     /// Takes a transition of each of these components on its port. A fault counts only if all of them are ready.
     fn take_ports(&mut self, takers: &[Taker]) -> Running<()> {
-        let (protocol, mut blocks) = (self.splitter.layout.protocol, Vec::new());
+        let protocol = self.splitter.layout.protocol;
+        let mut blocks = Vec::new();
         for &Taker { who, ref transitions } in takers {
             let body = &protocol.port_transitions[transitions[self.choose(transitions.len())?]].body;
             self.locals.insert(LocalId::new(0), who as i64);
@@ -625,7 +637,8 @@ impl<'r, 'a> Run<'r, 'a> {
         let protocol = self.splitter.layout.protocol;
         let action = &protocol.actions[id];
         self.choose_arguments(&action.parameters)?;
-        let (arguments, mut takers) = (self.locals.clone(), Vec::new());
+        let arguments = self.locals.clone();
+        let mut takers = Vec::new();
         for (port, parameter) in &action.ports {
             let who = arguments[parameter] as usize;
             let ty = self.named[who].ty;

@@ -57,7 +57,8 @@ impl<'a> Layout<'a> {
     pub(super) fn new(Cone { protocol, kept }: &'a Cone, goals: &[&Expr]) -> Result<Self, NoProduct> {
         let mut cells: IndexVec<TypeId, _> = protocol.states.iter().map(|_| Vec::new()).collect();
         let shared = cells.push(vec![Cell::Started]);
-        let (mut has_positions, mut compared) = (false, FxHashSet::default());
+        let mut has_positions = false;
+        let mut compared = FxHashSet::default();
         let is_position = |part: &Expr| matches!(part.kind, ExprKind::Related(Relation::Tree(_), _));
         protocol.visit(&mut |part| has_positions |= is_position(part));
         for goal in goals {

@@ -115,8 +115,8 @@ impl LiveProduct {
         omitted: &[VariableId],
         budget: &Budget,
     ) -> Result<LiveProduct, NoProduct> {
-        let (unsupported, conditions) =
-            (|what: &str| Err(NoProduct::Unsupported(what.to_owned())), goal.conditions());
+        let unsupported = |what: &str| Err(NoProduct::Unsupported(what.to_owned()));
+        let conditions = goal.conditions();
         if goal.is_possibility() && protocol.can_fault() {
             return unsupported("the types alone do not exclude a fault in every step");
         } else if let LiveGoal::Response(Response { locals, .. }) = goal
@@ -268,7 +268,9 @@ impl Builder<'_> {
                 run.satisfy(condition, true)
             })
         };
-        let (from, to, starving) = (cases(&response.from)?, cases(&response.to)?, response.locals.len());
+        let from = cases(&response.from)?;
+        let to = cases(&response.to)?;
+        let starving = response.locals.len();
         let waiting = from.regular.iter().chain(&from.faulty).flat_map(|case| sources(&case.named[starving]));
         let avoided = self.siphon(self.vacant(&[&from.regular[..], &from.faulty].concat()));
         let mut violation =
@@ -279,7 +281,8 @@ impl Builder<'_> {
         // Cases about the starving component come first, because others rely on them.
         let ordered = to.regular.iter().sorted_by_key(|case| case.named.len());
         let ignored = ordered.filter(|case| self.avoid(case, starving, &mut violation).is_none()).count();
-        let (serving, avoided) = (ascending(violation.serving.clone()), ascending(violation.avoided.clone()));
+        let serving = ascending(violation.serving.clone());
+        let avoided = ascending(violation.avoided.clone());
         Ok((Violation { serving, avoided, ..violation }, ignored > 0))
     }
 

@@ -107,7 +107,8 @@ impl Run<'_, '_> {
 
     /// Whether an action [can fire](Run::can_fire) with the current arguments, or else another member of its union.
     pub(super) fn can_act(&mut self, id: ActionId, takers: &[Taker]) -> Running<bool> {
-        let (protocol, arguments) = (self.splitter.layout.protocol, self.locals.clone());
+        let protocol = self.splitter.layout.protocol;
+        let arguments = self.locals.clone();
         let mut fires = self.can_fire(&protocol.actions[id].body, None)?;
         for taker in takers {
             fires = fires && self.can_take(taker)?;

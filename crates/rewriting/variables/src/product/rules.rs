@@ -99,7 +99,8 @@ pub(super) fn is_region(system: &System, ty: TypeId, relation: TreeRelation) -> 
 impl<'a> Builder<'a> {
     /// Builds the system with these steps, and without error conditions.
     pub(super) fn new(splitter: Splitter<'a>, behavior: &Behavior) -> Result<Self, NoProduct> {
-        let (layout, protocol) = (splitter.layout, splitter.layout.protocol);
+        let layout = splitter.layout;
+        let protocol = splitter.layout.protocol;
         let system = System {
             errors: IndexVec::new(),
             definitions: Vec::new(),
@@ -183,7 +184,8 @@ impl<'a> Builder<'a> {
 
     /// Returns a state of `ty` that no component ever has.
     fn unreachable_state(&mut self, ty: TypeId) -> StateId {
-        let (states, name) = (&mut self.system.types[ty].states, "(unreachable)");
+        let states = &mut self.system.types[ty].states;
+        let name = "(unreachable)";
         let known = states.indices().next_back().filter(|last| states[*last].name == name);
         known.unwrap_or_else(|| states.push(State { name: name.to_owned(), is_final: true }))
     }
@@ -191,7 +193,8 @@ impl<'a> Builder<'a> {
     /// Adds transitions on a port, as one statement. It gets at least one, because `all` ignores the types that lack a
     /// port.
     fn add_moves(&mut self, ty: TypeId, port: PortId, moves: &Moves, is_certain: impl Fn(StateId) -> bool) {
-        let (never, mut first) = (moves.is_empty().then(|| self.unreachable_state(ty)), None);
+        let never = moves.is_empty().then(|| self.unreachable_state(ty));
+        let mut first = None;
         for (from, to) in moves.iter().copied().chain(never.zip(never)) {
             let id = self.system.types[ty].transitions.push(Transition { from, port: Some(port), to });
             if self.splitter.keeps_arguments {
@@ -283,7 +286,8 @@ impl<'a> Builder<'a> {
     }
 
     fn add_root(&mut self, behavior: &Behavior) {
-        let (system, shared) = (&mut self.system, self.splitter.layout.shared);
+        let system = &mut self.system;
+        let shared = self.splitter.layout.shared;
         for predicate in system.predicates.iter_mut() {
             predicate.parameters.insert(0, Parameter { ownership: Ownership::Borrowed, types: vec![shared] });
         }
@@ -384,7 +388,8 @@ impl<'a> Builder<'a> {
                 });
             }
             self.splitter.spend(self.system.rules[site.rule].interactions.len())?;
-            let (rule, cases) = (&self.system.rules[site.rule], &self.system.fairness.cases);
+            let rule = &self.system.rules[site.rule];
+            let cases = &self.system.fairness.cases;
             if !rule
                 .interactions
                 .enumerate()
@@ -434,7 +439,8 @@ impl<'a> Builder<'a> {
 
 /// Returns a type of the product, without transitions.
 fn component_type(splitter: &Splitter<'_>, ty: TypeId) -> ComponentType {
-    let (layout, types) = (splitter.layout, &splitter.layout.protocol.architecture.types);
+    let layout = splitter.layout;
+    let types = &splitter.layout.protocol.architecture.types;
     let states = splitter.states(ty).map(|state| splitter.valuation(ty, state)).map(|valuation| State {
         name: layout.state_name(ty, valuation),
         is_final: ty == layout.shared || types[ty].states[layout.control_state(ty, valuation)].is_final,

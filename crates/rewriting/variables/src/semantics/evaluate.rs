@@ -76,7 +76,8 @@ impl<'a> Evaluator<'a> {
     }
 
     fn value(&mut self, expression: &Expr) -> Result<i64, Halt> {
-        let (interpreter, instance) = (self.interpreter, self.interpreter.instance);
+        let interpreter = self.interpreter;
+        let instance = self.interpreter.instance;
         interpreter.tick()?;
         Ok(match &expression.kind {
             ExprKind::Constant(value) => *value,
@@ -91,7 +92,8 @@ impl<'a> Evaluator<'a> {
                 .apply(self.value(&both[0])?, self.value(&both[1])?)
                 .unwrap_or_else(|| unreachable!("the types exclude an overflow")),
             ExprKind::Compare(comparison, both) => {
-                let (left, right) = (self.value(&both[0])?, self.value(&both[1])?);
+                let left = self.value(&both[0])?;
+                let right = self.value(&both[1])?;
                 i64::from(match comparison {
                     Comparison::Equal => left == right,
                     Comparison::NotEqual => left != right,
@@ -158,7 +160,8 @@ impl<'a> Evaluator<'a> {
         for (index, ty) in place.indices.iter().zip(&instance.protocol.variables[place.variable].indices) {
             let value = self.value(index)?;
             if !ty.contains(value) {
-                let (value, ty) = (instance.value_name(&index.ty, value), instance.protocol.type_name(ty));
+                let value = instance.value_name(&index.ty, value);
+                let ty = instance.protocol.type_name(ty);
                 return Err(fault(place, format!("the index {value} is not in {ty}")));
             }
             indices.push(value);
@@ -177,11 +180,12 @@ impl<'a> Evaluator<'a> {
                     writes.push(Write { slot: self.slot(place)?, value: None })
                 }
                 Statement::Assign { place, value: Some(expression) } => {
-                    let (slot, value) = (self.slot(place)?, self.value(expression)?);
+                    let slot = self.slot(place)?;
+                    let value = self.value(expression)?;
                     let ty = instance.slot_type(slot);
                     if !ty.contains(value) {
-                        let (value, ty) =
-                            (instance.value_name(&expression.ty, value), instance.protocol.type_name(ty));
+                        let value = instance.value_name(&expression.ty, value);
+                        let ty = instance.protocol.type_name(ty);
                         return Err(fault(place, format!("the assigned value {value} is not in {ty}")));
                     }
                     writes.push(Write { slot, value: Some(value) });

@@ -44,7 +44,8 @@ impl Instance<'_> {
 
     /// Returns the name of a slot without its owner, as in `seen[Proc#2]`.
     pub fn element_name(&self, slot: SlotId) -> String {
-        let (slot, variable) = (&self.slots[slot], &self.protocol.variables[self.slots[slot].variable]);
+        let variable = &self.protocol.variables[self.slots[slot].variable];
+        let slot = &self.slots[slot];
         let mut indices =
             variable.indices.iter().zip(&slot.indices).map(|(ty, index)| self.value_name(ty, *index));
         if slot.indices.is_empty() {

@@ -201,7 +201,8 @@ impl Translation<'_> {
             Subformula::Quantified(quantifier, variable, body) if quantifier.order == Order::First => {
                 let mut parts = Vec::new();
                 for ty in self.protocol.architecture.types.indices() {
-                    let (mut scope, name) = (scope.to_vec(), self.fresh());
+                    let mut scope = scope.to_vec();
+                    let name = self.fresh();
                     scope.resize(scope.len().max(variable.index() + 1), (name, ty));
                     scope[variable.index()] = (name, ty);
                     let body = vec![self.structural(whole, *body, &scope)?];

@@ -179,8 +179,8 @@ impl Translation<'_> {
                 }))
             }
             Term::Reference(atom) => {
-                let (name, mut cases) =
-                    (self.fresh(), when([(self.is_none(&atom), Some(Term::Constant(NONE)))]));
+                let name = self.fresh();
+                let mut cases = when([(self.is_none(&atom), Some(Term::Constant(NONE)))]);
                 cases.push(Case {
                     premises: vec![Premise::Target(name, atom)],
                     result: Some(Term::Element(name)),
@@ -263,8 +263,8 @@ impl Translation<'_> {
             let mut names = own.elements(arguments)?;
             names.retain(|case| !matches!(case.result, Some(None)));
             own.then(names, |own, names| {
-                let (atom, values) =
-                    (Atom::new(field, names.into_iter().flatten()), &own.sources[&field].values);
+                let atom = Atom::new(field, names.into_iter().flatten());
+                let values = &own.sources[&field].values;
                 Ok(only(if values.is_empty() {
                     Term::Reference(atom)
                 } else {
@@ -480,8 +480,8 @@ impl Translation<'_> {
     fn literal(&mut self, expression: &Expr) -> Translated<Cases<Formula>> {
         match &expression.kind {
             ExprKind::Compare(comparison, both) => {
-                let (operands, sort) =
-                    (self.terms(&both[..])?, both.iter().find_map(|side| self.sort(&side.ty)));
+                let operands = self.terms(&both[..])?;
+                let sort = both.iter().find_map(|side| self.sort(&side.ty));
                 self.then(operands, |own, operands| {
                     own.compare(*comparison, &operands[0], &operands[1], sort)
                 })

@@ -98,7 +98,8 @@ fn shape(system: &System, rule: &Rule, interaction: &Interaction) -> (Shape, Vec
                 side.into_iter().chain(within).collect()
             }
         };
-        let (is_exact, bounds) = (!bounds.contains(&None), bounds.into_iter().flatten().collect());
+        let is_exact = !bounds.contains(&None);
+        let bounds = bounds.into_iter().flatten().collect();
         Collective { quantifier: quantified.quantifier, port: quantified.port, bounds, is_exact }
     });
     let collectives = collectives.collect();
@@ -107,7 +108,8 @@ fn shape(system: &System, rule: &Rule, interaction: &Interaction) -> (Shape, Vec
 
 impl Translation<'_> {
     pub(super) fn interactions(&mut self) -> Translated<()> {
-        let (protocol, system) = (self.protocol, &*self.protocol.architecture);
+        let protocol = self.protocol;
+        let system = &*self.protocol.architecture;
         let mut groups: IndexMap<Shape, Uses, rustc_hash::FxBuildHasher> = IndexMap::default();
         for (id, rule) in
             system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable)

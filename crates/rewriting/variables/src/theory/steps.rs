@@ -86,7 +86,8 @@ fn overlay(
 impl Translation<'_> {
     /// Adds one step for each combination of values of the finite parameters.
     pub(super) fn action(&mut self, id: ActionId, action: &Action) -> Translated<()> {
-        let (mut parameters, mut choices) = (Vec::new(), Vec::new());
+        let mut parameters = Vec::new();
+        let mut choices = Vec::new();
         for parameter in &action.parameters {
             let element = self.sort(&parameter.ty).map(|sort| (self.fresh(), sort));
             parameters.extend(element);
@@ -124,7 +125,8 @@ impl Translation<'_> {
             let distinct = Formula::all(names.array_combinations().map(|[x, y]| Formula::same(x, y, false)));
             let [holds, fault, enabled] =
                 [guard.holds, guard.fault, enabled].map(|it| Formula::all([distinct.clone(), it]));
-            let (name, parameters) = (action.name.clone(), parameters.clone());
+            let name = action.name.clone();
+            let parameters = parameters.clone();
             let draft = Draft { name, parameters, guard: Condition { holds, fault }, enabled, parties };
             self.add_step(draft, Some(id), &action.body.block)?;
         }
@@ -139,18 +141,23 @@ impl Translation<'_> {
         block: &[Statement],
     ) -> Translated<()> {
         let Draft { name, parameters, guard, enabled, parties } = draft;
-        let (locals, mut updates) = (self.locals.clone(), Updates::new());
-        let (mut fires, mut ready, mut enabled) =
-            (vec![guard.holds.clone()], vec![guard.holds], vec![enabled]);
+        let locals = self.locals.clone();
+        let mut updates = Updates::new();
+        let mut fires = vec![guard.holds.clone()];
+        let mut ready = vec![guard.holds];
+        let mut enabled = vec![enabled];
         let mut faults = Vec::new();
         for Party { port, ty, members } in parties {
-            let (mut guards, mut safe, mut own_faults, mut blocks) =
-                (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+            let mut guards = Vec::new();
+            let mut safe = Vec::new();
+            let mut own_faults = Vec::new();
+            let mut blocks = Vec::new();
             for (_, transition) in self.protocol.transitions_on(ty, port) {
                 self.locals = [(LocalId::new(0), only(Term::Element(argument(0))))].into_iter().collect();
                 let Condition { holds, fault } = self.condition(&transition.body.guard)?;
                 let in_block = Formula::all([holds.clone(), self.fault(&transition.body.block)?]);
-                let (fault, mut own) = (Formula::any([fault, in_block]), Updates::new());
+                let fault = Formula::any([fault, in_block]);
+                let mut own = Updates::new();
                 self.block(&transition.body.block, &mut Vec::new(), &mut own)?;
                 safe.push(Formula::all([holds.clone(), fault.negated()]));
                 guards.push(holds);
@@ -166,7 +173,8 @@ impl Translation<'_> {
             for field in blocks.iter().flat_map(Updates::keys).copied().sorted().dedup().collect_vec() {
                 let results =
                     blocks.iter_mut().map(|own| own.remove(&field).map_or(Update::Keep, |own| own.0));
-                let (cases, never) = (safe.iter().cloned().zip(results), Formula::constant(false));
+                let cases = safe.iter().cloned().zip(results);
+                let never = Formula::constant(false);
                 match members {
                     // Only an embedded system assigns a shared variable on a port. The value is a constant.
                     Members::One(name) if self.theory.fields[field].arguments.is_empty() => {
@@ -206,7 +214,8 @@ impl Translation<'_> {
         let fault = self.bounded(Formula::any([guard.fault, Formula::all(ready)]))?;
         self.faults
             .push(parameters.iter().rfold(fault, |body, &(name, sort)| Formula::exists(name, sort, body)));
-        let (guard, enabled) = (self.bounded(Formula::all(fires))?, self.bounded(Formula::all(enabled))?);
+        let guard = self.bounded(Formula::all(fires))?;
+        let enabled = self.bounded(Formula::all(enabled))?;
         if self.actions.len() == MAX_ITEMS {
             return unsupported("the model has too many steps");
         } else if !guard.is(false) {
@@ -327,7 +336,8 @@ impl Translation<'_> {
         value: Option<&Expr>,
         updates: &mut Updates,
     ) -> Translated<()> {
-        let (address, ty) = (self.address(place)?, &self.protocol.variables[place.variable].ty);
+        let address = self.address(place)?;
+        let ty = &self.protocol.variables[place.variable].ty;
         let value = value.map(|value| self.checked(value, ty)).transpose()?;
         for field in address.iter().filter_map(|case| case.result.as_ref()?.0).unique() {
             let is_hit = expression::formula(&address, |address| match address {

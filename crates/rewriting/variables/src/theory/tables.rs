@@ -52,7 +52,8 @@ impl Translation<'_> {
 
     /// Returns the disjunction of `parts`.
     pub(super) fn union(&self, parts: &[Formula]) -> Formula {
-        let (mut rows, mut others) = (IndexMap::<Row, Mask, FxBuildHasher>::default(), Vec::new());
+        let mut rows = IndexMap::<Row, Mask, FxBuildHasher>::default();
+        let mut others = Vec::new();
         for part in parts.iter().flat_map(distributed) {
             match self.row(&part) {
                 Some((row, mask)) => *rows.entry(row).or_default() |= mask,
@@ -72,10 +73,12 @@ impl Translation<'_> {
         let Field { arguments, range, .. } = &self.theory.fields[field];
         let own = Atom::new(field, (0..arguments.len()).map(argument));
         let mut tables = IndexMap::<Row, Vec<Vec<Mask>>, FxBuildHasher>::default();
-        let (mut kept, mut others) = (Vec::new(), Vec::new());
+        let mut kept = Vec::new();
+        let mut others = Vec::new();
         for (condition, update) in cases {
             for part in distributed(&condition) {
-                let (row, value) = (self.row(&part), constant(&update).filter(|_| range.sort().is_none()));
+                let row = self.row(&part);
+                let value = constant(&update).filter(|_| range.sort().is_none());
                 let is_own = |(row, _): &(Row, Mask)| row.atom == own && update == Update::Keep;
                 let Some((row, mask)) = row.filter(|row| value.is_some() || is_own(row)) else {
                     match update {

@@ -70,7 +70,8 @@ impl Encoder<'_> {
         let node = self.store.node(y);
         let site = Site { rule, is_here: self.store.equal(self.node, node) };
         let mut parts = vec![self.rtree(), self.labeled(node, rule)];
-        let (mut groups, mut singles) = (Vec::new(), Vec::new());
+        let mut groups = Vec::new();
+        let mut singles = Vec::new();
         for (role, menu) in QuantifiedFiring::new(self.system, rule, interaction).menus {
             let types: BTreeSet<TypeId> = menu.iter().map(|case| case.component).collect();
             let (group, formula) = match role {
@@ -184,7 +185,8 @@ impl Encoder<'_> {
             }
             let is_taken = self.is_among_any(singles, j);
             let conditions = [self.store.or(disjuncts), self.store.not(is_taken)];
-            let (is_member, is_covered) = (self.is_among(&group, j), self.store.and(conditions));
+            let is_member = self.is_among(&group, j);
+            let is_covered = self.store.and(conditions);
             let formula = if is_all {
                 self.store.iff(is_member, is_covered)
             } else {
@@ -231,7 +233,8 @@ impl Encoder<'_> {
                 if let Seat::Component(j) = seat {
                     extent.covers.insert((rule, *j), is_covered);
                 } else {
-                    let (here, is_down) = (self.labeled(self.node, rule), self.begins_in(seat, down));
+                    let here = self.labeled(self.node, rule);
+                    let is_down = self.begins_in(seat, down);
                     let same = self.store.iff(is_down, is_covered);
                     let link = self.store.implies(here, same);
                     extent.links.push(self.everywhere(link));
@@ -253,7 +256,8 @@ impl Encoder<'_> {
                 disjuncts.push(self.store.and(parts));
             }
         }
-        let (is_up, should_be) = (self.store.member(self.node, up), self.store.or(disjuncts));
+        let is_up = self.store.member(self.node, up);
+        let should_be = self.store.or(disjuncts);
         let link = self.store.iff(is_up, should_be);
         extent.links.push(self.everywhere(link));
         extent.sets.push(up);
@@ -264,7 +268,8 @@ impl Encoder<'_> {
     fn down(&mut self, extent: &mut Extent) -> SetVariable {
         let down = self.store.new_set("Down");
         let root = self.store.root();
-        let (at_root, is_down) = (self.store.member(root, down), self.store.member(self.node, down));
+        let at_root = self.store.member(root, down);
+        let is_down = self.store.member(self.node, down);
         let is_original = self.labeled_any(self.node, self.original_rules());
         let confined = self.store.implies(is_down, is_original);
         extent.links.extend([self.store.not(at_root), self.everywhere(confined)]);

@@ -155,7 +155,8 @@ impl Encoder<'_> {
             Order::Second => self.quantified_set(scope, binder, body)?,
         };
         // These conjuncts restrict the automaton to markings of rewriting trees.
-        let (rtree, mark) = (self.rtree(), self.mark());
+        let rtree = self.rtree();
+        let mark = self.mark();
         Ok(self.store.and([rtree, mark, quantified]))
     }
 

@@ -129,7 +129,8 @@ impl Encoder<'_> {
         }
         for (position, &one) in nodes.iter().enumerate() {
             for &two in nodes.iter().skip(position + 1) {
-                let (one, two) = (self.store.node(one), self.store.node(two));
+                let one = self.store.node(one);
+                let two = self.store.node(two);
                 let same = self.store.equal(one, two);
                 formulas.push(self.store.not(same));
             }

@@ -37,7 +37,8 @@ impl Encoder<'_> {
     fn refuted(&mut self, kind: InvariantKind) -> Result<FormulaId, EncodeError> {
         let theta = self.theta.clone();
         let set = self.is_set_of(kind, &theta)?;
-        let (mark, choices) = (self.mark(), self.choices());
+        let mark = self.mark();
+        let choices = self.choices();
         let mut parts = vec![set, choices, mark];
         parts.extend(self.refutes(kind, &theta)?);
         let body = self.store.and(parts);
@@ -83,7 +84,8 @@ impl Encoder<'_> {
     ) -> Result<FormulaId, EncodeError> {
         let mut needed = Needed::default();
         let mut types = Vec::new();
-        let (mut pre, mut post) = (Vec::new(), Vec::new());
+        let mut pre = Vec::new();
+        let mut post = Vec::new();
         for m in &firing.moves {
             let mut of = |encoder: &mut Self, property: Property| {
                 encoder.property_of(&property, firing.rule, m.variable, &mut needed)
@@ -122,7 +124,8 @@ impl Encoder<'_> {
         match kind {
             InvariantKind::AtLeast(c) => {
                 for a in 1..=u64::from(c) {
-                    let (taken, given) = (at_least(self, pre, a)?, at_least(self, post, a)?);
+                    let taken = at_least(self, pre, a)?;
+                    let given = at_least(self, post, a)?;
                     parts.push(self.store.implies(taken, given));
                 }
             }
@@ -137,7 +140,8 @@ impl Encoder<'_> {
             }
             InvariantKind::AtMost(c) => {
                 for a in 1..=u64::from(c) + 1 {
-                    let (taken, given) = (at_least(self, pre, a)?, at_least(self, post, a)?);
+                    let taken = at_least(self, pre, a)?;
+                    let given = at_least(self, post, a)?;
                     parts.push(self.store.implies(given, taken));
                 }
             }
@@ -145,7 +149,8 @@ impl Encoder<'_> {
                 let pre: Vec<_> = pre.iter().map(|pair| pair.1).collect();
                 let post: Vec<_> = post.iter().map(|pair| pair.1).collect();
                 let odd = if counted == Counted::AtNode { Self::odd_of } else { Self::odd };
-                let (taken, given) = (odd(self, &pre), odd(self, &post));
+                let taken = odd(self, &pre);
+                let given = odd(self, &post);
                 parts.push(self.store.iff(taken, given));
             }
             // Weighted kinds are rejected earlier. As a safe fallback, no set qualifies.
@@ -161,15 +166,16 @@ impl Encoder<'_> {
         let marked = self.marked_in(theta);
         if kind == InvariantKind::Parity {
             let all: Vec<FormulaId> = initial.into_iter().chain(marked).collect();
-            let (odd, truth) = (self.odd(&all), self.store.truth());
+            let odd = self.odd(&all);
+            let truth = self.store.truth();
             return Ok([odd, truth]);
         }
         let initial: Vec<_> = initial.into_iter().map(|part| (1, part)).collect();
         let marked: Vec<_> = marked.into_iter().map(|part| (1, part)).collect();
         let parts = match kind {
             InvariantKind::AtLeast(c) => {
-                let (starts, enough) =
-                    (self.at_least(&initial, u64::from(c))?, self.at_least(&marked, u64::from(c))?);
+                let starts = self.at_least(&initial, u64::from(c))?;
+                let enough = self.at_least(&marked, u64::from(c))?;
                 [starts, self.store.not(enough)]
             }
             InvariantKind::Exactly(c) => {

@@ -32,7 +32,8 @@ impl Encoder<'_> {
             ["Pre", "Post"].map(|name| self.group(name, cast.groups.iter().flat_map(Group::keys).copied()));
         let mut parts = vec![cast.formula];
         for &j in sides[0].keys() {
-            let (moves, takes_part) = (self.is_among_any(&sides, j), self.is_among_any(&cast.groups, j));
+            let moves = self.is_among_any(&sides, j);
+            let takes_part = self.is_among_any(&cast.groups, j);
             let formula = self.store.implies(moves, takes_part);
             parts.push(self.everywhere(formula));
         }
@@ -106,7 +107,8 @@ impl Encoder<'_> {
         let mut parts = Vec::new();
         for (group, (_, menu)) in cast.groups.iter().zip(&firing.menus) {
             for &j in group.keys() {
-                let (is_member, can) = (self.is_among(group, j), self.has_case(j, menu, fits));
+                let is_member = self.is_among(group, j);
+                let can = self.has_case(j, menu, fits);
                 let formula = self.store.implies(is_member, can);
                 parts.push(self.everywhere(formula));
             }

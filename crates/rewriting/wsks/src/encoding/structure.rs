@@ -161,7 +161,8 @@ impl Encoder<'_> {
                 let goes_on = [self.store.member(child, up), self.store.not(is_last)];
                 disjuncts.push(self.store.and(goes_on));
             }
-            let (is_up, should_be) = (self.store.member(self.node, up), self.store.or(disjuncts));
+            let is_up = self.store.member(self.node, up);
+            let should_be = self.store.or(disjuncts);
             let link = self.store.iff(is_up, should_be);
             parts.push(self.everywhere(link));
         }

@@ -34,7 +34,8 @@ impl Encoder<'_> {
         let mut parts = Vec::new();
         for (position, &one) in rules.iter().enumerate() {
             for &two in rules.iter().skip(position + 1) {
-                let (one, two) = (self.labeled(self.node, one), self.labeled(self.node, two));
+                let one = self.labeled(self.node, one);
+                let two = self.labeled(self.node, two);
                 let both = self.store.and([one, two]);
                 parts.push(self.store.not(both));
             }
@@ -220,7 +221,8 @@ impl Encoder<'_> {
             // BDD as small before the product with mark as after it.
             let mut condition = self.store.falsity();
             for (&one, &two) in ours.iter().zip(theirs).rev() {
-                let (one, two) = (self.store.member(self.node, one), self.store.member(self.node, two));
+                let one = self.store.member(self.node, one);
+                let two = self.store.member(self.node, two);
                 let here = self.store.and([one, two]);
                 let other = self.store.not(one);
                 let later = self.store.and([other, condition]);

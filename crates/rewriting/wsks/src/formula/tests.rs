@@ -3,9 +3,12 @@ use super::*;
 #[test]
 fn equal_formulas_are_one() {
     let mut store = Store::new();
-    let (x, a, b) = (store.new_node("x"), store.new_set("A"), store.new_set("B"));
+    let x = store.new_node("x");
+    let a = store.new_set("A");
+    let b = store.new_set("B");
     let term = store.node(x);
-    let (in_a, in_b) = (store.member(term, a), store.member(term, b));
+    let in_a = store.member(term, a);
+    let in_b = store.member(term, b);
     let one = store.and([in_a, in_b]);
     assert_eq!(one, store.and([in_a, in_b, in_a]));
     assert_ne!(one, store.and([in_b, in_a]), "operands stay in their order");
@@ -18,8 +21,11 @@ fn equal_formulas_are_one() {
 #[test]
 fn constants_are_evaluated() {
     let mut store = Store::new();
-    let (x, a) = (store.new_node("x"), store.new_set("A"));
-    let (top, bottom, term) = (store.truth(), store.falsity(), store.node(x));
+    let x = store.new_node("x");
+    let a = store.new_set("A");
+    let top = store.truth();
+    let bottom = store.falsity();
+    let term = store.node(x);
     let atom = store.member(term, a);
     let negated = store.not(atom);
     assert_eq!(store.not(negated), atom);
@@ -37,9 +43,14 @@ fn constants_are_evaluated() {
 #[test]
 fn substitution_replaces_free_variables_only() {
     let mut store = Store::new();
-    let (x, y, a, b) = (store.new_node("x"), store.new_node("y"), store.new_set("A"), store.new_set("B"));
-    let (tx, ty) = (store.node(x), store.node(y));
-    let (xa, yb) = (store.member(tx, a), store.member(ty, b));
+    let x = store.new_node("x");
+    let y = store.new_node("y");
+    let a = store.new_set("A");
+    let b = store.new_set("B");
+    let tx = store.node(x);
+    let ty = store.node(y);
+    let xa = store.member(tx, a);
+    let yb = store.member(ty, b);
     let exists = store.exists_node(x, xa);
     let whole = store.and([xa, yb, exists]);
     let child = store.child(ty, 1);
@@ -51,8 +62,10 @@ fn substitution_replaces_free_variables_only() {
 #[test]
 fn substitution_does_not_capture() {
     let mut store = Store::new();
-    let (x, y) = (store.new_node("x"), store.new_node("y"));
-    let (tx, ty) = (store.node(x), store.node(y));
+    let x = store.new_node("x");
+    let y = store.new_node("y");
+    let tx = store.node(x);
+    let ty = store.node(y);
     let equal = store.equal(tx, ty);
     let exists = store.exists_node(x, equal);
     let below = store.child(tx, 1);
@@ -68,9 +81,12 @@ fn substitution_does_not_capture() {
 #[test]
 fn deep_formulas_need_no_stack() {
     let mut store = Store::new();
-    let (x, a, b) = (store.new_node("x"), store.new_set("A"), store.new_set("B"));
+    let x = store.new_node("x");
+    let a = store.new_set("A");
+    let b = store.new_set("B");
     let term = store.node(x);
-    let (in_a, in_b) = (store.member(term, a), store.member(term, b));
+    let in_a = store.member(term, a);
+    let in_b = store.member(term, b);
     let mut deep = in_a;
     for step in 0..50_000 {
         deep = if step % 2 == 0 { store.implies(in_b, deep) } else { store.iff(deep, in_b) };

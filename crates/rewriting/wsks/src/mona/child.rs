@@ -61,7 +61,9 @@ pub(crate) fn query<T>(
         .spawn()
         .map_err(|error| MonaFailure::NoChild(format!("{}: {error}", worker.program.display())))?;
     let mut child = Running(child);
-    let (input, output, errors) = (child.0.stdin.take(), child.0.stdout.take(), child.0.stderr.take());
+    let input = child.0.stdin.take();
+    let output = child.0.stdout.take();
+    let errors = child.0.stderr.take();
     // The pipe may be smaller than the request, and the child may die before reading it. The sender keeps the
     // pipe open until the child is gone, because closing it tells the child to exit.
     let (hold, held) = channel::<()>();

@@ -86,7 +86,8 @@ impl Cost {
     }
 
     fn product(&self, other: &Cost) -> Cost {
-        let (small, large) = (self.size.min(other.size), self.size.max(other.size));
+        let small = self.size.min(other.size);
+        let large = self.size.max(other.size);
         let size = if self.tracks.is_disjoint(other.tracks) {
             large.saturating_mul(small)
         } else {
@@ -126,7 +127,8 @@ pub(crate) fn order(parts: &[Cost]) -> Vec<usize> {
     if parts.is_empty() || parts.len() > MAX_PRODUCT {
         return (0..parts.len()).collect();
     }
-    let (mut chosen, mut so_far) = (vec![0], parts[0]);
+    let mut chosen = vec![0];
+    let mut so_far = parts[0];
     let key = |so_far: Cost, part: usize| {
         let product = so_far.product(&parts[part]);
         (product.work.saturating_sub(so_far.work).saturating_sub(parts[part].work), product.tracks.len())

@@ -133,7 +133,8 @@ fn written(graph: &mut Graph, node: &Node, first: &[FormulaId]) -> Option<Formul
 /// Applies one rule, to all classes of the graphs of random formulas, and compares what was put together
 /// by evaluation: every two nodes that were found equal, whether or not one would be taken out.
 fn check(rule: Rule, seeds: u64, at_least: usize) {
-    let (mut fired, mut values) = (0, [0, 0]);
+    let mut fired = 0;
+    let mut values = [0, 0];
     for seed in 0..seeds {
         let mut rng = SmallRng::seed_from_u64(seed);
         let mut store = Store::new();
@@ -222,7 +223,8 @@ fn join_is_sound() {
 
 #[test]
 fn simplification_keeps_the_meaning() {
-    let (mut changed, mut values) = (0, [0, 0]);
+    let mut changed = 0;
+    let mut values = [0, 0];
     for seed in 0..300 {
         let mut rng = SmallRng::seed_from_u64(seed);
         let mut store = Store::new();
@@ -276,7 +278,8 @@ fn large(store: &mut Store, shape: usize, size: usize) -> FormulaId {
         _ => {
             for _ in 0..size {
                 let other = pool.formula(store, &mut rng, 1);
-                let (left, right) = (store.and([formula, other]), store.or([other, formula]));
+                let left = store.and([formula, other]);
+                let right = store.or([other, formula]);
                 let right = store.exists_node(pool.nodes[0], right);
                 formula = store.iff(left, right);
             }
@@ -317,13 +320,20 @@ fn pieces_that_need_little_work_are_left_alone() {
 #[test]
 fn textbook_simplifications() {
     let mut store = Store::new();
-    let (x, y, a, b) = (store.new_node("x"), store.new_node("y"), store.new_set("A"), store.new_set("B"));
-    let (at_x, at_y) = (store.node(x), store.node(y));
-    let (x_in_a, y_in_b, x_in_b) = (store.member(at_x, a), store.member(at_y, b), store.member(at_x, b));
+    let x = store.new_node("x");
+    let y = store.new_node("y");
+    let a = store.new_set("A");
+    let b = store.new_set("B");
+    let at_x = store.node(x);
+    let at_y = store.node(y);
+    let x_in_a = store.member(at_x, a);
+    let y_in_b = store.member(at_y, b);
+    let x_in_b = store.member(at_x, b);
     let becomes = |store: &mut Store, formula: FormulaId, expected: FormulaId| {
         let effort = Effort { least: 0, ..Effort::default() };
         // Conjuncts and quantifiers in front of everything are left to MONA.
-        let (formula, expected) = (store.insert(Formula::Not(formula)), store.not(expected));
+        let formula = store.insert(Formula::Not(formula));
+        let expected = store.not(expected);
         let new = simplify(store, formula, &effort).formula;
         let text = |formula| crate::print::mathematics(store, formula, &[]);
         assert_eq!(new, expected, "{} became {}", text(formula), text(new));

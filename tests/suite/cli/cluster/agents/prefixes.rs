@@ -158,7 +158,8 @@ fn random_systems_have_the_same_results() {
     let mut compared = 0;
     for seed in seeds(15, 300) {
         let text = with_ltl(seed);
-        let (system, max_steps) = (load(&text), Some(seed as usize % 7));
+        let system = load(&text);
+        let max_steps = Some(seed as usize % 7);
         let reduction = Some(if seed % 2 == 0 { "all" } else { "messages" });
         let options = Options { max_states: Some(500), max_steps, reduction, ..Options::default() };
         let counted = count(&system, Rules::default(), &options, &Budget::unlimited());

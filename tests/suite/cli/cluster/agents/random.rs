@@ -31,8 +31,8 @@ fn labs_results(cluster: Option<&dyn Cluster>, text: &str) -> Results {
     let system = paramcheck_labs_model::load(text, &paramcheck_labs_model::Parameters::new()).system.unwrap();
     let always = system.properties.iter().map(|one| Property { modality: Modality::Always, ..one.clone() });
     let properties: Vec<Property> = system.properties.iter().cloned().chain(always).collect();
-    let (options, budget) =
-        (Options { max_states: Some(MAX_STATES), cluster, ..Options::default() }, Budget::unlimited());
+    let options = Options { max_states: Some(MAX_STATES), cluster, ..Options::default() };
+    let budget = Budget::unlimited();
     let count = || labs::count(&system, Rules::default(), &options, &budget).ok();
     if cluster.is_none() && count()?.incomplete.is_some() {
         return None;
@@ -55,8 +55,8 @@ fn labs_results(cluster: Option<&dyn Cluster>, text: &str) -> Results {
 fn rcheck_results(cluster: Option<&dyn Cluster>, text: &str) -> Results {
     let system =
         paramcheck_rcheck_model::load(text, paramcheck_rcheck_model::parser::Options::default()).system?;
-    let (options, budget) =
-        (Options { max_states: Some(MAX_STATES), cluster, ..Options::default() }, Budget::unlimited());
+    let options = Options { max_states: Some(MAX_STATES), cluster, ..Options::default() };
+    let budget = Budget::unlimited();
     let specs = (0..system.specs.len()).map(|spec| rcheck::Goal::Spec(spec, Fairness::None));
     let goals: Vec<_> = specs.chain([rcheck::Goal::Deadlock, rcheck::Goal::Fault]).collect();
     let outcomes = rcheck::decide(&system, &goals, &options, &budget).ok()?;
@@ -77,7 +77,8 @@ fn rcheck_results(cluster: Option<&dyn Cluster>, text: &str) -> Results {
 }
 
 fn assert_same(text: impl Fn(u64) -> String, results: fn(Option<&dyn Cluster>, &str) -> Results) {
-    let (cluster, mut compared) = (Dataflow::local(3), 0);
+    let cluster = Dataflow::local(3);
+    let mut compared = 0;
     for seed in seeds(8, 200) {
         let text = text(seed);
         let is_whole = |(counts, all): &(String, Vec<String>)| {

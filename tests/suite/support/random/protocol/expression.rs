@@ -64,7 +64,8 @@ impl Generator {
 
     /// An element of `variable`, in which each of `forced` is the owner or an index.
     fn place(&mut self, variable: &Variable, forced: &[Local], depth: usize) -> Option<String> {
-        let (mut forced, mut operands) = (forced.to_vec(), Vec::new());
+        let mut forced = forced.to_vec();
+        let mut operands = Vec::new();
         if variable.owner.is_some() && self.scope.is_port {
             operands.push("self".to_owned());
         }
@@ -107,7 +108,8 @@ impl Generator {
                 own.read(&variable, depth)
             }
             4 if depth > 0 => {
-                let (then, otherwise) = (own.value(ty, Absence::Faulty, 0)?, own.value(ty, absence, 0)?);
+                let then = own.value(ty, Absence::Faulty, 0)?;
+                let otherwise = own.value(ty, absence, 0)?;
                 Some(format!("(if {} then {then} else {otherwise})", own.condition(depth - 1)))
             }
             4..=7 if ty == Type::Bool && depth > 0 => Some(format!("({})", own.condition(depth - 1))),
@@ -171,7 +173,8 @@ impl Generator {
 
     /// Calls `inside` with a binder such as `x1 in other A`, and with its name in scope.
     fn binding<T>(&mut self, ty: Type, inside: impl FnOnce(&mut Self, String, Local) -> T) -> T {
-        let (count, local) = (self.scope.locals.len(), self.bind(ty));
+        let count = self.scope.locals.len();
+        let local = self.bind(ty);
         let other = if matches!(ty, Type::Component(_)) && self.random.chance(40) { "other " } else { "" };
         self.scope.quantifiers += 1;
         let result = inside(self, format!("{} in {other}{}", local.name, ty.name()), local);
@@ -214,7 +217,8 @@ impl Generator {
 
     fn comparison(&mut self, depth: usize) -> Option<String> {
         let variable = self.variable(|_| true)?;
-        let (ty, left) = (variable.ty, self.read(&variable, depth)?);
+        let ty = variable.ty;
+        let left = self.read(&variable, depth)?;
         let operators: &[&str] = match ty {
             Type::Bool if self.random.chance(80) => {
                 return Some(format!("{}{left}", self.random.pick(&["", "!"])));
@@ -231,14 +235,16 @@ impl Generator {
     fn relation(&mut self) -> Option<String> {
         if !self.is_relational {
             // The only relation of the finite fragment is a region about the first parameter.
-            let (first, last) = (self.scope.locals.first()?.clone(), self.scope.locals.last()?.clone());
+            let first = self.scope.locals.first()?.clone();
+            let last = self.scope.locals.last()?.clone();
             let is_region = self.scope.quantifiers > 0 && first.name != last.name && first.ty == last.ty;
             let is_region = is_region && matches!(first.ty, Type::Component(_));
             return is_region.then(|| {
                 format!("{} {} of {}", last.name, self.random.pick(&["left", "right"]), first.name)
             });
         }
-        let (x, y) = (self.reference(Absence::Allowed)?, self.reference(Absence::Allowed)?);
+        let x = self.reference(Absence::Allowed)?;
+        let y = self.reference(Absence::Allowed)?;
         let has_edges = self.topology != Topology::Clique;
         (x != y).then(|| match self.random.below(8) {
             0..=1 if has_edges => format!("edge({x}, {y})"),
@@ -249,7 +255,8 @@ impl Generator {
     }
 
     pub(super) fn block(&mut self, depth: usize) -> String {
-        let (count, length) = (self.scope.locals.len(), 1 + self.random.below(depth + 1));
+        let count = self.scope.locals.len();
+        let length = 1 + self.random.below(depth + 1);
         let statements = (0..length).filter_map(|_| self.retry(|own| own.statement(depth))).join(" ");
         self.scope.locals.truncate(count);
         format!("{{ {statements} }}")
@@ -258,7 +265,8 @@ impl Generator {
     fn statement(&mut self, depth: usize) -> Option<String> {
         match self.random.below(14) {
             0..=1 if depth > 0 => {
-                let (condition, then) = (self.condition(1), self.block(depth - 1));
+                let condition = self.condition(1);
+                let then = self.block(depth - 1);
                 let otherwise = match self.random.below(5) {
                     0..=1 => format!(" else {}", self.block(depth - 1)),
                     2 => format!(" else if {} {}", self.condition(0), self.block(0)),

@@ -126,7 +126,8 @@ impl Decider<'_> {
         goal: &Goal,
         budget: &Budget,
     ) -> Result<Decided, Stop> {
-        let (system, options) = (self.observed.system, self.checker.options);
+        let system = self.observed.system;
+        let options = self.checker.options;
         let max_states = whole.reached.states.saturating_mul(PAIRS_PER_STATE);
         let order = if self.observed.within.is_some() { Order::NearestFirst } else { Order::DepthFirst };
         let limits = Limits { max_states, order, ..Limits::new(budget) };

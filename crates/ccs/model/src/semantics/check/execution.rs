@@ -50,7 +50,8 @@ pub enum RunEnd {
 impl Execution {
     /// Renders `run`, using the `evidence` from its replay.
     pub fn new(interpreter: &mut Interpreter<'_>, run: &Run, evidence: &Evidence) -> Self {
-        let (first, last) = (&run.states[0], &run.states[run.steps.len()]);
+        let first = &run.states[0];
+        let last = &run.states[run.steps.len()];
         let end = match run.loop_start {
             Some(_) => None,
             None if interpreter.is_terminated(last) => Some(RunEnd::Terminated),

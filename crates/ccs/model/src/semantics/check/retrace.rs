@@ -118,8 +118,10 @@ fn paths(
     // For each node at the last position, an id of the sequence of enabled steps on the path to it.
     let mut histories = vec![0];
     for wanted in steps {
-        let (mut known, mut numbers) = (FxHashSet::default(), FxHashMap::default());
-        let (mut next, mut next_histories) = (Vec::new(), Vec::new());
+        let mut known = FxHashSet::default();
+        let mut numbers = FxHashMap::default();
+        let mut next = Vec::new();
+        let mut next_histories = Vec::new();
         for (position, ((state, turn), _)) in moments.last().into_iter().flatten().enumerate() {
             let possible = interpreter.steps(state)?;
             let actor = match schedule {

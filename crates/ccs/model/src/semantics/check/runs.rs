@@ -54,8 +54,10 @@ pub(super) struct Runs<'a> {
 impl<'a> Runs<'a> {
     /// Returns the explored steps that the scheduler allows in `node`.
     fn steps(&self, node: Node) -> impl Iterator<Item = (&'a Transition, Node)> + use<'a> {
-        let (lts, agents) = (self.lts, self.lts.agents.len() as u32);
-        let (mut transitions, mut actor) = (lts.transitions(node.state), None);
+        let lts = self.lts;
+        let agents = self.lts.agents.len() as u32;
+        let mut transitions = lts.transitions(node.state);
+        let mut actor = None;
         if self.schedule == Schedule::RoundRobin {
             // The acting agent cannot be determined unless all steps of the state are known.
             transitions = if lts.is_expanded(node.state) { transitions } else { &[] };
@@ -123,7 +125,9 @@ impl<'a> Runs<'a> {
 
     /// Finds a fair run that violates an LTL formula. For a safety property, the run is a shortest one.
     pub(super) fn ltl(&self, formula: &Formula) -> Result<Option<Counterexample<'a>>, Incomplete> {
-        let (lts, atoms, mut meter) = (self.lts, Atoms::new(formula), Meter::new(self.budget));
+        let lts = self.lts;
+        let atoms = Atoms::new(formula);
+        let mut meter = Meter::new(self.budget);
         let graph = Graph::explore([START], usize::MAX, |node, each| {
             for (transition, target) in self.steps(*node) {
                 each(transition, target);

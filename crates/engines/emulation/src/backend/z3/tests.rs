@@ -87,7 +87,8 @@ fn verdicts_are_read() {
 
 #[test]
 fn inconclusive_runs_are_retried_with_another_seed() {
-    let (structure, query) = (round(), query(true, 2));
+    let structure = round();
+    let query = query(true, 2);
     let program = Program { model: "round", structure: &structure, query: &query, schedule: Schedule::Any };
     let printed = |stdout: &str| Output { code: Some(1), stdout: stdout.to_owned(), ..Output::default() };
     let unknown = printed("unknown\n(error \"line 40 column 10: proof is not available\")\n");

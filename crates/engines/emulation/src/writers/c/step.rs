@@ -146,7 +146,8 @@ impl Writer<'_> {
         }
         if self.has_turn(triple) {
             let agents = structure.agents.len();
-            let (kind, last) = (unsigned(agents - 1), agents - 1);
+            let kind = unsigned(agents - 1);
+            let last = agents - 1;
             let _ = match last {
                 0 => writeln!(body, "    agent = 0;"),
                 _ => writeln!(body, "    agent = ({kind})(agent == {last} ? 0 : agent + 1);"),

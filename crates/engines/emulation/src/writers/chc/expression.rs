@@ -44,8 +44,8 @@ impl Notation for Writer<'_> {
         match reference {
             Reference::Variable(id) => self.variable(*id).name().to_owned(),
             Reference::Element(array, index) => {
-                let (index, elements) =
-                    (self.number(index), self.program.structure.arrays[*array].variables());
+                let index = self.number(index);
+                let elements = self.program.structure.arrays[*array].variables();
                 let names = elements.map(|id| self.variable(id).name().to_owned());
                 SYNTAX.select(names, |position| format!("(= {index} {position})"))
             }

@@ -67,7 +67,8 @@ impl Writer<'_> {
                     text.push_str(" fi;\n");
                 }
             }
-            let (mut next, mut end) = (format!("{phase} = 1"), String::new());
+            let mut next = format!("{phase} = 1");
+            let mut end = String::new();
             if let Some(assumption) = &structure.assumption {
                 // Values that violate the assumption lead to phase 3, which claims ignore.
                 let allowed = self.terms.condition(assumption);

@@ -31,7 +31,8 @@ impl Writer<'_> {
             }
         }
         for (variable, name) in structure.variables.iter().zip(&self.terms.variables) {
-            let (least, greatest) = (variable.least, variable.greatest);
+            let least = variable.least;
+            let greatest = variable.greatest;
             let _ = writeln!(text, "  {name} : {least}..{};  -- {}", greatest, one_line(&variable.name));
         }
         if self.has_did() {

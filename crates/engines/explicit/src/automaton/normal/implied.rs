@@ -24,7 +24,8 @@ impl Arena {
     }
 
     fn implies_by_form(&mut self, left: NormalId, right: NormalId) -> bool {
-        let (from, to) = (self.nodes[left].clone(), self.nodes[right].clone());
+        let from = self.nodes[left].clone();
+        let to = self.nodes[right].clone();
         match (&from, &to) {
             // Apply the rules that involve no choice first.
             (Node::Or(parts), _) => return parts.iter().all(|part| self.implies(*part, right)),

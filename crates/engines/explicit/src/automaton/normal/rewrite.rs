@@ -213,7 +213,8 @@ impl Arena {
                     return Some(self.until(hold, goal));
                 }
                 // F G φ & F G ψ = F G (φ & ψ)
-                let (inner, other) = (self.globally_of(goal)?, self.globally_of(other_goal)?);
+                let inner = self.globally_of(goal)?;
+                let other = self.globally_of(other_goal)?;
                 if connective == Or || hold != always() || other_hold != always() {
                     return None;
                 }
@@ -233,7 +234,8 @@ impl Arena {
                     return Some(self.release(goal, kept));
                 }
                 // G F φ | G F ψ = G F (φ | ψ)
-                let (inner, other) = (self.finally_of(kept)?, self.finally_of(other_kept)?);
+                let inner = self.finally_of(kept)?;
+                let other = self.finally_of(other_kept)?;
                 if connective == And || goal != never() || other_goal != never() {
                     return None;
                 }

@@ -31,13 +31,15 @@ fn word(random: &mut Random) -> Word {
 
 #[test]
 fn formulas_mean_the_same_in_normal_form_and_their_negations_the_opposite() {
-    let (mut true_ones, mut count) = (0, 0);
+    let mut true_ones = 0;
+    let mut count = 0;
     for seed in 0..4000 {
         let mut random = Random::new(seed);
         let formula = random::formula(&mut random, 1 + seed % 5);
         for rewrites in [false, true] {
             let mut arena = Arena::with_rewriting(rewrites);
-            let (normal, negated) = (arena.add(&formula), arena.add_negated(&formula));
+            let normal = arena.add(&formula);
+            let negated = arena.add_negated(&formula);
             let opposite = arena.negation(normal);
             let forms = [normal, negated, opposite].map(|id| written(&arena, id));
             for _ in 0..8 {
@@ -55,12 +57,14 @@ fn formulas_mean_the_same_in_normal_form_and_their_negations_the_opposite() {
 
 #[test]
 fn syntactic_implication_is_sound() {
-    let (mut seen, mut unproved) = (0, 0);
+    let mut seen = 0;
+    let mut unproved = 0;
     for seed in 0..6000 {
         let mut random = Random::new(seed);
         let [left, right] = [0, 1].map(|_| random::formula(&mut random, 1 + seed % 3));
         let mut arena = Arena::with_rewriting(seed % 2 == 0);
-        let (from, to) = (arena.add(&left), arena.add(&right));
+        let from = arena.add(&left);
+        let to = arena.add(&right);
         if !arena.implies(from, to) {
             unproved += 1;
             continue;

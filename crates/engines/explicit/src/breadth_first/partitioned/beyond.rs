@@ -57,9 +57,11 @@ impl<T: TransitionSystem> Search<'_, T> {
         let open: Vec<usize> = self.tally.goals.iter().positions(|goal| goal.first.is_none()).collect();
         let weight = system.hints().weight + open.iter().map(|&goal| goals[goal].weight).sum::<usize>();
         let most = evaluation_allowance(self.tally.transitions.max(self.limits.max_states as u64));
-        let (mut outer, mut inner) = (T::Scratch::default(), T::Scratch::default());
+        let mut outer = T::Scratch::default();
+        let mut inner = T::Scratch::default();
         let mut seen = Seen::new(goals.len());
-        let (mut work, mut goes_on) = (0, !open.is_empty());
+        let mut work = 0;
+        let mut goes_on = !open.is_empty();
         let mut may_go_on = || {
             work += weight + 1;
             work < WORK_PER_CHECK || {

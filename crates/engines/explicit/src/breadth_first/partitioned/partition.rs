@@ -104,7 +104,10 @@ impl<S: State> Partition<S> {
         let most = (visited.len() / ROUND_FRACTION).clamp(MIN_ROUND, MAX_ROUND);
         let weight = system.hints().weight + goals.iter().map(|goal| goal.weight).sum::<usize>();
         let mut scratch = T::Scratch::default();
-        let (mut expanded, mut words, mut next_check, mut work) = (0, 0, WORDS_PER_CHECK, WORK_PER_CHECK);
+        let mut expanded = 0;
+        let mut words = 0;
+        let mut next_check = WORDS_PER_CHECK;
+        let mut work = WORK_PER_CHECK;
         'round: while words.max(expanded) < most && stop.is_none() {
             // Few at first: each may have very many successors.
             let parts = visited.give(level, expanded.clamp(1, AT_ONCE));
@@ -164,7 +167,8 @@ impl<S: State> Partition<S> {
 
     /// Inserts the new states from the parcels, and empties the parcels.
     pub(super) fn receive(&mut self) {
-        let (mut parcels, width) = (std::mem::take(&mut self.parcels), self.width);
+        let mut parcels = std::mem::take(&mut self.parcels);
+        let width = self.width;
         let count = |parcel: &Parcel| parcel.last_chunk().map_or(0, |&[count, _, _, _, _]| count as usize);
         let states = parcels.iter().flat_map(|parcel| {
             let (states, lasts) = parcel.split_at(count(parcel) * width);
@@ -205,7 +209,8 @@ impl<S: State> Partition<S> {
 
     /// Saves a checkpoint: the length of `tally`, its words, and the states of `level`.
     pub(super) fn save(&mut self, checkpoints: &dyn Checkpoints, job: u64, level: usize, tally: &[u64]) {
-        let (parts, length) = (self.visited.parts(level, usize::MAX), [tally.len() as u64]);
+        let parts = self.visited.parts(level, usize::MAX);
+        let length = [tally.len() as u64];
         let states = parts.iter().flat_map(|part| self.visited.states_of(part)).map(State::words);
         let saved =
             checkpoints.save(job, level, self.worker, &mut [&length[..], tally].into_iter().chain(states));
@@ -222,7 +227,8 @@ impl<S: State> Partition<S> {
         max_states: usize,
         budget: &Budget,
     ) -> Result<Vec<u64>, Stop> {
-        let (mut latest, width) = (Vec::new(), self.width);
+        let mut latest = Vec::new();
+        let width = self.width;
         for level in 0..levels {
             let words = checkpoints.load(job, level, self.worker)?;
             let split =

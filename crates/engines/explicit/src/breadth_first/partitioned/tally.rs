@@ -70,7 +70,8 @@ impl Tally {
             let state = words.by_ref().take(width as usize).collect();
             goals.push(GoalFound { count, undecided, first: (count > 0).then_some((level as usize, state)) });
         }
-        let (states, peak_bytes) = (states as usize, peak_bytes as usize);
+        let states = states as usize;
+        let peak_bytes = peak_bytes as usize;
         Some(Tally {
             stop: Stop::of_code(stop as u8),
             is_cut: is_cut != 0,

@@ -59,7 +59,8 @@ impl<S: State> TransitionSystem for Graph<S> {
         if self.cut_at.as_ref() == Some(state) {
             return Expanded { enabled: 1, halt: Some(Halt::TooManySteps) };
         }
-        let (node, bits) = (state.words()[self.width - 1] >> 32, state.words()[0] & 0xffff_ffff);
+        let node = state.words()[self.width - 1] >> 32;
+        let bits = state.words()[0] & 0xffff_ffff;
         for bit in (last.unwrap_or(0)..self.bits).filter(|bit| bits >> bit & 1 == 0) {
             self.made.fetch_add(1, Relaxed);
             if each(bit, self.state(node, bits | 1 << bit)).is_break() {
@@ -214,7 +215,8 @@ fn assert_same<S: State + Debug>(graph: &Graph<S>, depth: Option<usize>, process
     let find = |job: Option<Job<'_>>| {
         explore_on(job, graph, &goals(), &Options { depth, ..Options::default() }, &Budget::unlimited())
     };
-    let (alone, stores) = (find(None), Default::default());
+    let alone = find(None);
+    let stores = Default::default();
     // The second time from the checkpoints of the first.
     for _ in 0..2 {
         let all =
@@ -252,11 +254,12 @@ fn a_search_ends_at_its_goals_with_the_same_counts_and_traces() {
 
 #[test]
 fn large_levels_take_several_rounds_and_shards_and_keep_the_sleep_set_rule() {
-    let (graph, stores) = (Graph::<[u64; 1]>::new(0, 1, 20, 1), Default::default());
+    let graph = Graph::<[u64; 1]>::new(0, 1, 20, 1);
+    let stores = Default::default();
     let find = |max_states, stores| {
         let all = simulate(2, 1, |cluster| {
-            let (process, options) =
-                (Process::new(cluster, stores), Options { max_states, ..Options::default() });
+            let process = Process::new(cluster, stores);
+            let options = Options { max_states, ..Options::default() };
             let found = explore_on(Some(Job::of(&process)), &graph, &[], &options, &Budget::unlimited());
             assert!(process.stamps.lock().unwrap().windows(2).any(|pair| pair[0] == pair[1]));
             assert!(found.share.as_ref().unwrap().partitions[0].shard_count() > 1);
@@ -271,7 +274,8 @@ fn large_levels_take_several_rounds_and_shards_and_keep_the_sleep_set_rule() {
 
 #[test]
 fn a_search_that_ends_at_any_round_is_resumed_to_the_same_result() {
-    let (plain, options) = (plain(), Options::default());
+    let plain = plain();
+    let options = Options::default();
     let (_, rounds) = resumed(&Default::default(), options);
     for (round, stop) in iproduct!(0..rounds, [Stop::Time, Stop::Lost]) {
         let stores = Default::default();
@@ -295,7 +299,8 @@ fn a_search_that_ends_at_any_round_is_resumed_to_the_same_result() {
 
 #[test]
 fn the_limit_of_states_is_exact_and_may_be_raised() {
-    let (plain, stores) = (plain(), Default::default());
+    let plain = plain();
+    let stores = Default::default();
     let within = |max_states| resumed(&stores, Options { max_states, ..Options::default() }).0;
     for max_states in [0, 1, 100, plain.states - 1, 50] {
         let found = within(max_states);
@@ -328,7 +333,8 @@ fn within_any_limit_of_states_all_shapes_reach_what_one_machine_reaches() {
             let all = [(1, 1), (3, 2)].into_iter().flat_map(|(processes, workers)| {
                 simulate(processes, workers, |cluster| find(Some(Job::of(cluster)), max_states))
             });
-            let (alone, shared) = (find(None, max_states), { all }.all_equal_value().unwrap());
+            let alone = find(None, max_states);
+            let shared = { all }.all_equal_value().unwrap();
             assert_eq!((shared.states, shared.counts.2), (alone.states, alone.counts.2));
             assert_eq!(shared.counts.1, shared.goals[0].count, "a witness is counted once");
             let is_over = stops_at_goals && shared.traces.iter().all(Option::is_some);
@@ -358,7 +364,8 @@ fn bounded_runs_reach_the_levels_up_to_the_bound() {
 
 #[test]
 fn full_memory_in_one_process_ends_all() {
-    let (plain, mut levels) = (plain(), Vec::new());
+    let plain = plain();
+    let mut levels = Vec::new();
     for bytes in (0..8_000).step_by(200) {
         let stores = Default::default();
         let all = simulate(3, 2, |cluster| {
@@ -378,7 +385,8 @@ fn full_memory_in_one_process_ends_all() {
 
 #[test]
 fn successors_left_out_in_one_process_end_all_and_are_not_kept() {
-    let (plain, options) = (plain(), Options::default());
+    let plain = plain();
+    let options = Options::default();
     for (_, state) in plain.traces[0].clone().unwrap() {
         let stores = Default::default();
         let all = simulate(3, 2, |cluster| {
@@ -397,7 +405,8 @@ fn successors_left_out_in_one_process_end_all_and_are_not_kept() {
 #[test]
 fn different_jobs_get_no_result_and_end_what_follows() {
     let all = simulate(3, 1, |cluster| {
-        let (job, budget) = (Job::of(cluster).part(cluster.shape().process == 2), Budget::unlimited());
+        let job = Job::of(cluster).part(cluster.shape().process == 2);
+        let budget = Budget::unlimited();
         (explore_on(Some(job), &small(), &goals(), &Options::default(), &budget).end, budget.check())
     });
     assert_eq!(all, [(End::Stopped(Stop::Lost), Err(Stop::Lost)); 3]);
@@ -406,7 +415,8 @@ fn different_jobs_get_no_result_and_end_what_follows() {
 #[test]
 fn a_withdrawing_process_reports_its_reason() {
     simulate(3, 2, |cluster| {
-        let (job, options) = (Job::of(cluster), Options::default());
+        let job = Job::of(cluster);
+        let options = Options::default();
         match cluster.shape().process {
             1 => job.withdraw(Stop::Memory, &Budget::unlimited()),
             _ => assert_eq!(search(Some(job.part(1)), &small(), options).end, End::Stopped(Stop::Memory)),
@@ -419,7 +429,8 @@ fn a_withdrawing_process_reports_its_reason() {
 fn dealt_states_come_to_their_owners_once() {
     let state = |number: u64| Wide::from_words(&[number; 100]);
     let all = simulate(3, 2, |cluster| {
-        let (shape, mut got) = (cluster.shape(), Vec::new());
+        let shape = cluster.shape();
+        let mut got = Vec::new();
         let own = [0..0, 0..10, 10..6_000][shape.process].clone();
         Job::of(cluster).deal(own.map(state), |state| got.push(state), &Budget::unlimited()).unwrap();
         assert!(got.iter().all(|state| cluster::owner(shape, state) / shape.workers == shape.process));

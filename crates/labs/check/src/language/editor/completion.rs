@@ -49,7 +49,8 @@ pub(super) fn suggest(cursor: &mut Cursor<'_>) {
 
 /// The keyword of the section that is still open after `tokens`.
 fn open_section<'a>(tokens: &[&'a str]) -> Option<&'a str> {
-    let (mut section, mut depth) = (None, 0_usize);
+    let mut section = None;
+    let mut depth = 0_usize;
     for &token in tokens {
         match token {
             "{" => depth += 1,

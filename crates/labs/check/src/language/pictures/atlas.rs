@@ -163,8 +163,8 @@ impl Program<'_> {
 
     fn edge_key(&self, counter: &Counter, triple: &Triple) -> Option<String> {
         let component = triple.component;
-        let (from, to) =
-            (self.state(component, counter[component])?, self.state(component, target(triple, component)?)?);
+        let from = self.state(component, counter[component])?;
+        let to = self.state(component, target(triple, component)?)?;
         Some(key::edge(self.first + component.index(), from, to))
     }
 
@@ -179,7 +179,8 @@ impl Program<'_> {
 
     /// The root component and the running operands, in textual order.
     fn running(&self, counter: &Counter) -> Vec<ComponentId> {
-        let (mut found, mut pending) = (Vec::new(), vec![ComponentId::new(0)]);
+        let mut found = Vec::new();
+        let mut pending = vec![ComponentId::new(0)];
         while let Some(component) = pending.pop() {
             found.push(component);
             if self.joined(counter, component).is_some() {

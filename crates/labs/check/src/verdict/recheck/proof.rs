@@ -63,7 +63,8 @@ impl<'a> Rechecks<'a> {
             Modality::Eventually { .. } | Modality::Fairly => Some(&property.formula),
             Modality::Always | Modality::FairlyInfinite | Modality::Scope { .. } | Modality::Ltl(_) => None,
         };
-        let (system, rules) = (self.system, self.rules);
+        let system = self.system;
+        let rules = self.rules;
         let Some(Known { space, stores: counted }) = self.space(ends) else { return Ok(Proof::Explored) };
         let parts = property.formulas().map(|formula| system.size(formula)).fold(0, u64::saturating_add);
         if parts.saturating_mul(space.states.len() as u64) > MAX_PARTS {

@@ -118,7 +118,8 @@ impl<'a> Writer<'a> {
         ];
         let agents = system.agents.len();
         let mut next = vec![[0usize; 5]; agents];
-        let (mut environment, mut shared) = (0, 0);
+        let mut environment = 0;
+        let mut shared = 0;
         let mut take = |agent: usize, field: usize| {
             let at = next[agent][field];
             next[agent][field] += 1;

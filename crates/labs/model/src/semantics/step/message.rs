@@ -15,7 +15,9 @@ enum Message {
 impl Stepper<'_> {
     /// Returns the pending messages.
     pub(super) fn messages(&self, state: &State) -> Vec<Label> {
-        let (system, store, mut all) = (self.system, &state.store, Vec::new());
+        let system = self.system;
+        let store = &state.store;
+        let mut all = Vec::new();
         for agent in self.system.agents.indices() {
             for tuple in self.system.tuples.indices() {
                 all.extend(store.confirms(system, agent, tuple).then_some(Label::Confirm(agent, tuple)));

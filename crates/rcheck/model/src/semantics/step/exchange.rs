@@ -95,7 +95,8 @@ impl Now<'_> {
         let mut target = self.state.clone();
         self.execute(&mut target, (supplier, position), &reply)?;
         self.execute(&mut target, (getter, other), &data)?;
-        let (producer, receivers) = ((supplier, position), vec![(getter, other)]);
+        let producer = (supplier, position);
+        let receivers = vec![(getter, other)];
         Ok(Ok(Step { message: Message { producer, receivers, channel: None, data, reply }, target }))
     }
 }

@@ -64,7 +64,8 @@ fn main() -> ExitCode {
         all => (all, None),
     };
     let run = |model: &OsString, certificate: &OsString, definition: Option<&str>| {
-        let (source, certificate) = (read(model.as_ref())?, read_certificate(certificate.as_ref())?);
+        let source = read(model.as_ref())?;
+        let certificate = read_certificate(certificate.as_ref())?;
         let syntax = parse(&source.text).model;
         let has_variables =
             Constants::of(&syntax, &BTreeMap::new()).is_ok_and(|own| is_protocol(&syntax, &own));

@@ -24,7 +24,8 @@ pub(crate) fn certify(
     fairness: Option<&OsStr>,
 ) -> Result<((u8, String), System), String> {
     let document = Document::read(text, fairness)?;
-    let (loaded, (name, formula)) = (load(&model.text), document.property());
+    let loaded = load(&model.text);
+    let (name, formula) = document.property();
     let protocol = loaded.protocol.ok_or_else(|| show(model, &loaded.diagnostics))?;
     let declared = protocol.properties.iter().find(|property| property.name == name);
     let is_built_in = ["deadlock", FAULT].contains(&name);
@@ -45,8 +46,8 @@ pub(crate) fn certify(
             (name.as_str(), Goal::Condition(error), text)
         }
     };
-    let (budget, claim) =
-        (Budget::unlimited(), format!("{} reaches `{name}` ({text})", protocol.architecture.name()));
+    let budget = Budget::unlimited();
+    let claim = format!("{} reaches `{name}` ({text})", protocol.architecture.name());
     let inapplicable =
         |reason: &dyn std::fmt::Display| format!("error: no certificate applies, because {reason}");
     let (checked, system) = match &document {

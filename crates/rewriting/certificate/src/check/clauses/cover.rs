@@ -41,7 +41,9 @@ struct Renamings<'a> {
 impl Renamings<'_> {
     /// Extends the image in every way. Returns `true` as soon as the case implies a renaming.
     fn extend(&mut self, clause: &Clause) -> Result<bool, Stop> {
-        let (level, before, theory) = (self.image.len(), self.open.len(), self.tableau.theory);
+        let level = self.image.len();
+        let before = self.open.len();
+        let theory = self.tableau.theory;
         let is_possible = clause.levels[level].iter().all(|(atom, values)| {
             match self.tableau.fact(atom, values, |name| self.image[position(name)]) {
                 Ok(fact) => self
@@ -101,10 +103,12 @@ fn refute(
     mut open: Vec<&[Fact]>,
     depth: usize,
 ) -> Result<Option<Vec<Place>>, Stop> {
-    let (theory, mut forced) = (tableau.theory, Vec::<(Place, &[Fact])>::new());
+    let theory = tableau.theory;
+    let mut forced = Vec::<(Place, &[Fact])>::new();
     let mut needed = 'search: loop {
         tableau.budget.check().and(if depth < MAX_DEPTH { Ok(()) } else { Err(Stop::Work) })?;
-        let (before, mut choices) = (forced.len(), Vec::new());
+        let before = forced.len();
+        let mut choices = Vec::new();
         for conjunction in std::mem::take(&mut open) {
             if conjunction.iter().any(|fact| facts.decides(theory, *fact) == Some(false)) {
                 continue;

@@ -32,16 +32,15 @@ pub(super) fn invariant(
 ) -> Result<(Theory, Proof), Rejection> {
     let mut theory = original.clone();
     for data::Witness { name, anchors, cubes } in &certificate.witnesses {
-        let (anchors, cubes) = (
-            sorts(original, anchors)?,
-            cubes.iter().map(|own| cube(original, own)).collect::<Read<Vec<_>>>()?,
-        );
+        let anchors = sorts(original, anchors)?;
+        let cubes = cubes.iter().map(|own| cube(original, own)).collect::<Read<Vec<_>>>()?;
         let is_new = theory.fields.iter().all(|field| field.name != *name);
         if !is_new || anchors.len() > MAX_ARITY || cubes.iter().any(|cube| !cube.sorts.starts_with(&anchors))
         {
             return reject(format!("the witness variable `{name}` is not well-formed"));
         }
-        let (arguments, meaning) = (anchors.into_iter().map(Some).collect(), Meaning::Witness(cubes));
+        let arguments = anchors.into_iter().map(Some).collect();
+        let meaning = Meaning::Witness(cubes);
         theory.fields.push(Field { name: name.clone(), arguments, range: Range::boolean(), meaning });
     }
     let clauses: Vec<Cube> = certificate.clauses.iter().map(|own| cube(&theory, own)).try_collect()?;
@@ -90,8 +89,8 @@ fn atom(theory: &Theory, sorts: &[SortId], text: &str) -> Read<Atom> {
 
 fn literal(theory: &Theory, sorts: &[SortId], words: &[String]) -> Read<(Atom, Values)> {
     let Some((first, words)) = words.split_first() else { return reject("a literal is empty") };
-    let (atom, mut values) =
-        (atom(theory, sorts, first)?, Values { mask: 0, names: Default::default(), is_complement: false });
+    let atom = atom(theory, sorts, first)?;
+    let mut values = Values { mask: 0, names: Default::default(), is_complement: false };
     for (position, word) in words.iter().enumerate() {
         match &theory.fields[atom.field].range {
             Range::Finite(names) => values.mask |= 1 << find(names, word, "value")?,

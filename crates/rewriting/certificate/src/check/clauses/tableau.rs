@@ -114,9 +114,11 @@ impl Tableau<'_> {
         element: impl Fn(Name) -> usize,
     ) -> Result<Fact, bool> {
         let listed = values.names.iter().fold(values.mask, |mask, name| mask | 2 << element(*name));
-        let (mask, (id, packed)) =
-            (if values.is_complement { !listed } else { listed }, place(atom, element));
-        let (field, arity, arguments) = (&self.theory.fields[id], atom.arguments.len(), packed.to_le_bytes());
+        let mask = if values.is_complement { !listed } else { listed };
+        let (id, packed) = place(atom, element);
+        let field = &self.theory.fields[id];
+        let arity = atom.arguments.len();
+        let arguments = packed.to_le_bytes();
         if arity > 1
             && field.is_irreflexive()
             && (1..arity).any(|own| arguments[..own].contains(&arguments[own]))
@@ -142,8 +144,8 @@ impl Tableau<'_> {
                 Some((lookup(names, *left) == lookup(names, *right)) == *is_equal)
             }
             Formula::And(parts) | Formula::Or(parts) => {
-                let (decisive, mut result) =
-                    (matches!(formula, Formula::Or(_)), Some(matches!(formula, Formula::And(_))));
+                let decisive = matches!(formula, Formula::Or(_));
+                let mut result = Some(matches!(formula, Formula::And(_)));
                 for part in parts.iter() {
                     match self.truth(branch, part, names) {
                         Some(truth) if truth == decisive => return Some(decisive),
@@ -163,10 +165,9 @@ impl Tableau<'_> {
 
     /// Returns each element of a sort with `branch`, and a new one with a larger branch.
     fn choose(&self, branch: Branch, sort: SortId) -> Result<Vec<(usize, Branch)>, Rejection> {
-        let (mut all, mut larger) = (
-            branch.sorts.iter().positions(|own| *own == sort).map(|own| (own, branch.clone())).collect_vec(),
-            branch,
-        );
+        let mut all =
+            branch.sorts.iter().positions(|own| *own == sort).map(|own| (own, branch.clone())).collect_vec();
+        let mut larger = branch;
         larger.sorts.push(sort);
         let is_small = larger.sorts.len() <= MAX_ELEMENTS;
         all.push((larger.sorts.len() - 1, larger));
@@ -190,7 +191,8 @@ impl Tableau<'_> {
 
     /// Takes the open formulas apart. Universal formulas are only recorded.
     pub(super) fn expand(&self, branch: Branch) -> Result<Vec<Branch>, Rejection> {
-        let (mut open, mut done) = (vec![branch], Vec::new());
+        let mut open = vec![branch];
+        let mut done = Vec::new();
         while let Some(mut branch) = open.pop() {
             let Some((formula, names)) = branch.open.pop() else {
                 self.budget
@@ -254,7 +256,8 @@ impl Tableau<'_> {
     /// Takes the open formulas apart, and then applies the universal formulas to the elements. Those that this adds
     /// are left out until the next call, so that it ends.
     pub(super) fn saturate(&self, branch: Branch) -> Result<Vec<Branch>, Rejection> {
-        let (mut open, mut done) = (self.expand(branch)?, Vec::new());
+        let mut open = self.expand(branch)?;
+        let mut done = Vec::new();
         open.iter_mut().for_each(|branch| branch.eligible = (1 << branch.sorts.len()) - 1);
         while let Some(mut branch) = open.pop() {
             for (formula, names, applied) in branch.universals.iter_mut().rev() {

@@ -16,9 +16,11 @@ fn kinds() -> Vec<Kind> {
 
 /// Sums of n components, each counted alone and added up as the closure check does.
 fn counts(kind: Kind, initial: i64, marked: i64) -> (i64, i64) {
-    let (mut initially, mut now) = (0, 0);
+    let mut initially = 0;
+    let mut now = 0;
     for component in 0..initial.max(marked) {
-        let (start, current) = (i64::from(component < initial), i64::from(component < marked));
+        let start = i64::from(component < initial);
+        let current = i64::from(component < marked);
         initially = kind.add_initial(initially, kind.initial_of(start));
         now = kind.add_marked(now, kind.marked_of(start, current));
     }

@@ -47,7 +47,8 @@ pub(super) type Choosers<'c> = FxHashMap<Vec<TypeId>, Chooser<'c>>;
 
 /// Returns the laws of a junction, after checking that no action is assumed to be fairer than it is.
 fn laws(deriver: &mut Deriver<'_>, junction: &Junction, types: &[TypeId]) -> Result<Vec<Laws>, Rejection> {
-    let (query, mut laws) = (deriver.query, Vec::new());
+    let query = deriver.query;
+    let mut laws = Vec::new();
     for unit in &junction.units {
         let under = |fairness| {
             Actions { fairness, ..query.actions() }
@@ -116,11 +117,12 @@ impl<'c> Chooser<'c> {
 
     /// Returns all choices for components with these demands.
     pub(super) fn choices(&self, store: &mut Store, slots: &[u32]) -> Result<Vec<Outline>, Rejection> {
-        let (query, mut outline) = (self.query, Outline { slots: slots.into(), ..Outline::default() });
+        let query = self.query;
+        let mut outline = Outline { slots: slots.into(), ..Outline::default() };
         let forced =
             if query.looks_ahead() { self.look_ahead(store, &mut outline)? } else { BTreeSet::new() };
-        let (mut choices, mut position) =
-            (weakest(query, store, vec![(outline, false)], &self.to_come[0])?, 0);
+        let mut choices = weakest(query, store, vec![(outline, false)], &self.to_come[0])?;
+        let mut position = 0;
         for Laws { steps, cases } in &self.laws {
             for (_, law) in steps {
                 let firing =
@@ -145,7 +147,8 @@ impl<'c> Chooser<'c> {
 
     /// Replaces the slots that the result does not have by their features, and appends each way to do so.
     fn project(&self, store: &mut Store, outline: Outline, all: &mut Vec<Choice>) -> Result<(), Rejection> {
-        let (Chooser { query, junction, .. }, mut groups) = (self, Vec::new());
+        let Chooser { query, junction, .. } = self;
+        let mut groups = Vec::new();
         for (&variable, &slot) in junction.variables.iter().zip(&outline.slots) {
             if !junction.result.variables.contains(&variable) {
                 let atom = query.system.creator(&query.system.rules[junction.rule], variable);
@@ -168,7 +171,8 @@ impl<'c> Chooser<'c> {
     /// For `possible` properties, every marking that is reachable from the witness recurs, and every step that it
     /// enables fires infinitely often. Returns the positions of such steps, and demands the states that they lead to.
     fn look_ahead(&self, store: &mut Store, outline: &mut Outline) -> Result<BTreeSet<usize>, Rejection> {
-        let (Chooser { query, junction, .. }, numbering) = (self, self.query.numbering);
+        let Chooser { query, junction, .. } = self;
+        let numbering = self.query.numbering;
         let slots = outline.slots.iter().map(|own| store.slots.get(*own).clone()).collect_vec();
         let start: Option<Vec<_>> = slots.iter().map(|own| own.witness.ones().exactly_one().ok()).collect();
         let Some(start) = start else { return Ok(BTreeSet::new()) };
@@ -190,7 +194,8 @@ impl<'c> Chooser<'c> {
         let ahead =
             slots.iter().enumerate().flat_map(|(slot, own)| own.ahead.ones().map(move |it| (slot, [it; 2])));
         let mut newest = ahead.map(|edge| changed(&start, &[edge])).chain([start.clone()]).collect_vec();
-        let (mut reached, mut forced) = (BTreeSet::from_iter(newest.clone()), BTreeSet::new());
+        let mut reached = BTreeSet::from_iter(newest.clone());
+        let mut forced = BTreeSet::new();
         for _ in 0..MAX_AHEAD {
             for marking in std::mem::take(&mut newest) {
                 query.spend(steps.len()).and(hold(reached.len(), start.len()))?;

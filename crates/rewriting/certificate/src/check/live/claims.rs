@@ -97,7 +97,8 @@ impl Unions {
     ) -> Result<Self, Rejection> {
         let rights =
             junction.parts.get(1).map_or(vec![None], |part| sets[part.symbol].iter().map(Some).collect());
-        let (mut by_left, mut count) = (Vec::new(), 0);
+        let mut by_left = Vec::new();
+        let mut count = 0;
         for left in sets[junction.parts[0].symbol].iter() {
             let mut unions = Vec::new();
             for (number, right) in

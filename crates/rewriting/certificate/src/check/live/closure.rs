@@ -37,13 +37,16 @@ struct Checker<'c> {
 
 /// Checks that no infinite run violates the property, assuming that no reachable state is in an exclusion.
 pub(super) fn check(query: &Query<'_>, grammar: &Grammar, listed: Listed) -> Result<(), Rejection> {
-    let (system, Listed { mut store, sets, configurations }) = (query.system, listed);
-    let (root, rule) = (system.root.index(), system.predicates[system.root].rules[0]);
+    let system = query.system;
+    let Listed { mut store, sets, configurations } = listed;
+    let root = system.root.index();
+    let rule = system.predicates[system.root].rules[0];
     let whole = Deriver { query, store: &mut store, rule, slots: &[] }.whole();
     // All laws come first, because they determine which features are counted up to two.
     let mut all = Vec::new();
     for junction in &grammar.junctions {
-        let (mut choosers, contexts) = (Choosers::default(), &grammar.contexts[junction.result.symbol]);
+        let mut choosers = Choosers::default();
+        let contexts = &grammar.contexts[junction.result.symbol];
         let types =
             junction.variables.iter().map(|it| system.rules[junction.rule].variables[*it].types.clone());
         for types in types.multi_cartesian_product() {
@@ -72,8 +75,8 @@ pub(super) fn check(query: &Query<'_>, grammar: &Grammar, listed: Listed) -> Res
 impl Checker<'_> {
     /// Whether an outline of the root may be that of a whole limit, which satisfies `whole`.
     fn is_limit(&self, root: &Outline, whole: &Law) -> bool {
-        let (query, mut pending) =
-            (self.query, root.requirements.iter().map(|it| self.store.requirements.get(*it)));
+        let query = self.query;
+        let mut pending = root.requirements.iter().map(|it| self.store.requirements.get(*it));
         root.flags.has_steps
             && (root.flags.waits || query.violation.waiting.is_none())
             && (root.flags.rank % 2 == 1 || query.witness.is_none())
@@ -120,7 +123,9 @@ impl Checker<'_> {
 
     /// Fills the table of a bare component.
     fn guess(&mut self, leaf: &Junction) -> Result<(), Rejection> {
-        let (query, symbol, variable) = (self.query, leaf.parts[0].symbol, leaf.variables[0]);
+        let query = self.query;
+        let symbol = leaf.parts[0].symbol;
+        let variable = leaf.variables[0];
         let atom = query.system.rules[leaf.rule].instance_atoms().find(|atom| atom.variable == variable);
         let starts = atom.map_or(vec![None], |atom| atom.initial.iter().copied().map(Some).collect());
         // Claims and lookahead need the state in the witness.
@@ -149,9 +154,11 @@ impl Checker<'_> {
 
     /// Adds each row that a junction produces from rows of its parts to the table of its result.
     fn join(&mut self, junction: &Junction, choosers: &Choosers<'_>) -> Result<(), Rejection> {
-        let (query, symbol, rule) =
-            (self.query, junction.result.symbol, &self.query.system.rules[junction.rule]);
-        let (unions, mut parts) = (Unions::of(query, junction, choosers, &self.sets)?, Vec::new());
+        let query = self.query;
+        let symbol = junction.result.symbol;
+        let rule = &self.query.system.rules[junction.rule];
+        let unions = Unions::of(query, junction, choosers, &self.sets)?;
+        let mut parts = Vec::new();
         for part in &junction.parts {
             let mut rows = self.tables[part.symbol].values().flatten().cloned().collect_vec();
             if let Some(atom) = part.atom {
@@ -162,7 +169,8 @@ impl Checker<'_> {
         let positions = junction.parts.iter().flat_map(|part| junction.slots(part)).collect_vec();
         let creators =
             junction.result.variables.iter().map(|it| query.system.creator(rule, *it)).collect_vec();
-        let (mut known, mut followed) = (FxHashMap::default(), FxHashMap::default());
+        let mut known = FxHashMap::default();
+        let mut followed = FxHashMap::default();
         for rows in parts.iter().multi_cartesian_product() {
             query.spend(junction.variables.len())?;
             let given = rows.iter().flat_map(|row| &row.0.slots).zip(&positions);
@@ -180,7 +188,8 @@ impl Checker<'_> {
                 hold(followed.len(), claims.size() / 4)?;
                 followed.insert(key.clone(), Rc::new(claims));
             }
-            let (mut below, claims) = (Outline::default(), &followed[&key]);
+            let mut below = Outline::default();
+            let claims = &followed[&key];
             rows.iter().for_each(|row| below.add(&row.0));
             for choice in &known[&slots] {
                 query.spend(below.requirements.len() + choice.requirements.len())?;
@@ -208,7 +217,8 @@ impl Checker<'_> {
         width: usize,
         given: impl Iterator<Item = (&'p u32, &'p usize)>,
     ) -> Option<Vec<u32>> {
-        let (slots, mut all) = (&mut self.store.slots, vec![None; width]);
+        let slots = &mut self.store.slots;
+        let mut all = vec![None; width];
         for (&own, &position) in given {
             if let Some(known) = all[position].replace(own) {
                 // Different types have no state in common.

@@ -124,10 +124,8 @@ impl Grammar {
                 }
             },
         };
-        let (name, variables) = (
-            Symbol::Leaf { rule: rule.label.clone(), variable: rule.variables[variable].name.clone() },
-            vec![variable],
-        );
+        let name = Symbol::Leaf { rule: rule.label.clone(), variable: rule.variables[variable].name.clone() };
+        let variables = vec![variable];
         let piece =
             |name| Piece { symbol: self.symbol(query, name, 1), variables: variables.clone(), atom: None };
         let [bare, result] = [Some(name), None].map(piece);
@@ -144,7 +142,8 @@ impl Grammar {
 
     /// Adds the junctions that build a rule's head from its parts.
     fn join(&mut self, query: &Query<'_>, id: RuleId, all: &[Piece]) -> Result<(), Rejection> {
-        let (rule, mut result) = (&query.system.rules[id], all[0].clone());
+        let rule = &query.system.rules[id];
+        let mut result = all[0].clone();
         let mut waiting = query.actions().units(id, &query.exclusions);
         for count in 2..=all.len().max(2) {
             let parts: Vec<Piece> = [result].into_iter().chain(all.get(count - 1).cloned()).collect();
@@ -152,8 +151,8 @@ impl Grammar {
             query.spend(all.len() + waiting.len()).and(hold(count, present.len()))?;
             let units =
                 waiting.extract_if(.., |unit| unit.variables.iter().all(|it| present.contains(it))).collect();
-            let (mut symbol, mut kept) =
-                (rule.head.index(), (0..rule.parameter_count).map(VariableId::new).collect_vec());
+            let mut symbol = rule.head.index();
+            let mut kept = (0..rule.parameter_count).map(VariableId::new).collect_vec();
             if count < all.len() {
                 kept.extend(all[count..].iter().flat_map(|part| &part.variables));
                 kept.extend(waiting.iter().flat_map(|unit| &unit.variables));

@@ -78,7 +78,8 @@ impl Slot {
 
     /// Returns the strongly connected components that satisfy the demands.
     fn cycles(&self, query: &Query<'_>) -> Result<Vec<Cycle>, Rejection> {
-        let (numbering, range) = (query.numbering, &query.numbering.places_by_type[self.component]);
+        let numbering = query.numbering;
+        let range = &query.numbering.places_by_type[self.component];
         let edges = self.allowed.ones().filter(|edge| numbering.is_inside(*edge, &self.within)).collect_vec();
         query.spend(8 * (range.len() + edges.len()) * (1 + self.meets.len() + self.takes.len()))?;
         let mut successors = vec![Vec::new(); range.len()];
@@ -150,8 +151,8 @@ impl Slots {
 
     /// Interns a slot, restricted to its own type and without redundant states and sets.
     pub(super) fn intern(&mut self, query: &Query<'_>, mut slot: Slot) -> u32 {
-        let (places, moves) =
-            (query.numbering.places_of(slot.component), query.numbering.moves_of(slot.component));
+        let places = query.numbering.places_of(slot.component);
+        let moves = query.numbering.moves_of(slot.component);
         slot.within &= &places;
         slot.ahead &= &places;
         slot.witness &= &slot.within;
@@ -161,7 +162,8 @@ impl Slots {
         let takes = slot.takes.iter().map(|set| set & &moves).sorted().dedup().collect_vec();
         let is_minimal = |set: &&Set| takes.iter().all(|other| other == *set || !other.is_subset(set));
         slot.takes = takes.iter().filter(is_minimal).cloned().collect();
-        let (kin, number) = (self.kins.intern((slot.component, slot.takes.clone())), self.all.intern(slot));
+        let kin = self.kins.intern((slot.component, slot.takes.clone()));
+        let number = self.all.intern(slot);
         self.kin_of.extend((number as usize == self.kin_of.len()).then_some(kin));
         number
     }
@@ -209,7 +211,8 @@ impl Slots {
         if let Some(known) = self.profiles.get(&number) {
             return Ok(Rc::clone(known));
         }
-        let (mut found, needs) = (Vec::<u128>::new(), self.get(number).possible_needs(query));
+        let mut found = Vec::<u128>::new();
+        let needs = self.get(number).possible_needs(query);
         // Each entry has decided the needs, and then the atoms, before its position.
         let mut open = vec![(self.get(number).clone(), 0, 0)];
         while let Some((slot, position, needed)) = open.pop() {

@@ -174,7 +174,8 @@ impl Deriver<'_> {
 
     /// Returns the law for a step that fires infinitely often.
     fn firing(&mut self, parties: &[Party]) -> Result<Law, Rejection> {
-        let (query, numbering) = (self.query, self.query.numbering);
+        let query = self.query;
+        let numbering = self.query.numbering;
         query.spend(parties.len() * numbering.states.len() * (1 + query.exclusions.len()))?;
         let is_excluded =
             |end| query.exclusions.iter().any(|it| it.contains(numbering, self.rule, parties, end));
@@ -188,8 +189,8 @@ impl Deriver<'_> {
             numbering
                 .moves(by_type.filter(|edges| !edges.iter().all(|edge| numbering.is_loop(*edge))).flatten())
         });
-        let (moving, closed) =
-            (moving.collect_vec(), query.witness.iter().flat_map(|witness| &witness.closed));
+        let moving = moving.collect_vec();
+        let closed = query.witness.iter().flat_map(|witness| &witness.closed);
         let opened = closed.rfold(0, |bits, set| bits << 1 | u32::from(self.opens(parties, set)));
         let mut laws = vec![flags(Flags { has_steps: true, opened, ..Flags::default() })];
         laws.push(self.taking_part(parties, &moving, SOURCE, Test::Meets));
@@ -206,8 +207,8 @@ impl Deriver<'_> {
         if query.witness.is_some() {
             let [before, after] =
                 [Moment::Before, Moment::After].map(|it| self.priority(it, parties).unwrap_or(1));
-            let (none, end) =
-                (vec![numbering.moves([]); parties.len()], if after > before { TARGET } else { SOURCE });
+            let none = vec![numbering.moves([]); parties.len()];
+            let end = if after > before { TARGET } else { SOURCE };
             laws.push(ranked(before.max(after), self.taking_part(parties, &none, end, Test::Witness)));
         }
         Ok(Law::And(laws))
@@ -277,7 +278,9 @@ impl Deriver<'_> {
     }
 
     pub(super) fn action(&mut self, Action { strength, members }: &Action) -> Result<Laws, Rejection> {
-        let (query, mut steps, mut busy) = (self.query, Vec::new(), Vec::new());
+        let query = self.query;
+        let mut steps = Vec::new();
+        let mut busy = Vec::new();
         let members = members.iter().map(|member| &member.parties[..]).collect_vec();
         let split = |party: &Party| match query.labels == Labels::Transitions && party.variable().is_some() {
             true => party

@@ -57,7 +57,8 @@ pub(super) struct Outline {
 impl Outline {
     /// Adds all facts of `other` but its slots.
     pub(super) fn add(&mut self, other: &Outline) {
-        let (own, more) = (&mut self.flags, other.flags);
+        let own = &mut self.flags;
+        let more = other.flags;
         (own.waits, own.has_steps) = (own.waits | more.waits, own.has_steps | more.has_steps);
         (own.rank, own.opened) = (own.rank.max(more.rank), own.opened | more.opened);
         self.groups.extend_from_slice(&other.groups);
@@ -146,9 +147,11 @@ impl Store {
         creators: &[Option<usize>],
         mut outline: Outline,
     ) -> Result<Vec<Outline>, Rejection> {
-        let (mut groups, mut open) = (std::mem::take(&mut outline.groups), Vec::new());
+        let mut groups = std::mem::take(&mut outline.groups);
+        let mut open = Vec::new();
         for number in std::mem::take(&mut outline.requirements) {
-            let (own, mut found) = (self.requirements.get(number), 0);
+            let own = self.requirements.get(number);
+            let mut found = 0;
             for group in groups.iter_mut().filter(|group| own.atoms.contains(&group.atom)) {
                 match query.is_need(own.feature) {
                     _ if group.variable.is_some_and(|variable| own.named.contains(&variable)) => {}
@@ -197,7 +200,9 @@ impl Store {
 
     /// Returns the cases for one component in the region of a requirement.
     fn apply(&mut self, query: &Query<'_>, feature: usize, slot: usize, (outline, count): Case) -> Vec<Case> {
-        let (known, is_asset, mut cases) = (outline.slots[slot], query.is_asset(feature), Vec::new());
+        let known = outline.slots[slot];
+        let is_asset = query.is_asset(feature);
+        let mut cases = Vec::new();
         let free = Slot::free(query, self.slots.get(known).component);
         let demands = match query.features[feature].clone() {
             Feature::Need(allowed) => vec![Slot { allowed, ..free }],
@@ -206,7 +211,8 @@ impl Store {
             }
         };
         for demand in demands {
-            let (demand, mut passing) = (self.slots.intern(query, demand), outline.clone());
+            let demand = self.slots.intern(query, demand);
+            let mut passing = outline.clone();
             passing.slots[slot] = self.slots.and(query, known, demand);
             let is_known = self.slots.implies(known, passing.slots[slot]);
             let case = (passing, count.saturating_sub(is_asset.into()));

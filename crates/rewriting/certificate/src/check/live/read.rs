@@ -60,7 +60,8 @@ pub(super) struct Reader<'a> {
 impl<'a> Reader<'a> {
     pub(super) fn new(system: &'a System, certificate: &'a LivenessCertificate) -> Result<Self, Rejection> {
         let numbering = Numbering::new(system);
-        let (places, moves) = (numbering.states.len(), numbering.ends.len());
+        let places = numbering.states.len();
+        let moves = numbering.ends.len();
         let place_named =
             numbering.states.iter().map(|&(ty, state)| system.state_name(ty, state)).zip(0..).collect();
         let move_named =
@@ -106,10 +107,11 @@ impl<'a> Reader<'a> {
             |names: &Vec<_>| require(!names.is_empty(), "a set of states is empty").and(self.places(names));
         Ok(match given {
             data::Exclusion::Local { rule, conditions: given } => {
-                let (rule, mut conditions) = (self.names.rule(rule)?, Vec::new());
+                let rule = self.names.rule(rule)?;
+                let mut conditions = Vec::new();
                 for (name, states) in given {
-                    let (mut variables, states) =
-                        (self.system.rules[rule].variables.enumerate(), some(states)?);
+                    let mut variables = self.system.rules[rule].variables.enumerate();
+                    let states = some(states)?;
                     let found = variables.find(|(_, it)| {
                         it.name == *name && states.iter().all(|(ty, _)| it.types.contains(ty))
                     });
@@ -136,8 +138,8 @@ impl<'a> Reader<'a> {
     }
 
     pub(super) fn query<'q>(&'q self, claim: &Claim<'q>, budget: &'q Budget) -> Result<Query<'q>, Rejection> {
-        let (LivenessCertificate { witness, features, labels, .. }, lemmas) =
-            (self.certificate, self.lemmas()?);
+        let LivenessCertificate { witness, features, labels, .. } = self.certificate;
+        let lemmas = self.lemmas()?;
         // Once the goal of `possible` is unreachable, a run that is fair to every transition never reaches it.
         let (fairness, granted) = match (&self.certificate.fairness, claim.violation.is_exhaustive) {
             (None, true) => (Fairness::finest(), Fairness::finest()),
@@ -179,8 +181,8 @@ impl<'a> Reader<'a> {
     }
 
     pub(super) fn listed(&self, query: &Query<'_>, grammar: &Grammar) -> Result<Listed, Rejection> {
-        let (mut sets, mut store) =
-            (grammar.contexts.iter().map(|_| Sets::default()).collect_vec(), Store::default());
+        let mut sets = grammar.contexts.iter().map(|_| Sets::default()).collect_vec();
+        let mut store = Store::default();
         let numbers = Section::Main.read_each("sets", &self.certificate.sets, |set| {
             require(!self.system.has_quantified_interactions(), "with `all` or `some`, use lemmas")?;
             let symbol = *grammar.named.get(&set.at).ok_or("the cuts have no such symbol")?;
@@ -196,7 +198,8 @@ impl<'a> Reader<'a> {
         let configurations =
             Section::Main.read_each("configurations", &self.certificate.configurations, |given| {
                 let predicate = self.names.predicate(&given.predicate)?;
-                let (symbol, own) = (predicate.index(), &sets[predicate.index()]);
+                let symbol = predicate.index();
+                let own = &sets[predicate.index()];
                 let claim = |&data::Claim { set, marked }| match numbers.get(set) {
                     Some(&(at, number)) if at == symbol && own.get(number).kind.is_marked(marked) => {
                         Ok((number, marked))
@@ -233,7 +236,8 @@ impl<'a> Reader<'a> {
         predicate: PredicateId,
         given: &data::Configuration,
     ) -> Result<Outline, String> {
-        let (parameters, mut outline) = (&self.system.predicates[predicate].parameters, Outline::default());
+        let parameters = &self.system.predicates[predicate].parameters;
+        let mut outline = Outline::default();
         require(given.slots.len() == parameters.len(), "the number of slots is wrong")?;
         require(given.interior.len() == query.features.len(), "`interior` needs one count for each feature")?;
         for slot in &given.slots {
@@ -247,8 +251,8 @@ impl<'a> Reader<'a> {
             require(is_valid, "an entry of `pending` is malformed")?;
             let side = is_left.map(|is_left| if is_left { Side::Left } else { Side::Right });
             let within = within.as_ref().map(|name| self.names.predicate(name)).transpose()?;
-            let (named, beyond) =
-                (named.iter().copied().map(VariableId::new).collect(), Some(Beyond { side, within }));
+            let named = named.iter().copied().map(VariableId::new).collect();
+            let beyond = Some(Beyond { side, within });
             outline
                 .add(&store.require(query, Requirement { feature, count, atoms: Vec::new(), named, beyond }));
         }

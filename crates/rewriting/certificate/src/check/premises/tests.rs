@@ -37,9 +37,12 @@ fn lowered_models_are_accepted() {
 
 #[test]
 fn broken_models_are_rejected() {
-    let (star, leaves) = (RuleId::new(0), RuleId::new(1));
-    let (hub, leaf) = (TypeId::new(0), TypeId::new(1));
-    let (root, predicate) = (PredicateId::new(0), PredicateId::new(1));
+    let star = RuleId::new(0);
+    let leaves = RuleId::new(1);
+    let hub = TypeId::new(0);
+    let leaf = TypeId::new(1);
+    let root = PredicateId::new(0);
+    let predicate = PredicateId::new(1);
     let texts = [
         (rejected(|s| s.root = predicate), "Leaves: the system has parameters"),
         (

@@ -292,7 +292,8 @@ impl<'a> QuantifiedInteractions<'a> {
         named: Vec<VariableId>,
         covers: impl Fn(usize, usize) -> bool,
     ) -> Result<Task, Rejection> {
-        let (system, rule) = (self.system, &self.system.rules[id]);
+        let system = self.system;
+        let rule = &self.system.rules[id];
         let mut task = Task { of: key.of, below: vec![None; rule.atoms.len()], named, ..Task::default() };
         for (at, atom) in rule.atoms.iter().enumerate() {
             let terms = (0..key.terms.len()).filter(|&term| covers(term, at));

@@ -51,7 +51,9 @@ impl Scale {
     }
 
     pub(super) fn add(self, one: &Value, other: &Value) -> Option<Value> {
-        let (pre, post, most) = (one.pre + other.pre, one.post + other.post, i64::from(UNBOUNDED));
+        let pre = one.pre + other.pre;
+        let post = one.post + other.post;
+        let most = i64::from(UNBOUNDED);
         let (pre, post) = match self {
             Scale::Ready => (pre.min(1), 0),
             // The choice already produces c places, so it preserves the set whatever it consumes.

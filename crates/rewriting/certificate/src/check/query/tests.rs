@@ -50,7 +50,8 @@ fn parts(system: &System, component: TypeId) -> Vec<Part> {
 
 /// All combinations for given types.
 fn combinations(system: &System, types: [TypeId; 2]) -> Vec<Combination> {
-    let (rule, interaction) = (RuleId::new(0), InteractionId::new(0));
+    let rule = RuleId::new(0);
+    let interaction = InteractionId::new(0);
     let mut moves = vec![Vec::new()];
     for ((port, _), component) in system.rules[rule].interactions[interaction].participants.iter().zip(types)
     {
@@ -99,14 +100,16 @@ fn counting_transitions_agrees_with_enumeration() {
                         combination.moves[0].0 == first.component && !dropped.contains(combination)
                     });
                     let keeps = listed.clone().all(|combination| {
-                        let (mut pre, mut post) = (0, 0);
+                        let mut pre = 0;
+                        let mut post = 0;
                         for ((_, from, to), part) in combination.moves.iter().zip([&first, &second]) {
                             pre += part.weight(*from);
                             post += part.weight(*to);
                         }
                         kind.admits(pre, post)
                     });
-                    let (rule, id) = (RuleId::new(0), InteractionId::new(0));
+                    let rule = RuleId::new(0);
+                    let id = InteractionId::new(0);
                     assert_eq!(query.keeps(rule, id, kind, &[&first, &second]), keeps);
                     results[usize::from(keeps)] += 1;
                 }
@@ -139,7 +142,9 @@ fn a_type_without_the_port_has_no_transition() {
         component: TypeId::new(component),
         weights: states.iter().map(|state| (StateId::new(*state), 1)).collect(),
     };
-    let (rule, id, trap) = (RuleId::new(0), InteractionId::new(0), Kind::AtLeast(1));
+    let rule = RuleId::new(0);
+    let id = InteractionId::new(0);
+    let trap = Kind::AtLeast(1);
     assert!(!query.keeps(rule, id, trap, &[&from(0, &[]), &from(0, &[0])]));
     assert!(query.keeps(rule, id, trap, &[&from(1, &[]), &from(0, &[0])]));
 }
@@ -176,7 +181,9 @@ fn large_interactions_are_not_listed() {
         component: TypeId::new(0),
         weights: states.iter().map(|state| (StateId::new(*state), 1)).collect(),
     };
-    let (all, none, one) = (part(&[0, 1]), part(&[]), part(&[0]));
+    let all = part(&[0, 1]);
+    let none = part(&[]);
+    let one = part(&[0]);
     let keeps = |kind, part: &Part| query.keeps(RuleId::new(0), InteractionId::new(0), kind, &vec![part; 60]);
     for kind in KINDS {
         assert!(keeps(kind, &all) && keeps(kind, &none), "{kind:?}");

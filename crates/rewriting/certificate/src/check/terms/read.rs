@@ -44,7 +44,8 @@ impl Automaton {
         if let Some(known) = self.listed.get(&listed) {
             return Ok(*known);
         }
-        let ((position, of, predicate), formula) = (listed, Arc::clone(&self.formula));
+        let (position, of, predicate) = listed;
+        let formula = Arc::clone(&self.formula);
         let given = table.get(position).ok_or_else(|| format!("there is no term {position}"))?;
         let mut read =
             |(part, of): (&usize, &SubformulaId)| self.read(system, table, (*part, *of, predicate));

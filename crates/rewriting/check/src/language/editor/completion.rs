@@ -35,7 +35,9 @@ pub(super) fn suggest(cursor: &mut Cursor<'_>, environment: &Environment<'_>) {
 
 /// The tokens of the item or statement that is unfinished at the end of `before`.
 fn unfinished<'a>(cursor: &Cursor<'_>, before: &'a [&'a str]) -> &'a [&'a str] {
-    let (mut start, mut depth, mut is_block) = (0, 0_usize, false);
+    let mut start = 0;
+    let mut depth = 0_usize;
+    let mut is_block = false;
     for (position, &token) in before.iter().enumerate() {
         match token {
             "{" => {

@@ -39,7 +39,8 @@ impl<'a> Indexer<'a> {
 
     /// Indexes a `var` of the current component type, or a shared one.
     pub(super) fn declare_variables(&mut self, variables: &'a Variables) {
-        let (owner, span) = (self.owner, variables.span);
+        let owner = self.owner;
+        let span = variables.span;
         let kind = if owner.is_empty() { SHARED } else { FIELD };
         let ty = self.written_type(&variables.domain, span);
         let written = self.text.get(span.start..span.end).and_then(|text| text.split_once(':'));

@@ -171,7 +171,8 @@ fn conclusion(system: &System, Explained { explanation, tree, .. }: &Explained) 
 /// An invariant as a list of states and as a formula, in which `[c s]` is 1 if the component `c` is in the
 /// state `s`.
 fn member(system: &System, net: &Net, set: &ShownSet, weights: &Set) -> InvariantMember {
-    let (mut places, mut terms) = (Vec::new(), Vec::new());
+    let mut places = Vec::new();
+    let mut terms = Vec::new();
     for (component, weights) in net.components().iter().zip(weights) {
         let states =
             system.types[component.component_type].states.iter().map(|state| &state.name).zip(weights);

@@ -167,7 +167,8 @@ impl<'a> Engine<'a> {
     }
 
     fn check_errors<'t>(&self, tasks: &mut [Task<'t>], instance: &Instance, budget: &Budget) {
-        let (core, net) = (&self.model.core, &instance.net);
+        let core = &self.model.core;
+        let net = &instance.net;
         let error_of = |task: &Task<'t>| -> Option<&'t NamedError> {
             if let (Goal::Error(error), true) = (task.goal, task.is_open()) { Some(error) } else { None }
         };
@@ -176,7 +177,8 @@ impl<'a> Engine<'a> {
             return;
         }
         let formulas: Vec<_> = open.iter().map(|(error, _)| &error.formula).collect();
-        let (limits, wanted) = (search_limits(&self.options, instance, budget), reduction(&self.options));
+        let limits = search_limits(&self.options, instance, budget);
+        let wanted = reduction(&self.options);
         let mut found = explore_net(&core.system, net, &formulas, wanted, &limits, Until::Reached);
         // The shared search stopped at a state in which one condition could not be evaluated. Repeat it for
         // the others.
@@ -239,7 +241,8 @@ impl<'a> Engine<'a> {
         space: &mut StateSpace<'_>,
         budget: &Budget,
     ) -> Result<Finding, Bug> {
-        let (core, granted) = (&self.model.core, self.model.core.fairness());
+        let core = &self.model.core;
+        let granted = self.model.core.fairness();
         loop {
             let fairness = task.weaker.first().unwrap_or(&granted);
             match search_instance(&core.system, &instance.net, space, live, fairness, budget)? {

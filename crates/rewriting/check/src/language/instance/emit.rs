@@ -53,7 +53,9 @@ pub(in crate::language) fn emit(
         let message = format!("`--as {format}` does not apply to instances");
         return Err(Failure::unsupported(message, "omit --size and --tree"));
     }
-    let (system, model, Instance { tree, net, .. }) = (&*core.system, core.source.name.as_str(), instance);
+    let system = &*core.system;
+    let model = core.source.name.as_str();
+    let Instance { tree, net, .. } = instance;
     if net.transition_count() > MAX_WRITTEN {
         return Err(too_large(MAX_WRITTEN));
     }

@@ -36,7 +36,8 @@ pub(super) fn explore(
     budget: &Budget,
     each: &mut dyn FnMut(StateSpace),
 ) -> Result<(), Failure> {
-    let (core, system) = (&model.core, &model.core.system);
+    let core = &model.core;
+    let system = &model.core.system;
     let mut instances = model.selected.all(system, Signature::default());
     loop {
         let start = Instant::now();

@@ -14,7 +14,8 @@ use crate::verdict::instance::run_verifier;
 impl InstanceModel {
     /// Runs `verifier` on each instance, and stops at the first instance without a proof.
     pub(super) fn run_verifier(&self, verifier: &Verifier<'_>, id: PropertyId, budget: &Budget) -> Decided {
-        let (core, (property, goal)) = (&self.core, self.core.get(id)?);
+        let core = &self.core;
+        let (property, goal) = self.core.get(id)?;
         let Goal::Error(error) = goal else {
             let text = "only the engine `explicit` can check this kind of property";
             return Ok(CheckResult::new(

@@ -76,7 +76,9 @@ impl Builder<'_> {
         if depth > MAX_DEPTH {
             return Err(too_large(&format!("{MAX_DEPTH} levels")));
         }
-        let (system, before, position) = (self.system, self.tree.size(), self.tree.nodes.len());
+        let system = self.system;
+        let before = self.tree.size();
+        let position = self.tree.nodes.len();
         let name = &system.predicates[predicate].name;
         let usable = system.predicates[predicate]
             .rules
@@ -93,10 +95,12 @@ impl Builder<'_> {
             self.pending.extend(keys(before..self.tree.size()));
         }
         if growth.children.len() > calls.len() {
-            let (given, calls) = (plural(growth.children.len(), "subtree"), plural(calls.len(), "call"));
+            let given = plural(growth.children.len(), "subtree");
+            let calls = plural(calls.len(), "call");
             return Err(invalid(format!("a node of `{name}` has {calls}, but {given}")));
         }
-        let (keys, open) = (keys(before..self.tree.size()), Growth::default());
+        let keys = keys(before..self.tree.size());
+        let open = Growth::default();
         let below = calls.into_iter().zip(growth.children.iter().chain(std::iter::repeat(&open)));
         let children =
             below.map(|(call, child)| self.node(call, child, Some(position), depth + 1)).try_collect()?;
@@ -128,7 +132,8 @@ impl Builder<'_> {
     /// Adds a node, and returns the predicates that it calls.
     fn add(&mut self, node: TreeNode, parent: Option<usize>) -> Result<Vec<PredicateId>, Failure> {
         self.budget.check()?;
-        let (position, rule) = (self.tree.nodes.len(), &self.system.rules[node.rule]);
+        let position = self.tree.nodes.len();
+        let rule = &self.system.rules[node.rule];
         if let Some(parent) = parent {
             self.tree.nodes[parent].children.push(position);
         }

@@ -72,7 +72,8 @@ fn count(count: &census::SizeCount, has_nets: bool) -> SizeCount {
 
 /// The summary of a net. `class` is its isomorphism class among the nets of the same size.
 fn net_detail(system: &System, net: &Net, class: Option<usize>) -> Detail {
-    let (places, transitions) = (net.place_count(), net.transition_count());
+    let places = net.place_count();
+    let transitions = net.transition_count();
     let mut text = format!("{}, {}", sizes::of_net(system, net), plural(transitions, "transition"));
     text.extend(class.map(|class| format!(", isomorphism class {class}")));
     let value = json!({ "places": places, "transitions": transitions, "class": class });
@@ -108,7 +109,8 @@ fn parts(
     let shown =
         net.transitions().iter().filter(|transition| !data.is_some_and(|data| data.is_marker(transition)));
     let mut transitions = shown.clone().map(|transition| {
-        let (rule, label) = (&system.rules[transition.rule].label, net.step_name(system, transition));
+        let rule = &system.rules[transition.rule].label;
+        let label = net.step_name(system, transition);
         let moves = if data.is_some() {
             String::new()
         } else {

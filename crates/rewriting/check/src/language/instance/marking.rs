@@ -30,7 +30,8 @@ impl Target {
                 let help = "write a list such as 'Phil#1=eat, Fork#2=busy'";
                 invalid(format!("--marking: expected COMPONENT=STATE, found `{part}`"), help.to_owned())
             })?;
-            let (name, state) = (name.trim(), state.trim());
+            let name = name.trim();
+            let state = state.trim();
             let Some((id, component)) = net.components().enumerate().find(|(_, known)| known.name == name)
             else {
                 let help = format!(

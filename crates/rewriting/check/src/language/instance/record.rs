@@ -84,7 +84,8 @@ impl Recorder<'_> {
             return None;
         }
         // This repeats the recheck, which has already finished once. Only `possible` would need a state limit.
-        let (fairness, budget) = (granted(self.settings.fairness, &declared), Budget::unlimited());
+        let fairness = granted(self.settings.fairness, &declared);
+        let budget = Budget::unlimited();
         match fair::check(self.system, self.net, &live.form, &fairness, lasso, 0, &budget).err()? {
             Rejection::GoesOn(step) => Some(format!(
                 "the run can end here only because the enabled step `{step}` is declared `unfair`"

@@ -204,7 +204,8 @@ pub(in crate::language) fn sizes(
     max_size: usize,
     budget: &Budget,
 ) -> Result<Vec<usize>, Failure> {
-    let (mut sizes, mut size) = (Vec::new(), 0);
+    let mut sizes = Vec::new();
+    let mut size = 0;
     while let (_, Some(next)) = nearest_sizes(system, size, max_size.min(MAX_SIZE) - size, budget)? {
         sizes.push(next);
         size = next;

@@ -60,7 +60,8 @@ impl<'a> Reference<'a> {
     pub(super) fn for_recording(instance: Recorder<'a>) -> Self {
         let names =
             instance.net.components().enumerate().map(|(id, component)| (component.name.as_str(), id));
-        let (rules, checks) = (WrittenRules::new(""), FxHashMap::default());
+        let rules = WrittenRules::new("");
+        let checks = FxHashMap::default();
         Reference { instance, goals: &[], start: None, rules, checks, by_name: names.collect() }
     }
 
@@ -110,7 +111,8 @@ impl<'a> Reference<'a> {
             wanted.changes.iter().map(|change| (change.variable, &change.value)).collect();
         let of_participant = |participant: &Participant| {
             let component = *self.by_name.get(participant.agent.as_str())?;
-            let (component_type, from) = (self.type_of(component), state[component]);
+            let component_type = self.type_of(component);
+            let from = state[component];
             let to = match changes.get(&component.index()) {
                 None => from,
                 Some(Value::Text(name)) => component_type.state_named(name)?,
@@ -196,7 +198,8 @@ impl<'a> Reference<'a> {
     /// The first position from which `component` waits for the goal until the end of the run. Without a
     /// component, the goal applies to the whole instance.
     fn waits_from(&self, live: &Liveness, lasso: &Lasso, component: Option<ComponentId>) -> Option<usize> {
-        let (components, states) = (self.instance.net.components(), &lasso.trace.markings);
+        let components = self.instance.net.components();
+        let states = &lasso.trace.markings;
         let is_in = |component: Option<ComponentId>, state: &Marking, places: &Places| {
             let is_there = |id: ComponentId| places.contains(&(components[id].component_type, state[id]));
             component.map_or_else(|| components.indices().any(is_there), is_there)
@@ -261,7 +264,8 @@ impl Semantics for Reference<'_> {
                 self.rules.internal_span(name, &states[taken.from].name, &states[taken.to].name)
             }),
         };
-        let (label, participants) = (self.label(step), participants.collect());
+        let label = self.label(step);
+        let participants = participants.collect();
         let mut event = Event { label, participants, form, span, ..Event::default() };
         pictures::highlight(system, net, step, &mut event);
         event
@@ -280,7 +284,8 @@ impl Semantics for Reference<'_> {
     }
 
     fn enabled(&mut self, state: &Marking, range: Range<u64>) -> Result<Enabled<NetTransition>, Halt> {
-        let (net, count) = (self.instance.net, self.instance.net.step_count(state));
+        let net = self.instance.net;
+        let count = self.instance.net.step_count(state);
         let position = |number: u64| usize::try_from(number).map_or(count, |number| number.min(count));
         let steps = match (position(range.start), position(range.end)) {
             (0, end) => net.steps(state).take(end).map(|step| step.into_owned()).collect(),

@@ -104,7 +104,8 @@ fn route(diagram: &Diagram<'_>, Placement { areas, junctions }: &Placement) -> V
         };
         for ends in pairs {
             let [from, to] = ends.map(|end| areas[end]);
-            let (mut least, mut best) = (f64::INFINITY, Curve::straight(from.center, to.center));
+            let mut least = f64::INFINITY;
+            let mut best = Curve::straight(from.center, to.center);
             for bend in BENDS {
                 if bend.abs() / 50.0 >= least {
                     break;
@@ -154,7 +155,8 @@ fn draw_wires(canvas: &mut Canvas, diagram: &Diagram<'_>, placement: &Placement)
             canvas.line(curve, width, INK);
             for (end, curve) in [(from, curve), (to, curve.reversed())] {
                 let names = wire.links.iter().filter(|(_, last)| *last == end).map(|(name, _)| name.clone());
-                let (names, middle) = (names.collect::<Vec<_>>(), curve.at(0.5) - center);
+                let names = names.collect::<Vec<_>>();
+                let middle = curve.at(0.5) - center;
                 if !names.is_empty() {
                     canvas.arrowhead(curve.from, curve.direction(0.0) * -1.0, INK);
                     match wire.links.len() - names.len() {

@@ -32,7 +32,8 @@ pub(super) fn architecture(scene: Scene<'_>) -> String {
             graph.node(SHARED, &[("label", &label), ("style", "solid")]);
         }
         for pointer in pointers {
-            let (from, name) = (instance.slots[pointer.slot].owner, instance.element_name(pointer.slot));
+            let from = instance.slots[pointer.slot].owner;
+            let name = instance.element_name(pointer.slot);
             let style =
                 [("label", &*name), ("style", "dashed"), ("dir", "forward"), ("color", palette::REFERENCE)];
             graph.edge(from.map_or(SHARED.to_owned(), node), node(pointer.target), &style);
@@ -59,7 +60,8 @@ pub(super) fn architecture(scene: Scene<'_>) -> String {
         }
     }
     for (number, quantified_interaction) in net.quantified_interactions().iter().enumerate() {
-        let (diamond, rule) = (format!("k{number}"), &system.rules[quantified_interaction.rule]);
+        let diamond = format!("k{number}");
+        let rule = &system.rules[quantified_interaction.rule];
         let tooltip = print_interaction(system, rule, &rule.interactions[quantified_interaction.interaction]);
         graph.node(&diamond, &[("shape", "diamond"), ("label", &rule.label), ("tooltip", &tooltip)]);
         for (quantifier, port, members) in quantified_interaction.participants(system) {

@@ -160,7 +160,8 @@ pub(super) fn draw_limit(system: &System, about: &About<'_>) -> Result<String, F
     {
         return Ok(limit(system, &verdict.live, found, about.is_full)?);
     }
-    let (name, verdict) = (&result.property.name, result.verdict().name());
+    let name = &result.property.name;
+    let verdict = result.verdict().name();
     Err(undrawable(
         format!("there is no potential counterexample to draw for `{name}`, whose verdict is {verdict}"),
         "`limit` is for liveness properties with the verdict unknown; `draw --trace PATH` draws a counterexample",
@@ -228,7 +229,8 @@ pub(super) fn draw_proof(
     }
     let members = members(number, &instance);
     let Some(member) = members.get(nth - 1..nth) else {
-        let (count, size) = (plural(members.len(), "member"), sizes::of_tree(system, &instance.tree));
+        let count = plural(members.len(), "member");
+        let size = sizes::of_tree(system, &instance.tree);
         let message = format!("invariant {number} has {count} in the instance with {size}");
         return Err(undrawable(message, "`--size N` or `--tree TREE` selects another instance"));
     };
@@ -264,8 +266,8 @@ fn draw_members(
         for (component, state, weight) in weighted_places(scene, weights) {
             view.chips.insert(Chip { component, state, color });
             if weight != 1 {
-                let (name, state) =
-                    (&net.components()[component].name, &scene.type_of(component).states[state].name);
+                let name = &net.components()[component].name;
+                let state = &scene.type_of(component).states[state].name;
                 entry += &format!("; {name} {state} has weight {weight}");
             }
         }

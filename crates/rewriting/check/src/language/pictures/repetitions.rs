@@ -25,7 +25,8 @@ pub(super) fn omitted<S: Eq + Hash>(
     let mut next = vec![None; nodes.len()];
     // Identical subtrees get the same number in `subtrees`. The numbers in `links` ignore the child on which
     // the path continues.
-    let (mut subtrees, mut links) = (vec![0; nodes.len()], vec![0; nodes.len()]);
+    let mut subtrees = vec![0; nodes.len()];
+    let mut links = vec![0; nodes.len()];
     let mut numbers = FxHashMap::default();
     for (index, node) in nodes.iter().enumerate().rev() {
         let children = || node.children.iter().copied();
@@ -52,7 +53,8 @@ pub(super) fn omitted<S: Eq + Hash>(
         if path.len() < 2 * KEPT + MIN_OMITTED {
             continue;
         }
-        let (mut pending, resumed) = (vec![path[KEPT]], path[path.len() - KEPT]);
+        let mut pending = vec![path[KEPT]];
+        let resumed = path[path.len() - KEPT];
         while let Some(node) = pending.pop() {
             groups[node] = Some(start);
             pending.extend(nodes[node].children.iter().filter(|&&child| child != resumed));
@@ -64,7 +66,8 @@ pub(super) fn omitted<S: Eq + Hash>(
 /// Assigns items to boxes, in order. Items of the same group share a box, and every other item gets its own.
 /// Returns the items of each box, and the box of each item.
 pub(super) fn into_boxes(groups: impl Iterator<Item = Option<usize>>) -> (Vec<Vec<usize>>, Vec<usize>) {
-    let (mut boxes, mut box_of) = (Vec::new(), Vec::new());
+    let mut boxes = Vec::new();
+    let mut box_of = Vec::new();
     let mut box_of_group = FxHashMap::default();
     for (item, group) in groups.enumerate() {
         let index = group.map_or(boxes.len(), |group| *box_of_group.entry(group).or_insert(boxes.len()));

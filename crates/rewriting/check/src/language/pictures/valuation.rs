@@ -60,7 +60,8 @@ impl<'a> Valuation<'a> {
             _ => ANY.to_owned(),
         };
         let mut values: IndexVec<SlotId, String> = instance.slots.indices().map(initial).collect();
-        let (mut changed, mut later) = (BTreeSet::new(), Vec::new());
+        let mut changed = BTreeSet::new();
+        let mut later = Vec::new();
         if let Some(trace) = about.trace {
             let changes = || trace.steps.iter().flat_map(|step| &step.changes);
             if trace.initial.len() != values.len() || changes().any(|change| change.variable >= values.len())

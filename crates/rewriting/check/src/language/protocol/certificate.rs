@@ -84,10 +84,8 @@ pub(super) fn certify(
     let kind = if matches!(certificate, Certificate::Liveness(_)) { Kind::Liveness } else { Kind::Error };
     let id = declared.or_else(|| model.define(&definition, Some(kind)).property);
     let (property, goal) = model.get(id.ok_or_else(|| certificate::undefined(&name))?)?;
-    let (mut scope, mismatch) = (
-        relevant_scope(model.scope(), property),
-        format!("the model's `{name}` is a different kind of property"),
-    );
+    let mut scope = relevant_scope(model.scope(), property);
+    let mismatch = format!("the model's `{name}` is a different kind of property");
     let (checked, proof) = match (certificate, goal) {
         (Certificate::Liveness(own), Goal::Temporal(temporal)) => {
             let Some(goal) = temporal.goal() else { return Ok(Certified::Rejected(mismatch)) };

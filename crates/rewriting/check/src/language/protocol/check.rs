@@ -134,7 +134,8 @@ pub(super) struct Totals {
 
 impl Checker for Sweep<'_> {
     fn decide(&mut self, properties: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
-        let (model, system) = (self.model, &*self.model.core.system);
+        let model = self.model;
+        let system = &*self.model.core.system;
         let smallest = usize::try_from(smallest_size(system)).unwrap_or(MAX_SIZE).min(MAX_SIZE);
         let largest = largest_size(system).filter(|size| *size <= MAX_SIZE);
         let is_exhaustive = model.selected.is_some() || largest.is_some();
@@ -371,7 +372,8 @@ impl<'a> Sweep<'a> {
         limits: &Limits<'_>,
         totals: &mut Totals,
     ) -> Result<(), Failure> {
-        let (Prepared { instance, system }, size) = (prepared, unfolded.tree.size());
+        let Prepared { instance, system } = prepared;
+        let size = unfolded.tree.size();
         limits.budget.progress.enter(Phase::Exploring);
         let mut open = Vec::new();
         for task in tasks.iter_mut().filter(|task| task.is_open()) {

@@ -48,7 +48,8 @@ fn claims<'a>(
     translation: &mut Translation<'_>,
     select: impl Fn(&str) -> Option<bool>,
 ) -> (Vec<Claim<'a>>, Vec<(&'a str, NoTheory)>) {
-    let (mut claims, mut failures) = (Vec::new(), Vec::new());
+    let mut claims = Vec::new();
+    let mut failures = Vec::new();
     for (property, goal) in model.properties.iter().zip(&model.goals) {
         let (Goal::Safety(violation), Some(is_wanted)) = (goal, select(&property.name)) else { continue };
         match translation.goal(violation.goal()) {
@@ -96,7 +97,8 @@ pub(super) fn prove(
         search(&translation, &claims, Depth::Full, budget)?;
     enabled.into_iter().for_each(|action| totals.was_enabled[action] = true);
     totals.has_initial_state |= samples > 0;
-    let (printer, mut numbers) = (Printer { translation: &translation, theory: &theory }, 1..);
+    let printer = Printer { translation: &translation, theory: &theory };
+    let mut numbers = 1..;
     let preface = sweep
         .model
         .dialect
@@ -228,10 +230,8 @@ pub(super) fn violated(
     let budget = budget.for_evidence();
     let unfolded = Instance::unfold(&model.core.system, tree, &budget).ok()?;
     let instance = model.instance(&unfolded.net, &budget).ok()?;
-    let (system, interpreter) = (
-        ProtocolSystem::without_initial_states(&instance, &budget).ok()?,
-        Interpreter::new(&instance, &budget),
-    );
+    let system = ProtocolSystem::without_initial_states(&instance, &budget).ok()?;
+    let interpreter = Interpreter::new(&instance, &budget);
     Some(walk::counterexample(&interpreter, &system, run, violation).ok()?.and_then(|run| {
         let scope = relevant_scope(unfolded.scope(&model.core), task.property);
         let mut result = Reference::new(model, interpreter).violated(task.property, violation, run, scope)?;

@@ -30,8 +30,8 @@ pub(super) fn crosscheck(
     let sweep = Sweep { model, options: Options { reduction: None, ..*options }, prover: None };
     let id = |result: &CheckResult| model.properties.iter().position(|own| own.name == result.property.name);
     let mut rows: Vec<Row> = results.iter().map(|_| Row::default()).collect();
-    let (mut crosscheck, max_states) =
-        (Crosscheck::default(), options.max_states.unwrap_or(CROSSCHECK_STATES));
+    let mut crosscheck = Crosscheck::default();
+    let max_states = options.max_states.unwrap_or(CROSSCHECK_STATES);
     let mut left = max_states;
     for size in 1..=max_size {
         let tasks = results.iter().filter_map(|result| sweep.task(PropertyId::new(id(result)?)).ok());
@@ -52,7 +52,8 @@ pub(super) fn crosscheck(
             break;
         }
         left = left.saturating_sub(totals.states);
-        let (instances, states) = (totals.instances.to_string(), Some(totals.states.to_string()));
+        let instances = totals.instances.to_string();
+        let states = Some(totals.states.to_string());
         crosscheck.sizes.push(SizeCount { size, instances, states, nets: None });
         for (row, task) in rows.iter_mut().zip(tasks) {
             let verdict = match (task.result, task.limit) {
@@ -86,7 +87,8 @@ fn compare(model: &ProtocolModel, result: &CheckResult, Row { by_size, seen, bug
         }
         _ => false,
     };
-    let (agrees, property) = (!contradicts && bug.is_none(), result.property.name.clone());
+    let agrees = !contradicts && bug.is_none();
+    let property = result.property.name.clone();
     let text = bug.unwrap_or_else(|| describe(&model.core.system, result, seen));
     Comparison { property, verdict: result.verdict(), by_size, agrees, text }
 }

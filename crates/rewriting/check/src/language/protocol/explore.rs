@@ -91,7 +91,8 @@ pub(super) fn explore(
     budget: &Budget,
     each: &mut dyn FnMut(StateSpace),
 ) -> Result<(), Failure> {
-    let (core, mut instances) = (&model.core, selected.all(&model.core.system, model.signature()));
+    let core = &model.core;
+    let mut instances = selected.all(&model.core.system, model.signature());
     while let Some(next) = instances.next(budget).transpose() {
         let start = Instant::now();
         budget.progress.enter(Phase::Exploring);

@@ -42,7 +42,8 @@ impl Checker for Engine<'_> {
 impl Engine<'_> {
     /// Runs the verifier on each instance that has an initial state, and stops at the first one without a proof.
     fn run_verifier(&self, id: PropertyId, budget: &Budget) -> Result<Decided, Failure> {
-        let (model, selected) = (self.model, self.model.selection(budget)?);
+        let model = self.model;
+        let selected = self.model.selection(budget)?;
         let (property, goal) = model.get(id)?;
         let conclude = |finding| {
             let scope = relevant_scope(model.scope(), property);
@@ -55,7 +56,8 @@ impl Engine<'_> {
                 "only the engine `explicit` can check this kind of property",
             ));
         };
-        let (mut instances, mut proof) = (selected.all(&model.core.system, model.signature()), None);
+        let mut instances = selected.all(&model.core.system, model.signature());
+        let mut proof = None;
         while let Some(next) = instances.next(budget).transpose() {
             let unfolded = match next {
                 Ok(unfolded) => unfolded,

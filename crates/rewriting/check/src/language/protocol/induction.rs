@@ -93,7 +93,8 @@ pub(super) fn picture(printer: Printer<'_>, counterexample: &Counterexample) -> 
         .map(|own| printer.facts(own, counterexample.before.sorts.len()));
     let mut canvas = Canvas::default();
     draw_state(&mut canvas, "Before: a state that may be unreachable", &before, &before, 0.0);
-    let (from, down) = (point(PADDING, canvas.below(PADDING / 2.0).y), point(0.0, 1.0));
+    let from = point(PADDING, canvas.below(PADDING / 2.0).y);
+    let down = point(0.0, 1.0);
     canvas.line(Curve::straight(from, from + down * (ARROW - 4.0)), 1.5, INK);
     canvas.arrowhead(from + down * ARROW, down, INK);
     canvas.text(
@@ -110,7 +111,8 @@ pub(super) fn picture(printer: Printer<'_>, counterexample: &Counterexample) -> 
 /// Draws a row of boxes below a caption whose baseline is `top`. Facts that are not in `known` are highlighted.
 fn draw_state(canvas: &mut Canvas, caption: &str, boxes: &[Facts], known: &[Facts], top: f64) {
     canvas.text(caption, point(0.0, top), Anchor::Start, TEXT.colored(FAINT));
-    let (mut left, top) = (0.0, top + PADDING / 2.0);
+    let mut left = 0.0;
+    let top = top + PADDING / 2.0;
     for Facts { subject, literals } in boxes {
         let width = TEXT.max_width(literals).max(Font::HEADING.width(subject)) + 2.0 * PADDING;
         let height = ROW * (literals.len() + 1) as f64 + PADDING;

@@ -77,7 +77,8 @@ pub(super) fn prove(
     budget: &Budget,
 ) -> Result<(), Bug> {
     let Some(goal) = temporal.goal() else { return Ok(()) };
-    let (protocol, choice) = (&sweep.model.protocol, sweep.model.core.settings.fairness);
+    let protocol = &sweep.model.protocol;
+    let choice = sweep.model.core.settings.fairness;
     let product = match LiveProduct::new(protocol, goal, budget) {
         Ok(product) => product,
         Err(NoProduct::Stopped(_)) => return Ok(()),
@@ -88,10 +89,12 @@ pub(super) fn prove(
     };
     let omitted = product.omitted.iter().map(|id| format!("`{}`", protocol.variables[*id].name)).join(", ");
     let omitted = (!omitted.is_empty()).then(|| format!("the values of {omitted} were ignored"));
-    let (last, is_fair) = (granted(choice, &protocol.fairness), !product.violation.is_exhaustive);
+    let last = granted(choice, &protocol.fairness);
+    let is_fair = !product.violation.is_exhaustive;
     let weaker = if is_fair { below(choice, &protocol.fairness) } else { Vec::new() };
     for assumed in weaker.iter().chain([&last]) {
-        let (fairness, bounded) = (product.fairness(protocol, assumed), budget.with_work(MAX_WORK));
+        let fairness = product.fairness(protocol, assumed);
+        let bounded = budget.with_work(MAX_WORK);
         let claim = claim(&product, task.property, &fairness);
         let Some(certificate) = prove_claim(&claim, *assumed == last, invariants, &bounded)? else {
             continue;
@@ -138,10 +141,12 @@ fn smallest_violation(
     fairness: &Fairness,
     budget: &Budget,
 ) -> Option<RewritingTree> {
-    let (system, assumption) = (&model.core.system, Assumption::PerAction(fairness.clone()));
+    let system = &model.core.system;
+    let assumption = Assumption::PerAction(fairness.clone());
     let smallest = usize::try_from(smallest_size(system)).ok()?;
     let selected = Selected::Sizes(smallest..=smallest + EXAMPLE_SIZES);
-    let (mut instances, mut left) = (selected.all(system, model.signature()), EXAMPLE_STATES);
+    let mut instances = selected.all(system, model.signature());
+    let mut left = EXAMPLE_STATES;
     loop {
         let unfolded = instances.next(budget).ok()??;
         let limits = Limits { max_states: left, ..search_limits(&Options::default(), &unfolded, budget) };
@@ -164,7 +169,8 @@ pub(super) fn explain(
     shown: &Selection,
     budget: &Budget,
 ) -> Result<Explanation, Failure> {
-    let (architecture, system) = (&*model.core.system, &product.system);
+    let architecture = &*model.core.system;
+    let system = &product.system;
     let shared = system.rules[system.predicates[system.root].rules[0]].variables.as_slice()[0].types[0];
     let translation = Some(&Translation { shared, actions: product.action_names(&model.protocol) });
     let proved = live::Proved { system, translation, violation: &product.violation, fairness, certificate };

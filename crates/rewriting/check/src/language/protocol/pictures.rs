@@ -88,7 +88,8 @@ fn declarations(protocol: &Protocol, owner: Option<TypeId>) -> impl Iterator<Ite
 
 /// The automaton of a component type. Unless `is_unabridged`, long labels become numbered notes.
 fn automaton(model: &ProtocolModel, id: TypeId, is_unabridged: bool) -> Automaton {
-    let (protocol, system) = (&*model.protocol, &*model.core.system);
+    let protocol = &*model.protocol;
+    let system = &*model.core.system;
     let mut automaton = Automaton { name: system.types[id].name.clone(), ..Automaton::default() };
     if let Some(states) = &protocol.states[id] {
         automaton.states = pictures::automaton(system, &system.types[id]).states;
@@ -99,7 +100,8 @@ fn automaton(model: &ProtocolModel, id: TypeId, is_unabridged: bool) -> Automato
         automaton.initial = states.values.iter().positions(is_initial).collect();
     }
     let internal = protocol.actions.iter().filter_map(|action| {
-        let (arrow, others) = (action.arrow.as_ref()?, action.parameters.get(1..)?);
+        let arrow = action.arrow.as_ref()?;
+        let others = action.parameters.get(1..)?;
         Some((arrow, (!others.is_empty()).then(|| format!("with {}", parameters(protocol, others)))))
     });
     let ports =
@@ -152,7 +154,8 @@ pub(super) fn highlight(
     components: &[ComponentId],
     event: &mut Event,
 ) {
-    let (protocol, net) = (instance.protocol, instance.net);
+    let protocol = instance.protocol;
+    let net = instance.net;
     let mut arrows: Vec<(ComponentId, &Arrow)> = step
         .moves
         .iter()

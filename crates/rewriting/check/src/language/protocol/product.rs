@@ -199,7 +199,8 @@ pub(super) fn size(system: &System) -> Detail {
 
 /// Returns the result for a proof on the product `system`.
 fn proof(sweep: &Sweep<'_>, task: &Task<'_>, system: &System, proved: Proved) -> CheckResult {
-    let (proof, size) = (safety::proof(&proved), size(system));
+    let proof = safety::proof(&proved);
+    let size = size(system);
     let mut explanation = vec![format!(
         "the variables that can affect the property were multiplied out, which gives {}",
         size.text

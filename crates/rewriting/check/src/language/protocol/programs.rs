@@ -41,7 +41,9 @@ pub(super) fn emit(
     budget: &Budget,
 ) -> Result<Vec<u8>, Failure> {
     export::reject_properties(format, about)?;
-    let (system, name, selected) = (&model.core.system, &model.core.source.name, model.selection(budget)?);
+    let system = &model.core.system;
+    let name = &model.core.source.name;
+    let selected = model.selection(budget)?;
     let unfolded = selected.one(system, budget)?;
     let limits = Limits { max_states: MAX_INITIAL_STATES, ..Limits::new(budget) };
     if model.prepare(&unfolded, &limits)?.is_ok_and(|prepared| !prepared.system.has_initial_state()) {
@@ -98,7 +100,8 @@ fn legend(
     properties: &[PropertyId],
 ) -> Legend {
     const RENUMBERING: &str = "renumbers the opaque and ordered values";
-    let (source, system) = (&model.core.source, &model.core.system);
+    let source = &model.core.source;
+    let system = &model.core.system;
     let mut heading = format!("model:     {}, system {}\n{}", source.name, system.name(), structure.notes);
     for property in properties.iter().map(|id| &model.properties[id.index()]) {
         let definition = if property.formula == property.name { "" } else { " = " };

@@ -117,10 +117,8 @@ impl<'a> Reference<'a> {
             run: Counterexample { initial: run.initial.values.clone(), steps: run.steps.clone() },
             loop_from: if let End::Loop { from } = run.end { Some(from) } else { None },
         };
-        let (assumption, mut truth) = (
-            self.model.assumption(temporal),
-            Truth::NotViolated("the property applies to no component".to_owned()),
-        );
+        let assumption = self.model.assumption(temporal);
+        let mut truth = Truth::NotViolated("the property applies to no component".to_owned());
         for obligation in &obligations {
             truth = judge(&self.interpreter, &lasso, obligation, &assumption)?;
             if matches!(truth, Truth::Violated) {
@@ -138,7 +136,8 @@ impl<'a> Reference<'a> {
         run: Counterexample,
         scope: Scope,
     ) -> Decided {
-        let (last, mut remarks) = (run.last().clone(), Vec::new());
+        let last = run.last().clone();
+        let mut remarks = Vec::new();
         let mut end = self.end(&last);
         let mut witnesses = Vec::new();
         match violation {
@@ -203,7 +202,8 @@ impl Semantics for Reference<'_> {
     type Step = Step;
 
     fn header(&self) -> Trace {
-        let (instance, core) = (self.instance, &self.model.core);
+        let instance = self.instance;
+        let core = &self.model.core;
         let colors = core.system.types.indices().map(|id| pictures::colors(&core.system, id)).collect_vec();
         let variables = instance.slots.enumerate().map(|(id, slot)| {
             let is_state = instance.protocol.is_state(slot.variable);

@@ -62,8 +62,8 @@ impl ProtocolModel {
             Temporal::Liveness(live) => Ok(instance.obligations(&live.form)),
             Temporal::Response(response) => Ok(instance.responses(response)),
             Temporal::Ltl(ltl) => instance.obligation(ltl).map(|own| vec![own]).map_err(|missing| {
-                let (system, components) =
-                    (&self.core.system, sizes::of_net(&self.core.system, instance.net));
+                let system = &self.core.system;
+                let components = sizes::of_net(&self.core.system, instance.net);
                 let name = format!("{}#{}", system.types[missing.component_type].name, missing.number);
                 let help =
                     "the components of each type are numbered from 1; select a larger instance with --size";
@@ -86,7 +86,8 @@ impl ProtocolModel {
         limits: &Limits<'_>,
         totals: &mut Totals,
     ) -> Result<(), Failure> {
-        let (Prepared { instance, system }, assumption) = (prepared, self.assumption(temporal));
+        let Prepared { instance, system } = prepared;
+        let assumption = self.assumption(temporal);
         let limits = Limits { max_states: limits.max_states.min(MAX_STATES), ..*limits };
         for obligation in self.obligations(instance, temporal)? {
             let checked = check(instance, system, &obligation, &assumption, &limits);

@@ -96,7 +96,9 @@ impl Seen {
             }
         }
         // For each rule, the size of the smallest instance that uses it.
-        let (mut first_uses, mut alive, mut left) = (BTreeMap::new(), Alive::default(), MAX_STATES);
+        let mut first_uses = BTreeMap::new();
+        let mut alive = Alive::default();
+        let mut left = MAX_STATES;
         let up_to_size = each_net(system, budget, |tree, net| {
             for node in &tree.nodes {
                 first_uses.entry(node.rule).or_insert(tree.size());

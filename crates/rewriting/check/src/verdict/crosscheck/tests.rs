@@ -31,7 +31,8 @@ fn plan(max_size: usize) -> Plan {
 
 /// Compares a verdict on the error at `position` with the result of exploration.
 fn judge(system: &System, verdict: &Verdict, position: usize) -> Result<Seen, Bug> {
-    let (plan, budget) = (plan(5), Budget::unlimited());
+    let plan = plan(5);
+    let budget = Budget::unlimited();
     compare(system, verdict, &sweep(system, &errors(system), &plan, &budget), position, &plan, &budget)
 }
 
@@ -62,7 +63,8 @@ fn everything_is_explored_once_for_all_errors() {
         assert!(seen.is_complete);
         (seen.instances, seen.states, seen.reached.clone())
     };
-    let (no, yes) = (Reach::Unreached, Reach::Reached);
+    let no = Reach::Unreached;
+    let yes = Reach::Reached;
     assert_eq!(row(1), (0, 0, vec![no, no, no]));
     assert_eq!(row(2), (1, 2, vec![no, no, no]));
     // One token of three, and two of three: three markings each.
@@ -164,7 +166,8 @@ fn false_verdicts_are_detected() {
 #[test]
 fn false_exploration_results_are_detected() {
     let system = system();
-    let (plan, budget) = (plan(4), Budget::unlimited());
+    let plan = plan(4);
+    let budget = Budget::unlimited();
     let mut seen = sweep(&system, &errors(&system), &plan, &budget);
     seen.smallest[LOST] = seen.smallest[TWO].clone();
     let found = compare(&system, &result(&system, LOST), &seen, LOST, &plan, &budget);

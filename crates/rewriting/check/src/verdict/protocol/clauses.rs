@@ -43,8 +43,8 @@ impl TreeEngine for Starts<'_> {
         if self.certificates.contains_key(cube) {
             return Ok(Start::Impossible);
         }
-        let (invariants, budget) =
-            (InvariantChoice { clauses: false, ..Default::default() }, self.budget.with_work(MAX_WORK));
+        let invariants = InvariantChoice { clauses: false, ..Default::default() };
+        let budget = self.budget.with_work(MAX_WORK);
         let tuning = Tuning { invariants, max_states: 1_000, budget, ..Tuning::default() };
         let verdict = self.decider.decide(&self.skeleton.error(theory, cube), &tuning);
         self.budget.check()?;
@@ -92,7 +92,8 @@ pub fn search(
     depth: Depth,
     budget: &Budget,
 ) -> Result<Searched, Bug> {
-    let (skeleton, certificates) = (Skeleton::new(&translation.theory), FxHashMap::default());
+    let skeleton = Skeleton::new(&translation.theory);
+    let certificates = FxHashMap::default();
     let mut starts = Starts {
         skeleton: &skeleton,
         decider: Decider::new(&skeleton.system),

@@ -119,7 +119,8 @@ pub fn judge(
     obligation: &Obligation,
     assumption: &Assumption,
 ) -> Result<Truth, Stop> {
-    let (instance, Lasso { run, loop_from }) = (interpreter.instance, lasso);
+    let instance = interpreter.instance;
+    let Lasso { run, loop_from } = lasso;
     let (formula, atoms) = match &obligation.demand {
         Demand::Formula(formula) => numbered_atoms(formula),
         Demand::Possible(goal) => return judge_possible(interpreter, run.last(), goal),
@@ -217,7 +218,8 @@ pub fn explain_cycle(
     let (instance, Lasso { run, loop_from: Some(from) }) = (interpreter.instance, lasso) else {
         return Ok(Vec::new());
     };
-    let (states, taken) = (run.states().take(run.steps.len()).skip(*from).collect_vec(), &run.steps[*from..]);
+    let states = run.states().take(run.steps.len()).skip(*from).collect_vec();
+    let taken = &run.steps[*from..];
     let action = |step: &Step| assumption.units(instance, &step.label(instance)).remove(0);
     let involves = |step: &Step, own| {
         step.components(instance).contains(&own) || step.moves.iter().any(|(it, _)| it.component == own)
@@ -278,7 +280,8 @@ pub fn explain_cycle(
 
 /// Checks that no state in `goal` is reachable from `last`.
 fn judge_possible(interpreter: &Interpreter<'_>, last: &State, goal: &Expr) -> Result<Truth, Stop> {
-    let (mut seen, mut open) = (FxHashSet::from_iter([interpreter.canonical(last)]), vec![last.clone()]);
+    let mut seen = FxHashSet::from_iter([interpreter.canonical(last)]);
+    let mut open = vec![last.clone()];
     while let Some(state) = open.pop() {
         if interpreter.holds(goal, &state)? != Ok(false) {
             return Ok(Truth::NotViolated("the goal is still reachable from the last state".to_owned()));

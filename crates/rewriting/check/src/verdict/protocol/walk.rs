@@ -22,7 +22,8 @@ pub type Walk = Vec<(Option<Action>, Packed)>;
 /// Returns `walk` without the steps in `cut`. A later step is left out too if it is disabled. Of several targets, it
 /// takes the one that is most like its old target.
 fn without(system: &ProtocolSystem, walk: &Walk, cut: std::ops::Range<usize>) -> Walk {
-    let (mut shorter, mut scratch) = (walk[..cut.start].to_vec(), Scratch::default());
+    let mut shorter = walk[..cut.start].to_vec();
+    let mut scratch = Scratch::default();
     for (command, old) in &walk[cut.end..] {
         let mut targets = Vec::new();
         system.expand(&shorter[shorter.len() - 1].1, &mut scratch, &mut |action, target| {

@@ -74,7 +74,8 @@ fn write(instance: &Instance<'_>) -> String {
     );
     for (id, transition) in net.transitions().enumerate() {
         let number = format!("t{}", id.index() + 1);
-        let (label, origin) = (label(instance, id), instance.origin(id, &preorder));
+        let label = label(instance, id);
+        let origin = instance.origin(id, &preorder);
         graph.node(&number, &[("label", &label), ("tooltip", &origin)]);
         for m in &transition.moves {
             let [from, to] =

@@ -59,7 +59,8 @@ pub(super) fn add(
 
 /// Rejects a net whose quantified interactions may have too many choices of participants.
 fn check_size(net: &Net) -> Result<(), NotEncoded> {
-    let (mut triples, mut conditions) = (0_usize, 0_usize);
+    let mut triples = 0_usize;
+    let mut conditions = 0_usize;
     for quantified_interaction in net.quantified_interactions() {
         let sizes = |quantifier| quantified_interaction.by(quantifier).map(|covered| covered.members.len());
         let parties = sizes(Quantifier::Some).fold(1, usize::saturating_mul);

@@ -27,7 +27,8 @@ impl Distances {
     /// The sum of the local distances of the components of `net` from `state` to `target`.
     pub(super) fn between<S: State>(&self, net: &Net, layout: &Layout, state: &S, target: &S) -> u64 {
         let away = net.components().enumerate().map(|(id, component)| {
-            let (from, to) = (layout.get(state, id).index(), layout.get(target, id).index());
+            let from = layout.get(state, id).index();
+            let to = layout.get(target, id).index();
             u64::from(self.0[component.component_type][from * component.state_count + to])
         });
         away.sum()

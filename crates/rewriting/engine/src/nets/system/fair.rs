@@ -108,7 +108,9 @@ impl<'a> StateSpace<'a> {
     }
 
     fn deepen(&mut self, live: &Liveness, fairness: &Fairness, budget: &Budget) -> Result<Outcome, Stop> {
-        let (net, max_states, layout) = (self.net, self.max_states, Layout::of_net(self.net));
+        let net = self.net;
+        let max_states = self.max_states;
+        let layout = Layout::of_net(self.net);
         let system = &NetSystem::new(net, &layout, budget)?.within(MAX_STEPS);
         let search = Search { system, live, actions: &Actions::new(self.model, net, fairness), budget };
         let obligations = obligations(net, &layout, live, budget)?;

@@ -38,7 +38,8 @@ fn markings_are_packed_and_unpacked_and_keep_their_order() {
                 assert_eq!(layout.state_of(&packed, component), state);
             }
             if let Some((other, other_packed)) = last {
-                let (one, two) = (other.as_slice(), marking.as_slice());
+                let one = other.as_slice();
+                let two = marking.as_slice();
                 assert_eq!(one.cmp(two), other_packed.cmp(&packed));
                 let mut changed = packed.clone();
                 let mut differences = Vec::new();

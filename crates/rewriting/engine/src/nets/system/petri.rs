@@ -206,7 +206,8 @@ impl<'a, S: State> NetSystem<'a, S> {
             budget: self.budget.clone(),
             ..*self
         };
-        let (run, mut keys) = (Run { positions: positions.collect(), end: End::Open }, Vec::new());
+        let run = Run { positions: positions.collect(), end: End::Open };
+        let mut keys = Vec::new();
         let lifted = lift(&plain, &run, |state| self.normalize(state, &mut keys), |_, _, _| true)?;
         Some(lifted.positions.into_iter().unzip())
     }

@@ -92,7 +92,8 @@ impl<'a> Actions<'a> {
     pub(super) fn new(system: &'a System, net: &Net, fairness: &'a Fairness) -> Self {
         let mut numbers = FxHashMap::default();
         let listed = net.transitions().iter().map(|step| {
-            let (action, next) = (FairAction::of(system, net, fairness, step), numbers.len());
+            let action = FairAction::of(system, net, fairness, step);
+            let next = numbers.len();
             Unit::Listed { strength: action.strength, number: *numbers.entry(action).or_insert(next) }
         });
         Actions { system, fairness, listed: listed.collect(), numbers }
@@ -234,7 +235,8 @@ impl Labeled for Runs<'_> {
         each: &mut dyn FnMut(Step<'_, Packed, Unit>),
     ) -> Expanded {
         let Scratch { choices, letter, units, .. } = scratch;
-        let (net, layout) = (self.system.net(), self.system.layout());
+        let net = self.system.net();
+        let layout = self.system.layout();
         choices.resize_with(net.roles().len(), Choices::default);
         for (roles, choices) in net.roles().iter().zip(&mut *choices) {
             choices.select_enabled(roles, |id| layout.state_of(from, id));
@@ -243,7 +245,8 @@ impl Labeled for Runs<'_> {
             return Expanded::halted(TOO_MANY_CHOICES);
         }
         letter.resize(words(self.atoms().len()), 0);
-        let (mut enabled, mut may_end) = (0, matches!(self.labels, Labels::Response(..)));
+        let mut enabled = 0;
+        let mut may_end = matches!(self.labels, Labels::Response(..));
         let mut give = |action: usize, step: &NetTransition, target: Packed| {
             enabled += 1;
             letter.fill(0);

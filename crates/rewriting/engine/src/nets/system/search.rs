@@ -150,7 +150,8 @@ pub fn explore_net(
 ) -> NetExploration {
     let job = limits.job.map(|job| job.part(("errors", errors, reduction)));
     let threads = if errors.iter().any(|error| depends_on_order(net, error)) { 1 } else { limits.threads };
-    let (limits, layout) = (&Limits { job, threads, ..*limits }, &Layout::of_net(net));
+    let limits = &Limits { job, threads, ..*limits };
+    let layout = &Layout::of_net(net);
     let explore = with_width!(layout.words(), S => explore_as::<S>);
     explore(until, system, net, layout, errors, reduction, limits)
         .unwrap_or_else(|stop| NetExploration::withdrawn(stop, errors.len(), limits))
@@ -193,7 +194,8 @@ fn run<S: State>(
     errors: usize,
     limits: &Limits<'_>,
 ) -> NetExploration {
-    let (found, threads) = (explore(system, goals, limits), limits.threads);
+    let found = explore(system, goals, limits);
+    let threads = limits.threads;
     let reach = (0..errors).map(|number| {
         let goal = &found.goals[number];
         let trace = found.trace_to_goal(system, number, threads).and_then(|path| trace_of(system, path));
@@ -217,7 +219,9 @@ fn run<S: State>(
 /// Converts a path of `system` into a trace of its net. The choice of a quantified interaction is recovered
 /// from the markings.
 fn trace_of<S: State>(system: &NetSystem<'_, S>, path: Vec<Step<S>>) -> Option<Trace> {
-    let (net, layout, (states, actions)) = (system.net(), system.layout(), system.lift(path)?);
+    let net = system.net();
+    let layout = system.layout();
+    let (states, actions) = system.lift(path)?;
     let markings: Vec<Marking> = states.iter().map(|state| layout.unpack(state)).collect();
     let actions = actions.into_iter().flatten().map(|action| action as usize);
     let steps = actions.zip(markings.windows(2)).map(|(action, pair)| {

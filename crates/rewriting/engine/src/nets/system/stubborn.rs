@@ -68,7 +68,9 @@ impl<'a> Stubborn<'a> {
     pub(super) fn new(net: &'a Net, budget: &Budget) -> Result<Self, Stop> {
         let mut step = budget.pace();
         let lists = || net.per_place(Vec::new());
-        let (mut leaving, mut needing, mut entering) = (lists(), lists(), lists());
+        let mut leaving = lists();
+        let mut needing = lists();
+        let mut entering = lists();
         let mut note = |action: usize, m: &Move| {
             let place = net.place(m.component, m.from);
             let is_changed = m.from != m.to;

@@ -97,9 +97,13 @@ impl<'a> Naive<'a> {
     /// its number of nodes. Returns `None` if some part is not as even as possible.
     fn stretch(&mut self, tree: &RewritingTree, node: usize) -> Option<Key> {
         let own = self.component[self.head(tree, node)];
-        let (mut height, mut parts, mut squares, mut nodes) = (0, 0, 0, 1);
+        let mut height = 0;
+        let mut parts = 0;
+        let mut squares = 0;
+        let mut nodes = 1;
         for &child in &tree.nodes[node].children {
-            let (head, size) = (self.head(tree, child), Self::size(tree, child));
+            let head = self.head(tree, child);
+            let size = Self::size(tree, child);
             let below = self.stretch(tree, child)?;
             if self.component[head] == own {
                 height = height.max(below.0);

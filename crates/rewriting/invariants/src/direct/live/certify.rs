@@ -34,7 +34,9 @@ pub(super) fn certificate(fixpoint: &Fixpoint<'_>) -> LivenessCertificate {
     let number = &mut |table: Table, set: &Set| {
         Ok::<_, Infallible>(tables[table as usize].number(set.clone()) as usize)
     };
-    let (mut sets, mut first, mut configurations) = (Vec::new(), IndexVec::<SymbolId, _>::new(), Vec::new());
+    let mut sets = Vec::new();
+    let mut first = IndexVec::<SymbolId, _>::new();
+    let mut configurations = Vec::new();
     for (symbol, learned) in symbols(engine).iter().zip(&fixpoint.sets.symbols) {
         first.push(sets.len());
         sets.extend(learned.states.iter().map(|state| data::Set {
@@ -47,8 +49,8 @@ pub(super) fn certificate(fixpoint: &Fixpoint<'_>) -> LivenessCertificate {
     let features = outlines.slots.features.values();
     for own in found.configurations.iter().filter(|own| !own.is_dropped) {
         let SymbolKind::Predicate(predicate) = engine.grammar.symbols[own.symbol].kind else { continue };
-        let (Outline { slots, flags, groups, requirements }, learned) =
-            (&own.outline, &fixpoint.sets.symbols[own.symbol]);
+        let Outline { slots, flags, groups, requirements } = &own.outline;
+        let learned = &fixpoint.sets.symbols[own.symbol];
         let claims = learned.elements_in(found.elements.get(own.elements)).map(|(set, count)| Claim {
             set: first[own.symbol] + set,
             marked: level::claim(learned.states[set].kind, count),

@@ -90,7 +90,8 @@ fn blockers(numbering: &Numbering, member: &Member, exempt: Exempt<'_>) -> Vec<C
     let blocker = |party: &Party| {
         let labels = exempt.iter().filter(|(parameter, _)| party.parameter == Some(*parameter));
         let takes = numbering.moves(labels.flat_map(|(_, labels)| labels.ones()));
-        let (others, unready) = (complement(&party.ready), &party.states & &complement(&party.ready));
+        let others = complement(&party.ready);
+        let unready = &party.states & &complement(&party.ready);
         // Other picks may use up components that are ready.
         let picks =
             member.parties.iter().filter(|it| it.is_picked() && !it.states.is_disjoint(&party.states));
@@ -163,12 +164,14 @@ impl Translator<'_> {
         let is_need = matches!(feature, Feature::Need(_));
         let is_asset = matches!(feature, Feature::Atom { is_negated: false, .. });
         let Outlines { slots, requirements, doubles, .. } = self.outlines;
-        let (rule, feature) = (&self.query.system.rules[self.rule], slots.features.number(feature));
+        let rule = &self.query.system.rules[self.rule];
+        let feature = slots.features.number(feature);
         slots.needs |= Bits::from(is_need).unbounded_shl(feature);
         slots.assets |= Bits::from(is_asset).unbounded_shl(feature);
         *doubles |= Bits::from(count > u8::from(is_asset)).unbounded_shl(feature);
         let atoms = (0..rule.atoms.len()).filter(|atom| region.covers(*atom)).collect();
-        let (feature, beyond) = (feature as usize, region.beyond(rule.head));
+        let feature = feature as usize;
+        let beyond = region.beyond(rule.head);
         Condition::Region(requirements.number(Requirement { feature, count, atoms, named, beyond }))
     }
 
@@ -200,7 +203,8 @@ impl Translator<'_> {
 
     /// Returns the priority of a kind of witness, if it is preferred.
     fn priority(&self, step: &Member, moment: Moment) -> Option<u32> {
-        let (preferred, kind) = (&self.setting.witness.as_ref()?.preferred, kind(step, moment));
+        let preferred = &self.setting.witness.as_ref()?.preferred;
+        let kind = kind(step, moment);
         preferred.iter().position(|own| *own == kind).map(|position| position as u32 + 2)
     }
 
@@ -300,7 +304,8 @@ impl Translator<'_> {
     }
 
     pub(super) fn action(&mut self, action: Action) -> Result<Choice, Halt> {
-        let (Action { strength, members }, numbering) = (&action, &self.query.numbering);
+        let Action { strength, members } = &action;
+        let numbering = &self.query.numbering;
         let labels = |party: &Party| match (party.variable(), self.setting.labels) {
             (Some(_), Labels::Transitions) => party
                 .moves

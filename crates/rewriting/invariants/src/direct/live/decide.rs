@@ -112,11 +112,13 @@ impl Chooser<'_> {
         let Some(table) = junction.tables.get(&types) else { return Ok(Vec::new()) };
         let mut outline = Outline { slots: slots.into(), ..Outline::default() };
         let forced = if looks_ahead { self.look_ahead(junction, table, &mut outline)? } else { Vec::new() };
-        let (mut all, mut position) = (vec![Partial { outline, fired: SmallVec::new() }], 0);
+        let mut all = vec![Partial { outline, fired: SmallVec::new() }];
+        let mut position = 0;
         self.prune(&mut all, &table.optional[0], 0)?;
         for (choice, conditions) in (0..).zip(&table.choices) {
             for (step, (_, firing)) in (0..).zip(&conditions.steps) {
-                let (id, count) = (StepId { choice, step }, all.len());
+                let id = StepId { choice, step };
+                let count = all.len();
                 for at in 0..count {
                     let mut busy = all[at].clone();
                     busy.fired.push(id);
@@ -161,7 +163,8 @@ impl Chooser<'_> {
             .iter()
             .map(&view)
             .map(|(outline, mark)| FxBuildHasher.hash_one((self.outlines.kin(outline), mark)));
-        let (keys, mut is_kept) = (keys.zip(0..).sorted_unstable().collect_vec(), vec![false; all.len()]);
+        let keys = keys.zip(0..).sorted_unstable().collect_vec();
+        let mut is_kept = vec![false; all.len()];
         let mut covers = |one: usize, other: usize| {
             let [one, other] = [one, other].map(|at| view(&all[at]));
             one.1 == other.1 && self.outlines.covers(one.0, other.0)
@@ -189,7 +192,8 @@ impl Chooser<'_> {
         table: &Rc<Table>,
         own: Partial,
     ) -> Result<Vec<Decision>, Halt> {
-        let (slots, Partial { mut outline, fired }) = (own.outline.slots.clone(), own);
+        let slots = own.outline.slots.clone();
+        let Partial { mut outline, fired } = own;
         outline.slots = junction.kept.iter().map(|slot| slots[*slot]).collect();
         let mut all = vec![Decision { outline, table: Rc::clone(table), fired, forgotten: Vec::new() }];
         for slot in (0..slots.len()).filter(|slot| !junction.kept.contains(slot)) {
@@ -216,7 +220,9 @@ impl Chooser<'_> {
         table: &Table,
         own: &mut Outline,
     ) -> Result<Vec<StepId>, Halt> {
-        let (query, slots, mut steps) = (self.query, &mut self.outlines.slots, Vec::new());
+        let query = self.query;
+        let slots = &mut self.outlines.slots;
+        let mut steps = Vec::new();
         let start: Option<Vec<_>> = own.slots.iter().map(|id| slots.get(*id).witness.minimum()).collect();
         let Some(start) = start else { return Ok(Vec::new()) };
         for (choice, conditions) in (0..).zip(&table.choices) {
@@ -233,7 +239,9 @@ impl Chooser<'_> {
             let internal = query.system.types[ty].internal_transitions();
             steps.extend(internal.map(|(id, _)| (None, vec![(slot, query.numbering.number(ty, id))])));
         }
-        let (mut markings, mut forced, mut done) = (vec![start.clone()], Vec::new(), 0);
+        let mut markings = vec![start.clone()];
+        let mut forced = Vec::new();
+        let mut done = 0;
         for (slot, id) in own.slots.iter().enumerate() {
             let ahead = slots.get(*id).ahead.ones();
             markings.extend(ahead.map(|place| [&start[..slot], &[place], &start[slot + 1..]].concat()));

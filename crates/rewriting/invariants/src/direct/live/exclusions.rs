@@ -63,7 +63,9 @@ pub(super) struct Samples<'q> {
 
 impl<'q> Samples<'q> {
     pub(super) fn new(query: &'q Query<'q>) -> Result<Self, Halt> {
-        let (system, mut local, mut has_order) = (query.system, Vec::new(), false);
+        let system = query.system;
+        let mut local = Vec::new();
+        let mut has_order = false;
         for (id, rule) in query.rules() {
             local.extend(rule.instance_atoms().map(|atom| (id, vec![atom.variable])));
             for interaction in rule.interactions.iter() {
@@ -80,8 +82,9 @@ impl<'q> Samples<'q> {
             [false].into_iter().chain(has_order.then_some(true)).map(|is_ordered| Scope::Pair { is_ordered });
         let scopes = local.into_iter().map(|(rule, variables)| Scope::Local(rule, variables)).chain(pairs);
         let scopes = scopes.map(|scope| (scope, FxHashSet::default())).collect();
-        let (mut all, mut sizes) =
-            (Samples { query, probe, scopes, censuses: Default::default(), samples: Default::default() }, 0);
+        let mut all =
+            Samples { query, probe, scopes, censuses: Default::default(), samples: Default::default() };
+        let mut sizes = 0;
         for size in usize::try_from(smallest_size(system)).unwrap_or(MAX_SIZE)..MAX_SIZE {
             let trees = trees_within(system, size, query.problem.budget)?.take(TREES).collect_vec();
             trees.iter().try_for_each(|tree| all.add(tree).map(drop))?;
@@ -118,8 +121,10 @@ impl<'q> Samples<'q> {
         if let Some(known) = self.samples.get(tree) {
             return Ok(Rc::clone(known));
         }
-        let (net, numbering) = (self.query.unfold(&self.probe, tree)?, &self.query.numbering);
-        let (occurrences, mut markings) = (self.occurrences(&net), Vec::<Placing>::new());
+        let net = self.query.unfold(&self.probe, tree)?;
+        let numbering = &self.query.numbering;
+        let occurrences = self.occurrences(&net);
+        let mut markings = Vec::<Placing>::new();
         (self.query.problem.reachable)(&net, MARKINGS, self.query.problem.budget, &mut |marking| {
             let states = net.components().iter().zip(marking);
             markings.push(states.map(|(own, state)| numbering.place(own.component_type, *state)).collect());
@@ -142,7 +147,9 @@ impl<'q> Samples<'q> {
         tree: &RewritingTree,
         states: &IndexVec<ComponentId, Set>,
     ) -> Result<Vec<Exclusion>, Halt> {
-        let (sample, numbering, mut found) = (self.add(tree)?, &self.query.numbering, Vec::new());
+        let sample = self.add(tree)?;
+        let numbering = &self.query.numbering;
+        let mut found = Vec::new();
         for (position, components) in &sample.occurrences {
             self.query.problem.budget.check()?;
             // One component may choose its state, and the others are always in theirs.

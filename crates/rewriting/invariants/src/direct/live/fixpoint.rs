@@ -90,7 +90,8 @@ impl<'q> Fixpoint<'q> {
         engine: &'q Direct<'q>,
         (units, exclusions): (&[Unit], &[Exclusion]),
     ) -> Result<Self, Halt> {
-        let (mut outlines, rule) = (Outlines::default(), query.system.predicates[query.system.root].rules[0]);
+        let mut outlines = Outlines::default();
+        let rule = query.system.predicates[query.system.root].rules[0];
         let mut translator =
             Translator { query, setting, exclusions, outlines: &mut outlines, rule, variables: Vec::new() };
         let global = query.actions().global(exclusions).into_iter();
@@ -100,8 +101,8 @@ impl<'q> Fixpoint<'q> {
         whole.extend(closed.map(|(position, set)| translator.closed(position, &set.places)));
         let junctions = Junctions::new(&mut translator, &engine.grammar, units)?;
         (outlines.slots.features.values().len() <= Bits::BITS as usize).then_some(()).ok_or(Halt::Effort)?;
-        let (mut chooser, mut root) =
-            (Chooser { query, outlines: &mut outlines }, vec![vec![Partial::default()]; whole.len()]);
+        let mut chooser = Chooser { query, outlines: &mut outlines };
+        let mut root = vec![vec![Partial::default()]; whole.len()];
         whole.iter().zip(&mut root).try_for_each(|(condition, ways)| chooser.satisfy(condition, ways))?;
         let sets = Sets::new(engine.system, &engine.grammar, Default::default(), Default::default());
         let (decisions, found) = Default::default();
@@ -137,7 +138,8 @@ impl<'q> Fixpoint<'q> {
 
     /// Runs from the start to the end, or until some configurations of the root fail. Returns these, small ones first.
     pub(super) fn run(&mut self) -> Result<Vec<usize>, Halt> {
-        let (grammar, mut last) = (&self.engine.grammar, 0);
+        let grammar = &self.engine.grammar;
+        let mut last = 0;
         self.found = Found::default();
         grammar.symbols.indices().try_for_each(|symbol| self.leaf(symbol))?;
         while let Some(Reverse((size, id))) = self.found.queue.pop() {
@@ -164,7 +166,8 @@ impl<'q> Fixpoint<'q> {
         let Fixpoint { query, setting, engine, .. } = *self;
         let looks_ahead = self.looks_ahead();
         let Some((rule, variable, atom)) = leaf(query.system, &engine.grammar, symbol) else { return Ok(()) };
-        let (numbering, violation) = (&query.numbering, query.problem.violation);
+        let numbering = &query.numbering;
+        let violation = query.problem.violation;
         let is_exact = looks_ahead || self.has_sets() && atom.is_some();
         let starts = atom.map_or(vec![None], |atom| atom.initial.iter().copied().map(Some).collect());
         for domain in violation.domains(query.system, &setting.lemmas, rule, variable) {
@@ -188,7 +191,8 @@ impl<'q> Fixpoint<'q> {
                         self.found.elements.number(self.sets.leaf_elements(symbol, component, start, state));
                     let place = engine.places.id(component, state);
                     let origin = start.map_or(Origin::Borrowed, |_| Origin::Instance { initial, place });
-                    let (decision, size) = ((Rc::clone(&decisions), position), u32::from(start.is_some()));
+                    let decision = (Rc::clone(&decisions), position);
+                    let size = u32::from(start.is_some());
                     self.insert(Configuration {
                         symbol,
                         outline,
@@ -206,7 +210,8 @@ impl<'q> Fixpoint<'q> {
 
     /// Joins a configuration, as the left (0) or right (1) part, with all that were met on the other side.
     fn meet(&mut self, id: ProductionId, side: usize, own: usize) -> Result<(), Halt> {
-        let (production, is_guessed) = (&self.engine.grammar.productions[id], self.looks_ahead());
+        let production = &self.engine.grammar.productions[id];
+        let is_guessed = self.looks_ahead();
         let Found { configurations, met, .. } = &mut self.found;
         if configurations[own].is_dropped {
             return Ok(());
@@ -230,7 +235,8 @@ impl<'q> Fixpoint<'q> {
 
     /// Returns the decisions of a production for its parts.
     fn decide(&mut self, id: ProductionId, parts: &[usize]) -> Result<Rc<[Decision]>, Halt> {
-        let (junction, mut slots) = (&self.junctions.productions[id], SlotIds::new());
+        let junction = &self.junctions.productions[id];
+        let mut slots = SlotIds::new();
         let given = parts.iter().flat_map(|part| &self.found.configurations[*part].outline.slots);
         for (variable, &own) in self.engine.grammar.productions[id].variables.iter().zip(given) {
             match slots.get_mut(position(&junction.variables, *variable)) {
@@ -238,7 +244,8 @@ impl<'q> Fixpoint<'q> {
                 None => slots.push(own),
             }
         }
-        let (key, looks_ahead) = ((id, slots), self.looks_ahead());
+        let key = (id, slots);
+        let looks_ahead = self.looks_ahead();
         if let Some(known) = self.decisions.get(&key) {
             return Ok(Rc::clone(known));
         }
@@ -252,7 +259,8 @@ impl<'q> Fixpoint<'q> {
 
     /// Returns the facts of the parts of a production, other than their slots, in terms of its rule.
     fn below(&mut self, id: ProductionId, parts: &[usize]) -> Outline {
-        let (production, mut all) = (&self.engine.grammar.productions[id], Outline::default());
+        let production = &self.engine.grammar.productions[id];
+        let mut all = Outline::default();
         let atoms = &self.query.system.rules[production.rule].atoms;
         for (part, site) in parts.iter().zip(production.sites) {
             let part = &self.found.configurations[*part].outline;
@@ -272,24 +280,28 @@ impl<'q> Fixpoint<'q> {
     }
 
     fn join(&mut self, id: ProductionId, parts: &[usize]) -> Result<(), Halt> {
-        let (query, production, decisions) =
-            (self.query, &self.engine.grammar.productions[id], self.decide(id, parts)?);
+        let query = self.query;
+        let production = &self.engine.grammar.productions[id];
+        let decisions = self.decide(id, parts)?;
         query.spend(1 + decisions.len())?;
         if decisions.is_empty() {
             return Ok(());
         }
-        let (below, Found { configurations, elements, joined_elements, .. }) =
-            (self.below(id, parts), &mut self.found);
-        let (ends, mut lookups) = ([parts[0], parts[parts.len() - 1]], 0);
+        let below = self.below(id, parts);
+        let Found { configurations, elements, joined_elements, .. } = &mut self.found;
+        let ends = [parts[0], parts[parts.len() - 1]];
+        let mut lookups = 0;
         let [left, right] = ends.map(|part| configurations[part].elements);
         let elements = *joined_elements.entry((id, [left, right])).or_insert_with(|| {
-            let (mut bits, right) = (Vec::new(), production.right.map(|_| &elements.get(right)[..]));
+            let mut bits = Vec::new();
+            let right = production.right.map(|_| &elements.get(right)[..]);
             lookups += self.sets.join_elements(id, elements.get(left), right, &mut bits);
             elements.number(bits)
         });
         let size = parts.iter().map(|part| configurations[*part].size).fold(0, u32::saturating_add);
         let origin = Origin::Joined { production: id, left: ends[0] as u32, right: ends[1] as u32 };
-        let (symbol, junction) = (production.result, &self.junctions.productions[id]);
+        let symbol = production.result;
+        let junction = &self.junctions.productions[id];
         let creators: SmallVec<[_; 4]> = junction.kept.iter().map(|slot| junction.creators[*slot]).collect();
         for (position, Decision { outline: own, .. }) in decisions.iter().enumerate() {
             let mut outline = Outline { slots: own.slots.clone(), ..below.clone() };

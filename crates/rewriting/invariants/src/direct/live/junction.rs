@@ -90,7 +90,8 @@ impl Junctions {
         grammar: &Grammar,
         units: &[Unit],
     ) -> Result<Self, Halt> {
-        let (query, mut all) = (translator.query, Junctions::default());
+        let query = translator.query;
+        let mut all = Junctions::default();
         let terms = query.rules().flat_map(|(_, rule)| &rule.interactions).flat_map(|own| &own.quantified);
         let offered = query.actions().moves_on(&terms.map(|term| Some(term.port)).collect_vec());
         let contexts = contexts(query, grammar, units)?;
@@ -107,7 +108,8 @@ impl Junctions {
         for symbol in grammar.symbols.indices() {
             let Some((rule, variable, atom)) = leaf(query.system, grammar, symbol) else { continue };
             (translator.rule, translator.variables) = (rule, vec![variable]);
-            let (unit, context) = (atom.map(|_| Unit::internal(variable)), &contexts[symbol][0]);
+            let unit = atom.map(|_| Unit::internal(variable));
+            let context = &contexts[symbol][0];
             let kept = vec![(0, if atom.is_some() { context & &ports } else { context.clone() })];
             all.leaves.insert(symbol, Junction::new(translator, &Vec::from_iter(&unit), kept, &offered)?);
         }
@@ -121,7 +123,8 @@ fn contexts(
     grammar: &Grammar,
     units: &[Unit],
 ) -> Result<IndexVec<SymbolId, Vec<Set>>, Halt> {
-    let (nothing, everything) = (query.numbering.moves([]), complement(&query.numbering.moves([])));
+    let nothing = query.numbering.moves([]);
+    let everything = complement(&query.numbering.moves([]));
     let mut all: IndexVec<_, _> =
         grammar.symbols.iter().map(|own| vec![nothing.clone(); own.slots]).collect();
     for (predicate, contexts) in query.system.predicates.iter().zip(all.iter_mut()) {
@@ -161,8 +164,11 @@ impl Junction {
         kept: Vec<(usize, Set)>,
         offered: &Set,
     ) -> Result<Junction, Halt> {
-        let (query, id, variables) = (translator.query, translator.rule, translator.variables.clone());
-        let (rule, mut tables) = (&query.system.rules[id], FxHashMap::default());
+        let query = translator.query;
+        let id = translator.rule;
+        let variables = translator.variables.clone();
+        let rule = &query.system.rules[id];
+        let mut tables = FxHashMap::default();
         let mut outside = vec![offered.clone(); variables.len()];
         kept.iter().for_each(|(slot, context)| outside[*slot] |= context);
         let possible = variables.iter().map(|variable| rule.variables[*variable].types.iter().copied());
@@ -175,7 +181,8 @@ impl Junction {
                     choices.push(translator.action(action)?);
                 }
             }
-            let (mut later, mut optional) = (outside.clone(), vec![translator.allowing(&outside)]);
+            let mut later = outside.clone();
+            let mut optional = vec![translator.allowing(&outside)];
             for (step, _) in choices.iter().flat_map(|choice| &choice.steps).rev() {
                 query.spend(later.len())?;
                 let named = step.parties.iter().filter_map(|party| Some((party.variable()?, &party.moves)));

@@ -50,11 +50,15 @@ pub(super) fn settle<'q>(query: &'q Query<'q>, setting: &Setting) -> Result<Sett
 
 /// Learns an invariant that excludes the witness of a limit. Returns whether it is new, or `None` if there is none.
 fn learn_set(query: &Query<'_>, failure: &Failure<'_>, sets: &mut Sets<'_>) -> Result<Option<bool>, Stop> {
-    let (Failure { derivation, net, .. }, system, budget) = (failure, query.system, query.problem.budget);
+    let Failure { derivation, net, .. } = failure;
+    let system = query.system;
+    let budget = query.problem.budget;
     if derivation.is_refuted(system, sets, budget)? {
         return Ok(Some(false));
     }
-    let (joins, invariants, marking) = (derivation.joins(net), query.problem.invariants, failure.marking());
+    let joins = derivation.joins(net);
+    let invariants = query.problem.invariants;
+    let marking = failure.marking();
     for kind in invariants.kinds().into_iter().chain(invariants.last_resort.iter().copied()) {
         if let Some(set) = refute::find(net, &joins, &DeadInteractions::default(), kind, &marking, budget)?
             && let Some(states) = derivation.states(system, sets, kind, net, &set, budget)?

@@ -69,7 +69,9 @@ impl<'q> Failure<'q> {
         let origin = |_, id: u32| all[id as usize].origin;
         let derivation = Derivation::new(fixpoint.engine, origin, root as u32, query.problem.budget)?;
         let net = query.unfold(query.system, &derivation.tree)?;
-        let (mut profiles, mut sites, mut waiting) = (Vec::new(), Vec::new(), None);
+        let mut profiles = Vec::new();
+        let mut sites = Vec::new();
+        let mut waiting = None;
         for (id, node, bound) in derivation.bindings() {
             let configuration = &all[id as usize];
             let components = bound.into_iter().map(|own| component(&net, own)).unique().collect_vec();
@@ -93,15 +95,18 @@ impl<'q> Failure<'q> {
     pub(super) fn limit(&self) -> Limit {
         let name =
             |(site, step): (_, &Member)| step.parties.iter().filter_map(|it| self.name(site, it)).join(" ");
-        let (tree, recurring) = (self.derivation.tree.clone(), self.steps().map(name).unique().collect());
+        let tree = self.derivation.tree.clone();
+        let recurring = self.steps().map(name).unique().collect();
         let states = |places: &Set| places.ones().map(|place| self.query.numbering.states[place].1).collect();
         let visited = self.visited.iter().map(states).collect();
         Limit { tree, marking: self.marking(), visited, recurring, waiting: self.waiting }
     }
 
     fn name(&self, site: &Site, party: &Party) -> Option<String> {
-        let (system, (ty, id)) = (self.query.system, self.query.numbering.transition(party.moves.minimum()?));
-        let (states, own) = (&system.types[ty].states, &system.types[ty].transitions[id]);
+        let system = self.query.system;
+        let (ty, id) = self.query.numbering.transition(party.moves.minimum()?);
+        let states = &system.types[ty].states;
+        let own = &system.types[ty].transitions[id];
         let name = site.component(party).map(|id| &self.net.components()[id].name);
         Some(match (name, own.port.map(|port| &system.ports[port])) {
             (Some(name), Some(port)) => format!("{port}({name})"),
@@ -195,7 +200,8 @@ impl<'q> Failure<'q> {
                 && !self.idle(Strength::Strong).any(|action| enables(action, marking))
                 && self.unmarked(marking).is_none()
         });
-        let (late, mut kinds) = (late.chain([&self.witness]).collect_vec(), Vec::new());
+        let late = late.chain([&self.witness]).collect_vec();
+        let mut kinds = Vec::new();
         for action @ (_, members) in self.idle(Strength::Weak) {
             let is_whole = members.iter().flat_map(|own| &own.parties).all(|own| own.parameter.is_none());
             if is_whole && late.iter().all(|marking| enables(action, marking)) {

@@ -85,7 +85,8 @@ fn covers(one: &Slot, other: &Slot) -> bool {
 
 /// Returns the strongly connected components that satisfy the demands of `slot`, given the `allowed` transitions.
 fn cycles(query: &Query<'_>, slot: &Slot, allowed: &Set) -> Result<Vec<Set>, Halt> {
-    let (numbering, range) = (&query.numbering, &query.numbering.places_by_type[slot.component]);
+    let numbering = &query.numbering;
+    let range = &query.numbering.places_by_type[slot.component];
     let edges = allowed.ones().filter(|edge| numbering.is_inside(*edge, &slot.within)).collect_vec();
     query.spend(1 + (range.len() + edges.len()) / LOOKUPS_PER_JOIN)?;
     let mut successors = vec![Vec::new(); range.len()];
@@ -209,7 +210,9 @@ impl Slots {
         if let Some(known) = self.profiles.get(&id) {
             return Ok(Rc::clone(known));
         }
-        let (slot, features, numbering) = (self.get(id), self.features.values(), &query.numbering);
+        let slot = self.get(id);
+        let features = self.features.values();
+        let numbering = &query.numbering;
         let is_tested =
             |edge| features.iter().any(|it| matches!(it, Feature::Atom { takes, .. } if takes[edge]));
         let needs = features.iter().enumerate().filter_map(|(position, feature)| {
@@ -251,7 +254,8 @@ impl Profiler<'_> {
 
     /// Adds the profiles of `slot`, and those with fewer states that pass further atoms from position `first` on.
     fn choose_states(&mut self, slot: &Slot, first: usize, needs: Bits) -> Result<(), Halt> {
-        let (cycles, features) = (cycles(self.query, slot, &slot.allowed)?, self.slots.features.values());
+        let cycles = cycles(self.query, slot, &slot.allowed)?;
+        let features = self.slots.features.values();
         let has_witness = features.iter().any(|own| matches!(own, Feature::Atom { test: Test::Witness, .. }));
         for visited in &cycles {
             let numbering = &self.query.numbering;

@@ -136,7 +136,8 @@ impl Outlines {
     /// Restates a requirement that a predicate passes on, for a rule that has the predicate as the atom `from`.
     pub(super) fn lift(&mut self, query: &Query<'_>, rule: RuleId, from: usize, id: u32) -> u32 {
         *self.lifted.entry((rule, from, id)).or_insert_with(|| {
-            let (rule, own) = (&query.system.rules[rule], self.requirements.get(id));
+            let rule = &query.system.rules[rule];
+            let own = self.requirements.get(id);
             let atoms =
                 (0..rule.atoms.len()).filter(|atom| own.beyond.is_some_and(|it| it.covers(*atom, from)));
             let named = own.named.iter().map(|parameter| rule.atoms[from].variables()[parameter.index()]);
@@ -156,9 +157,11 @@ impl Outlines {
         creators: &[Option<usize>],
         mut outline: Outline,
     ) -> SmallVec<[Outline; 1]> {
-        let (mut groups, mut open) = (std::mem::take(&mut outline.groups), SmallVec::<[_; 16]>::new());
+        let mut groups = std::mem::take(&mut outline.groups);
+        let mut open = SmallVec::<[_; 16]>::new();
         for id in std::mem::take(&mut outline.requirements) {
-            let (own, mut found) = (self.requirements.get(id), 0_u8);
+            let own = self.requirements.get(id);
+            let mut found = 0_u8;
             for group in groups.iter_mut().filter(|group| own.covers(group.atom, group.variable)) {
                 group.counts.once &= !(self.slots.needs & 1 << own.feature);
                 found =
@@ -220,7 +223,8 @@ impl Outlines {
 
     /// Adds what remains of a requirement to the outline of a rule's head. Returns `None` if nothing can satisfy it.
     fn pass_on(&mut self, rule: RuleId, creators: &[Option<usize>], id: u32, case: Case) -> Option<Outline> {
-        let ((mut outline, count), is_existential) = (case, self.is_existential(id));
+        let (mut outline, count) = case;
+        let is_existential = self.is_existential(id);
         if self.requirements.get(id).beyond.is_none() || is_existential && count == 0 {
             return (!is_existential || count == 0).then_some(outline);
         }

@@ -132,7 +132,8 @@ impl<'q> Attempts<'q> {
     }
 
     fn has_finer_labels(&self) -> bool {
-        let (types, statements) = (&self.query.system.types, &self.query.fairness.statements);
+        let types = &self.query.system.types;
+        let statements = &self.query.fairness.statements;
         let is_coarse = types.iter().any(|own| !own.transitions.iter().filter_map(|it| it.port).all_unique());
         self.setting.labels == Labels::Ports
             && !self.query.problem.violation.is_exhaustive
@@ -144,7 +145,8 @@ impl<'q> Attempts<'q> {
         if !self.has_finer_labels() {
             return Ok(false);
         }
-        let (query, finer) = (self.query, Setting { labels: Labels::Transitions, ..self.setting.clone() });
+        let query = self.query;
+        let finer = Setting { labels: Labels::Transitions, ..self.setting.clone() };
         let effort = query.effort.replace(MAX_EARLY);
         let suffices = matches!(within_effort(settle(query, &finer))?, Some(Settled::Proved(_)));
         query.effort.set(effort);
@@ -158,7 +160,8 @@ impl<'q> Attempts<'q> {
 
     /// Changes the setting so that it is closer to refuting a limit. Returns `false` if there is no way.
     fn refine(&mut self, failure: &Failure<'_>) -> Result<bool, Halt> {
-        let (tree, numbering) = (&failure.derivation.tree, &self.query.numbering);
+        let tree = &failure.derivation.tree;
+        let numbering = &self.query.numbering;
         let sample = self.samples()?.add(tree)?;
         let is_unreachable = self.setting.witness.is_some() && !sample.markings.contains(&failure.witness);
         let witness = failure.witness.iter().map(|place| numbering.places([*place])).collect();
@@ -176,7 +179,8 @@ impl<'q> Attempts<'q> {
             return Ok(true);
         }
         // A kind that is already preferred has been outranked by one that does not refute this limit.
-        let (kinds, tried) = (failure.impossible_kinds(&sample.markings), &mut self.history.preferences);
+        let kinds = failure.impossible_kinds(&sample.markings);
+        let tried = &mut self.history.preferences;
         for kind in kinds.into_iter().sorted_by_key(|kind| !preferred.contains(kind)) {
             let changed = preferred.iter().filter(|own| **own != kind).chain([&kind]).cloned().collect_vec();
             if tried.len() < MAX_PREFERENCES && tried.insert(changed.clone()) {
@@ -264,7 +268,8 @@ impl<'q> Attempts<'q> {
 
     /// Proves that no finite run violates the property. If it fails, it may add a lemma that helps next time.
     fn prove_ending(&mut self) -> Result<Option<LemmaProof>, Halt> {
-        let (query, problem) = (self.query, self.query.problem);
+        let query = self.query;
+        let problem = self.query.problem;
         let ending = problem.violation.ending(query.system, &query.fairness, &self.setting.lemmas);
         for (kinds, is_first) in [(self.simple, true), (problem.invariants, false)] {
             let limit = match self.check(&ending, kinds, MAX_ENDING)? {
@@ -297,8 +302,8 @@ impl<'q> Attempts<'q> {
     /// Returns the limit of a run that ends in `marking`. Both are given for the system of the ending, which may have
     /// one more node at the root, with one component.
     fn end(&self, derived: &System, mut tree: RewritingTree, marking: &TreeMarking) -> Result<Limit, Halt> {
-        let (net, added) =
-            (self.query.unfold(derived, &tree)?, usize::from(derived.root != self.query.system.root));
+        let net = self.query.unfold(derived, &tree)?;
+        let added = usize::from(derived.root != self.query.system.root);
         let marking = marking::from_tree(&net, marking).ok_or(Halt::Effort)?;
         let mut starving =
             net.patterns().iter().filter(|own| own.group.index() == STARVES).flat_map(|own| &own.conditions);

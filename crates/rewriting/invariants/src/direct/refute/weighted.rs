@@ -118,9 +118,11 @@ impl<'a> Weighted<'a> {
             let plus = more.iter().flat_map(|&place| self.has(place, 1));
             plus.chain(less.iter().flat_map(|&place| self.has(place, -1))).collect()
         };
-        let (up, down) = (of(post, pre), of(pre, post));
+        let up = of(post, pre);
+        let down = of(pre, post);
         let cap = up.len();
-        let (up, down) = (self.encoder.counter(&up, cap), self.encoder.counter(&down, cap));
+        let up = self.encoder.counter(&up, cap);
+        let down = self.encoder.counter(&down, cap);
         for (up, down) in up.into_iter().zip(down) {
             self.encoder.clause([!up, down]);
         }

@@ -17,7 +17,8 @@ impl Sets<'_> {
     ) -> Option<SummaryId> {
         let Some(summaries) = &mut self.summaries else { return Some(NOTHING) };
         let mut lift = |side, state| lift(summaries, &self.parts, id, side, state);
-        let (first, second) = (lift(0, left), right.map(|right| lift(1, right)));
+        let first = lift(0, left);
+        let second = right.map(|right| lift(1, right));
         join(summaries, left.kind, id, first, second)
     }
 
@@ -36,8 +37,8 @@ impl Sets<'_> {
                 lift(summaries, &self.parts, id, side, &self.symbols[symbol].states[state])
             })
         };
-        let (first, second) =
-            (lift(0, (production.left, left)), production.right.zip(right).map(|right| lift(1, right)));
+        let first = lift(0, (production.left, left));
+        let second = production.right.zip(right).map(|right| lift(1, right));
         join(summaries, self.symbols[production.left].states[left].kind, id, first, second)
     }
 

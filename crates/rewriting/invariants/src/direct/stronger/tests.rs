@@ -76,7 +76,8 @@ fn elimination_agrees_with_brute_force() {
                 (0..2).map(|row| (0..3).map(|at| entry(3 * row + at)).collect()).collect();
             let rest: Vec<i64> = (0..3).map(|at| entry(6 + at)).collect();
             let combines = (0..modulus * modulus).any(|pick| {
-                let (a, b) = (pick / modulus, pick % modulus);
+                let a = pick / modulus;
+                let b = pick % modulus;
                 (0..3).all(|at| (a * rows[0][at] + b * rows[1][at] - rest[at]).rem_euclid(modulus) == 0)
             });
             assert_eq!(reduces_to_nothing(rows, rest, modulus), combines, "{modulus}, {seed}");

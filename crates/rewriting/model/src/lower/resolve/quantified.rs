@@ -33,16 +33,18 @@ impl<'a> Resolver<'_, 'a> {
             return None;
         }
         let drafts = written.iter().filter_map(|part| {
-            let (port, region) =
-                (self.quantified_port(part, report), self.region(&part.region, scope, report));
-            let (quantifier, span) = (part.quantifier, part.span);
+            let port = self.quantified_port(part, report);
+            let region = self.region(&part.region, scope, report);
+            let quantifier = part.quantifier;
+            let span = part.span;
             Some(QuantifiedDraft { quantifier, port: port?, region: region?, span, link_use: None })
         });
         Some(drafts.collect_vec()).filter(|drafts| drafts.len() == written.len())
     }
 
     fn quantified_port(&self, quantified: &ast::Quantified, report: &mut Report) -> Option<PortId> {
-        let (name, span) = (quantified.port.text.as_str(), quantified.port.span);
+        let name = quantified.port.text.as_str();
+        let span = quantified.port.span;
         let is_state =
             self.components.states_named.contains_key(name) && !self.components.port_named.contains_key(name);
         if is_state && report.is_first(&errors::UNKNOWN_PORT, name) {

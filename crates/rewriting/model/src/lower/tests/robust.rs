@@ -139,7 +139,8 @@ fn formulas_over_components_have_limits() {
     assert_eq!(with(&used(MANY)), ["E0229"]);
     let deep = format!("{}true{}", "true & (".repeat(99), ")".repeat(99));
     assert_eq!(with(&deep), [] as [&str; 0]);
-    let (few, negations) = (used(30).replace(": ", ": !("), "!".repeat(180));
+    let few = used(30).replace(": ", ": !(");
+    let negations = "!".repeat(180);
     assert_eq!(with(&format!("{negations}{few})")), ["E0229"]);
     assert_eq!(with(&"!".repeat(201)), ["E0107"]);
     // The width of a formula is not limited.
@@ -252,7 +253,8 @@ fn the_smallest_instance_is_bounded() {
         codes(&format!("component N {{ states a; init a; a -> a; }} {rules} P{depth}() <- {leaf};"))
             .contains(&"E0229")
     };
-    let (one, four) = ("new x . N(x)", "new w, x, y, z . (N(w), N(x), N(y), N(z))");
+    let one = "new x . N(x)";
+    let four = "new w, x, y, z . (N(w), N(x), N(y), N(z))";
     assert!(!is_rejected(18, one) && !is_rejected(17, four));
     assert!(is_rejected(19, one) && is_rejected(18, four) && is_rejected(70, one));
 }

@@ -65,11 +65,13 @@ fn exists(variable: Variable, body: Resolved) -> Resolved {
 impl Lowerer<'_, '_, '_> {
     /// Lowers an atom such as `x left y`, or returns `None` after reporting an error.
     pub(super) fn structural_atom(&mut self, atom: &StructuralAtom) -> Option<Resolved> {
-        let (word, span) = (atom.position.word(), atom.span);
+        let word = atom.position.word();
+        let span = atom.span;
         let x = self.related(&atom.subject, word);
         match &atom.position {
             Position::Related(relation, y) => {
-                let (relation, y) = (self.relation(relation, self.scope.len(), span), self.related(y, word));
+                let relation = self.relation(relation, self.scope.len(), span);
+                let y = self.related(y, word);
                 Some(relation?.between(x?, y?))
             }
             Position::Next(y, among) => {
@@ -80,7 +82,9 @@ impl Lowerer<'_, '_, '_> {
                 }
                 let y = self.related(y, word);
                 let among: Vec<Members> = among.iter().map(|set| self.set(set)).collect::<Option<_>>()?;
-                let (x, y, z) = (x?, y?, self.variable(self.scope.len(), span)?);
+                let x = x?;
+                let y = y?;
+                let z = self.variable(self.scope.len(), span)?;
                 let left = self.relation(&ast::Relation::Side(Side::Left), 0, span)?;
                 let member = |variable| among.iter().map(move |&set| Resolved::In(variable, set));
                 let between = member(z).chain([left.between(x, z), left.between(z, y)]).collect();
@@ -88,7 +92,9 @@ impl Lowerer<'_, '_, '_> {
                 Some(Resolved::And(member(x).chain(member(y)).chain(adjacent).collect()))
             }
             Position::End(side, among) => {
-                let (among, x, z) = (self.set(among)?, x?, self.variable(self.scope.len(), span)?);
+                let among = self.set(among)?;
+                let x = x?;
+                let z = self.variable(self.scope.len(), span)?;
                 let beyond = self.relation(&ast::Relation::Side(*side), 0, span)?.between(z, x);
                 let further = exists(z, Resolved::And(vec![Resolved::In(z, among), beyond]));
                 Some(Resolved::And(vec![Resolved::In(x, among), further.negated()]))
@@ -179,7 +185,8 @@ impl Lowerer<'_, '_, '_> {
 
     /// Resolves the predicate after `within`.
     fn predicate(&mut self, name: &Ident) -> Option<PredicateId> {
-        let (text, predicates) = (name.text.as_str(), &self.components.predicate_named);
+        let text = name.text.as_str();
+        let predicates = &self.components.predicate_named;
         let found = predicates.get(text).copied();
         if found.is_none() && self.report.is_first(&errors::NO_PREDICATE, text) {
             let message = match self.components.type_named.contains_key(text) {
@@ -195,14 +202,16 @@ impl Lowerer<'_, '_, '_> {
     }
 
     fn port(&mut self, name: &Ident) -> Option<PortId> {
-        let (text, ports) = (name.text.as_str(), &self.components.port_named);
+        let text = name.text.as_str();
+        let ports = &self.components.port_named;
         let found = ports.get(text).map(|&(port, _)| port);
         if found.is_none() && self.report.is_first(&errors::UNKNOWN_PORT, text) {
             let help = match self.components.states_named.contains_key(text) {
                 true => Some(format!("`{text}` is a state; to test for it, write `x in {text}`")),
                 false => self.hint(text, "port", "ports", ports.keys().copied()),
             };
-            let (message, label) = (format!("unknown port `{text}`"), "no transition has this port");
+            let message = format!("unknown port `{text}`");
+            let label = "no transition has this port";
             self.report
                 .add(with_help(Diagnostic::new(&errors::UNKNOWN_PORT, message, name.span, label), help));
         }

@@ -105,7 +105,8 @@ impl Relation {
 
 impl fmt::Display for StructuralAtom {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (x, word) = (&self.subject.text, self.position.word());
+        let x = &self.subject.text;
+        let word = self.position.word();
         let dotted =
             |port: &Option<Ident>| port.as_ref().map_or(String::new(), |port| format!(".{}", port.text));
         match &self.position {

@@ -230,7 +230,8 @@ fn begins_port_atom(input: Input<'_>) -> bool {
 /// Parses a sequence of port atoms and quantified participants, optionally separated by `·`.
 fn interaction(mut input: Input<'_>) -> ParseResult<'_, Interaction> {
     let start = input.peek().span;
-    let (mut atoms, mut quantified) = (Vec::new(), Vec::new());
+    let mut atoms = Vec::new();
+    let mut quantified = Vec::new();
     loop {
         input = if let Some(quantifier) = quantified_interaction::quantifier(input) {
             let (rest, next) = quantified_interaction::quantified(quantifier, input)?;

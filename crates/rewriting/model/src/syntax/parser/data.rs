@@ -87,7 +87,8 @@ pub(super) fn exceeds_counts(mut input: Input<'_>) -> bool {
 
 /// Parses an item that satisfies [`is_declaration`].
 pub(super) fn declaration(input: Input<'_>) -> ParseResult<'_, Item> {
-    let (start, rest) = (input.peek().span, input.advance());
+    let start = input.peek().span;
+    let rest = input.advance();
     let (input, item) = match input.word() {
         "action" => return action.map(Item::Action).parse(input),
         "var" => variables.map(Item::Variables).parse(input)?,
@@ -157,7 +158,8 @@ pub(super) fn variables(start: Input<'_>) -> ParseResult<'_, Variables> {
     let (input, _) = symbol(Symbol::Colon, "`:` and a type, as in `var n: 0..3 = 0;`").parse(input)?;
     let (input, domain) = type_of(input, 0)?;
     let is_optional = input.at(Symbol::Optional);
-    let (mut input, mut initial) = (input.skip(Symbol::Optional), None);
+    let mut input = input.skip(Symbol::Optional);
+    let mut initial = None;
     if input.at(Symbol::Assign) {
         input.report(
             input.misspelled(&codes::WRONG_EQUALS, "=").help("a declaration gives its value with `=`"),
@@ -191,7 +193,8 @@ fn parameters(input: Input<'_>) -> ParseResult<'_, Parameters> {
 /// Parses parameters in parentheses. The list may be empty.
 fn parameter_list(input: Input<'_>) -> ParseResult<'_, Vec<Parameters>> {
     let (input, open) = symbol(Symbol::LeftParen, "`(` and the parameters, or `()`").parse(input)?;
-    let (mut input, mut all) = (input, Vec::new());
+    let mut input = input;
+    let mut all = Vec::new();
     while all.is_empty() && !input.at(Symbol::RightParen) || is_semicolon_for_comma(input) {
         if is_semicolon_for_comma(input) {
             input.report(input.mismatch(&codes::UNEXPECTED, "`,` between the parameters"));
@@ -220,7 +223,8 @@ fn action(start: Input<'_>) -> ParseResult<'_, Action> {
 
 /// Parses `<put(c) get(d)>`.
 fn ports(start: Input<'_>) -> ParseResult<'_, Vec<PortAtom>> {
-    let (mut input, mut ports) = (start.advance(), Vec::new());
+    let mut input = start.advance();
+    let mut ports = Vec::new();
     while ports.is_empty() || input.kind() == TokenKind::Name && !input.at_word("when") {
         let (rest, port) = port_atom(input)?;
         if port.qualifier.is_some() || port.arguments.len() != 1 {
@@ -304,7 +308,8 @@ fn end_of_block(mut input: Input<'_>) -> Input<'_> {
 }
 
 fn statement(input: Input<'_>, depth: usize) -> ParseResult<'_, Statement> {
-    let (start, rest) = (input.peek().span, input.advance());
+    let start = input.peek().span;
+    let rest = input.advance();
     let is_keyword = !matches!(rest.word(), ":=" | "." | "[");
     let (input, kind) = match input.word() {
         "if" if is_keyword => conditional(input, depth + 1)?,
@@ -368,7 +373,8 @@ pub(super) struct Start {
 
 /// Parses an optional `[busy, root = true]`.
 pub(super) fn start(open: Input<'_>) -> ParseResult<'_, Start> {
-    let (mut start, mut states) = (Start::default(), Vec::new());
+    let mut start = Start::default();
+    let mut states = Vec::new();
     if !open.at(Symbol::LeftBracket) {
         return Ok((open, start));
     }

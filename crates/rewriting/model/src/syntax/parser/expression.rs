@@ -120,7 +120,8 @@ fn junction(
     level: Level,
     depth: usize,
 ) -> ParseResult<'_, Vec<Expression>> {
-    let (mut all, spelling) = (vec![first], if level == Level::And { "&" } else { "|" });
+    let mut all = vec![first];
+    let spelling = if level == Level::And { "&" } else { "|" };
     while infix(input).is_some_and(|(found, ..)| found == level) {
         if input.word() != spelling {
             input.report(wrong_connective(input, spelling));
@@ -218,7 +219,8 @@ pub(super) fn begins_quantifier(input: Input<'_>) -> bool {
 
 /// Parses an operand with its prefix operators.
 fn prefixed(input: Input<'_>, depth: usize) -> ParseResult<'_, Expression> {
-    let (start, rest) = (input.peek().span, input.advance());
+    let start = input.peek().span;
+    let rest = input.advance();
     let (rest, kind) = match input.word() {
         "!" | "~" | "not" if input.word() != "not" || is_word_not(input) => {
             if input.word() == "not" {
@@ -278,7 +280,8 @@ fn postfixed(input: Input<'_>, mut depth: usize) -> ParseResult<'_, Expression> 
 }
 
 fn primary(input: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
-    let (start, rest) = (input.peek().span, input.advance());
+    let start = input.peek().span;
+    let rest = input.advance();
     match input.kind() {
         TokenKind::Number => {
             let (rest, number) = input.integer(&codes::NUMBER_TOO_LARGE);

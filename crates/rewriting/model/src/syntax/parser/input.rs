@@ -154,8 +154,8 @@ pub(crate) fn semicolon(input: Input<'_>) -> ParseResult<'_, ()> {
         return Ok((input.advance(), ()));
     }
     let token = input.peek();
-    let (code, help) =
-        (&codes::MISSING_SEMICOLON, "every item, and every statement in a component, ends with `;`");
+    let code = &codes::MISSING_SEMICOLON;
+    let help = "every item, and every statement in a component, ends with `;`";
     let starts_new_construct = match token.kind {
         TokenKind::End | TokenKind::Symbol(Symbol::RightBrace) => true,
         TokenKind::Keyword(keyword) => !matches!(keyword, Keyword::New | Keyword::Forbid),

@@ -514,7 +514,9 @@ fn link(input: Input<'_>) -> ParseResult<'_, Link> {
     let (input, name) = cut(name("a name for the link")).parse(input)?;
     let (input, parameters) = cut(arguments("a parameter")).parse(input)?;
     if input.at(Symbol::Semicolon) {
-        let (interactions, forbids, span) = (Vec::new(), Vec::new(), input.span_from(start));
+        let interactions = Vec::new();
+        let forbids = Vec::new();
+        let span = input.span_from(start);
         return Ok((input.advance(), Link { name, parameters, interactions, forbids, span }));
     }
     let (input, ()) = cut(equals("a link")).parse(input)?;

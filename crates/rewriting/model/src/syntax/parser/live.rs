@@ -68,7 +68,8 @@ fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, Item> {
     let is_state =
         [Symbol::Dot, Symbol::Comma, Symbol::LeadsTo].into_iter().any(|sign| input.is_ahead(1, sign));
     if is_state || prefix(input).is_some() || (is_terminates(input) && !input.is_ahead(1, Symbol::Equal)) {
-        let (message, span) = ("the liveness property has no name", input.peek().span);
+        let message = "the liveness property has no name";
+        let span = input.peek().span;
         let diagnostic = Diagnostic::new(&codes::UNEXPECTED, message, span, "expected a name and `=`");
         return input.fail(diagnostic.help("add a name, as in `served = waits ~> holds`"));
     }
@@ -138,7 +139,8 @@ fn has_conditions(mut input: Input<'_>) -> bool {
     if prefix(input).is_some() || misplaced(input).is_some() && input.kind() == TokenKind::Name {
         return false;
     }
-    let (mut has_arrow, mut has_operator) = (false, false);
+    let mut has_arrow = false;
+    let mut has_operator = false;
     while !input.is_at_end() && !input.at(Symbol::Semicolon) && !begins_item(input) {
         has_arrow |= input.at(Symbol::LeadsTo);
         has_operator |= begins_quantifier(input)

@@ -29,7 +29,8 @@ pub(super) fn quantified(quantifier: Quantifier, input: Input<'_>) -> ParseResul
     let start = input.peek().span;
     let (input, port) = cut(name("a port, as in `all free`")).parse(input.advance())?;
     if input.at(Symbol::LeftParen) {
-        let (word, port) = (quantifier.word(), shortened(&port.text));
+        let word = quantifier.word();
+        let port = shortened(&port.text);
         let help = format!(
             "write `{word} {port}`, which ranges over the components that the \
              interaction does not name"

@@ -73,7 +73,8 @@ fn relation(input: Input<'_>) -> ParseResult<'_, Option<Relation>> {
 
 /// Parses the rest of an atom whose first operand is `left`. The input must satisfy [`at_word`].
 pub(super) fn atom(input: Input<'_>, left: WsksName) -> ParseResult<'_, StructuralAtom> {
-    let (start, word) = (left.span(), input.word());
+    let start = left.span();
+    let word = input.word();
     let (subject, port) = with_port(input, left, word);
     let (rest, position) = match relation(input)? {
         (rest, Some(Relation::Meets(..))) => {

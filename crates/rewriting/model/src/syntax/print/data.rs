@@ -177,7 +177,8 @@ impl<'a> Printer<'a> {
     }
 
     fn binary(&mut self, operator: &Operator, [left, right]: &[Expression; 2], tail: usize) -> Vec<Doc> {
-        let (sign, at) = (format!("{} ", operator.spelling()), right.span.start);
+        let sign = format!("{} ", operator.spelling());
+        let at = right.span.start;
         if matches!(operator, Operator::Implies | Operator::Iff) {
             return vec![self.operand("", left, 0), self.line(at), self.operand(&sign, right, tail)];
         }

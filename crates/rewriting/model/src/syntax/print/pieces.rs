@@ -186,7 +186,8 @@ fn set_text(set: &StateSet) -> String {
 
 /// Prints a transition up to its target state.
 pub(super) fn transition_text(transition: &Transition) -> String {
-    let (from, to) = (set_text(&transition.from), &transition.to.text);
+    let from = set_text(&transition.from);
+    let to = &transition.to.text;
     match &transition.port {
         Some(port) => format!("{from} -{}-> {to}", port.text),
         None => format!("{from} -> {to}"),

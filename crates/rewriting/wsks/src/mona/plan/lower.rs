@@ -99,7 +99,8 @@ pub fn lower(store: &Store, root: FormulaId, successors: u8) -> Result<Lowered, 
 /// The formula below the existential quantifiers in front, and what they bind. A quantifier that binds
 /// a variable again, or one that is free outside, is left alone.
 fn strip(store: &Store, root: FormulaId) -> (FormulaId, Vec<Variable>) {
-    let (mut matrix, mut front) = (root, Vec::new());
+    let mut matrix = root;
+    let mut front = Vec::new();
     let mut taken: FxHashSet<Variable> = store.free_variables(root).iter().copied().collect();
     loop {
         let (variable, part) = match *store.get(matrix) {
@@ -152,11 +153,13 @@ impl Lowering<'_> {
             Formula::Equal(left, right) => self.equal(left, right),
             Formula::Member(node, set) => self.member(node, self.rank(Variable::Set(set))),
             Formula::Subset(left, right) => {
-                let (left, right) = (self.rank(Variable::Set(left)), self.rank(Variable::Set(right)));
+                let left = self.rank(Variable::Set(left));
+                let right = self.rank(Variable::Set(right));
                 Ok(self.relation(left, right, Relation::Subset))
             }
             Formula::SetEqual(left, right) => {
-                let (left, right) = (self.rank(Variable::Set(left)), self.rank(Variable::Set(right)));
+                let left = self.rank(Variable::Set(left));
+                let right = self.rank(Variable::Set(right));
                 Ok(self.relation(left.min(right), left.max(right), Relation::SameSet))
             }
             Formula::Not(of) => Ok(negate(part(of))),
@@ -190,7 +193,8 @@ impl Lowering<'_> {
 
     /// τ = τ′
     fn equal(&mut self, left: TermId, right: TermId) -> Result<Built, TooManyTracks> {
-        let (left, right) = (self.store.term_path(left), self.store.term_path(right));
+        let left = self.store.term_path(left);
+        let right = self.store.term_path(right);
         match (&left, &right) {
             ((Some(x), path), (base, steps)) | ((base, steps), (Some(x), path)) if path.is_empty() => {
                 self.define(self.rank(Variable::Node(*x)), *base, steps)
@@ -251,7 +255,8 @@ impl Lowering<'_> {
         } else {
             path.iter().map(|&child| u32::from(child) - 1).collect()
         };
-        let (first, second) = (self.spare() + 1, self.spare() + 2);
+        let first = self.spare() + 1;
+        let second = self.spare() + 2;
         let mut at = base.unwrap_or(first);
         let mut chain = if base.is_none() {
             self.basic(Relation::Root(0), Box::new([at]))

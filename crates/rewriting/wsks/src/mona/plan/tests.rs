@@ -19,7 +19,8 @@ fn inhabited(store: &mut Store, set: crate::formula::SetVariable) -> FormulaId {
 #[test]
 fn subformulas_that_differ_in_names_are_one_step() {
     let mut store = Store::new();
-    let (left, right) = (store.new_set("X"), store.new_set("Y"));
+    let left = store.new_set("X");
+    let right = store.new_set("Y");
     let left = inhabited(&mut store, left);
     let right = inhabited(&mut store, right);
     let both = store.and([left, right]);
@@ -47,8 +48,11 @@ fn negation_needs_no_step() {
 #[test]
 fn implication_disjunction_and_conjunction_share_products() {
     let mut store = Store::new();
-    let (x, y, z) = (store.new_set("X"), store.new_set("Y"), store.new_set("Z"));
-    let (a, b) = (store.subset(x, y), store.subset(y, z));
+    let x = store.new_set("X");
+    let y = store.new_set("Y");
+    let z = store.new_set("Z");
+    let a = store.subset(x, y);
+    let b = store.subset(y, z);
     let not_a = store.not(a);
     let not_b = store.not(b);
     let or = store.or([not_a, b]);
@@ -65,7 +69,8 @@ fn implication_disjunction_and_conjunction_share_products() {
 #[test]
 fn quantifiers_in_front_are_dropped_and_their_variables_kept() {
     let mut store = Store::new();
-    let (x, y) = (store.new_set("X"), store.new_set("Y"));
+    let x = store.new_set("X");
+    let y = store.new_set("Y");
     let part = store.subset(x, y);
     let formula = store.exists_set(y, part);
     let lowered = plan(&store, formula);
@@ -84,7 +89,8 @@ fn quantifiers_in_front_are_dropped_and_their_variables_kept() {
 #[test]
 fn terms_are_followed_with_two_tracks_at_a_time() {
     let mut store = Store::new();
-    let (x, set) = (store.new_node("x"), store.new_set("X"));
+    let x = store.new_node("x");
+    let set = store.new_set("X");
     let node = store.node(x);
     let far = (0..1000_u16).fold(node, |far, step| store.child(far, 1 + (step % 2) as u8));
     let member = store.member(far, set);
@@ -116,7 +122,8 @@ fn nothing_lies_below_itself_or_past_the_last_child() {
 #[test]
 fn depth_costs_no_stack() {
     let mut store = Store::new();
-    let (x, y) = (store.new_set("X"), store.new_set("Y"));
+    let x = store.new_set("X");
+    let y = store.new_set("Y");
     let mut formula = store.subset(x, y);
     for _ in 0..100_000 {
         formula = store.insert(Formula::Not(formula));

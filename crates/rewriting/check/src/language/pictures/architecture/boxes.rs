@@ -72,7 +72,8 @@ impl Diagram<'_> {
     }
 
     pub(super) fn draw_box(&self, canvas: &mut Canvas, item: &ComponentBox, area: Area) {
-        let (scene, id) = (self.scene, item.component);
+        let scene = self.scene;
+        let id = item.component;
         let describe = |&id: &ComponentId| with_state(&scene.net.components()[id].name, scene.state_name(id));
         if !item.omitted.is_empty() {
             canvas.begin("left-out", &item.omitted.iter().map(describe).join("\n"));
@@ -111,7 +112,8 @@ impl Diagram<'_> {
         }
         at = at + point((CHIP_GAP - self.chips_width(id)) / 2.0, 13.0);
         for (Chip { state, color, .. }, width) in self.chips(id) {
-            let (name, is_current) = (&scene.type_of(id).states[state].name, state == scene.marking[id]);
+            let name = &scene.type_of(id).states[state].name;
+            let is_current = state == scene.marking[id];
             let chip = Area::new(at + point(width / 2.0, 0.0), point(width, 14.0));
             canvas.begin("place", name);
             canvas.framed(

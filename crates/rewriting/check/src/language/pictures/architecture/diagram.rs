@@ -120,7 +120,8 @@ pub(in crate::language::pictures) fn links(scene: Scene<'_>) -> Vec<Link<'_>> {
             .and_then(|own| system.rules[transition.rule].interactions[own].link.as_ref());
         match named.filter(|_| protocol.is_none()) {
             Some(named) => {
-                let (name, last) = (named.name.as_str(), transition.moves[named.last].component);
+                let name = named.name.as_str();
+                let last = transition.moves[named.last].component;
                 let known = link.relations.iter().position(|other| (other.name, other.last) == (name, last));
                 let index = known.unwrap_or_else(|| {
                     link.relations.push(Relation { name, last, descriptions: Vec::new(), is_enabled });
@@ -245,7 +246,9 @@ impl<'a> Diagram<'a> {
         }
         for mut link in all {
             let ends = link.participants.iter().map(|id| self.box_of[id.index()]).collect_vec();
-            let (keys, tooltip, is_enabled) = (link.keys(), link.tooltip(), link.is_enabled());
+            let keys = link.keys();
+            let tooltip = link.tooltip();
+            let is_enabled = link.is_enabled();
             if ends.iter().all(|&end| self.boxes[end].omitted.is_empty()) {
                 // A wire shows either the names of its links or its ports, except in a protocol, which has both.
                 if self.scene.valuation.is_none() {

@@ -59,7 +59,8 @@ fn draw_states(canvas: &mut Canvas, Scene { system, net, .. }: Scene<'_>) {
 /// Explains the styles of wires, references, values and bands.
 fn draw_styles(canvas: &mut Canvas, Diagram { scene, wires, view, .. }: &Diagram<'_>, table: Option<&Table>) {
     let Point { x: left, mut y } = canvas.below(16.0);
-    let (mut x, right) = (left, canvas.bounds().right().max(left + 260.0));
+    let mut x = left;
+    let right = canvas.bounds().right().max(left + 260.0);
     let mut entry = |text: &str, sample: &dyn Fn(&mut Canvas, Area)| {
         let width = Font::NOTE.name_width(text) + 28.0;
         if x > left && x + width > right {

@@ -31,7 +31,8 @@ impl Placement {
         let mut whole = boxes.clone();
         let mut junctions = Vec::new();
         for wire in &diagram.wires {
-            let (ends, gap) = (&wire.ends, GAP + label_width(wire));
+            let ends = &wire.ends;
+            let gap = GAP + label_width(wire);
             boxes.edges.extend(ends.iter().array_combinations().map(|[&to, &from]| Edge { from, to, gap }));
             if let [from, to] = ends[..] {
                 whole.edges.push(Edge { from, to, gap });
@@ -93,7 +94,8 @@ fn best_layout(diagram: &Diagram<'_>, boxes: &Graph, whole: &Graph) -> Vec<Point
         (rows_by_type(diagram, boxes, room).filter(|_| hubs.is_none()), 1.0),
         (Some(layout::spread(boxes, free, room * 0.5)), 1.0),
     ];
-    let (mut least, mut best) = (f64::INFINITY, Vec::new());
+    let mut least = f64::INFINITY;
+    let mut best = Vec::new();
     for (positions, weight) in candidates {
         let Some(mut positions) = positions else { continue };
         layout::place_junctions(whole, &mut positions);
@@ -112,7 +114,8 @@ fn best_layout(diagram: &Diagram<'_>, boxes: &Graph, whole: &Graph) -> Vec<Point
 /// neighbors. The parent is the first such neighbor. The rules of a protocol's `system tree` create neighbors in
 /// sibling nodes, so there the parent is the only earlier neighbor.
 fn hierarchy(diagram: &Diagram<'_>, boxes: &Graph, gap: Point) -> Option<Vec<Point>> {
-    let (tree, count) = (diagram.scene.tree, boxes.sizes.len());
+    let tree = diagram.scene.tree;
+    let count = boxes.sizes.len();
     let mut tree_parents = vec![None; tree.nodes.len()];
     for (index, node) in tree.nodes.iter().enumerate() {
         node.children.iter().for_each(|&child| tree_parents[child] = Some(index));
@@ -148,8 +151,8 @@ fn rows_by_type(diagram: &Diagram<'_>, boxes: &Graph, room: f64) -> Option<Vec<P
     for (row, component_type) in types.enumerate() {
         let members = (0..positions.len()).filter(|&index| type_of(index) == component_type).collect_vec();
         let step = members.iter().map(|&index| boxes.sizes[index].x).fold(0.0, f64::max) + room;
-        let (middle, y) =
-            ((members.len() as f64 - 1.0) / 2.0, (boxes.max_size().y + room * 2.0) * row as f64);
+        let middle = (members.len() as f64 - 1.0) / 2.0;
+        let y = (boxes.max_size().y + room * 2.0) * row as f64;
         for (column, index) in members.into_iter().enumerate() {
             positions[index] = point(step * (column as f64 - middle), y);
         }

@@ -132,7 +132,8 @@ impl Table {
 
     /// Draws the table below the picture.
     pub(super) fn draw(&self, canvas: &mut Canvas) {
-        let (above, width) = (canvas.bounds(), self.column_width * self.columns.len() as f64);
+        let above = canvas.bounds();
+        let width = self.column_width * self.columns.len() as f64;
         let mut corner = point(0.0, above.bottom() + 2.0 * GAP);
         if !self.headings.is_empty() {
             corner = point(above.center.x - width / 2.0, corner.y + 1.5 * LINE);
@@ -159,7 +160,8 @@ impl Table {
     }
 
     fn draw_band(&self, canvas: &mut Canvas, band: &Band, corner: Point, is_enabled: bool) {
-        let (first, last) = (self.middle(*band.columns.start()), self.middle(*band.columns.end()));
+        let first = self.middle(*band.columns.start());
+        let last = self.middle(*band.columns.end());
         let center = corner + point((first + last) / 2.0, LINE / 2.0);
         let area = Area::new(center, point(last - first + self.column_width - GAP, LINE - GAP / 2.0));
         draw_frame(canvas, area, band.quantifier, is_enabled);

@@ -84,14 +84,15 @@ impl Rows {
     pub(super) fn draw(&self, canvas: &mut Canvas, diagram: &Diagram<'_>, area: Area) {
         let Some(Valuation { instance, values, changed, .. }) = diagram.scene.valuation else { return };
         for (number, &slot) in self.slots.iter().enumerate() {
-            let (row, is_changed) = (self.row(area, number), changed.contains(&slot));
+            let row = self.row(area, number);
+            let is_changed = changed.contains(&slot);
             let at = point(row.center.x - self.size().x / 2.0, row.center.y + 4.0);
             let class = if is_changed { "value changed" } else { "value" };
             canvas.begin_keyed(class, &key::value(slot.index()), "");
             canvas.framed(row, 0.0, if is_changed { CHANGED } else { WHITE }, 0.0, "none");
             canvas.name(&instance.element_name(slot), at, Anchor::Start, TEXT.colored(FAINT));
-            let (at, font) =
-                (at + point(self.name_width + PADDING, 0.0), Font { is_bold: is_changed, ..TEXT });
+            let at = at + point(self.name_width + PADDING, 0.0);
+            let font = Font { is_bold: is_changed, ..TEXT };
             canvas.state(&font::shortened(&values[slot]), at, Anchor::Start, font);
             canvas.end();
         }
@@ -107,13 +108,15 @@ impl Diagram<'_> {
     /// the references. `areas` begins with the areas of the boxes.
     pub(super) fn draw_shared_and_references(&self, canvas: &mut Canvas, areas: &[Area]) {
         let Some(Valuation { instance, pointers, .. }) = self.scene.valuation else { return };
-        let (bounds, table) = (canvas.bounds(), self.shared.size());
+        let bounds = canvas.bounds();
+        let table = self.shared.size();
         let size = point(table.x.max(Font::HEADING.width(SHARED)) + 18.0, table.y + 22.0);
         let center = match bounds.half.x > 1.5 * bounds.half.y {
             true => point(bounds.center.x, bounds.top() - SHARED_GAP - size.y / 2.0),
             false => point(bounds.left() - SHARED_GAP - size.x / 2.0, bounds.center.y),
         };
-        let (shared, mut obstacles) = (Area::new(center, size), areas[..self.boxes.len()].to_vec());
+        let shared = Area::new(center, size);
+        let mut obstacles = areas[..self.boxes.len()].to_vec();
         if !self.shared.slots.is_empty() {
             canvas.begin_keyed("shared", SHARED, "the shared variables");
             canvas.framed(shared, 0.0, WHITE, 1.3, FAINT);
@@ -127,7 +130,8 @@ impl Diagram<'_> {
             let (rows, area) =
                 owner.map_or((&self.shared, shared), |own| (&self.boxes[own].rows, areas[own]));
             let Ok(number) = rows.slots.binary_search(&pointer.slot) else { continue };
-            let (y, target) = (rows.row(area, number).center.y, areas[self.box_of[pointer.target.index()]]);
+            let y = rows.row(area, number).center.y;
+            let target = areas[self.box_of[pointer.target.index()]];
             let starts = [area.left(), area.right()].map(|x| Area::new(point(x, y), point(2.0, 2.0)));
             let curves = starts.into_iter().cartesian_product(BENDS);
             let curves = curves.map(|(start, bend)| Curve::between(start, target, bend));

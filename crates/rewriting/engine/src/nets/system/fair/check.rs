@@ -172,7 +172,8 @@ impl Checker<'_> {
             step.moves.iter().map(|own| (own.component, own.from, own.to)).sorted().collect_vec()
         };
         let trace = &self.lasso.trace;
-        let (mut fired, mut enabled) = (FxHashSet::default(), Vec::new());
+        let mut fired = FxHashSet::default();
+        let mut enabled = Vec::new();
         for (taken, marking) in trace.steps.iter().zip(&trace.markings).skip(from) {
             let steps = self.steps(marking)?.map(|step| (self.action(&step), step)).collect_vec();
             let taken = effect(taken);

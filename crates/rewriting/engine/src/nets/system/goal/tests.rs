@@ -60,7 +60,8 @@ fn goals_hold_where_their_formulas_do() {
 fn formulas_that_imply_dead_markings_are_recognized() {
     let system = load(MODEL).system.expect("a system");
     let formula = |name: &str| system.error_named(name).expect("an error").formula;
-    let (deadlock, mixed) = (formula("deadlock"), formula("mixed"));
+    let deadlock = formula("deadlock");
+    let mixed = formula("mixed");
     assert!(implies_dead(&deadlock) && !implies_dead(&mixed) && !implies_dead(&formula("rest")));
     assert!(implies_dead(&ErrorFormula::And(vec![mixed.clone(), deadlock.clone()])));
     assert!(!implies_dead(&ErrorFormula::Or(vec![mixed, deadlock.clone()])));

@@ -110,7 +110,8 @@ fn runs(atoms: usize, order: &[Part]) -> impl Iterator<Item = std::ops::Range<us
     let mut across: Vec<usize> = (0..=atoms).collect();
     order.iter().map(move |&part| {
         let Part::Atom(atom) = part else { return 0..0 };
-        let (start, end) = (across[atom], across[atom + 1]);
+        let start = across[atom];
+        let end = across[atom + 1];
         (across[start], across[end]) = (end, start);
         start..end
     })
@@ -177,7 +178,8 @@ impl Terms {
     ) -> Result<TermId, NoTerm> {
         let steps =
             self.in_order.entry(rule).or_insert_with(|| steps(system, rule, &parts(system, rule)).into());
-        let (steps, nothing) = (Arc::clone(steps), self.nothing()?);
+        let steps = Arc::clone(steps);
+        let nothing = self.nothing()?;
         let terms = std::iter::repeat_n(nothing, steps.len() - atoms.len()).chain(atoms.iter().copied());
         let mut all = Partial::from(nothing);
         for (step, term) in steps.iter().zip(terms) {
