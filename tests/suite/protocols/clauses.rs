@@ -105,6 +105,11 @@ fn no_proof_in_the_relational_fragment_has_a_counterexample() {
     compare_random(Fragment::Relational, seeds(100, 3_000));
 }
 
+#[test]
+fn no_proof_in_the_whole_language_has_a_counterexample() {
+    compare_random(Fragment::Whole, seeds(25, 2_000));
+}
+
 /// Returns the texts that differ from `text` in one line: it is missing, or it has one other operator or constant.
 fn mutations(text: &str) -> Vec<String> {
     let lines = text.lines().collect_vec();
@@ -392,5 +397,29 @@ fn z3_confirms_the_proof_obligations() {
                 script.replacen("(define-fun invariant () Bool (and", "(define-fun invariant () Bool (or", 1);
             assert!(answers(&forged).lines().any(|answer| answer == "sat"));
         }
+    }
+}
+
+/// A case can have more elements than a cube. The definition of a witness variable must not capture any of them.
+#[test]
+fn a_witness_variable_means_the_same_at_every_element() {
+    let forged = serde_json::json!({
+        "format": "paramcheck-certificate", "version": 2, "kind": "clauses", "error": "bad", "formula": "",
+        "witnesses": [{"name": "w", "anchors": ["B"], "cubes": [{"elements": ["B", "B"], "literals": []}]}],
+        "clauses": [{"elements": ["B"], "literals": [["w(0)", "false"]]}],
+        "start": [],
+    });
+    let forged = serde_json::from_value(forged).unwrap();
+    for position in [0, 1, 16] {
+        let types = (0..position).map(|at| format!("component A{at} {{ }}")).join(" ");
+        let parts = (0..position).map(|at| format!("A{at},")).join(" ");
+        let binders = (0..position).map(|at| format!("exists a{at} in A{at}:")).join(" ");
+        let text = format!(
+            "{types} component B {{ var x: bool = false; }} system {parts} B, many B;
+             init forall b in B: exists c in B: b != c;
+             error bad = {binders} exists b in B: !b.x;"
+        );
+        let reason = rejection(&text, &forged).expect(&text);
+        assert!(reason.contains("do not exclude the error"), "{reason}");
     }
 }

@@ -7,7 +7,6 @@ use itertools::Itertools;
 use paramcheck_rewriting_model::logic::cube::{self as logic, MAX_ELEMENTS};
 use paramcheck_rewriting_model::logic::formula::{Atom, Formula, Mask, Name, Update, Values};
 use paramcheck_rewriting_model::logic::theory::{FieldId, MAX_ARITY, SortId, Step, Theory};
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Stop;
 use smallvec::SmallVec;
 
@@ -287,7 +286,7 @@ impl Expander<'_> {
 
 /// Returns the condition under which `update` can give `atom` one of `values`.
 fn yields(update: &Update, atom: &Atom, values: &Values) -> Formula {
-    let rename = |name: Name| if name.index() < MAX_ARITY { atom.arguments[name.index()] } else { name };
+    let rename = |name| atom.actual(name);
     match update {
         Update::Keep => Formula::Test(atom.clone(), values.clone()),
         Update::Any => Formula::constant(true),

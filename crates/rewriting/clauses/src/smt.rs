@@ -22,7 +22,12 @@ struct Writer<'a> {
 }
 
 fn name(name: Name) -> String {
-    format!("x{}", name.index())
+    match name {
+        Name::Argument(number) => format!("x{number}"),
+        Name::Local(number) => format!("y{number}"),
+        Name::Element(number) => format!("e{number}"),
+        Name::Witness(number) => format!("w{number}"),
+    }
 }
 
 /// Applies an operator, or returns `neutral` if there are no operands.
@@ -142,7 +147,7 @@ impl Writer<'_> {
     /// Returns a field at the first names, and these names with their sorts.
     fn generic(&self, field: FieldId) -> (Atom, Vec<(Name, Option<SortId>)>) {
         let bound =
-            (0..).map(Name::new).zip(self.theory.fields[field].arguments.iter().copied()).collect_vec();
+            (0..).map(Name::argument).zip(self.theory.fields[field].arguments.iter().copied()).collect_vec();
         (Atom::new(field, bound.iter().map(|(own, _)| *own)), bound)
     }
 
@@ -172,10 +177,10 @@ impl Writer<'_> {
         }
         if field.is_order() {
             let [xy, yx, yz, xz] = [[0, 1], [1, 0], [1, 2], [0, 2]]
-                .map(|pair| format!("(= {} 1)", self.term(&Atom::new(id, pair.map(Name::new)))));
+                .map(|pair| format!("(= {} 1)", self.term(&Atom::new(id, pair.map(Name::argument)))));
             laws.push(self.forall(&bound, format!("(or (= x0 x1) {xy} {yx})")));
             laws.push(self.forall(
-                &[bound[0], bound[1], (Name::new(2), bound[0].1)],
+                &[bound[0], bound[1], (Name::argument(2), bound[0].1)],
                 format!("(=> (and {xy} {yz}) {xz})"),
             ));
         }

@@ -97,8 +97,8 @@ pub struct Translation<'a> {
 }
 
 /// Returns the name that an update uses for an argument of its field.
-fn argument(position: usize) -> Name {
-    Name::new(position)
+pub(crate) fn argument(position: usize) -> Name {
+    Name::argument(position)
 }
 
 fn component_sort(ty: TypeId) -> theory::SortId {
@@ -143,7 +143,7 @@ impl<'a> Translation<'a> {
             meetings: Vec::new(),
             faults: Vec::new(),
             locals: FxHashMap::default(),
-            names: MAX_ARITY,
+            names: 0,
             budget: budget.clone(),
         };
         own.declare_relations()?;
@@ -179,7 +179,7 @@ impl<'a> Translation<'a> {
 
     fn fresh(&mut self) -> Name {
         self.names += 1;
-        Name::new(self.names - 1)
+        Name::numbered(Name::Local, self.names - 1)
     }
 
     /// Returns the sort of a reference, or of an opaque or ordered value.
@@ -246,6 +246,7 @@ impl<'a> Translation<'a> {
             let order = sort.is_ordered.then(|| self.add_field(less)).transpose()?;
             self.theory.sorts.push(Sort { name: sort.name.clone(), order });
         }
+        // A wider link has no field, so `literal` and `meets` decline the conditions that depend on it.
         for (id, link) in
             protocol.links.enumerate().filter(|(_, link)| (1..=MAX_ARITY).contains(&link.ports.len()))
         {

@@ -14,7 +14,7 @@ use cover::Clauses;
 use itertools::Itertools;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::logic::cube::{Cube, element};
-use paramcheck_rewriting_model::logic::formula::{Atom, FALSE, Formula, NONE, TRUE};
+use paramcheck_rewriting_model::logic::formula::{Atom, FALSE, Formula, NONE, Name, TRUE};
 use paramcheck_rewriting_model::logic::proof::{Cases, Proof, Split};
 use paramcheck_rewriting_model::logic::skeleton::Skeleton;
 use paramcheck_rewriting_model::logic::theory::{Goal, Step, Theory};
@@ -205,11 +205,8 @@ impl Checker<'_> {
             Cases::Values(atom) => match theory.definition(atom) {
                 Some(definition) => Formula::any([atom.within(FALSE), definition]),
                 None => {
-                    let named = Formula::Target(
-                        element(paramcheck_rewriting_model::logic::cube::MAX_ELEMENTS),
-                        atom.clone(),
-                        Formula::constant(true).into(),
-                    );
+                    let named =
+                        Formula::Target(Name::Witness(0), atom.clone(), Formula::constant(true).into());
                     Formula::any([atom.within(NONE), named])
                 }
             },

@@ -264,7 +264,7 @@ impl Search<'_> {
         let first = region.cube.elements().end;
         let named = || {
             Formula::Target(
-                paramcheck_rewriting_model::logic::cube::element(first.into()),
+                paramcheck_rewriting_model::logic::formula::Name::Witness(0),
                 atom.clone(),
                 Formula::constant(true).into(),
             )

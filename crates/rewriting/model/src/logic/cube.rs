@@ -1,16 +1,12 @@
 //! Cubes: the sets of states in which some distinct elements satisfy a conjunction of literals.
 
 use itertools::Itertools;
-use paramcheck_text::index::Idx;
 
 use crate::logic::formula::{Atom, FALSE, Formula, NONE, Name, Values};
 use crate::logic::theory::{FieldId, SortId, Theory};
 
 /// The maximum number of elements of a cube.
 pub const MAX_ELEMENTS: usize = 15;
-
-/// The first name that the formulas of a theory do not use.
-const FIRST_FREE_NAME: usize = 1 << 24;
 
 /// A cube. A state is in it if some distinct elements of these sorts satisfy all literals. Element `i` has the name
 /// [`element`]`(i)`.
@@ -24,12 +20,13 @@ pub struct Cube {
 
 /// Returns the name of a cube's element.
 pub fn element(position: usize) -> Name {
-    Name::new(FIRST_FREE_NAME + position)
+    Name::numbered(Name::Element, position)
 }
 
 /// Returns the position of the element with this name.
 pub fn position(name: Name) -> usize {
-    name.index() - FIRST_FREE_NAME
+    let Name::Element(position) = name else { unreachable!("{name:?} is free, but is not an element") };
+    position as usize
 }
 
 impl Cube {
@@ -52,7 +49,8 @@ impl Cube {
     /// Returns the formula that the state is in the cube or, if not `truth`, that it is not. `first` are the first
     /// elements, which must be distinct. The names that it binds differ from those of any cube's elements.
     fn formula(&self, theory: &Theory, first: &[Name], truth: bool) -> Formula {
-        let rest = (first.len()..self.sorts.len()).map(|position| element(MAX_ELEMENTS + position));
+        assert!(!first.iter().any(|name| matches!(name, Name::Witness(_))), "definitions are never nested");
+        let rest = (first.len()..self.sorts.len()).map(|position| Name::numbered(Name::Witness, position));
         let names = first.iter().copied().chain(rest).collect_vec();
         let rename = |name| names[position(name)];
         (first.len()..names.len()).rfold(self.body().renamed(&rename).negated_if(!truth), |body, own| {

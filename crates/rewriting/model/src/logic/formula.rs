@@ -2,14 +2,37 @@
 
 use std::sync::Arc;
 
-use paramcheck_text::define_index;
 use smallvec::SmallVec;
 
 use crate::logic::theory::{FieldId, SortId};
 
-define_index! {
-    /// A logical variable. It denotes an *element*: a component, or a value of an opaque or ordered type.
-    pub struct Name;
+/// A logical variable. It denotes an *element*: a component, or a value of an opaque or ordered type.
+///
+/// Each source of names has a namespace of its own, so that a binder of one cannot capture a name of another.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Name {
+    /// In an [`Update`], the argument of its field at this position.
+    Argument(u32),
+    /// A parameter of a step, or a name that a formula of the theory binds.
+    Local(u32),
+    /// The element of a cube, or of a case of a proof, at this position.
+    Element(u32),
+    /// A name that the definition of a witness variable binds, or a split on a reference.
+    Witness(u32),
+}
+
+impl Name {
+    /// Returns the name with this number in a namespace, which is a variant of [`Name`].
+    #[must_use]
+    pub fn numbered(namespace: fn(u32) -> Name, number: usize) -> Name {
+        namespace(u32::try_from(number).unwrap_or_else(|_| unreachable!("2^32 names do not fit in memory")))
+    }
+
+    /// Returns the name that an [`Update`] uses for the argument of its field at this position.
+    #[must_use]
+    pub fn argument(position: usize) -> Name {
+        Name::numbered(Name::Argument, position)
+    }
 }
 
 /// A set of values of a field. Bit `i` stands for the `i`-th value of a finite range.
@@ -63,8 +86,8 @@ pub enum Formula {
     Forall(Name, SortId, Arc<Formula>),
 }
 
-/// The possible values of a field after a step, in terms of the state before it. The arguments of the field have the
-/// first [`MAX_ARITY`](crate::logic::theory::MAX_ARITY) names.
+/// The possible values of a field after a step, in terms of the state before it. The arguments of the field are
+/// named by [`Name::Argument`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Update {
     /// The value before the step.
@@ -102,6 +125,12 @@ impl Atom {
     pub fn points_to(&self, target: Name) -> Formula {
         let names = SmallVec::from_slice(&[target]);
         Formula::Test(self.clone(), Values { mask: 0, names, is_complement: false })
+    }
+
+    /// Returns the actual argument for a [`Name::Argument`], and any other name unchanged.
+    #[must_use]
+    pub fn actual(&self, name: Name) -> Name {
+        if let Name::Argument(position) = name { self.arguments[position as usize] } else { name }
     }
 
     /// Substitutes the arguments.
@@ -248,23 +277,42 @@ impl Formula {
         }
     }
 
-    /// Substitutes free names. `rename` must neither change nor return a bound name.
+    /// Substitutes the free names.
+    ///
+    /// # Panics
+    /// A binder would capture a substituted name.
     #[must_use]
-    pub fn renamed(&self, rename: &impl Fn(Name) -> Name) -> Formula {
+    pub fn renamed(&self, rename: &dyn Fn(Name) -> Name) -> Formula {
         match self {
             Formula::And(parts) => Formula::all(parts.iter().map(|part| part.renamed(rename))),
             Formula::Or(parts) => Formula::any(parts.iter().map(|part| part.renamed(rename))),
             Formula::Test(atom, values) => {
                 let names = values.names.iter().copied().map(rename).collect();
-                Formula::Test(atom.renamed(rename), Values { names, ..*values })
+                Formula::Test(atom.renamed(&rename), Values { names, ..*values })
             }
             Formula::Same(left, right, is_equal) => Formula::same(rename(*left), rename(*right), *is_equal),
             Formula::Target(name, atom, body) => {
-                Formula::target(*name, atom.renamed(rename), body.renamed(rename))
+                Formula::target(*name, atom.renamed(&rename), body.renamed_under(*name, rename))
             }
-            Formula::Exists(name, sort, body) => Formula::exists(*name, *sort, body.renamed(rename)),
-            Formula::Forall(name, sort, body) => Formula::forall(*name, *sort, body.renamed(rename)),
+            Formula::Exists(name, sort, body) => {
+                Formula::exists(*name, *sort, body.renamed_under(*name, rename))
+            }
+            Formula::Forall(name, sort, body) => {
+                Formula::forall(*name, *sort, body.renamed_under(*name, rename))
+            }
         }
+    }
+
+    /// Like [`Formula::renamed`], for the body of a binder of `bound`.
+    fn renamed_under(&self, bound: Name, rename: &dyn Fn(Name) -> Name) -> Formula {
+        self.renamed(&|name| {
+            if name == bound {
+                return name;
+            }
+            let image = rename(name);
+            assert_ne!(image, bound, "a binder captures the substitute for {name:?}");
+            image
+        })
     }
 
     /// Returns the direct subformulas.

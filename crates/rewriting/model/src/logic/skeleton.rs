@@ -233,7 +233,10 @@ impl Builder<'_> {
                 };
                 self.member(x, true, |_, relations| !is_exact || possible(relations) & mask != 0)
             }
-            (Meaning::Variable { initial, .. }, _) => self.constant(initial & mask != 0),
+            (Meaning::Variable { initial, overrides }, _) => {
+                let possible = overrides.iter().fold(*initial, |all, (_, more)| all | more);
+                self.constant(possible & mask != 0)
+            }
             _ if mask != TRUE && mask != FALSE => self.constant(mask != 0),
             (Meaning::Witness(cubes), _) if !truth && atom.arguments.iter().all_unique() => {
                 let parts = cubes.iter().map(|cube| self.cube(cube, &arguments, level, false)).collect();

@@ -9,7 +9,6 @@ use itertools::Itertools;
 use paramcheck_rewriting_model::logic::cube::{Cube, position};
 use paramcheck_rewriting_model::logic::formula::{Atom, FALSE, Formula, Mask, Name, TRUE, Update, Values};
 use paramcheck_rewriting_model::logic::theory::{FieldId, SortId, Step, Theory};
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
@@ -290,9 +289,8 @@ impl Tableau<'_> {
                 }
                 (_, Some(update)) => {
                     // The update names the field's arguments by their positions.
-                    let formal = Atom::new(atom.field, (0..atom.arguments.len()).map(Name::new));
-                    outcome(update, &formal, values)
-                        .renamed(&|name| atom.arguments.get(name.index()).copied().unwrap_or(name))
+                    let formal = Atom::new(atom.field, (0..atom.arguments.len()).map(Name::argument));
+                    outcome(update, &formal, values).renamed(&|name| atom.actual(name))
                 }
                 _ => literal.clone(),
             }
