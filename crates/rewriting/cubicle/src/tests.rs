@@ -259,6 +259,27 @@ fn errors_have_positions() {
 }
 
 #[test]
+fn a_value_that_is_no_process_is_never_an_index() {
+    for text in [
+        "transition t () requires { F[@Turn] = False } { X := Q }",
+        "transition t (i) { F[i] := M[i, @Turn] }",
+        "transition t () { let h = Turn in F[@h] := True }",
+        "predicate off (p) { F[p] = False }  transition t () requires { off(@Turn) } { X := Q }",
+    ] {
+        check_error(&format!("{DECLARATIONS} init (z) {{ Turn <> z }} {text}"), "E1202", "as an index");
+        translated(&format!("{DECLARATIONS} init {{ X = P }} {}", text.replace('@', "")));
+    }
+}
+
+#[test]
+fn initial_states_with_a_value_that_is_no_process_are_not_dropped() {
+    for init in ["not (@Turn = z)", "X = P || X = Q && @z <> Turn", "X = Q => forall y. @Turn <> y"] {
+        check_error(&format!("{DECLARATIONS} init (z) {{ {init} }}"), "E1202", "may differ");
+    }
+    translated(&format!("{DECLARATIONS} init (z) {{ Turn = z => F[z] = True }}"));
+}
+
+#[test]
 fn the_explanations_have_true_examples() {
     for code in [&CUBICLE_SYNTAX, &CUBICLE_UNSUPPORTED] {
         let (wrong, right) = explanation(code).split_once("Wrong:").unwrap().1.split_once("Right:").unwrap();

@@ -97,6 +97,8 @@ struct Translator<'a> {
     outsider: Option<&'a Ident>,
     /// A comparison of processes by order.
     order: Option<Span>,
+    /// An array index that may be the value of a variable, and hence the outsider.
+    variable_index: Option<Span>,
     integers: Integers,
     /// The number of definitions that predicates have become.
     definitions: usize,
@@ -239,9 +241,16 @@ impl<'a> Translator<'a> {
             (parameters, _) => (parameters, &condition.body),
         };
         let (mut scope, names) = self.enter(parameters)?;
+        // `forall_other` excludes the written parameters, but not the name of a leading `forall`.
+        scope.excluded.truncate(condition.parameters.len());
         for conjunct in body.conjuncts() {
             let body = self.formula(&mut scope, conjunct)?;
             if !self.sets_initial_value(conjunct)? {
+                if let Some(span) = self.hidden_outsider(conjunct, Comparison::NotEqual) {
+                    let help = "if `X` is no process, write `X <> z` as a conjunct of `init (z)`; \
+                                otherwise write `X = z => …`";
+                    return Err(unsupported("a variable that may differ from every process", span, help));
+                }
                 let used = body.names();
                 let names = names
                     .iter()
@@ -256,6 +265,30 @@ impl<'a> Translator<'a> {
             }
         }
         Ok(())
+    }
+
+    /// Finds a comparison in a part of `init` that lets a shared variable differ from a bound process. `differs` is
+    /// the operator that has this effect under the enclosing negations.
+    fn hidden_outsider(&self, formula: &Formula, differs: Comparison) -> Option<Span> {
+        let is_global = |term: &Term| term.name().map(|name| self.globals.contains_key(name.text.as_str()));
+        match &formula.kind {
+            FormulaKind::Compare(..) => {
+                let mut sides = formula.sides(differs);
+                sides.any(|sides| sides.map(is_global) == [Some(true), Some(false)]).then_some(formula.span)
+            }
+            FormulaKind::Not(inner) if differs == Comparison::Equal => {
+                self.hidden_outsider(inner, Comparison::NotEqual)
+            }
+            FormulaKind::Not(inner) => self.hidden_outsider(inner, Comparison::Equal),
+            FormulaKind::And(parts) | FormulaKind::Or(parts) => {
+                parts.iter().find_map(|part| self.hidden_outsider(part, differs))
+            }
+            // The conditions of `=>` and `if` only select a process.
+            FormulaKind::Arrow(_, sides) => self.hidden_outsider(&sides[1], differs),
+            FormulaKind::If(parts) => parts[1..].iter().find_map(|part| self.hidden_outsider(part, differs)),
+            FormulaKind::Quantified(_, body) => self.hidden_outsider(body, differs),
+            FormulaKind::Constant(_) | FormulaKind::Call(..) => None,
+        }
     }
 
     /// Records the initial value that a well-typed conjunct of `init` gives to all elements of a variable.
@@ -320,6 +353,14 @@ impl<'a> Translator<'a> {
                 "mark a process with an array instead",
             );
             return Err(error.label(outsider.span, "this value is not a process, so it has no position"));
+        }
+        // Indexing by `none` is a runtime error, which would disable the transition.
+        if let (Some(outsider), Some(index)) = (self.outsider, self.variable_index) {
+            let help = "use a parameter as the index, and require that it equals the variable";
+            let error = unsupported("a variable as an index in this file", index, help);
+            return Err(
+                error.label(outsider.span, "this value is not a process, so no array has an element for it")
+            );
         }
         let mut arrays = Vec::new();
         let mut first_uses = FxHashMap::default();

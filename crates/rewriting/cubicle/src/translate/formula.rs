@@ -67,6 +67,8 @@ pub(super) struct Scope<'a> {
     pub(super) locals: Vec<Local<'a>>,
     /// The translated names that `forall_other` excludes: the parameters of the transition or property.
     pub(super) excluded: Vec<Ident>,
+    /// The translated names that `let` has bound.
+    pub(super) lets: Vec<String>,
     /// The variables that have been read.
     pub(super) reads: BTreeSet<&'a str>,
     /// Whether `forall_other` or `exists_other` has occurred.
@@ -77,6 +79,11 @@ pub(super) struct Scope<'a> {
 impl<'a> Scope<'a> {
     pub(super) fn local(&self, name: &Ident) -> Option<&Local<'a>> {
         self.locals.iter().rfind(|local| local.written == name.text)
+    }
+
+    /// Whether `name` is a parameter or a quantified name, rather than the value of a variable.
+    fn is_bound(&self, name: &Ident) -> bool {
+        self.local(name).is_some_and(|local| !self.lets.contains(&local.translated))
     }
 }
 
@@ -188,7 +195,7 @@ impl<'a> Translator<'a> {
 
     /// Translates `X`, `A[i]` or `M[i, j]` to `X`, `i.A` or `i.M[j]`.
     pub(super) fn access(
-        &self,
+        &mut self,
         scope: &mut Scope<'a>,
         name: &'a Ident,
         indices: &'a [Ident],
@@ -207,6 +214,9 @@ impl<'a> Translator<'a> {
             }
         };
         check_count(name, "indices", dimensions, indices.len())?;
+        if let Some(index) = indices.iter().find(|index| !scope.is_bound(index)) {
+            self.variable_index = Some(index.span);
+        }
         let mut indices =
             indices.iter().map(|index| self.access(scope, index, &[], index.span)?.of_sort(Sort::PROC));
         let Some(owner) = indices.next().transpose()? else { return Ok(Typed { expression: base, sort }) };
@@ -318,6 +328,16 @@ impl<'a> Translator<'a> {
         let typed: Vec<_> = arguments.iter().map(|argument| self.term(scope, argument)).try_collect()?;
         let instance =
             self.instance(name, typed.iter().map(|argument| argument.sort).collect(), scope.excluded.len())?;
+        // A predicate that reads an array may use any of its parameters as an index.
+        let is_array =
+            |name: &&str| matches!(self.globals[name], Global::Variable(variable) if variable.dimensions > 0);
+        if instance.reads.iter().any(is_array) {
+            for (written, argument) in arguments.iter().zip(&typed) {
+                if argument.sort == Sort::PROC && !written.name().is_some_and(|name| scope.is_bound(name)) {
+                    self.variable_index = Some(argument.expression.span);
+                }
+            }
+        }
         let mut arguments = typed.into_iter().map(|argument| argument.expression).collect_vec();
         if instance.excluded.is_some() {
             scope.uses_other = true;

@@ -61,6 +61,7 @@ impl<'a> Translator<'a> {
         for (name, value) in &transition.lets {
             let Typed { expression, sort } = self.term(&mut scope, value)?;
             let name = self.bind(&mut scope, &name.text, sort, name.span)?;
+            scope.lets.push(name.text.clone());
             statements.push(Statement {
                 span: name.span.to(expression.span),
                 kind: StatementKind::Let(name, expression),
