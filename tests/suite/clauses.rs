@@ -12,12 +12,15 @@ use paramcheck_rewriting_engine::nets::system::search::reachable;
 use paramcheck_rewriting_instance::enumerate::{smallest_size, trees};
 use paramcheck_rewriting_instance::marking::ErrorCheck;
 use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::lemma::Lemma;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_variables::instance::{Instance, signature};
 use paramcheck_rewriting_variables::plain::{Embedding, embed};
 use paramcheck_rewriting_variables::semantics::Interpreter;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::support::random::{
@@ -107,7 +110,7 @@ fn compare(system: &System, what: &str) -> [usize; 2] {
 }
 
 /// A line of groups of three components, with two more at its head. The interactions are random.
-fn grouped(random: &mut Random) -> String {
+pub(super) fn grouped(random: &mut Random) -> String {
     let mut text = String::new();
     for (name, port) in [("A", "a"), ("B", "b"), ("C", "c"), ("G", "g"), ("H", "h")] {
         let mut edges = ["0", "1", "0", "1"].map(|number| format!("-{port}{number}->")).to_vec();
@@ -259,5 +262,28 @@ fn a_lemma_is_never_assumed_without_its_proof() {
                 LemmaProof::Clauses(own) => own.clauses.clear(),
             }));
         }
+    }
+}
+
+/// `meets` and `all` depend on the ports of a type, even on those of its unreachable states.
+#[test]
+fn a_true_lemma_changes_neither_the_markings_nor_the_errors() {
+    let system = support::system(
+        "component A { states dead, a; init a; guard p: dead; guard q: dead; }
+         component B { states b, c; init b; guard r: b; b -go-> c; }
+         S() <- new x, y, z . <p(x) r(y) r(z) + go(y) all q> (A(x), B(y), B(z));
+         error own = some a meets some b;
+         error others = wsks { ex1 y, z: y.r meets z.r };
+         error apart = !own;
+         error stuck = deadlock;",
+    );
+    let tree = trees(&system, 3).next().unwrap();
+    let lemma = Lemma::Unreachable(TypeId::new(0), StateId::new(0));
+    for error in &system.errors {
+        let mut reduced = system.clone();
+        let mut assumed = error.clone();
+        lemma.assume(&mut reduced, &mut assumed.formula);
+        let expected = count_markings(&system, &tree, error).unwrap();
+        assert_eq!(count_markings(&reduced, &tree, &assumed), Some(expected), "{}", error.name);
     }
 }

@@ -68,14 +68,14 @@ impl Lemma {
         let interactions = system.rules.iter().flat_map(|rule| &rule.interactions);
         let quantified =
             interactions.flat_map(|own| &own.quantified).map(|term| Some(term.port)).collect_vec();
-        // A quantifier ignores a type that lacks its port, so such a port must remain.
+        // Quantifiers and `meets` ignore a type that lacks their port, so such a port must remain.
+        let has_meets = error.relations().iter().any(|relation| matches!(relation, Relation::Meets(..)));
+        let must_remain = |port: Option<_>| (has_meets && port.is_some()) || quantified.contains(&port);
         let kept = system.types[ty].transitions.iter().filter_map(|own| {
             match own.from == state || own.to == state {
-                true => quantified.contains(&own.port).then_some(Transition {
-                    from: state,
-                    port: own.port,
-                    to: state,
-                }),
+                true => {
+                    must_remain(own.port).then_some(Transition { from: state, port: own.port, to: state })
+                }
                 false => Some(own.clone()),
             }
         });
