@@ -192,6 +192,30 @@ fn no_more_fairness_is_assumed_than_is_granted() {
     ring.is_rejected("fairness", |it| it.proof.fairness = None);
 }
 
+/// A union is as fair as its least fair member, so the strength of the action does not reveal this forgery.
+#[test]
+fn no_member_of_a_union_is_assumed_to_be_fairer_than_it_is() {
+    for (transitions, interactions, [first, second]) in [
+        ("a -p-> b; c -q-> b;", "<p(x) + q(x)>", ["p", "q"]),
+        ("a -> b; c -> b;", "", ["A.a -> b", "A.c -> b"]),
+    ] {
+        let model = |fairness: &str| {
+            format!(
+                "component A {{ states a, b, c; init a; {transitions} }}
+                 S() <- new x . {interactions} (A(x)); live served = a ~> b; {fairness}"
+            )
+        };
+        let mut forged = Offer::of(&model(&format!("fair weak {first}; unfair {second};")), "served");
+        forged.system = system(&model(&format!("unfair {first} | {second};")));
+        let items = print::items(&forged.system, &forged.system.fairness);
+        for (assumed, item) in forged.proof.fairness.iter_mut().flatten().zip_eq(items) {
+            assumed.item = item;
+        }
+        assert_eq!(forged.violations(), [false]);
+        forged.is_rejected("`unfair`", |_| {});
+    }
+}
+
 #[test]
 fn a_proof_is_of_one_property() {
     let once = Offer::of(

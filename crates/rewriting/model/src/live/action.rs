@@ -317,7 +317,8 @@ impl Actions<'_> {
     }
 
     fn by_statement(&self, moves: impl Iterator<Item = (TypeId, TransitionId)>) -> Vec<Moves> {
-        let statements = moves.chunk_by(|&(ty, id)| (ty, self.fairness.written(ty, id)));
+        let statement = |&(ty, id): &(TypeId, TransitionId)| (ty, self.fairness.written(ty, id));
+        let statements = moves.sorted_by_key(statement).chunk_by(statement);
         statements.into_iter().map(|(_, moves)| moves.collect()).collect()
     }
 }

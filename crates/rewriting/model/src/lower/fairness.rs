@@ -104,8 +104,8 @@ impl<'a> Declarations<'a> {
                 None if item.members.len() > 1 => Grouping::Union(number),
                 None => Grouping::Unchanged,
             };
-            let keys =
-                subjects.iter().map(|(subject, _)| Some(*subject)).chain(subjects.is_empty().then_some(None));
+            let is_star = matches!(item.members[..], [Transitions::Others(_)]);
+            let keys = subjects.iter().map(|(subject, _)| Some(*subject)).chain(is_star.then_some(None));
             errors.extend(keys.into_iter().find_map(|key| {
                 let new = (Declared { strength, grouping }, item);
                 merge(declared.entry(key).or_insert(new), new)

@@ -159,7 +159,7 @@ impl Findings<'_, '_> {
             types: self.types.of_variable(id, variable),
         });
         let interactions = rule.interactions.iter().map(|interaction| Interaction {
-            quantified: interaction.quantified.iter().filter_map(|part| rule.place(part)).collect(),
+            quantified: interaction.quantified.iter().map(|part| resolved(rule.place(part))).collect(),
             participants: interaction.participants.iter().map(|part| (part.port, part.variable)).collect(),
             link: interaction.link.clone(),
         });
@@ -169,11 +169,16 @@ impl Findings<'_, '_> {
             label,
             parameter_count: rule.parameter_count,
             variables: variables.collect(),
-            atoms: rule.atoms.iter().filter_map(atom).collect(),
+            atoms: rule.atoms.iter().map(atom).map(resolved).collect(),
             interactions: interactions.collect(),
             patterns: patterns.map(|(pattern, matches)| finish_pattern(pattern, matches)).collect(),
         }
     }
+}
+
+/// Returns a part of a rule that has no errors. To omit it would change the system.
+fn resolved<T>(part: Option<T>) -> T {
+    part.unwrap_or_else(|| unreachable!("an unresolved part is reported as an error"))
 }
 
 /// Builds an atom from its draft.

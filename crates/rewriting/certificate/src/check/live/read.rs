@@ -94,8 +94,13 @@ impl<'a> Reader<'a> {
             all.find(|it| print::declaration(*it) == own.strength)
                 .ok_or_else(|| "there is no such strength".to_owned())
         })?;
+        // The junctions compare whole actions, but the ending asks of each member of a union whether it is unfair.
+        let mut pairs = granted.strengths().zip(&strengths);
+        if pairs.any(|(granted, assumed)| granted == Strength::Unfair && *assumed != Strength::Unfair) {
+            return Err(malformed("fairness", "it assumes progress for an action that is `unfair`"));
+        }
         let mut strengths = strengths.into_iter();
-        Ok(granted.map(|own| strengths.next().unwrap_or(own)))
+        Ok(granted.map(|_| strengths.next().unwrap_or_else(|| unreachable!("each item has a strength"))))
     }
 
     fn places(&self, names: &[String]) -> Result<Places, String> {
