@@ -101,7 +101,7 @@ fn check_that_configurations_are_needed(safe: &Safe) {
 }
 
 /// Small mutations of `system`.
-fn broken_variants(system: &System) -> Vec<System> {
+pub(super) fn broken_variants(system: &System) -> Vec<System> {
     let mut variants = Vec::new();
     let mut everything_initial = system.clone();
     for rule in everything_initial.rules.indices().collect::<Vec<RuleId>>() {

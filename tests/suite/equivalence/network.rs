@@ -3,12 +3,14 @@
 use paramcheck_rewriting_certificate::check::check;
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_check::verdict::{Status, Tuning, decide};
+use paramcheck_rewriting_engine::nets::sweep::Sweep;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_network::search;
 use paramcheck_text::limits::Budget;
 
+use crate::suite::forged::broken_variants;
 use crate::suite::support::scale::{assert_enough, seeds};
 use crate::suite::support::{corpus, random};
 
@@ -87,4 +89,26 @@ fn no_network_invariant_proves_a_violated_property() {
         }
     }
     assert_enough!(proofs >= 10 && violations >= 10, "{proofs} proofs, {violations} violations");
+}
+
+#[test]
+fn a_certificate_is_rejected_for_a_similar_system_that_reaches_the_error() {
+    let budget = Budget::unlimited();
+    let mut rejected = 0;
+    for seed in seeds(20, 500) {
+        let Some((text, system)) = &random::system(seed) else { continue };
+        for error in system.errors.iter().chain([&System::deadlock()]) {
+            let Ok(Some(network)) = search(system, &error.formula, &budget.with_work(500)) else { continue };
+            let certificate = Certificate { network, ..Certificate::empty(system, error) };
+            for variant in broken_variants(system) {
+                if check(&variant, error, &certificate, &budget).is_err() {
+                    rejected += 1;
+                    continue;
+                }
+                let found = Sweep::search(&variant, &error.formula, 1..=4, 200).find(&budget);
+                assert!(found.is_none(), "seed {seed}, {}: {text}", error.name);
+            }
+        }
+    }
+    assert_enough!(rejected >= 10, "{rejected}");
 }
