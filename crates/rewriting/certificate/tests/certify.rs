@@ -5,6 +5,12 @@
 use std::path::PathBuf;
 use std::process::Command;
 
+use process::Watched;
+
+#[allow(dead_code, reason = "shared with the integration tests")]
+#[path = "../../../../tests/suite/support/process.rs"]
+mod process;
+
 const MODEL: &str = "component Node { states idle, busy; init idle; busy -out-> idle; idle -in-> busy; }
     Ring() <- new x, y . <out(y) in(x)> (Chain(x, y));
     Chain(x, y) <- <out(x) in(y)> (Node(x), Node[busy](y));
@@ -35,7 +41,7 @@ impl Call {
     fn run<S: AsRef<std::ffi::OsStr>>(&self, more: &[S]) -> (i32, String, String) {
         let model = self.path("model.rs");
         let certificate = self.path("certificate.json");
-        let program = program().arg(model).arg(certificate).args(more).output();
+        let program = program().arg(model).arg(certificate).args(more).output_watched();
         result(program.expect("the program runs"))
     }
 }
@@ -55,6 +61,15 @@ fn a_certificate_is_accepted() {
     let (code, output, errors) = Call::new(MODEL, CERTIFICATE).run::<&str>(&[]);
     assert_eq!((code, errors.as_str()), (0, ""));
     assert_eq!(output, "accepted: no instance of Ring reaches `exclusion` (#Node.busy >= 2)\n");
+}
+
+#[test]
+fn the_warnings_of_the_model_and_of_a_definition_are_printed() {
+    let call = Call::new(&format!("{MODEL} error never = #busy < 0;"), CERTIFICATE);
+    let (code, _, errors) = call.run::<&str>(&[]);
+    assert!(code == 0 && errors.contains("W0210"), "{errors}");
+    let (_, _, errors) = Call::new(MODEL, CERTIFICATE).run(&["never = #busy < 0"]);
+    assert!(errors.contains("W0210"), "{errors}");
 }
 
 #[test]
@@ -104,7 +119,8 @@ fn bad_input_is_shown() {
     assert!(errors.contains("model.rs:1:") && errors.contains("^^^^^^"), "{errors}");
     let (code, _, errors) = Call::new(MODEL, "{").run::<&str>(&[]);
     assert!(code == 2 && errors.contains("certificate.json` is not a certificate: EOF"), "{errors}");
-    let (code, _, errors) = result(program().args(["/nonexistent", "/nonexistent"]).output().expect("runs"));
+    let (code, _, errors) =
+        result(program().args(["/nonexistent", "/nonexistent"]).output_watched().expect("runs"));
     assert!(code == 2 && errors.contains("cannot read `/nonexistent`"), "{errors}");
 }
 
@@ -149,7 +165,8 @@ accepted: no instance of Ring reaches `exclusion` (#Node.busy >= 2)
 
 #[test]
 fn help_and_version() {
-    let with = |arguments: &[&str]| result(program().args(arguments).output().expect("the program runs"));
+    let with =
+        |arguments: &[&str]| result(program().args(arguments).output_watched().expect("the program runs"));
     let (code, help, _) = with(&["--help"]);
     assert!(code == 0 && help.contains("Usage: paramcheck-certify MODEL CERTIFICATE"), "{help}");
     assert_eq!(with(&["--version"]).1, format!("paramcheck-certify {}\n", env!("CARGO_PKG_VERSION")));

@@ -74,6 +74,7 @@ fn main() -> ExitCode {
         } else {
             let loaded = lower::load(&source.text);
             let system = loaded.system.ok_or_else(|| show(&source, &loaded.diagnostics))?;
+            warn(&source, &loaded.diagnostics)?;
             (certify(&system, &certificate, definition, fairness)?, system)
         };
         Ok((code, if shows_system { format!("{}\n{verdict}", listing::listing(&system)) } else { verdict }))
@@ -230,7 +231,7 @@ fn define_live(system: &System, text: &str) -> Result<NamedLiveness, String> {
         (Some(Item::Response(_)), _) => return Err("error: the sides of `~>` must be states".to_owned()),
         (_, diagnostics) => Err(diagnostics),
     };
-    lowered.map(|(live, _)| live).map_err(|diagnostics| show(&SourceFile::new("ERROR", text), &diagnostics))
+    reported(&SourceFile::new("ERROR", text), lowered)
 }
 
 /// Reads a certificate and sanitizes its text, because messages quote its strings.
@@ -245,10 +246,7 @@ fn define(system: &System, text: &str) -> Result<NamedError, String> {
     let source = SourceFile::new("ERROR", text);
     let (definition, diagnostics) = parse_error_definition(text);
     match definition {
-        Some(definition) if diagnostics.is_empty() => {
-            let lowered = lower_error(system, &definition);
-            lowered.map(|(error, _)| error).map_err(|diagnostics| show(&source, &diagnostics))
-        }
+        Some(definition) if diagnostics.is_empty() => reported(&source, lower_error(system, &definition)),
         _ => Err(show(&source, &diagnostics)),
     }
 }
@@ -259,6 +257,25 @@ fn read(path: &Path) -> Result<SourceFile, String> {
         Ok(text) => Ok(SourceFile::new(name, text.strip_prefix('\u{feff}').unwrap_or(&text))),
         Err(error) => Err(format!("error: cannot read `{name}`: {error}")),
     }
+}
+
+/// Returns a lowered definition after printing its warnings, or else its rendered errors.
+fn reported<T>(
+    source: &SourceFile,
+    lowered: Result<(T, Vec<Diagnostic>), Vec<Diagnostic>>,
+) -> Result<T, String> {
+    let (definition, warnings) = lowered.map_err(|diagnostics| show(source, &diagnostics))?;
+    warn(source, &warnings)?;
+    Ok(definition)
+}
+
+/// Prints warnings, since they may reveal that an accepted claim is vacuous.
+fn warn(source: &SourceFile, warnings: &[Diagnostic]) -> Result<(), String> {
+    for warning in warnings {
+        writeln!(std::io::stderr(), "{}\n", render(source, warning))
+            .map_err(|error| format!("error: {error}"))?;
+    }
+    Ok(())
 }
 
 /// Renders the errors among `diagnostics`, each with its source lines.

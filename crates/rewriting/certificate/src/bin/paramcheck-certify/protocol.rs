@@ -14,7 +14,7 @@ use paramcheck_rewriting_variables::theory::Translation;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
-use super::{Document, show, undefined, verdict};
+use super::{Document, reported, show, undefined, verdict, warn};
 
 /// Checks a certificate. Returns the exit code and the verdict with the rules or the product, or a message about invalid input.
 pub(crate) fn certify(
@@ -27,6 +27,7 @@ pub(crate) fn certify(
     let loaded = load(&model.text);
     let (name, formula) = document.property();
     let protocol = loaded.protocol.ok_or_else(|| show(model, &loaded.diagnostics))?;
+    warn(model, &loaded.diagnostics)?;
     let declared = protocol.properties.iter().find(|property| property.name == name);
     let is_built_in = ["deadlock", FAULT].contains(&name);
     let property = match (definition, declared) {
@@ -83,7 +84,5 @@ fn define(protocol: &Protocol, text: &str) -> Result<Safety, String> {
             }
             (_, diagnostics) => Err(diagnostics),
         };
-    lowered
-        .map(|(safety, _)| safety)
-        .map_err(|diagnostics| show(&SourceFile::new("ERROR", text), &diagnostics))
+    reported(&SourceFile::new("ERROR", text), lowered)
 }
