@@ -60,6 +60,7 @@ use self::command::{Command, Invocation};
 use self::console::Console;
 use self::error::Error;
 pub use self::exit::Exit;
+pub use self::host::Machine;
 use self::options::GlobalOptions;
 use self::session::Session;
 

@@ -15,7 +15,7 @@ use super::supervisor::leftovers::{self, Leftover, Registration};
 
 /// The machine on which this process runs.
 #[derive(Debug)]
-pub(super) struct Machine;
+pub struct Machine;
 
 impl Host for Machine {
     /// Looks for each name in the folders of `PARAMCHECK_TOOLS`, then in those of `PATH`.

@@ -198,7 +198,38 @@ fn table1_by_mona() {
     use paramcheck_rewriting_wsks::mona::Worker;
 
     let worker = Worker { program: env!("CARGO_BIN_EXE_paramcheck").into() };
-    cases("table1", 6, &EngineChoice::Mona(MonaSetup { worker, memory: None }));
+    let engine = EngineChoice::Mona(MonaSetup { worker, memory: None });
+    cases("table1", 6, &engine);
+    table1_by(&engine);
+}
+
+#[test]
+#[ignore = "runs the program mona"]
+fn table1_by_the_program_mona() {
+    let options =
+        paramcheck::interface::Options { host: Some(&paramcheck::cli::Machine), ..Default::default() };
+    let program =
+        paramcheck_rewriting_check::verdict::MonaProgram::find(&options).expect("mona is installed");
+    table1_by(&EngineChoice::MonaProgram(program));
+}
+
+/// Compares the verdicts of `engine` on Table 1 with the expected ones. A long run takes every row.
+fn table1_by(engine: &EngineChoice) {
+    let tuning = Tuning { engine: engine.clone(), ..Tuning::default() };
+    let mut decided = 0;
+    for (file, name, entry) in every(6, 1, expected("table1")) {
+        let system = case(&file);
+        let verdict = decide(&system, &system.error_named(&name).unwrap(), &tuning).unwrap();
+        let found = match &verdict.status {
+            Status::Proved(_) => "proved",
+            Status::Violated(_) => "violated",
+            Status::Unknown(_) => "unknown",
+        };
+        assert_eq!(found, entry.outcome.verdict.name(), "{file}: {name}");
+        assert!(!verdict.queries.is_empty(), "{file}: {name}");
+        decided += 1;
+    }
+    assert!(decided >= 3, "{decided}");
 }
 
 /// Every × in the paper's Table 1 is a potential counterexample that traps and mutexes do not exclude. Each

@@ -1,10 +1,7 @@
 //! Runs the stand-alone `mona`, and parses its verdict and satisfying example.
 
-use std::collections::BTreeMap;
-
-use paramcheck_rewriting_wsks::formula::{SetVariable, Variable};
 use paramcheck_rewriting_wsks::query::Query;
-use paramcheck_rewriting_wsks::tracks::{NodePath, Witness};
+use paramcheck_rewriting_wsks::tracks::Witness;
 
 use super::tools::{Limits, Session};
 
@@ -39,51 +36,5 @@ pub(crate) fn is_satisfiable(output: &str) -> bool {
 
 /// Parses the satisfying example of a query over words or trees.
 pub(crate) fn witness(query: &Query, output: &str) -> Witness {
-    // MONA's names are those of the emitted program, in the order of the free variables.
-    let free: Vec<SetVariable> = query
-        .store
-        .free_variables(query.formula)
-        .iter()
-        .map(|variable| match variable {
-            Variable::Set(set) => *set,
-            Variable::Node(_) => panic!("a free first-order variable"),
-        })
-        .collect();
-    let example = &output[output.find("satisfying example").unwrap()..];
-    let mut nodes: BTreeMap<NodePath, Vec<SetVariable>> = BTreeMap::new();
-    if query.kappa == 1 {
-        let lines = example.lines().filter_map(|line| line.split_once(" = {"));
-        for ((_, positions), &set) in lines.zip(&free) {
-            for position in positions.trim_end_matches('}').split(',').filter(|text| !text.is_empty()) {
-                let depth: usize = position.parse().unwrap();
-                nodes.entry(vec![1; depth]).or_default().push(set);
-            }
-        }
-    } else {
-        let tree = example.lines().skip_while(|line| !line.starts_with("Universe")).nth(1).unwrap();
-        let mut path = NodePath::new();
-        for (position, c) in tree.char_indices() {
-            match c {
-                '(' => {
-                    let bits = &tree[position + 1..];
-                    let bits = bits.chars().take_while(|c| "01X".contains(*c));
-                    let sets = bits.zip(&free).filter(|(bit, _)| *bit == '1').map(|(_, &set)| set);
-                    nodes.insert(path.clone(), sets.collect());
-                }
-                ',' if tree[position + 1..].starts_with('(') => {
-                    // A node's bits are followed by its first child, and then by its second.
-                    if tree[..position].ends_with(')') {
-                        *path.last_mut().unwrap() = 2;
-                    } else {
-                        path.push(1);
-                    }
-                }
-                ')' if !tree[..position].ends_with('(') => {
-                    path.pop();
-                }
-                _ => {}
-            }
-        }
-    }
-    nodes
+    paramcheck_rewriting_wsks::mona::output::witness(query, output).unwrap().unwrap()
 }

@@ -41,7 +41,7 @@ pub struct Options<'a> {
     /// The cluster, if the exploration is distributed.
     pub cluster: Option<&'a dyn Cluster>,
     /// Access to external programs. Without a host, only the built-in engines are available.
-    pub host: Option<&'a dyn Host>,
+    pub host: Option<&'static dyn Host>,
 }
 
 impl Options<'_> {

@@ -20,6 +20,7 @@ mod clauses;
 pub mod crosscheck;
 pub mod instance;
 pub mod live;
+mod mona_program;
 mod potential_counterexamples;
 pub mod protocol;
 mod recheck;
@@ -30,6 +31,7 @@ mod tuning;
 mod vacuity;
 
 pub use clauses::{ClauseProof, obligations};
+pub use mona_program::MonaProgram;
 use paramcheck_interface::{Reason, Unknown};
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_certificate::data::network::Behaviors;

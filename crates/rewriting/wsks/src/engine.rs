@@ -17,22 +17,68 @@ use paramcheck_rewriting_invariants::record::{Automaton, Finding, QueryRecord};
 use paramcheck_rewriting_invariants::strategy::{CheckResult, InvariantChoice, Prover, Subject, run};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::limits::{Instant, Phase};
+use paramcheck_text::limits::{Budget, Instant, Phase};
 
 use crate::encoding::EncodeError;
 use crate::mona::{self, Means, Undecided};
 use crate::print::Summaries;
 use crate::query::{Goal, Query, query};
-use crate::tracks::DecodeError;
+use crate::tracks::{DecodeError, Witness};
 
 /// The maximum length of a subformula's text in a record, in characters.
 const SUMMARY_WIDTH: usize = 80;
+
+/// A decision procedure for WSκS: the linked MONA ([`Means`]), or the standalone program.
+pub trait Solver: std::fmt::Debug {
+    /// The limits on all decisions together.
+    fn budget(&self) -> &Budget;
+
+    /// Rewrites `query` to the equivalent form that [`Solver::solve`] should get.
+    fn prepare(&self, query: Query) -> Query {
+        query
+    }
+
+    /// Decides whether `query` is satisfiable.
+    ///
+    /// # Errors
+    /// MONA failed, or reached a limit.
+    fn solve(&self, query: &Query) -> Result<Solution, Undecided>;
+}
+
+/// The result of a [`Solver`].
+#[derive(Debug)]
+pub struct Solution {
+    /// A model of the formula, or `None` if it is unsatisfiable.
+    pub witness: Option<Witness>,
+    /// The automata, if the solver reports them.
+    pub built: Vec<mona::Built>,
+}
+
+impl Solver for Means {
+    fn budget(&self) -> &Budget {
+        &self.budget
+    }
+
+    fn prepare(&self, query: Query) -> Query {
+        query.simplified()
+    }
+
+    fn solve(&self, query: &Query) -> Result<Solution, Undecided> {
+        let request = mona::Query { store: &query.store, formula: query.formula, successors: query.kappa };
+        let mona::Decision { result, built } = mona::decide(&request, self)?;
+        let witness = match result {
+            mona::CheckResult::Unsatisfiable => None,
+            mona::CheckResult::Satisfiable(witness) => Some(witness.sets()),
+        };
+        Ok(Solution { witness, built })
+    }
+}
 
 /// The engine for one system.
 #[derive(Debug)]
 pub struct Wsks<'a> {
     system: &'a System,
-    means: &'a Means,
+    solver: &'a dyn Solver,
     queries: Vec<QueryRecord>,
 }
 
@@ -48,8 +94,8 @@ enum Obstacle {
 
 impl<'a> Wsks<'a> {
     /// Prepares the engine for `system`.
-    pub fn new(system: &'a System, means: &'a Means) -> Self {
-        Wsks { system, means, queries: Vec::new() }
+    pub fn new(system: &'a System, solver: &'a dyn Solver) -> Self {
+        Wsks { system, solver, queries: Vec::new() }
     }
 
     /// The formulas decided so far.
@@ -69,7 +115,7 @@ impl<'a> Wsks<'a> {
         invariants: &InvariantChoice,
         bounded_exploration: &mut dyn BoundedExplorer,
     ) -> Result<Outcome<()>, DecodeError> {
-        self.means.budget.progress.enter(Phase::Proving);
+        self.solver.budget().progress.enter(Phase::Proving);
         let system = self.system;
         let mut session = Session { engine: self, error, dropped: Vec::new() };
         let (proved, findings) =
@@ -115,17 +161,16 @@ impl Prover for Session<'_, '_> {
             Subject::Error => Goal::Error(&self.error.formula),
             Subject::Enabled(firing) => Goal::Enabled(firing),
         };
-        let Wsks { system, means, .. } = *self.engine;
-        let query = query(system, goal, kinds, &self.dropped).map_err(Obstacle::NoFormula)?.simplified();
-        let request = mona::Query { store: &query.store, formula: query.formula, successors: query.kappa };
-        let decision = mona::decide(&request, means);
+        let Wsks { system, solver, .. } = *self.engine;
+        let query = solver.prepare(query(system, goal, kinds, &self.dropped).map_err(Obstacle::NoFormula)?);
+        let decision = solver.solve(&query);
         let mut summaries = Summaries::new(&query.store, query.formula, &query.definitions);
         let (result, finding, built) = match decision {
-            Ok(mona::Decision { result: mona::CheckResult::Unsatisfiable, built }) => {
+            Ok(Solution { witness: None, built }) => {
                 (Ok(CheckResult::Proved(())), Finding::Unsatisfiable, built)
             }
-            Ok(mona::Decision { result: mona::CheckResult::Satisfiable(witness), built }) => {
-                let found = query.decode(&witness.sets());
+            Ok(Solution { witness: Some(witness), built }) => {
+                let found = query.decode(&witness);
                 let result = found.map(|(tree, marking)| CheckResult::PotentialCounterexample(tree, marking));
                 (result.map_err(Obstacle::Model), Finding::Satisfiable, built)
             }

@@ -8,7 +8,7 @@
 //! [`query`](mod@query) combines them, and [`tracks`] decodes a model of the formula as an instance with a marking.
 //!
 //! Other crates contain MONA itself (`mona-sys`), the order of the queries (`invariants`) and the handling of
-//! potential counterexamples (`verdict`). Without the feature `mona`, every query fails with "not built".
+//! potential counterexamples (`verdict`). Without the feature `mona`, the caller supplies an [`engine::Solver`].
 //!
 //! ```
 //! use paramcheck_rewriting_invariants::kind::InvariantKind;

@@ -5,11 +5,9 @@
 //! MONA is under the GPL. MONA exits its process on failure. Such an exit, an exceeded limit or a killed
 //! child becomes [`Undecided`], with the reason and the subformula.
 //!
-//! This module is independent of models: it takes formulas and returns labeled trees.
-//!
-//! Rejected alternative: running the `mona` program on a printed formula. It shares fewer automata (no
-//! caching across operand order and polarity), has to parse the formula, loses its final error output, and
-//! does not return small trees.
+//! A build without the feature runs the standalone program `mona` on a printed formula, and reads its
+//! [`output`]. That program shares fewer automata (no caching across operand order and polarity), does not
+//! name the subformula at which it fails, and does not return small trees.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -19,6 +17,7 @@ use paramcheck_text::limits::Budget;
 
 use crate::formula::{FormulaId, SetVariable, Store, Variable};
 
+pub mod output;
 pub mod plan;
 #[cfg(feature = "mona")]
 pub mod worker;
@@ -162,6 +161,27 @@ pub struct Undecided {
     pub at: Option<FormulaId>,
     /// The automata built until then.
     pub built: Vec<Built>,
+}
+
+/// Interprets the exit code or signal, and the final output, of a MONA process that gave no result.
+pub fn failure(code: Option<i32>, signal: Option<i32>, error_output: &str) -> MonaFailure {
+    // Rust's and MONA's messages for running out of memory, then MONA's for running out of BDD nodes.
+    if error_output.contains("memory allocation of") || error_output.contains("out of memory") {
+        return MonaFailure::Memory;
+    }
+    if error_output.contains("BDD too large") {
+        return MonaFailure::Nodes;
+    }
+    // Ctrl-C on a terminal reaches the child too, and may do so before it reaches us.
+    if signal == Some(2) {
+        return MonaFailure::Interrupted;
+    }
+    let how = match (code, signal) {
+        (Some(code), _) => format!("exit code {code}"),
+        (None, Some(signal)) => format!("signal {signal}"),
+        (None, None) => "cause unknown".to_owned(),
+    };
+    MonaFailure::Died(if error_output.is_empty() { how } else { format!("{how}: {error_output}") })
 }
 
 /// Decides a formula.

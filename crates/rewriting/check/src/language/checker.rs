@@ -6,15 +6,13 @@ use std::time::Duration;
 use paramcheck_interface::{
     Bug, CheckResult, Checker, Decided, Extent, Failure, Options, PropertyId, Reason, Scope, Unknown,
 };
-use paramcheck_rewriting_wsks::mona::{
-    MonaFailure, Worker, {self},
-};
+use paramcheck_rewriting_wsks::mona::{self, Worker};
 use paramcheck_text::diagnostic::codes::calls::MISSING_BACKEND;
 use paramcheck_text::limits::Budget;
 use rustc_hash::FxHashMap;
 
 use super::{Core, Evidence, Goal, liveness, safety};
-use crate::verdict::{Decider, EngineChoice, MonaSetup, Tuning, Verdict, live, reconcile};
+use crate::verdict::{Decider, EngineChoice, MonaProgram, MonaSetup, Tuning, Verdict, live, reconcile};
 
 pub(super) const DIRECT: &str = "direct";
 pub(super) const MONA: &str = "mona";
@@ -111,7 +109,8 @@ impl Checker for AllSizesChecker<'_> {
 pub(super) fn tuning(engine: &str, options: &Options<'_>) -> Result<Tuning, Failure> {
     let engine = match engine {
         DIRECT => EngineChoice::Direct,
-        MONA => EngineChoice::Mona(mona_setup(options)?),
+        MONA if mona::IS_BUILT => EngineChoice::Mona(linked_mona(options)?),
+        MONA => EngineChoice::MonaProgram(installed_mona(options)?),
         _ => {
             let message = format!("the engine `{engine}` does not check all sizes");
             return Err(Failure::unsupported(message, "select an instance, as in `--size 4`"));
@@ -122,12 +121,17 @@ pub(super) fn tuning(engine: &str, options: &Options<'_>) -> Result<Tuning, Fail
 
 /// Configures MONA, which runs in a second process of this program. That process's `main` calls
 /// `mona_worker`.
-fn mona_setup(options: &Options<'_>) -> Result<MonaSetup, Failure> {
+fn linked_mona(options: &Options<'_>) -> Result<MonaSetup, Failure> {
     let missing = |message: String| Failure::input(&MISSING_BACKEND, message, "use `--engine direct`");
-    if !mona::IS_BUILT {
-        return Err(missing(MonaFailure::NotBuilt.to_string()));
-    }
     let program = std::env::current_exe()
         .map_err(|error| missing(format!("cannot start a process for MONA: {error}")))?;
     Ok(MonaSetup { worker: Worker { program }, memory: options.memory })
+}
+
+/// Finds the standalone program `mona`.
+fn installed_mona(options: &Options<'_>) -> Result<MonaProgram, Failure> {
+    let message = "the program `mona` was not found, and this build does not link MONA";
+    let help = "install it (Debian and Ubuntu: `apt install mona`), \
+                or link it with `mona/vendor && cargo install --path . --features mona`";
+    MonaProgram::find(options).ok_or_else(|| Failure::input(&MISSING_BACKEND, message, help))
 }

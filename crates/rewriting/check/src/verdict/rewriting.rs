@@ -50,7 +50,14 @@ impl Decider<'_> {
         let query = Query { shared: self, system, error, options };
         let (mut status, queries) = match &options.engine {
             EngineChoice::Direct => (query.direct()?, Vec::new()),
-            EngineChoice::Mona(setup) => query.mona(setup)?,
+            EngineChoice::Mona(setup) => query.mona(&paramcheck_rewriting_wsks::mona::Means {
+                worker: setup.worker.clone(),
+                budget: options.budget.clone(),
+                memory: setup.memory,
+            })?,
+            EngineChoice::MonaProgram(program) => {
+                query.mona(&super::mona_program::ProgramSolver { program, budget: &options.budget })?
+            }
         };
         if let Status::Proved(proved) = &mut status {
             proved.vacuous = vacuous(self, error, smallest.size(), &options.budget)?;
@@ -187,13 +194,13 @@ impl Query<'_, '_> {
         Ok(checked.map(|()| Some(certificate)))
     }
 
-    fn mona(&self, setup: &super::MonaSetup) -> Result<(Status, Vec<super::QueryRecord>), Bug> {
+    fn mona(
+        &self,
+        solver: &dyn paramcheck_rewriting_wsks::engine::Solver,
+    ) -> Result<(Status, Vec<super::QueryRecord>), Bug> {
         let Query { system, error, options, .. } = *self;
-        let worker = setup.worker.clone();
-        let budget = options.budget.clone();
-        let means = paramcheck_rewriting_wsks::mona::Means { worker, budget, memory: setup.memory };
         let mut explorer = Explorer::new(system, error, options.threads, &options.budget);
-        let mut engine = paramcheck_rewriting_wsks::engine::Wsks::new(system, &means);
+        let mut engine = paramcheck_rewriting_wsks::engine::Wsks::new(system, solver);
         let outcome = engine.decide(error, &options.invariants, &mut explorer).map_err(|why| {
             Bug::new(format!("MONA's model of the formula for `{}` is not an instance: {why}", error.name))
         })?;
@@ -229,7 +236,7 @@ impl Query<'_, '_> {
             }
             Outcome::Unsupported(what) => Status::Unknown(Unresolved::because(match options.engine {
                 EngineChoice::Direct => unsupported(&what),
-                EngineChoice::Mona(_) => {
+                EngineChoice::Mona(_) | EngineChoice::MonaProgram(_) => {
                     Unknown::new(Reason::Unsupported, format!("no formula for MONA: {what}"))
                 }
             })),

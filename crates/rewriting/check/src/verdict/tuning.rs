@@ -47,8 +47,10 @@ pub enum EngineChoice {
     /// The direct engine.
     #[default]
     Direct,
-    /// The paper's formulas, decided by MONA.
+    /// The paper's formulas, decided by the linked MONA.
     Mona(MonaSetup),
+    /// The same formulas, decided by the standalone program.
+    MonaProgram(super::MonaProgram),
 }
 
 /// The engine for all sizes, and the bounds of the exploration that accompanies it.

@@ -142,21 +142,8 @@ fn cause(status: ExitStatus, error_output: &str) -> MonaFailure {
     let signal = std::os::unix::process::ExitStatusExt::signal(&status);
     #[cfg(not(unix))]
     let signal: Option<i32> = None;
-    // Rust's and MONA's messages for running out of memory, then MONA's for running out of BDD nodes.
-    if error_output.contains("memory allocation of") || error_output.contains("out of memory") {
-        return MonaFailure::Memory;
-    }
-    if status.code() == Some(EXIT_NODES) || error_output.contains("BDD too large") {
+    if status.code() == Some(EXIT_NODES) {
         return MonaFailure::Nodes;
     }
-    // Ctrl-C on a terminal reaches the child too, and may do so before it reaches us.
-    if signal == Some(2) {
-        return MonaFailure::Interrupted;
-    }
-    let how = match (status.code(), signal) {
-        (Some(code), _) => format!("exit code {code}"),
-        (None, Some(signal)) => format!("signal {signal}"),
-        (None, None) => "cause unknown".to_owned(),
-    };
-    MonaFailure::Died(if error_output.is_empty() { how } else { format!("{how}: {error_output}") })
+    super::failure(status.code(), signal, error_output)
 }
