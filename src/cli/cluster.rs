@@ -1,8 +1,8 @@
 //! Runs `check` and `explore` on a cluster. The process joins before the first model and leaves after the
 //! last.
 //!
-//! Languages see only a [`Cluster`] in their options. A build without the feature `distributed` accepts the
-//! same command-line options, and explains how to get a build that supports them.
+//! Languages see only a [`Cluster`] in their options. A build without the feature `distributed` hides the
+//! command-line options. If one is given, it explains how to get a build that supports them.
 
 #[cfg(feature = "distributed")]
 mod joined;
@@ -22,7 +22,9 @@ use super::options::{Limits, parse_count, parse_seconds};
 use super::session::Session;
 use super::supervisor;
 
-const HEADING: &str = "Cluster (see docs/guides/distributed.md)";
+const HEADING: &str = "Cluster (see docs/guides/cluster.md)";
+/// Whether the help omits the cluster options.
+const IS_HIDDEN: bool = !cfg!(feature = "distributed");
 /// The cluster options, as listed in messages.
 const OPTIONS: &str = "--workers, --hosts and --checkpoint";
 /// The maximum number of workers. Each pair of workers has a channel; a much larger number would allocate
@@ -36,26 +38,26 @@ pub(super) type Work<'a> = dyn FnMut(&mut Session, &Input, Option<&dyn Cluster>)
 #[derive(Args)]
 pub(super) struct ClusterOptions {
     /// Partition the state space among N workers per process
-    #[arg(long, value_name = "N", value_parser = parse_workers, help_heading = HEADING)]
+    #[arg(long, value_name = "N", value_parser = parse_workers, help_heading = HEADING, hide = IS_HIDDEN)]
     #[arg(allow_negative_numbers = true)]
     workers: Option<usize>,
     /// Distribute the search over the processes in this file, one HOST:PORT per line
     #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath, requires = "process")]
-    #[arg(help_heading = HEADING)]
+    #[arg(help_heading = HEADING, hide = IS_HIDDEN)]
     hosts: Option<PathBuf>,
     /// The index of this process in --hosts, from 0
-    #[arg(long, value_name = "K", value_parser = parse_count, requires = "hosts", help_heading = HEADING)]
+    #[arg(long, value_name = "K", value_parser = parse_count, requires = "hosts", help_heading = HEADING, hide = IS_HIDDEN)]
     #[arg(allow_negative_numbers = true)]
     process: Option<usize>,
     /// Give up on a process that is unreachable or silent for this long (default: 60)
     #[arg(long, value_name = "SECONDS", value_parser = parse_patience, requires = "hosts")]
-    #[arg(allow_negative_numbers = true, help_heading = HEADING)]
+    #[arg(allow_negative_numbers = true, help_heading = HEADING, hide = IS_HIDDEN)]
     patience: Option<Duration>,
     /// Save a checkpoint in this folder after each breadth-first level
-    #[arg(long, value_name = "FOLDER", value_hint = ValueHint::DirPath, help_heading = HEADING)]
+    #[arg(long, value_name = "FOLDER", value_hint = ValueHint::DirPath, help_heading = HEADING, hide = IS_HIDDEN)]
     checkpoint: Option<PathBuf>,
     /// Resume from the levels saved in --checkpoint, if there are any
-    #[arg(long, requires = "checkpoint", help_heading = HEADING)]
+    #[arg(long, requires = "checkpoint", help_heading = HEADING, hide = IS_HIDDEN)]
     resume: bool,
 }
 

@@ -7,6 +7,7 @@ use std::ffi::OsString;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{ArgMatches, Args, ColorChoice};
+use itertools::Itertools;
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::printable;
 
@@ -77,6 +78,13 @@ pub fn definition(languages: Languages) -> clap::Command {
         .subcommands(commands)
 }
 
+/// The text of `paramcheck -h`, which fits on one screen.
+fn overview() -> String {
+    let listed = COMMANDS.iter().filter(|command| !command.is_hidden);
+    let commands = listed.map(|command| format!("  {:<12}{}", command.name, command.about)).join("\n");
+    include_str!("overview.txt").replace("{commands}", &commands)
+}
+
 /// The version and commit, the optional features, and the license.
 static LONG_VERSION: std::sync::LazyLock<String> = std::sync::LazyLock::new(|| {
     let with = if cfg!(feature = "distributed") { "with" } else { "without" };
@@ -84,10 +92,10 @@ static LONG_VERSION: std::sync::LazyLock<String> = std::sync::LazyLock::new(|| {
         "with MONA 1.4-18, which is licensed under the GNU General Public License, version 2 or later.\n\
          That license applies to this whole build. Other builds are under MIT or Apache-2.0."
     } else {
-        "without MONA (see mona/README.md)\nLicense: MIT or Apache-2.0"
+        "without MONA; `--engine mona` runs the installed program (see mona/README.md)\nLicense: MIT or Apache-2.0"
     };
     format!(
-        "{}\n{with} the feature `distributed` (see docs/guides/distributed.md)\n{mona}",
+        "{}\n{with} the feature `distributed` (see docs/guides/cluster.md)\n{mona}",
         env!("PARAMCHECK_BUILD")
     )
 });
@@ -128,7 +136,11 @@ impl Invocation {
         // The message quotes arguments, which may be file names with control characters.
         let rest = self.rest.iter().map(|word| printable::escape(&word.to_string_lossy()));
         let words = ["paramcheck".to_owned()].into_iter().chain(self.word.clone()).chain(rest);
-        let program = definition(self.languages).color(color);
+        let mut program = definition(self.languages).color(color);
+        // The parser would use the replacement for `--help` too.
+        if self.rest.iter().any(|word| word == "-h") {
+            program = program.override_help(overview());
+        }
         let error = program.try_get_matches_from(words).err().unwrap_or(error);
         let text = |kind| match error.get(kind) {
             Some(ContextValue::String(text)) => Some(text),

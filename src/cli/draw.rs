@@ -29,10 +29,17 @@ const SVG: Format = Format { name: "svg", extensions: &["svg"] };
 const PNG: Format = Format { name: "png", extensions: &["png"] };
 const DOT: Format = Format { name: "dot", extensions: &["dot", "gv"] };
 
+/// The formats of this build, for the help.
+const FORMATS: &str = if cfg!(feature = "png") {
+    "svg (the default), png (for an output that ends in .png) and dot"
+} else {
+    "svg (the default) and dot"
+};
+
 #[derive(Args)]
-#[command(
-    after_help = "The formats are svg (the default), png (for an output that ends in .png) and dot, for Graphviz. --error highlights the components \
-that make an error condition true.
+#[command(after_help = format!(
+    "The formats are {FORMATS}, for Graphviz.
+--error highlights the components that make an error condition true.
 
 Examples:
   paramcheck draw ring.rs -o node.svg
@@ -41,7 +48,7 @@ Examples:
   paramcheck draw ring.rs --trace trace.json --step 2
   paramcheck draw ring.rs --what proof -p two_tokens
   paramcheck draw ring.rs --size 6 --what tree --as dot"
-)]
+))]
 struct Arguments {
     #[command(flatten)]
     model: ModelOptions,

@@ -37,10 +37,8 @@ use super::outputs::Format;
 use super::session::Session;
 use super::{Languages, files, folders, supervisor};
 
-pub(super) const COMMAND: Command = Command::new::<Arguments>(
-    "test",
-    "Check a folder of models and compare the results with its expected.toml",
-);
+pub(super) const COMMAND: Command =
+    Command::new::<Arguments>("test", "Check a folder of models against its expected.toml");
 
 #[derive(Args)]
 #[command(after_help = "The exit code is 1 if a result differs. docs/guides/ci.md describes the file.")]

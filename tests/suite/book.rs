@@ -26,12 +26,17 @@ fn check_page(name: &str, text: &str) {
     }
 }
 
+#[cfg(not(feature = "png"))]
 #[test]
 fn the_page_of_commands_is_current() {
     let mut program = paramcheck::cli::definition(ALL).disable_help_subcommand(true);
+    // The page is the same with and without the feature `distributed`.
+    program = program.mut_subcommands(|command| command.mut_args(|option| option.hide(false)));
     program.build();
     let mut text = "# Commands\n\nThis page shows `paramcheck COMMAND --help` for each command. `check` is the default \
-                    command.\nFor an introduction by task, see [the command line](../guides/command-line.md).\n"
+                    command.\nFor an introduction by task, see [the command line](../guides/command-line.md).\n\
+                    The cluster options need the Cargo feature `distributed`. With the feature `png`, which the \
+                    packages have,\n`draw` also writes PNG.\n"
         .to_owned();
     for command in program.get_subcommands().filter(|command| !command.is_hide_set()) {
         let help = command.clone().term_width(100).render_long_help();
