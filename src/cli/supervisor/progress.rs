@@ -19,6 +19,9 @@ use super::{PROGRESS, lock};
 const DELAY: Duration = Duration::from_millis(500);
 /// The interval between updates.
 const INTERVAL: Duration = Duration::from_millis(100);
+/// The duration of a task after which a debug build prints [`DEBUG_NOTICE`], once for the process.
+const LONG_TASK: Duration = Duration::from_secs(3);
+const DEBUG_NOTICE: &str = "note: this is a debug build; `cargo install --path .` gives the fast program";
 /// Moves to the start of the line and clears it.
 const CLEAR: &str = "\r\x1b[K";
 
@@ -47,12 +50,17 @@ pub(in crate::cli) fn hide() {
 }
 
 fn draw() {
+    // Debug assertions are off in both profiles, so they do not identify a debug build.
+    let mut notice = (env!("PARAMCHECK_PROFILE") == "debug").then_some(DEBUG_NOTICE);
     loop {
         thread::sleep(INTERVAL);
         let mut error = io::stderr().lock();
         let text = match &*lock(&TASK) {
             Some(Task { title, begin }) if begin.elapsed() >= DELAY => {
-                line(title, &PROGRESS, begin.elapsed())
+                match notice.take_if(|_| begin.elapsed() >= LONG_TASK) {
+                    Some(notice) => format!("{notice}\n"),
+                    None => line(title, &PROGRESS, begin.elapsed()),
+                }
             }
             _ => continue,
         };
