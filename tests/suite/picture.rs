@@ -518,7 +518,10 @@ fn check_keys(name: &str, model: &dyn Model) {
     let events = || trace.steps.iter().map(|step| &step.event);
     // Pending messages in LAbS are delivered without a transition.
     assert!(name.contains(".labs") || events().all(|event| !event.handles.is_empty()), "{name}");
+    // A wire that represents several interactions has the key of each.
+    let attributes = pictures.split("data-key=\"").skip(1).filter_map(|rest| rest.split('"').next());
+    let keys: Vec<&str> = attributes.flat_map(str::split_whitespace).collect();
     for key in events().flat_map(|event| event.keys.iter().chain(&event.handles)).chain(&locations) {
-        assert!(pictures.contains(&format!("data-key=\"{key}\"")), "{name}: {key}");
+        assert!(keys.contains(&key.as_str()), "{name}: {key}");
     }
 }

@@ -78,3 +78,28 @@ scenario("a Cubicle file can be simulated, and a report shows the variables of a
   assert.deepEqual(await arrows(page), ["tail", "Thread#2.before"]);
   await shoot(page, "protocol-report");
 });
+
+/** Three replicas, whose steps change several variables with long values. */
+const REPLICAS = `
+type Version ordered;
+var committed: Version? = none;
+component Replica {
+  var stored: Version? = none;
+  var acked: bool = false;
+}
+action write(v: Version) when committed == none { committed := v; }
+action apply(r: Replica) when committed != none { r.stored := committed; r.acked := true; }
+system many Replica;
+error three = exists a, b, c in Replica: a != b & b != c & a != c & a.acked & b.acked & c.acked;
+`;
+
+scenario("a small counterexample is shown without anything cut off", async (page) => {
+  await page.goto(server.address);
+  await upload(page, "Open a file", "replicas.rws", REPLICAS);
+  await open(page, "three", "violated");
+  await see(page, ".last-step", "committed: none");
+  for (const selector of [".of-chart .paper", ".status h2"]) {
+    const hidden = await page.locator(selector).evaluate((box) => box.scrollWidth - box.clientWidth);
+    assert.equal(hidden, 0, selector);
+  }
+});

@@ -25,6 +25,7 @@ pub(super) fn check_chart(name: &str, trace: &Trace) -> usize {
     let rows = groups(&document, "step");
     let lifelines = groups(&document, "life").into_iter().map(title).collect_vec();
     assert_eq!(rows.len(), trace.steps.len(), "{name}");
+    assert!(lifelines.iter().skip(1).all(|life| !["shared", "environment"].contains(life)), "{name}");
     let mut arrows = 0;
     for (position, (row, step)) in rows.iter().zip(&trace.steps).enumerate() {
         assert_eq!(title(*row), format!("{}. {}", position + 1, step.event.label), "{name}");

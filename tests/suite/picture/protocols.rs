@@ -130,6 +130,14 @@ fn a_link_with_three_arguments_is_labeled_once() {
 }
 
 #[test]
+fn the_table_of_quantified_interactions_has_a_legend() {
+    let text = draw(&*of_size(&read("examples/classic/mesi.rws"), 3), "architecture");
+    let document = Document::parse(&text).unwrap();
+    let shown = ["takes part", "all of these", "one of these"].map(|entry| words(&document).contains(&entry));
+    assert_eq!(shown, [true, true, false]);
+}
+
+#[test]
 fn a_tree_is_drawn_from_the_top_down() {
     let text = draw(&*of_size(&read("examples/variables/tree-cache.rws"), 16), "architecture");
     let document = Document::parse(&text).unwrap();

@@ -11,6 +11,8 @@ import { snapshotOf, nameOf, type Snapshot } from "./snapshot";
 import { LoopNote, Player, type Positioned } from "./Player";
 import { StepList } from "./StepList";
 
+const MAX_INITIAL_VALUES = 4;
+
 interface Props extends Positioned {
   marks?: Marks;
   onPick?: (keys: string[]) => void;
@@ -76,6 +78,7 @@ function LastStep({ snapshot: { step, rows, frame } }: { snapshot: Snapshot }) {
       {frame.line && !label.includes(`line ${frame.line}`) && (
         <span class="faint"> line&nbsp;{frame.line}</span>
       )}
+      {!step && <InitialValues rows={rows} />}
       {rows.map(
         ({ variable, value, before }) =>
           before !== undefined && (
@@ -90,6 +93,21 @@ function LastStep({ snapshot: { step, rows, frame } }: { snapshot: Snapshot }) {
         </p>
       ))}
     </div>
+  );
+}
+
+/** The first few values. The table of the state has all of them. */
+function InitialValues({ rows }: Pick<Snapshot, "rows">) {
+  const omitted = rows.length - MAX_INITIAL_VALUES;
+  return (
+    <>
+      {rows.slice(0, MAX_INITIAL_VALUES).map(({ variable, value }) => (
+        <p>
+          {nameOf(variable)}: {String(value)}
+        </p>
+      ))}
+      {omitted > 0 && <p class="faint">and {omitted} more in the table below</p>}
+    </>
   );
 }
 

@@ -79,7 +79,8 @@ function memorySection(module: Buffer): number {
   let offset = 8;
   while (module[offset++] !== 5) {
     let size = 0;
-    for (let shift = 0, byte = 0x80; byte & 0x80; shift += 7) size |= ((byte = module[offset++]!) & 0x7f) << shift;
+    for (let shift = 0, byte = 0x80; byte & 0x80; shift += 7)
+      size |= ((byte = module[offset++]!) & 0x7f) << shift;
     offset += size;
   }
   return offset;

@@ -1,8 +1,8 @@
 //! The sequence chart of a trace: one lifeline per agent, and one numbered row per step, from top to bottom.
 //!
 //! A lifeline has the color of its agent's control state, and new values are written next to it. Global
-//! variables share one lifeline. The chart omits the middle of a long trace and, in a large system, the
-//! agents that take no step. This module extracts a [`Chart`] from a trace; [`render`] draws it.
+//! variables share the leftmost lifeline. The chart omits the middle of a long trace and, in a large system,
+//! the agents that take no step. This module extracts a [`Chart`] from a trace; [`render`] draws it.
 
 mod render;
 
@@ -32,6 +32,8 @@ const MAX_SMALL_SYSTEM: usize = 4;
 const MAX_WITH_IDLE: usize = 24;
 /// The maximum length of a note or a label, in characters.
 const MAX_LINE: usize = 140;
+/// The maximum length of a line that lists several changes, in characters. It keeps the lifelines close.
+const MAX_JOINED: usize = 24;
 /// The maximum number of lines for the changes that one step makes to one agent.
 const MAX_CHANGES: usize = 8;
 
@@ -71,7 +73,7 @@ pub fn chart(trace: &Trace, style: &ChartStyle) -> Result<String, TooLarge> {
                 Some(reader.describe(agent, |variable| reader.is_control(variable)));
         }
     }
-    let order = order(&lifelines, &rows, style)?;
+    let order = order(&lifelines, &rows, reader.index.get("").copied(), style)?;
     notes.extend(order.iter().filter_map(|&agent| lifelines[agent].note.clone()));
     let idle = reader
         .agents
@@ -223,7 +225,7 @@ impl<'a> Reader<'a> {
     /// Like [`Reader::describe`], but gives each variable its own line if one line would be too long.
     fn lines(&self, agent: usize, filter: impl Fn(usize) -> bool) -> Vec<String> {
         let text = self.describe(agent, &filter);
-        if text.chars().count() <= font::MAX_NAME {
+        if text.chars().count() <= MAX_JOINED {
             return vec![text];
         }
         let visible = |&variable: &usize| filter(variable) && !self.trace.variables[variable].internal;
@@ -296,8 +298,13 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// Returns the agents to draw, from left to right.
-fn order(lifelines: &[Lifeline], rows: &[Row<'_>], style: &ChartStyle) -> Result<Vec<usize>, TooLarge> {
+/// Returns the agents to draw, from left to right. The owner of the `global` variables comes first.
+fn order(
+    lifelines: &[Lifeline],
+    rows: &[Row<'_>],
+    global: Option<usize>,
+    style: &ChartStyle,
+) -> Result<Vec<usize>, TooLarge> {
     let steps = || rows.iter().filter(|row| row.event.is_some());
     let mut shown: BTreeSet<usize> = steps().flat_map(|row| &row.moves).map(|step| step.agent).collect();
     LIFELINES.check(shown.len())?;
@@ -310,13 +317,22 @@ fn order(lifelines: &[Lifeline], rows: &[Row<'_>], style: &ChartStyle) -> Result
     if shown.len() + idle.len() <= MAX_WITH_IDLE {
         shown.extend(idle);
     }
+    let first = global.and_then(|global| shown.take(&global));
     let mut order = Vec::from_iter(shown);
     // Rendezvous partners are placed next to each other. In a message-passing system, agents keep their
     // declared order.
     let is_message = |event: &Event| matches!(event.form, Form::Message | Form::Broadcast);
     if !rows.iter().filter_map(|row| row.event).any(is_message) {
-        let groups =
-            steps().map(|row| row.moves.iter().map(|step| step.agent).sorted().collect_vec()).counts();
+        let groups = steps()
+            .map(|row| {
+                row.moves
+                    .iter()
+                    .map(|step| step.agent)
+                    .filter(|&agent| Some(agent) != global)
+                    .sorted()
+                    .collect_vec()
+            })
+            .counts();
         layout::sift(&mut order, 4, |order| {
             let mut column = vec![0; lifelines.len()];
             order.iter().enumerate().for_each(|(position, &agent)| column[agent] = position);
@@ -327,5 +343,5 @@ fn order(lifelines: &[Lifeline], rows: &[Row<'_>], style: &ChartStyle) -> Result
                 .sum()
         });
     }
-    Ok(order)
+    Ok(first.into_iter().chain(order).collect())
 }

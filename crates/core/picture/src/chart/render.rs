@@ -68,9 +68,11 @@ impl Chart<'_> {
     /// each.
     fn heads(&self) -> Vec<Option<Area>> {
         let mut heads = vec![None; self.lifelines.len()];
-        let mut left = 0.0;
+        // Labels are below the heads, so they only have to end before the next lifeline.
+        let mut next_head = 0.0;
+        let mut next_lifeline = 0.0;
         for &agent in &self.order {
-            let Lifeline { name, initial, .. } = &self.lifelines[agent];
+            let Lifeline { name, initial, witness_state, .. } = &self.lifelines[agent];
             let half = Font::HEADING.name_width(name) / 2.0 + 9.0;
             let moves = || self.rows.iter().flat_map(|row| &row.moves).filter(|step| step.agent == agent);
             let states = moves()
@@ -79,8 +81,12 @@ impl Chart<'_> {
                 .flat_map(|state| &state.lines)
                 .map(String::as_str);
             let widest = STATE.max_width(states.chain(moves().map(|step| step.action)).map(font::shortened));
-            heads[agent] = Some(Area { center: point(left + half, -18.0), half: point(half, 12.0) });
-            left += half + half.max(widest + INDENT + 2.0) + 16.0;
+            // The final state of a witness is centered below its lifeline.
+            let room = half.max(witness_state.as_ref().map_or(0.0, |state| MARKED.name_width(state) / 2.0));
+            let x = f64::max(next_head + room, next_lifeline);
+            heads[agent] = Some(Area { center: point(x, -18.0), half: point(half, 12.0) });
+            next_head = x + room + 16.0;
+            next_lifeline = x + INDENT + widest + 22.0;
         }
         heads
     }

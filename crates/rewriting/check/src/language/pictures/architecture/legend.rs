@@ -39,7 +39,8 @@ fn draw_states(canvas: &mut Canvas, Scene { system, net, .. }: Scene<'_>) {
         for (number, state) in component_type.states.iter().enumerate() {
             let width = Font::NOTE.name_width(&state.name) + 24.0;
             if x > start && x + width > right {
-                (x, y) = (start, y + 17.0);
+                x = start;
+                y += 17.0;
             }
             let swatch = Area::new(point(x + 6.0, y - 4.0), point(12.0, 12.0));
             canvas.rectangle(
@@ -57,14 +58,16 @@ fn draw_states(canvas: &mut Canvas, Scene { system, net, .. }: Scene<'_>) {
 }
 
 /// Explains the styles of wires, references, values and bands.
-fn draw_styles(canvas: &mut Canvas, Diagram { scene, wires, view, .. }: &Diagram<'_>, table: Option<&Table>) {
+fn draw_styles(canvas: &mut Canvas, diagram: &Diagram<'_>, table: Option<&Table>) {
+    let Diagram { scene, wires, view, boxes, shared, .. } = diagram;
     let Point { x: left, mut y } = canvas.below(16.0);
     let mut x = left;
     let right = canvas.bounds().right().max(left + 260.0);
     let mut entry = |text: &str, sample: &dyn Fn(&mut Canvas, Area)| {
         let width = Font::NOTE.name_width(text) + 28.0;
         if x > left && x + width > right {
-            (x, y) = (left, y + 17.0);
+            x = left;
+            y += 17.0;
         }
         canvas.begin("legend", "");
         sample(canvas, Area::new(point(x + 11.0, y - 4.0), point(22.0, 12.0)));
@@ -84,7 +87,9 @@ fn draw_styles(canvas: &mut Canvas, Diagram { scene, wires, view, .. }: &Diagram
     if scene.valuation.is_some_and(|valuation| !valuation.pointers.is_empty()) {
         entry("reference", &|canvas, at| canvas.dashed(line(at), 1.3, REFERENCE));
     }
-    if scene.valuation.is_some_and(|valuation| !valuation.changed.is_empty()) {
+    // A control state may change too, but it has no row to highlight.
+    let mut slots = boxes.iter().flat_map(|item| &item.rows.slots).chain(&shared.slots);
+    if scene.valuation.is_some_and(|valuation| slots.any(|slot| valuation.changed.contains(slot))) {
         entry("changed", &|canvas, at| canvas.framed(at, 0.0, CHANGED, 0.0, "none"));
     }
     for quantifier in table.into_iter().flat_map(Table::quantifiers) {

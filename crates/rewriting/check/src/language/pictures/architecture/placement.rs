@@ -85,10 +85,14 @@ fn best_layout(diagram: &Diagram<'_>, boxes: &Graph, whole: &Graph) -> Vec<Point
     let hubs = layout::two_hubs(boxes);
     let level = boxes.max_size().y + room.max(34.0 * tallest as f64 + 10.0);
     let is_ring = circle.as_ref().is_some_and(|circle| circle.is_ring);
+    let top_down = |level| hierarchy(diagram, boxes, point(room * 0.7, level)).filter(|_| !is_ring);
     // Each layout has a weight for its clutter. The hierarchy shows the structure best, so its clutter counts
     // less.
     let candidates = [
-        (hierarchy(diagram, boxes, point(room * 0.7, level)).filter(|_| !is_ring), 0.1),
+        (top_down(level), 0.1),
+        // Boxes with variables are tall, so the wires to distant children must be steeper to pass their siblings.
+        (diagram.scene.valuation.and_then(|_| top_down(level * 2.0)), 0.1),
+        (diagram.scene.valuation.and_then(|_| top_down(level * 3.0)), 0.1),
         (hubs.and_then(|hubs| layout::between_hubs(boxes, hubs, room * 0.7 + extra)), 1.0),
         (circle.map(|circle| circle.positions), 1.0),
         (rows_by_type(diagram, boxes, room).filter(|_| hubs.is_none()), 1.0),

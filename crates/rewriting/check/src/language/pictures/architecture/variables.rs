@@ -26,6 +26,8 @@ const TEXT: Font = Font::plain(11.0);
 const ROW: f64 = 14.0;
 /// The space around a table, and between its columns.
 const PADDING: f64 = 8.0;
+/// The factor by which names may be wider than estimated, as in DejaVu Sans, without touching their values.
+const NAME_SLACK: f64 = 1.15;
 /// The distance between the box of the shared variables and the components.
 const SHARED_GAP: f64 = 56.0;
 
@@ -60,8 +62,8 @@ impl Rows {
         let values = variables.flat_map(long_values).chain(current).chain([ANY.to_owned()]);
         Rows {
             omitted: all.len() - slots.len(),
-            name_width: TEXT
-                .max_width(slots.iter().map(|slot| font::shortened(&instance.element_name(*slot)))),
+            name_width: NAME_SLACK
+                * TEXT.max_width(slots.iter().map(|slot| font::shortened(&instance.element_name(*slot)))),
             value_width: TEXT.bold().max_width(values.map(|value| font::shortened(&value))),
             slots,
         }
