@@ -24,6 +24,8 @@ use std::sync::{Arc, LazyLock, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
+#[cfg(unix)]
+use nix::sys::signal::{SigSet, SigmaskHow};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
 use paramcheck_text::limits::{Budget, Progress, Stop, StopSwitch};
@@ -125,7 +127,19 @@ pub(super) fn enforce(limits: Limits) -> Result<(), Error> {
     Ok(())
 }
 
+/// Installs the signal handlers. No other thread may exist yet, because it could receive a signal too early.
 fn catch_signals() -> io::Result<()> {
+    // `signal_hook` installs a handler before it stores the flags that the handler sets. A signal in between would
+    // be lost, whereas a blocked signal stays pending.
+    #[cfg(unix)]
+    let inherited = SigSet::all().thread_swap_mask(SigmaskHow::SIG_BLOCK)?;
+    let registered = register_flags();
+    #[cfg(unix)]
+    inherited.thread_set_mask()?;
+    registered
+}
+
+fn register_flags() -> io::Result<()> {
     let Signals { any, ctrl_c, terminate } = &*SIGNALS;
     // With a handler installed, exceeding `ulimit -f` is an ordinary write error and leaves no temporary
     // file.

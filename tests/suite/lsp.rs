@@ -18,6 +18,7 @@ use client::Editor;
 use serde_json::Value;
 
 use super::support::scale;
+use crate::suite::support::process::Watched;
 
 /// The ring of the README.
 const RING: &str = "examples/ring.rs";
@@ -56,8 +57,11 @@ fn files(folder: &str, extensions: &[&str]) -> Vec<String> {
 
 /// The output of the program.
 fn printed(arguments: &[&str]) -> String {
-    let output =
-        Command::new(env!("CARGO_BIN_EXE_paramcheck")).args(arguments).current_dir(root()).output().unwrap();
+    let output = Command::new(env!("CARGO_BIN_EXE_paramcheck"))
+        .args(arguments)
+        .current_dir(root())
+        .output_watched()
+        .unwrap();
     String::from_utf8(output.stdout).unwrap()
 }
 

@@ -16,6 +16,7 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use super::support::scale::fixed_and_fresh_seeds;
 use super::support::standalone;
+use crate::suite::support::process::Watched;
 
 fn means() -> Means {
     Means {
@@ -565,7 +566,7 @@ fn a_child_ends_when_its_input_closes() {
         .arg(paramcheck_rewriting_wsks::mona::WORKER_ARGUMENT)
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
-        .spawn()
+        .spawn_watched()
         .unwrap();
     let mut input = child.stdin.take().unwrap();
     input.write_all(endless_request().as_bytes()).unwrap();
@@ -586,8 +587,12 @@ fn a_child_dies_with_its_parent() {
         env!("CARGO_BIN_EXE_paramcheck"),
         paramcheck_rewriting_wsks::mona::WORKER_ARGUMENT
     );
-    let mut parent =
-        Command::new("sh").args(["-c", &text]).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+    let mut parent = Command::new("sh")
+        .args(["-c", &text])
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn_watched()
+        .unwrap();
     let mut input = parent.stdin.take().unwrap();
     input.write_all(endless_request().as_bytes()).unwrap();
     let mut id = String::new();
@@ -624,7 +629,7 @@ fn nonsense_is_rejected_by_a_child() {
             .arg(paramcheck_rewriting_wsks::mona::WORKER_ARGUMENT)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
-            .spawn()
+            .spawn_watched()
             .unwrap();
         let mut input = child.stdin.take().unwrap();
         input.write_all(format!("{request}\n").as_bytes()).unwrap();

@@ -21,6 +21,7 @@ use super::support::flow::Flow;
 use super::support::scale::{count, every, is_long, is_sampled};
 use super::support::standalone::{is_satisfiable, run, witness};
 use super::support::tools::{Scratch, output, program};
+use crate::suite::support::process::Watched;
 
 mod quantified_interactions;
 mod structure;
@@ -31,7 +32,7 @@ fn decide_emitted(model: &str, error: &str) -> bool {
     let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/cases/table1").join(model);
     let emit = Command::new(env!("CARGO_BIN_EXE_paramcheck"))
         .args(["emit", path.to_str().unwrap(), "--as", "mona", "--error", error])
-        .output()
+        .output_watched()
         .unwrap();
     assert!(emit.status.success() && emit.stderr.is_empty(), "{}", String::from_utf8_lossy(&emit.stderr));
     let folder = Scratch::new();

@@ -15,6 +15,7 @@ use serde_json::Value;
 
 use super::cli::command;
 use super::support::corpus;
+use crate::suite::support::process::Watched;
 
 const RECORD: &str = "tests/cases/record.txt";
 /// The calls that take more than a few hundredths of a second.
@@ -69,7 +70,7 @@ fn verdict(result: &Value) -> String {
 
 /// Runs a call, and returns its entry in a record.
 fn entry(call: &str) -> String {
-    let output = command(&arguments(call).chain(OPTIONS).collect_vec()).output().unwrap();
+    let output = command(&arguments(call).chain(OPTIONS).collect_vec()).output_watched().unwrap();
     let errors = String::from_utf8_lossy(&output.stderr);
     assert!(matches!(output.status.code(), Some(0 | 1 | 3)), "{call}: {}\n{errors}", output.status);
     let document: Value = serde_json::from_slice(&output.stdout).unwrap();

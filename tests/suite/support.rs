@@ -21,6 +21,7 @@ pub(super) mod flow;
 pub(super) mod forge;
 pub(super) mod naive;
 pub(super) mod plain;
+pub(super) mod process;
 pub(super) mod random;
 mod records;
 pub(super) mod repair;
@@ -133,7 +134,6 @@ pub(super) fn read(name: &str) -> SourceFile {
 }
 
 /// A ring of components with the given number of states. With many, MONA takes long and then fails.
-#[cfg(feature = "mona")]
 pub(super) fn large_ring(states: usize) -> String {
     let list = |separator: &str, item: &dyn Fn(usize) -> String| {
         (0..states).map(item).collect::<Vec<_>>().join(separator)

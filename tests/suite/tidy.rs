@@ -42,6 +42,16 @@ fn files_have_module_docs() {
 }
 
 #[test]
+fn tests_start_processes_with_a_deadline() {
+    let calls = ["spawn", "output", "status"].map(|method| format!(".{method}()"));
+    for (name, text) in files() {
+        if name.contains("tests") && !name.ends_with("support/process.rs") {
+            assert!(!calls.iter().any(|call| text.contains(call)), "{name}: use `support::process::Watched`");
+        }
+    }
+}
+
+#[test]
 fn nothing_is_imported_wholesale() {
     let globs: Vec<_> = files()
         .into_iter()

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use super::json::document_of;
 use super::{Run, redact};
+use crate::suite::support::process::{Process, Watched};
 use crate::suite::support::scale::{count, is_long};
 use crate::suite::support::tools::Scratch;
 
@@ -15,14 +16,14 @@ const TWO_PHASE: &str = "examples/ccs/2pc.ccs";
 const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rws";
 
 /// Runs the program with only the tools in `folder` and the standard system programs.
-fn run_with_tools(folder: &Path, arguments: &[&str]) -> Run {
+pub(super) fn run_with_tools(folder: &Path, arguments: &[&str]) -> Run {
     let output = Command::new(env!("CARGO_BIN_EXE_paramcheck"))
         .args(arguments)
         .env("PARAMCHECK_TOOLS", folder)
         .env("PATH", "/usr/bin:/bin")
         .env("TMPDIR", folder)
         .stdin(Stdio::null())
-        .output()
+        .output_watched()
         .unwrap();
     Run {
         output: redact(&String::from_utf8(output.stdout).unwrap()),
@@ -32,7 +33,7 @@ fn run_with_tools(folder: &Path, arguments: &[&str]) -> Run {
 }
 
 /// Creates a folder with an executable shell script called `name`.
-fn fake(name: &str, script: &str) -> Scratch {
+pub(super) fn fake(name: &str, script: &str) -> Scratch {
     let folder = Scratch::new();
     add_fake(&folder, name, script);
     folder
@@ -46,7 +47,7 @@ fn add_fake(folder: &Scratch, name: &str, script: &str) {
 }
 
 /// Lists the files in `folder` other than the tool. Only bug reports may remain after a run.
-fn left_in(folder: &Path, tool: &str) -> Vec<String> {
+pub(super) fn left_in(folder: &Path, tool: &str) -> Vec<String> {
     let names = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().file_name().into_string().unwrap());
     names.filter(|name| name != tool).collect()
 }
@@ -170,7 +171,7 @@ fn no_child_process_survives() {
 
 /// Starts a call whose tool never ends, and waits until the tool has started a child. Resets the signal
 /// handling inherited from the test runner.
-fn start_endless(folder: &Path) -> std::process::Child {
+fn start_endless(folder: &Path) -> Process {
     let child = Command::new("env")
         .args(["--default-signal=HUP,INT,TERM", env!("CARGO_BIN_EXE_paramcheck")])
         .args(["check", TWO_PHASE, "--engine", "nusmv", "--json"])
@@ -178,7 +179,7 @@ fn start_endless(folder: &Path) -> std::process::Child {
         .env("TMPDIR", folder)
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
-        .spawn()
+        .spawn_watched()
         .unwrap();
     while !folder.join("begun").exists() {
         std::thread::sleep(Duration::from_millis(5));
@@ -188,8 +189,8 @@ fn start_endless(folder: &Path) -> std::process::Child {
 
 const ENDLESS: &str = "sleep 654 & echo $$ $! > ../pids; mv ../pids ../begun; sleep 654";
 
-fn send(signal: &str, child: &std::process::Child) {
-    assert!(Command::new("kill").args([signal, &child.id().to_string()]).status().unwrap().success());
+fn send(signal: &str, child: &Process) {
+    assert!(Command::new("kill").args([signal, &child.id().to_string()]).status_watched().unwrap().success());
 }
 
 /// After any termination signal, or several at once, the tools end and no files remain.
@@ -223,7 +224,7 @@ fn a_hangup_is_ignored_under_nohup() {
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
         .stderr(Stdio::null())
-        .spawn()
+        .spawn_watched()
         .unwrap();
     while !folder.path().join("begun").exists() {
         std::thread::sleep(Duration::from_millis(5));
@@ -272,7 +273,7 @@ fn a_missing_engine_is_reported() {
             .args(arguments)
             .env_remove("PARAMCHECK_TOOLS")
             .env("PATH", nothing.path())
-            .output()
+            .output_watched()
             .unwrap();
         let text = |bytes| redact(&String::from_utf8(bytes).unwrap());
         Run { output: text(output.stdout), errors: text(output.stderr), code: output.status.code().unwrap() }
@@ -293,7 +294,7 @@ fn run_with_all(arguments: &[&str]) -> Run {
     let output = Command::new(env!("CARGO_BIN_EXE_paramcheck"))
         .args(arguments)
         .env("PARAMCHECK_TOOLS", own)
-        .output()
+        .output_watched()
         .unwrap();
     let text = |bytes| redact(&String::from_utf8(bytes).unwrap());
     Run { output: text(output.stdout), errors: text(output.stderr), code: output.status.code().unwrap() }

@@ -11,11 +11,12 @@ mod results;
 mod state_limit;
 
 use std::net::Ipv4Addr;
-use std::process::{Child, Command};
+use std::process::Command;
 use std::sync::atomic::{AtomicU16, Ordering};
 
 use super::program::checked;
 use super::{Run, command, output};
+use crate::suite::support::process::{Process, Watched};
 
 /// A hosts file whose addresses no other test has.
 struct Hosts {
@@ -45,18 +46,18 @@ impl Hosts {
         command
     }
 
-    fn start(&self, arguments: &[&str], process: usize) -> Child {
-        self.command(arguments, process).spawn().unwrap()
+    fn start(&self, arguments: &[&str], process: usize) -> Process {
+        self.command(arguments, process).spawn_watched().unwrap()
     }
 
-    fn start_all(&self, arguments: &[&str]) -> Vec<Child> {
+    fn start_all(&self, arguments: &[&str]) -> Vec<Process> {
         (0..self.addresses.len()).map(|process| self.start(arguments, process)).collect()
     }
 }
 
 /// Waits for all children concurrently, because a child with unread output would block the others.
-fn wait(children: impl IntoIterator<Item = Child>) -> Vec<Run> {
-    let read = |child: Child| std::thread::spawn(|| output(child.wait_with_output().unwrap()));
+fn wait(children: impl IntoIterator<Item = Process>) -> Vec<Run> {
+    let read = |child: Process| std::thread::spawn(|| output(child.wait_with_output().unwrap()));
     let readers: Vec<_> = children.into_iter().map(read).collect();
     readers.into_iter().map(|reader| reader.join().unwrap()).collect()
 }

@@ -5,6 +5,7 @@ use std::fs;
 use std::process::Stdio;
 
 use super::{MUX, command, folder, run};
+use crate::suite::support::process::Watched;
 
 const EMIT: [&str; 4] = ["emit", MUX, "--as", "formula"];
 
@@ -26,6 +27,35 @@ fn there_are_few_commands_and_each_option_has_one_definition() {
     }
     assert!((40..=60).contains(&options.len()), "{:?}", options.keys());
     program.debug_assert();
+}
+
+#[test]
+fn the_short_help_fits_on_a_screen_and_works_as_printed() {
+    let short = run(&["-h"]).output_of(0);
+    assert!(short.lines().count() <= 40 && short.lines().all(|line| line.len() <= 80), "{short}");
+    let long = run(&["--help"]).output_of(0);
+    assert!(long.contains("--invariants"), "{long}");
+    for option in short.split([' ', '`', '\n']).filter(|word| word.starts_with('-')) {
+        assert!(long.split_whitespace().any(|word| word == option), "{option}");
+    }
+    let examples: Vec<&str> = short.lines().filter_map(|line| line.strip_prefix("  paramcheck ")).collect();
+    assert_eq!(examples.len(), 3);
+    let folder = folder("short-help");
+    for example in examples {
+        let call: Vec<&str> = example.split(' ').take_while(|word| !word.is_empty()).collect();
+        assert!(command(&call).current_dir(&folder).output_watched().unwrap().status.success(), "{example}");
+    }
+}
+
+#[test]
+fn the_help_shows_only_what_the_build_has() {
+    for call in [&["--help"][..], &["check", "-h"], &["explore", "--help"], &["man"]] {
+        let help = run(call).output_of(0);
+        for word in ["-workers", "-hosts", "-patience", "-checkpoint", "-resume"] {
+            assert_eq!(help.contains(word), cfg!(feature = "distributed"), "{call:?}: {word}");
+        }
+    }
+    assert_eq!(run(&["draw", "--help"]).output_of(0).contains("png"), cfg!(feature = "png"));
 }
 
 #[test]
@@ -94,7 +124,7 @@ fn a_closed_pipe_is_not_a_failure() {
         &["completions", "bash"],
         &["man"],
     ] {
-        let mut child = command(call).spawn().unwrap();
+        let mut child = command(call).spawn_watched().unwrap();
         drop(child.stdout.take());
         let output = child.wait_with_output().unwrap();
         assert_eq!((output.status.code(), output.stderr.is_empty()), (Some(0), true), "{call:?}");
@@ -119,7 +149,8 @@ fn a_full_disk_is_reported() {
         &["step", "--help"],
     ] {
         let full = fs::OpenOptions::new().write(true).open("/dev/full").unwrap();
-        let output = command(call).stdout(Stdio::from(full)).output().unwrap();
+        let output =
+            command(call).stdout(Stdio::from(full)).spawn_watched().unwrap().wait_with_output().unwrap();
         let errors = String::from_utf8(output.stderr).unwrap();
         assert_eq!(output.status.code(), Some(2), "{call:?}");
         assert!(errors.contains("cannot write to standard output: No space left on device"), "{errors}");
@@ -169,7 +200,7 @@ fn ctrl_c_ends_every_command_with_its_exit_code() {
         &["instances", "-", "--size", "3"],
         &["crosscheck", "-", "--max-size", "3"],
     ] {
-        let mut child = command(call).stdin(Stdio::piped()).spawn().unwrap();
+        let mut child = command(call).stdin(Stdio::piped()).spawn_watched().unwrap();
         // Held open here: `wait` would close the child's input.
         let input = child.stdin.take();
         // Wait until the process status shows a handler for SIGINT.

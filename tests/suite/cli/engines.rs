@@ -23,18 +23,73 @@ fn the_library_reports_that_mona_is_missing() {
     }
 }
 
-#[cfg(not(feature = "mona"))]
-#[test]
-fn the_program_reports_that_mona_is_missing() {
-    let run = super::run(&[super::MUX, "--engine", "mona"]);
-    assert!(run.code == 2 && run.errors.contains("--features mona"), "{run:?}");
-    assert_eq!(super::run(&["-q", super::MUX, "--engine", "all"]).code, 0);
+/// A build without the feature runs the standalone program.
+#[cfg(all(unix, not(feature = "mona")))]
+mod without_mona {
+    use super::super::backends::{fake, left_in, run_with_tools};
+    use super::super::json::document;
+    use super::super::{MUX, command, run_with};
+    use crate::suite::support::large_ring;
+    use crate::suite::support::process::Watched;
+
+    const CALL: [&str; 6] = ["examples/ring.rs", "--error", "deadlock", "--engine", "mona", "--json"];
+
+    #[test]
+    fn a_missing_program_is_reported_with_both_remedies() {
+        let without_tools = |engine| {
+            let mut command = command(&["-q", MUX, "--engine", engine]);
+            command.env("PATH", "").env_remove("PARAMCHECK_TOOLS").output_watched().unwrap()
+        };
+        let output = without_tools("mona");
+        let errors = String::from_utf8(output.stderr).unwrap();
+        assert_eq!(output.status.code(), Some(2));
+        assert!(errors.contains("apt install mona") && errors.contains("--features mona"), "{errors}");
+        assert_eq!(without_tools("all").status.code(), Some(0));
+    }
+
+    #[test]
+    fn only_a_clear_verdict_of_a_successful_run_is_a_proof() {
+        let folder = fake("mona", "grep -q '^ws1s;' \"$2\" && echo Formula is unsatisfiable");
+        let proved = document(&run_with_tools(folder.path(), &CALL), 0);
+        assert_eq!(proved["results"][0]["proof"]["checked_by"], "none");
+        for script in [
+            "true",
+            "echo Formula is unsatisfiable; exit 1",
+            "echo Formula is unsatisfiable; kill -KILL $$",
+            "echo Formula is unsatisfiable; echo A satisfying example is:",
+            "echo '# Formula is unsatisfiable'",
+            "echo A satisfying example is:",
+        ] {
+            let folder = fake("mona", script);
+            let run = run_with_tools(folder.path(), &[&CALL[..], &["--max-states", "100"]].concat());
+            assert_eq!(document(&run, 3)["results"][0]["unknown"]["reason"], "engine-failed", "{script}");
+            assert!(left_in(folder.path(), "mona").is_empty(), "{script}");
+        }
+    }
+
+    #[test]
+    fn the_time_limit_ends_the_program() {
+        let folder = fake("mona", "sleep 1000");
+        let run = run_with_tools(folder.path(), &[&CALL[..], &["--time-limit", "0.3"]].concat());
+        assert_eq!(document(&run, 3)["results"][0]["unknown"]["reason"], "time-limit");
+        assert!(left_in(folder.path(), "mona").is_empty());
+    }
+
+    #[test]
+    #[ignore = "runs the program mona"]
+    fn the_memory_limit_ends_the_program() {
+        let call =
+            ["-", "--engine=mona", "--error=two", "--invariants=trap,mutex", "--memory-limit=96", "--json"];
+        let run = run_with(&call, large_ring(20));
+        assert_eq!(document(&run, 3)["results"][0]["unknown"]["reason"], "memory-limit");
+    }
 }
 
 #[cfg(feature = "mona")]
 mod with_mona {
     use super::super::json::document;
     use super::super::{HERMAN, RING, THIEF, command, file, folder, run, run_with};
+    use crate::suite::support::process::{Process, Watched};
     use crate::suite::support::{large_ring as large, scale};
 
     const ASK: [&str; 7] = ["-", "--engine", "mona", "--error", "two", "--invariants", "trap,mutex"];
@@ -123,9 +178,9 @@ mod with_mona {
 
     /// Starts a long run and waits until it has a MONA worker.
     #[cfg(target_os = "linux")]
-    fn start(folder_name: &str) -> (std::process::Child, u32) {
+    fn start(folder_name: &str) -> (Process, u32) {
         let model = file(&folder(folder_name), "large.rs", large(20));
-        let mut child = command(&[&[model.as_str()], &ASK[1..]].concat()).spawn().unwrap();
+        let mut child = command(&[&[model.as_str()], &ASK[1..]].concat()).spawn_watched().unwrap();
         let mut found = workers(child.id());
         while found.is_empty() {
             assert_eq!(child.try_wait().unwrap(), None, "it ended before it asked MONA");
@@ -137,7 +192,8 @@ mod with_mona {
 
     #[cfg(target_os = "linux")]
     fn signal(name: &str, pid: u32) {
-        let status = std::process::Command::new("kill").args([name, &pid.to_string()]).status().unwrap();
+        let status =
+            std::process::Command::new("kill").args([name, &pid.to_string()]).status_watched().unwrap();
         assert!(status.success());
     }
 
@@ -148,7 +204,8 @@ mod with_mona {
         let (mut child, _) = start("killed-worker");
         while child.try_wait().unwrap().is_none() {
             for worker in workers(child.id()) {
-                let _ = std::process::Command::new("kill").args(["-KILL", &worker.to_string()]).status();
+                let _ =
+                    std::process::Command::new("kill").args(["-KILL", &worker.to_string()]).status_watched();
             }
             std::thread::sleep(std::time::Duration::from_millis(10));
         }

@@ -4,6 +4,7 @@
 use serde_json::Value;
 
 use super::{HERMAN, command, run, run_with, with_enough_time};
+use crate::suite::support::process::Watched;
 
 const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rws";
 const GENERIC: &str = "examples/rings/token-ring-generic.rws";
@@ -79,7 +80,7 @@ fn an_interrupt_keeps_the_partial_result() {
         (&["instances", &model, "--max-size", "40"][..], "instances"),
         (&["crosscheck", HERMAN, "--max-size", "1000", "--max-states", "1000000000"], "crosschecks"),
     ] {
-        let child = command(&[call, &["--json"]].concat()).spawn().unwrap();
+        let child = command(&[call, &["--json"]].concat()).spawn_watched().unwrap();
         super::limits::wait_until_busy(&child);
         super::limits::press(&child);
         let output = child.wait_with_output().unwrap();
@@ -91,7 +92,8 @@ fn an_interrupt_keeps_the_partial_result() {
 
 #[test]
 fn a_closed_pipe_is_no_error() {
-    let mut child = command(&["instances", GENERIC, "--size", "12", "--limit", "100000"]).spawn().unwrap();
+    let mut child =
+        command(&["instances", GENERIC, "--size", "12", "--limit", "100000"]).spawn_watched().unwrap();
     drop(child.stdout.take());
     let output = child.wait_with_output().unwrap();
     assert_eq!((output.status.code(), output.stderr.as_slice()), (Some(0), &b""[..]));
@@ -102,7 +104,7 @@ fn a_closed_pipe_does_not_hide_a_violation() {
     for form in ["--quiet", "--json"] {
         let (reader, writer) = std::io::pipe().unwrap();
         drop(reader);
-        let status = command(&[HERMAN, "--error", "one", form]).stdout(writer).status().unwrap();
+        let status = command(&[HERMAN, "--error", "one", form]).stdout(writer).status_watched().unwrap();
         assert_eq!(status.code(), Some(1), "{form}");
     }
 }

@@ -4,19 +4,16 @@ use super::{THIEF, run};
 #[cfg(target_os = "linux")]
 use super::{file, folder};
 #[cfg(target_os = "linux")]
-use crate::suite::support::scale;
-
-/// The timeout for a run that has passed its limit. Only a run that hangs takes this long.
+use crate::suite::support::process::{Process, Watched};
 #[cfg(target_os = "linux")]
-const PATIENCE: std::time::Duration = std::time::Duration::from_secs(240);
+use crate::suite::support::scale;
 
 /// Runs the program to completion. Returns the exit code, both outputs and the peak resident memory in KiB.
 #[cfg(target_os = "linux")]
 #[track_caller]
 fn ends(arguments: &[&str]) -> (i32, String, u64) {
-    let mut child = super::command(arguments).spawn().unwrap();
+    let mut child = super::command(arguments).spawn_watched().unwrap();
     let status = format!("/proc/{}/status", child.id());
-    let begin = std::time::Instant::now();
     let mut peak = 0;
     let code = loop {
         if let Some(status) = child.try_wait().unwrap() {
@@ -26,10 +23,6 @@ fn ends(arguments: &[&str]) -> (i32, String, u64) {
         let line = text.lines().find_map(|line| line.strip_prefix("VmHWM:"));
         let used = line.and_then(|line| line.trim().strip_suffix(" kB")?.trim().parse().ok());
         peak = used.unwrap_or(0).max(peak);
-        if begin.elapsed() > PATIENCE {
-            child.kill().unwrap();
-            panic!("{arguments:?} goes on after its limit");
-        }
         std::thread::sleep(std::time::Duration::from_millis(5));
     };
     let mut output = String::new();
@@ -196,6 +189,30 @@ fn each_property_has_a_share_of_the_time() {
     assert_eq!(document["results"][0]["unknown"]["reason"], "time-limit");
 }
 
+/// These properties are decided together, and the hard one comes first.
+#[test]
+fn a_hard_property_does_not_starve_the_others_of_its_group() {
+    let calls = [
+        ["tests/cases/data/mcs.rws", "--size=14", "--engine=ic3", "-pcritical", "-peasy = false"],
+        [
+            "tests/cases/found-3/outside-counter.rcp",
+            "--threads=1",
+            "--engine=explicit",
+            "-p2",
+            "-pG m-total < 5",
+        ],
+    ];
+    for call in calls {
+        let is_fair =
+            |run: &super::Run| run.output.lines().map(|line| line.contains("time limit")).eq([true, false]);
+        let run = super::with_enough_time(
+            |limit| run(&[&call[..], &["-q", "--time-limit", limit]].concat()),
+            is_fair,
+        );
+        assert!(is_fair(&run), "{run:?}");
+    }
+}
+
 /// Advice for an unknown result is computed last, but the results keep their order.
 #[cfg(target_os = "linux")]
 #[test]
@@ -244,10 +261,10 @@ fn memory_runs_out_with_large_instances() {
 #[test]
 fn sigterm_is_obeyed_with_large_instances() {
     let call = ["-q", "tests/cases/found/limit-count.rs", "--error", "many"];
-    let mut child = super::command(&call).spawn().unwrap();
+    let mut child = super::command(&call).spawn_watched().unwrap();
     wait_until_busy(&child);
     let pid = child.id().to_string();
-    assert!(std::process::Command::new("kill").args(["-TERM", &pid]).status().unwrap().success());
+    assert!(std::process::Command::new("kill").args(["-TERM", &pid]).status_watched().unwrap().success());
     let mut output = String::new();
     std::io::Read::read_to_string(&mut child.stdout.take().unwrap(), &mut output).unwrap();
     assert_eq!(child.wait().unwrap().code(), Some(130), "{output}");
@@ -257,10 +274,11 @@ fn sigterm_is_obeyed_with_large_instances() {
 /// Waits until the program has used some processor time. If interrupted earlier, it would exit at once,
 /// without a JSON document.
 #[cfg(target_os = "linux")]
-pub(super) fn wait_until_busy(child: &std::process::Child) {
+pub(super) fn wait_until_busy(child: &Process) {
     let stat = format!("/proc/{}/stat", child.id());
     let ticks = || -> u64 {
         let text = std::fs::read_to_string(&stat).unwrap();
+        assert!(!text.contains(") Z "), "the program has ended before it was busy");
         text.rsplit(") ").next().unwrap().split(' ').nth(11).unwrap().parse().unwrap()
     };
     while ticks() < 20 {
@@ -270,9 +288,9 @@ pub(super) fn wait_until_busy(child: &std::process::Child) {
 
 /// Sends SIGINT, as Ctrl-C does.
 #[cfg(target_os = "linux")]
-pub(super) fn press(child: &std::process::Child) {
+pub(super) fn press(child: &Process) {
     let pid = child.id().to_string();
-    let status = std::process::Command::new("kill").args(["-INT", &pid]).status().unwrap();
+    let status = std::process::Command::new("kill").args(["-INT", &pid]).status_watched().unwrap();
     assert!(status.success());
 }
 
@@ -286,7 +304,7 @@ fn ctrl_c_keeps_what_was_found() {
     let model = file(&folder, "endless.rs", endless());
     let mut call = vec!["-q", &model, "--error", "none = #lies == 0"];
     call.extend(&search(&model)[1..]);
-    let mut child = super::command(&call).spawn().unwrap();
+    let mut child = super::command(&call).spawn_watched().unwrap();
     let mut reader = BufReader::new(child.stdout.take().unwrap());
     let mut output = String::new();
     reader.read_line(&mut output).unwrap();
@@ -304,7 +322,7 @@ fn ctrl_c_still_gives_a_document() {
 
     let folder = folder("interrupt-json");
     let model = file(&folder, "endless.rs", endless());
-    let mut child = super::command(&[&search(&model)[..], &["--json"]].concat()).spawn().unwrap();
+    let mut child = super::command(&[&search(&model)[..], &["--json"]].concat()).spawn_watched().unwrap();
     wait_until_busy(&child);
     press(&child);
     let mut output = String::new();
@@ -317,7 +335,7 @@ fn ctrl_c_still_gives_a_document() {
 #[cfg(target_os = "linux")]
 #[test]
 fn ctrl_c_ends_the_wait_for_input() {
-    let mut child = super::command(&["-"]).stdin(std::process::Stdio::piped()).spawn().unwrap();
+    let mut child = super::command(&["-"]).stdin(std::process::Stdio::piped()).spawn_watched().unwrap();
     // Held open here: `wait` would close the child's input.
     let input = child.stdin.take();
     // Repeat the signal: until the handler is installed, SIGINT may be ignored, as in a script's background

@@ -4,6 +4,7 @@ use serde_json::Value;
 
 use super::json::document_of;
 use super::{run, run_with};
+use crate::suite::support::process::Watched;
 
 const STOCK: &str = "examples/chor/stock.chor";
 const TWO_PHASE: &str = "examples/ccs/2pc.ccs";
@@ -58,7 +59,7 @@ fn ctrl_c_keeps_violations_that_were_seen() {
     let model = super::file(&folder, "wide.ccs", text);
     let call = ["check", &model, "--json", "--max-states", "1000000000"];
     let interrupted = |_| -> Value {
-        let child = super::command(&call).spawn().unwrap();
+        let child = super::command(&call).spawn_watched().unwrap();
         wait_until_busy(&child);
         press(&child);
         let output = child.wait_with_output().unwrap();

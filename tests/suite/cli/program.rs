@@ -3,6 +3,7 @@
 #[path = "schema.rs"]
 pub(crate) mod schema;
 
+use crate::suite::support::process::Watched;
 use std::ffi::OsStr;
 use std::fs;
 use std::io::Write;
@@ -71,7 +72,7 @@ pub(crate) fn run(arguments: &[impl AsRef<OsStr>]) -> Run {
 /// Runs the program with `input` on standard input.
 pub(crate) fn run_with(arguments: &[impl AsRef<OsStr>], input: impl AsRef<[u8]>) -> Run {
     let mut command = command(arguments);
-    let mut child = command.stdin(Stdio::piped()).spawn().unwrap();
+    let mut child = command.stdin(Stdio::piped()).spawn_watched().unwrap();
     match child.stdin.take().unwrap().write_all(input.as_ref()) {
         // The program may reject the call and exit before it reads any input.
         Err(error) if error.kind() == std::io::ErrorKind::BrokenPipe => {}
@@ -95,8 +96,9 @@ pub(crate) fn with_enough_time(call: impl Fn(&str) -> Run, is_enough: impl Fn(&R
     ["0.25", "1", "4", "16", "64"].into_iter().map(&call).find(is_enough).unwrap_or_else(|| call("256"))
 }
 
+/// Runs a [`command`], whose streams may have been redirected.
 pub(crate) fn finish(mut command: Command) -> Run {
-    output(command.output().unwrap())
+    output(command.spawn_watched().unwrap().wait_with_output().unwrap())
 }
 
 pub(crate) fn output(output: std::process::Output) -> Run {

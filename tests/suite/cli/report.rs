@@ -8,6 +8,7 @@ use pretty_assertions::assert_eq;
 
 use super::serve::ENDLESS;
 use super::{RING, command, file, folder, run};
+use crate::suite::support::process::Watched;
 
 #[test]
 fn file_names_are_escaped() {
@@ -63,7 +64,7 @@ fn a_signal_leaves_no_site() {
     let site = folder.join("site");
     let call =
         ["report", folder.to_str().unwrap(), "--output", site.to_str().unwrap(), "--time-limit", "3600"];
-    let mut child = command(&call).spawn().unwrap();
+    let mut child = command(&call).spawn_watched().unwrap();
     // The diagnostic of the first model shows that the work has begun.
     let mut errors = child.stderr.take().unwrap();
     errors.read_exact(&mut [0]).unwrap();

@@ -6,7 +6,7 @@
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
-use std::process::{Child, Stdio};
+use std::process::Stdio;
 use std::time::Duration;
 
 use paramcheck_web_server::{Handler, Server};
@@ -14,6 +14,7 @@ use pretty_assertions::assert_eq;
 use serde_json::{Value, json};
 
 use super::{RING, command, file, folder, run};
+use crate::suite::support::process::{Process, Watched};
 
 /// A model with too many states to visit, and 12^4 sums to evaluate in each.
 pub(super) const ENDLESS: &str = "system { environment = sum: 0  spawn = A: 12 }
@@ -28,13 +29,13 @@ struct Client {
 
 /// A running `paramcheck serve`, and its client.
 struct Served {
-    child: Child,
+    child: Process,
     client: Client,
 }
 
 impl Served {
     fn start(arguments: &[&str]) -> Self {
-        let mut child = command(&[&["serve"], arguments].concat()).spawn().unwrap();
+        let mut child = command(&[&["serve"], arguments].concat()).spawn_watched().unwrap();
         let address = BufReader::new(child.stdout.take().unwrap()).lines().next().unwrap().unwrap();
         Served { child, client: Client::new(&address) }
     }
@@ -123,7 +124,7 @@ fn about(name: &str, text: &str) -> String {
 
 fn signal(name: &str, process: &std::path::Path) {
     let line = format!("kill -{name} {}", process.file_name().unwrap().display());
-    assert!(std::process::Command::new("sh").args(["-c", &line]).status().unwrap().success());
+    assert!(std::process::Command::new("sh").args(["-c", &line]).status_watched().unwrap().success());
 }
 
 fn wait_for_end(process: &std::path::Path) {
@@ -193,7 +194,7 @@ fn work_ends_when_its_connection_closes() {
 #[test]
 fn work_ends_when_the_server_is_gone() {
     let mut command = command(&["api", "report"]);
-    let mut child = command.env("PARAMCHECK_ATTACHED", "1").stdin(Stdio::piped()).spawn().unwrap();
+    let mut child = command.env("PARAMCHECK_ATTACHED", "1").stdin(Stdio::piped()).spawn_watched().unwrap();
     child.stdin.take().unwrap().write_all(about("m.labs", ENDLESS).replace('\n', "").as_bytes()).unwrap();
     assert_eq!(super::output(child.wait_with_output().unwrap()).output_of(130), "");
 }

@@ -1,11 +1,16 @@
 //! Signals that arrive while files are written, and input that never arrives.
 
 use std::fs;
+use std::os::unix::process::ExitStatusExt;
 use std::path::Path;
-use std::process::{Child, Command, ExitStatus, Stdio};
-use std::time::Duration;
+use std::process::{Command, ExitStatus, Stdio};
+use std::time::{Duration, Instant};
+
+use paramcheck_text::random::Random;
+use rustix::process::{Pid, Signal, kill_process};
 
 use super::{MUX, command, file, folder};
+use crate::suite::support::process::{Process, Watched};
 use crate::suite::support::scale;
 
 const UNTIDY: &str = include_str!("../../cases/found/temp-left.rs");
@@ -14,22 +19,25 @@ const UNTIDY: &str = include_str!("../../cases/found/temp-left.rs");
 const SIGNALS: [&[&str]; 5] = [&["-TERM"], &["-INT"], &["-HUP"], &["-TERM", "-HUP"], &["-INT", "-INT"]];
 
 /// Starts the program, and resets the signal handling inherited from the test runner.
-fn start(call: &[&str]) -> Child {
+fn start(call: &[&str]) -> Process {
     let mut child = Command::new("env");
     child.args(["--default-signal=HUP,INT,TERM", env!("CARGO_BIN_EXE_paramcheck")]).args(call);
-    child.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap()
+    child.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn_watched().unwrap()
 }
 
 /// Sends the signals to a program that may already have exited, and waits for it.
-fn end(mut child: Child, signals: &[&str]) -> ExitStatus {
+fn end(mut child: Process, signals: &[&str]) -> ExitStatus {
     for &signal in signals {
-        let _ = Command::new("kill").args([signal, &child.id().to_string()]).stderr(Stdio::null()).status();
+        let _ = Command::new("kill")
+            .args([signal, &child.id().to_string()])
+            .stderr(Stdio::null())
+            .status_watched();
     }
     child.wait().unwrap()
 }
 
 /// Whether the program has installed its signal handlers.
-pub(super) fn catches_signals(child: &Child) -> bool {
+pub(super) fn catches_signals(child: &Process) -> bool {
     let status = fs::read_to_string(format!("/proc/{}/status", child.id())).unwrap();
     let caught = status.lines().find_map(|line| line.strip_prefix("SigCgt:"));
     // A zombie has no such line.
@@ -39,17 +47,19 @@ pub(super) fn catches_signals(child: &Child) -> bool {
 }
 
 /// Waits until the program catches signals, or has ended.
-fn wait_until_it_catches(child: &mut Child) {
+fn wait_until_it_catches(child: &mut Process) {
     while child.try_wait().unwrap().is_none() && !catches_signals(child) {
         std::thread::sleep(Duration::from_millis(1));
     }
 }
 
 /// Waits until the program, which already catches signals, blocks on its standard input.
-fn wait_until_it_reads(child: &Child) {
+fn wait_until_it_reads(child: &mut Process) {
     let call = format!("/proc/{}/syscall", child.id());
     // The number of the system call, then its arguments: the first is the file descriptor.
-    while fs::read_to_string(&call).is_ok_and(|call| call.split(' ').nth(1) != Some("0x0")) {
+    while child.try_wait().unwrap().is_none()
+        && fs::read_to_string(&call).is_ok_and(|call| call.split(' ').nth(1) != Some("0x0"))
+    {
         std::thread::sleep(Duration::from_millis(1));
     }
 }
@@ -120,7 +130,7 @@ fn signals_leave_no_partial_output() {
 fn waiting_for_input_obeys_the_time_limit() {
     let folder = folder("signals-input");
     let pipe = folder.join("pipe.rs");
-    assert!(Command::new("mkfifo").arg(&pipe).status().unwrap().success());
+    assert!(Command::new("mkfifo").arg(&pipe).status_watched().unwrap().success());
     let pipe = pipe.to_str().unwrap();
     let limit = ["--time-limit", "0.1"];
     let calls = [
@@ -135,7 +145,7 @@ fn waiting_for_input_obeys_the_time_limit() {
         &["emit", "-", "--as", "triples", "--size", "3"],
     ];
     let waiting = calls.map(|call| {
-        let mut child = command(&[call, &limit].concat()).stdin(Stdio::piped()).spawn().unwrap();
+        let mut child = command(&[call, &limit].concat()).stdin(Stdio::piped()).spawn_watched().unwrap();
         // The input stays open. Partial input makes no difference.
         let mut input = child.stdin.take().unwrap();
         let _ = std::io::Write::write_all(&mut input, b"// A text that never ends.\n");
@@ -175,14 +185,20 @@ fn an_interrupted_wait_for_input_gives_a_document() {
             let mut process = Command::new("env");
             process.args(["--default-signal=HUP,INT,TERM", env!("CARGO_BIN_EXE_paramcheck")]);
             process.args(call).args(json).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
-            let mut child = process.spawn().unwrap();
+            let mut child = process.spawn_watched().unwrap();
             let input = child.stdin.take();
             wait_until_it_catches(&mut child);
             if !json.is_empty() {
-                wait_until_it_reads(&child);
+                wait_until_it_reads(&mut child);
             }
             let signal = ["-INT", "-TERM", "-HUP"][round % 3];
-            assert!(Command::new("kill").args([signal, &child.id().to_string()]).status().unwrap().success());
+            assert!(
+                Command::new("kill")
+                    .args([signal, &child.id().to_string()])
+                    .status_watched()
+                    .unwrap()
+                    .success()
+            );
             let output = child.wait_with_output().unwrap();
             drop(input);
             assert_eq!(output.status.code(), Some(130), "{call:?} {json:?}");
@@ -198,4 +214,62 @@ fn an_interrupted_wait_for_input_gives_a_document() {
             assert_eq!(document["results"].as_array().unwrap().len(), 0, "{call:?}");
         }
     }
+}
+
+/// Sends one signal, after `delay` returns, to a program that would wait forever. Asserts that the signal ends it.
+/// `wrapper` is a command that replaces itself by the program.
+fn assert_ends_on(signal: Signal, wrapper: &[&str], delay: impl FnOnce(&mut Process)) {
+    let mut command = Command::new("env");
+    command.arg("--default-signal=HUP,INT,TERM").args(wrapper);
+    command.args([env!("CARGO_BIN_EXE_paramcheck"), "certify", MUX, "-"]);
+    let mut child =
+        command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null()).spawn_watched().unwrap();
+    let _open_input = child.stdin.take();
+    // Until `env` has started the program, the signal may be ignored.
+    let name = format!("/proc/{}/comm", child.id());
+    while child.try_wait().unwrap().is_none() && fs::read_to_string(&name).unwrap() != "paramcheck\n" {}
+    delay(&mut child);
+    kill_process(Pid::from_child(&child), signal).unwrap();
+    let status = child.wait().unwrap();
+    assert!(status.code() == Some(130) || status.signal() == Some(signal.as_raw()), "{status}");
+}
+
+/// `strace` pauses the program right after each handler is installed, as a scheduler might.
+#[test]
+#[ignore = "runs strace"]
+fn a_signal_is_not_lost_while_its_handler_is_installed() {
+    let strace = ["strace", "-D", "--trace=rt_sigaction", "--inject=rt_sigaction:delay_exit=30000"];
+    assert_ends_on(Signal::TERM, &strace, wait_until_it_catches);
+}
+
+/// The threads load the machine, so that the programs are preempted at arbitrary points.
+#[test]
+#[ignore = "starts 2,000 processes"]
+fn slow_signals_at_random_times_during_startup_end_the_process() {
+    let send_signals = |seed| {
+        let mut random = Random::new(seed);
+        let mut startup = Duration::ZERO;
+        assert_ends_on(Signal::TERM, &[], |child| {
+            let begin = Instant::now();
+            wait_until_it_catches(child);
+            startup = begin.elapsed();
+        });
+        for signal in [Signal::TERM, Signal::INT, Signal::HUP].into_iter().cycle().take(250) {
+            let delay = startup.mul_f64(random.below(1_500) as f64 / 1_000.0);
+            assert_ends_on(signal, &[], |_| std::thread::sleep(delay));
+        }
+    };
+    std::thread::scope(|scope| {
+        for seed in 0..8 {
+            scope.spawn(move || send_signals(seed));
+        }
+    });
+}
+
+#[test]
+#[should_panic(expected = "sleep 1000; true")]
+fn a_process_that_outlives_its_deadline_fails_the_test() {
+    let mut shell = Command::new("sh");
+    shell.args(["-c", "sleep 1000; true"]).stdout(Stdio::piped());
+    Process::spawn(&mut shell, Duration::from_millis(50)).unwrap().wait_with_output().unwrap();
 }

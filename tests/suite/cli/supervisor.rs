@@ -5,7 +5,7 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use itertools::iproduct;
@@ -13,6 +13,7 @@ use pretty_assertions::assert_eq;
 use serde_json::Value;
 
 use super::{HERMAN, MUX, command, file, folder, run, schema, with_enough_time};
+use crate::suite::support::process::{Process, Watched};
 use crate::suite::support::scale;
 
 /// Inputs that take minutes or gigabytes in some phase of some command.
@@ -74,7 +75,7 @@ struct Used {
 }
 
 /// Waits for `child` to end, and kills it once it is clear that no limit holds.
-fn observe(child: &mut Child, mut on_poll: impl FnMut(&Child)) -> (Option<i32>, Used) {
+fn observe(child: &mut Process, mut on_poll: impl FnMut(&Process)) -> (Option<i32>, Used) {
     let read = |pid: u32, name: &str| fs::read_to_string(format!("/proc/{pid}/{name}")).unwrap_or_default();
     let mut used = Used::default();
     loop {
@@ -96,7 +97,7 @@ fn observe(child: &mut Child, mut on_poll: impl FnMut(&Child)) -> (Option<i32>, 
 }
 
 /// Runs `call` on `model` in a folder of its own, and checks that it ends cleanly within the limits.
-fn check_call(call: &str, model: &Path, limits: &[&str], on_poll: impl FnMut(&Child), scratch: &str) {
+fn check_call(call: &str, model: &Path, limits: &[&str], on_poll: impl FnMut(&Process), scratch: &str) {
     let streams = folder(&format!("{scratch}-streams"));
     let folder = folder(scratch);
     let name = model.file_name().unwrap().to_str().unwrap();
@@ -115,7 +116,7 @@ fn check_call(call: &str, model: &Path, limits: &[&str], on_poll: impl FnMut(&Ch
         .stdin(fs::File::open(file(&streams, "input", input)).unwrap())
         .stdout(fs::File::create(streams.join("output")).unwrap())
         .stderr(Stdio::null())
-        .spawn()
+        .spawn_watched()
         .unwrap();
     let (code, used) = observe(&mut child, on_poll);
     let context = format!("{call} {limits:?} on {name}: {code:?}, {used:?}");
@@ -147,10 +148,10 @@ fn every_command_keeps_its_limits_on_hostile_input() {
 fn every_command_obeys_sigterm_on_hostile_input() {
     for (model, call) in combinations(CALLS.len() / 2) {
         let mut polls = 0;
-        let terminate = |child: &Child| {
+        let terminate = |child: &Process| {
             polls += usize::from(super::signals::catches_signals(child));
             if polls == 20 {
-                Command::new("kill").args(["-TERM", &child.id().to_string()]).status().unwrap();
+                Command::new("kill").args(["-TERM", &child.id().to_string()]).status_watched().unwrap();
             }
         };
         check_call(call, &model, &["--memory-limit", &MEMORY_MIB.to_string()], terminate, "hostile-signal");
@@ -160,7 +161,7 @@ fn every_command_obeys_sigterm_on_hostile_input() {
 /// A named pipe. Opening it blocks forever, where no budget can be checked.
 fn pipe(folder: &Path, name: &str) -> String {
     let path = folder.join(name).to_str().unwrap().to_owned();
-    assert!(Command::new("mkfifo").arg(&path).status().unwrap().success());
+    assert!(Command::new("mkfifo").arg(&path).status_watched().unwrap().success());
     path
 }
 
@@ -233,7 +234,7 @@ fn json_results_are_printed_as_they_are_found() {
     // The second model never arrives.
     let mut command = super::program::command(&[MUX, "-", "--json", "--time-limit", "100"]);
     let piped = std::process::Stdio::piped;
-    let mut child = command.stdin(piped()).stdout(piped()).spawn().unwrap();
+    let mut child = command.stdin(piped()).stdout(piped()).spawn_watched().unwrap();
     let mut lines = BufReader::new(child.stdout.take().unwrap()).lines();
     let is_proved = lines.any(|line| line.unwrap().contains(r#""verdict": "proved""#));
     child.kill().unwrap();
@@ -246,7 +247,7 @@ fn a_file_size_limit_leaves_no_temporary_file() {
     let mut shell = Command::new("sh");
     shell.args(["-c", r#"ulimit -f 1 && exec "$0" draw "$1" --output "$2/out.svg""#]);
     shell.args([env!("CARGO_BIN_EXE_paramcheck"), MUX]).arg(&folder).current_dir(env!("CARGO_MANIFEST_DIR"));
-    assert!(super::finish(shell).errors_of(2).contains("cannot write"));
+    assert!(super::output(shell.output_watched().unwrap()).errors_of(2).contains("cannot write"));
     assert_eq!(fs::read_dir(folder).unwrap().count(), 0);
 }
 
@@ -261,7 +262,7 @@ fn without_a_limit_the_available_memory_is_the_limit() {
     let mut shell = Command::new("sh");
     shell.args(["-c", r#"ulimit -v 1000000 && exec "$0" certify "$1" /dev/zero"#]);
     shell.args([env!("CARGO_BIN_EXE_paramcheck"), MUX]).current_dir(env!("CARGO_MANIFEST_DIR"));
-    let errors = super::finish(shell).errors_of(3);
+    let errors = super::output(shell.output_watched().unwrap()).errors_of(3);
     assert!(errors.contains("the memory limit was reached"), "{errors}");
 }
 
@@ -271,7 +272,7 @@ fn limits_on_virtual_memory_hold_despite_a_larger_memory_limit() {
         let mut shell = Command::new("sh");
         shell.args(["-c", r#"ulimit "$2" 1000000 && exec "$0" certify "$1" /dev/zero --memory-limit 4000"#]);
         shell.args([env!("CARGO_BIN_EXE_paramcheck"), MUX, option]).current_dir(env!("CARGO_MANIFEST_DIR"));
-        let errors = super::finish(shell).errors_of(3);
+        let errors = super::output(shell.output_watched().unwrap()).errors_of(3);
         assert!(errors.contains("the memory limit was reached"), "{option}: {errors}");
     }
 }
@@ -279,7 +280,7 @@ fn limits_on_virtual_memory_hold_despite_a_larger_memory_limit() {
 #[test]
 fn a_reader_that_does_not_read_cannot_keep_the_process_alive() {
     let call = ["emit", MUX, "--as", "pnml", "--size", "200", "--time-limit", "0.5"];
-    let mut child = command(&call).spawn().unwrap();
+    let mut child = command(&call).spawn_watched().unwrap();
     assert_eq!(child.wait().unwrap().code(), Some(3));
 }
 
@@ -289,11 +290,13 @@ fn a_signal_names_the_files_that_it_leaves_unchecked() {
     // The second model never arrives.
     let mut command = super::program::command(&[MUX, "-", "examples/ring.rs"]);
     let piped = std::process::Stdio::piped;
-    let mut child = command.stdin(piped()).stdout(piped()).stderr(piped()).spawn().unwrap();
+    let mut child = command.stdin(piped()).stdout(piped()).stderr(piped()).spawn_watched().unwrap();
     let _input = child.stdin.take();
     let mut output = BufReader::new(child.stdout.take().unwrap());
     output.read_line(&mut String::new()).unwrap();
-    assert!(Command::new("kill").args(["-TERM", &child.id().to_string()]).status().unwrap().success());
+    assert!(
+        Command::new("kill").args(["-TERM", &child.id().to_string()]).status_watched().unwrap().success()
+    );
     let errors = String::from_utf8(child.wait_with_output().unwrap().stderr).unwrap();
     assert!(errors.contains("examples/ring.rs: interrupted"), "{errors}");
 }

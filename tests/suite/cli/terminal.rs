@@ -1,16 +1,22 @@
-//! Output on a terminal is wrapped at the terminal's width.
+//! Output on a terminal is wrapped at the terminal's width, and a debug build identifies itself there.
 
 use std::fs::File;
-use std::io::Read;
+use std::io::{BufRead, BufReader, Read};
 
 use rustix::fs::{Mode, OFlags};
 use rustix::pty::{self, OpenptFlags};
 use rustix::termios::{Winsize, tcsetwinsize};
 
 use super::{RING, command, file, folder, run};
+use crate::suite::support::process::Watched;
 
-/// Runs the program with its standard output on a pseudoterminal, and returns the lines that it prints.
-fn lines_on_terminal(arguments: &[&str], columns: u16) -> Vec<String> {
+/// The two ends of a pseudoterminal.
+struct Pseudoterminal {
+    controller: File,
+    terminal: File,
+}
+
+fn pseudoterminal(columns: u16) -> Pseudoterminal {
     let controller = pty::openpt(OpenptFlags::RDWR | OpenptFlags::NOCTTY).unwrap();
     pty::grantpt(&controller).unwrap();
     pty::unlockpt(&controller).unwrap();
@@ -18,10 +24,16 @@ fn lines_on_terminal(arguments: &[&str], columns: u16) -> Vec<String> {
     let flags = OFlags::RDWR | OFlags::NOCTTY | OFlags::CLOEXEC;
     let terminal = rustix::fs::open(name.as_c_str(), flags, Mode::empty()).unwrap();
     tcsetwinsize(&terminal, Winsize { ws_row: 24, ws_col: columns, ws_xpixel: 0, ws_ypixel: 0 }).unwrap();
-    let mut child = command(arguments).env("NO_COLOR", "1").stdout(terminal).spawn().unwrap();
+    Pseudoterminal { controller: controller.into(), terminal: terminal.into() }
+}
+
+/// Runs the program with its standard output on a pseudoterminal, and returns the lines that it prints.
+fn lines_on_terminal(arguments: &[&str], columns: u16) -> Vec<String> {
+    let Pseudoterminal { mut controller, terminal } = pseudoterminal(columns);
+    let mut child = command(arguments).env("NO_COLOR", "1").stdout(terminal).spawn_watched().unwrap();
     let mut output = Vec::new();
     // On Linux, the read ends with an error when the program closes the terminal.
-    let _ = File::from(controller).read_to_end(&mut output);
+    let _ = controller.read_to_end(&mut output);
     child.wait().unwrap();
     String::from_utf8(output).unwrap().lines().map(str::to_owned).collect()
 }
@@ -38,4 +50,25 @@ fn results_fit_the_terminal_unless_they_are_quiet() {
     assert_eq!(lines_on_terminal(&[path, "--quiet"], 50).len(), 3);
     // A terminal that reports no width gets the default.
     assert_eq!(lines_on_terminal(&[path], 0).len(), in_pipe);
+}
+
+#[test]
+#[ignore = "waits for several seconds"]
+fn slow_a_long_run_of_a_debug_build_names_the_fast_program_once() {
+    let Pseudoterminal { controller, terminal } = pseudoterminal(80);
+    // The verifier runs for as long as the program does.
+    let tools = super::backends::fake("NuSMV", "while kill -0 $PPID; do sleep 1; done");
+    let mut child = command(&["examples/ccs/2pc.ccs", "-p", "deadlock", "--engine", "nusmv"])
+        .env("PARAMCHECK_TOOLS", tools.path())
+        .env("TMPDIR", tools.path())
+        .stderr(terminal)
+        .spawn_watched()
+        .unwrap();
+    // The progress line is updated at most ten times a second.
+    let updates = BufReader::new(controller).split(b'\r').take(40);
+    let text: String = updates.map(|update| String::from_utf8(update.unwrap()).unwrap()).collect();
+    child.kill().unwrap();
+    child.wait().unwrap();
+    let expected = usize::from(env!("PARAMCHECK_PROFILE") == "debug");
+    assert_eq!(text.matches("`cargo install --path .`").count(), expected, "{text}");
 }

@@ -19,6 +19,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use super::folder;
+use crate::suite::support::process::Watched;
 use crate::suite::support::scale;
 
 const TRANSCRIPTS: &str = "tests/transcripts";
@@ -159,7 +160,7 @@ fn execute(command: &str, place: &Path, with_exit_code: bool) -> Vec<String> {
     for variable in ["NO_COLOR", "CLICOLOR", "CLICOLOR_FORCE", "COLUMNS"] {
         shell.env_remove(variable);
     }
-    let output = shell.stdin(Stdio::null()).output().unwrap();
+    let output = shell.stdin(Stdio::null()).output_watched().unwrap();
     let mut lines: Vec<_> = String::from_utf8(output.stdout).unwrap().lines().map(str::to_owned).collect();
     if with_exit_code && !output.status.success() {
         lines.push(format!("[exit {}]", output.status.code().unwrap()));

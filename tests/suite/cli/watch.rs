@@ -2,19 +2,20 @@
 
 use std::fs;
 use std::io::{BufRead, BufReader, Read};
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::sync::mpsc::{Receiver, channel};
 use std::time::Duration;
 
 use super::limits::press;
 use super::{MUX, RING, command, file, folder, run};
+use crate::suite::support::process::{Process, Watched};
 
 /// A timeout that only a failing test reaches.
 const PATIENCE: Duration = Duration::from_secs(120);
 
 /// A process that runs with `--watch`, and the lines that it prints.
 struct Watching {
-    child: Child,
+    child: Process,
     output: Receiver<String>,
     notes: Receiver<String>,
 }
@@ -25,8 +26,12 @@ impl Watching {
     }
 
     fn of(command: &mut Command) -> Self {
-        let mut child =
-            command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+        let mut child = command
+            .stdin(Stdio::null())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped())
+            .spawn_watched()
+            .unwrap();
         let output = lines(child.stdout.take().unwrap());
         let notes = lines(child.stderr.take().unwrap());
         Watching { child, output, notes }
@@ -95,7 +100,7 @@ fn other_signals_than_ctrl_c_are_interruptions() {
         let mut watching = Watching::of(Command::new("env").args(call));
         watching.note();
         let pid = watching.child.id().to_string();
-        assert!(Command::new("kill").args([signal, &pid]).status().unwrap().success());
+        assert!(Command::new("kill").args([signal, &pid]).status_watched().unwrap().success());
         assert_eq!(watching.child.wait().unwrap().code(), Some(code), "{signal}");
     }
 }

@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 
 use crate::suite::cli::{folder, schema};
 use crate::suite::lsp::client::Editor;
+use crate::suite::support::process::Watched;
 
 /// A program, and a scratch folder with one model.
 struct Desk {
@@ -23,8 +24,12 @@ impl Desk {
     fn run(&self, arguments: &[&str], input: &str, code: i32) -> String {
         let mut command = Command::new(&self.program);
         command.args(arguments).current_dir(&self.folder);
-        let mut child =
-            command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+        let mut child = command
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped())
+            .spawn_watched()
+            .unwrap();
         child.stdin.take().unwrap().write_all(input.as_bytes()).unwrap();
         let output = child.wait_with_output().unwrap();
         let printed = String::from_utf8(output.stdout).unwrap();

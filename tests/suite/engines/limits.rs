@@ -14,6 +14,7 @@ use paramcheck_rewriting_wsks::mona::{Means, Worker};
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::super::support::{NoExplorer, large_ring, system};
+use crate::suite::support::process::Watched;
 
 /// A wrapper script that records its process ID and then executes the worker.
 struct Recorded {
@@ -137,7 +138,7 @@ fn a_signal_from_outside() {
         let asker = scope.spawn(|| failure(20, &recorded, &means));
         recorded.last();
         while !asker.is_finished() {
-            let _ = std::process::Command::new("kill").args(["-KILL", &recorded.last()]).output();
+            let _ = std::process::Command::new("kill").args(["-KILL", &recorded.last()]).output_watched();
             std::thread::sleep(Duration::from_millis(20));
         }
         let (_, finding) = asker.join().unwrap();

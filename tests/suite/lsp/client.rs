@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Write};
 use std::path::Path;
-use std::process::{Child, ChildStdin, Command, Stdio};
+use std::process::{ChildStdin, Command, Stdio};
 use std::sync::mpsc::{self, Receiver};
 use std::thread;
 use std::time::Duration;
 
+use crate::suite::support::process::{Process, Watched};
 use serde_json::{Value, json};
 
 /// The timeout for an expected message, far longer than any operation takes.
@@ -15,7 +16,7 @@ const PATIENCE: Duration = Duration::from_secs(300);
 
 /// An editor and its server.
 pub(crate) struct Editor {
-    child: Child,
+    child: Process,
     input: Option<ChildStdin>,
     messages: Receiver<Value>,
     requests: i64,
@@ -52,7 +53,7 @@ impl Editor {
             .args(arguments)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
-            .spawn()
+            .spawn_watched()
             .unwrap();
         let input = child.stdin.take();
         let mut output = BufReader::new(child.stdout.take().unwrap());

@@ -4,6 +4,7 @@ use serde_json::{Value, json};
 
 use super::client::Editor;
 use super::text;
+use crate::suite::support::process::Watched;
 use crate::suite::support::scale;
 
 fn titles(editor: &mut Editor, name: &str) -> Vec<String> {
@@ -167,7 +168,7 @@ mod processes {
     }
 
     fn signal(name: &str, process: &str) {
-        assert!(Command::new("kill").args([name, process]).status().unwrap().success());
+        assert!(Command::new("kill").args([name, process]).status_watched().unwrap().success());
     }
 
     #[test]

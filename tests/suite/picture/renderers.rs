@@ -7,6 +7,7 @@ use roxmltree::Document;
 
 use super::labels::area;
 use super::{Family, chart, examples, number, texts, walk};
+use crate::suite::support::process::Watched;
 use crate::suite::support::scale::{count, is_long};
 use crate::suite::support::tools::{Scratch, program};
 
@@ -15,7 +16,7 @@ const ZOOM: f64 = 2.0;
 
 /// The brightness of each pixel from 0 to 255, line by line, with the width of a line.
 fn pixels(path: &Path) -> (Vec<u8>, usize) {
-    let output = program("pngtopnm").arg("-plain").arg(path).output().unwrap();
+    let output = program("pngtopnm").arg("-plain").arg(path).output_watched().unwrap();
     let text = String::from_utf8(output.stdout).unwrap();
     let numbers: Vec<usize> =
         text.strip_prefix("P3").unwrap().split_ascii_whitespace().map(|word| word.parse().unwrap()).collect();
@@ -32,7 +33,8 @@ fn dark(folder: &Path, reader: &str, text: &str) -> Vec<(String, usize)> {
     fs::write(&from, text).unwrap();
     let zoom = if reader == "cairosvg" { "--scale" } else { "--zoom" };
     let mut command = program(reader);
-    let output = command.args([zoom, &ZOOM.to_string(), "--output"]).arg(&to).arg(&from).output().unwrap();
+    let output =
+        command.args([zoom, &ZOOM.to_string(), "--output"]).arg(&to).arg(&from).output_watched().unwrap();
     assert!(output.status.success(), "{reader}: {}", String::from_utf8_lossy(&output.stderr));
     let (pixels, width) = pixels(&to);
     let document = Document::parse(text).unwrap();

@@ -13,6 +13,7 @@ use paramcheck_emulation::backend::Output;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::records::{self, RECORDS, Records};
+use crate::suite::support::process::Watched;
 
 /// A folder that is removed when it is dropped: programs write into the folder they run in.
 pub(crate) struct Scratch(PathBuf);
@@ -57,7 +58,7 @@ fn path_of(name: &str) -> PathBuf {
 
 /// Runs a command, and returns both output streams.
 pub(crate) fn output(command: &mut Command) -> String {
-    let output = command.stdin(Stdio::null()).output().unwrap();
+    let output = command.stdin(Stdio::null()).output_watched().unwrap();
     String::from_utf8_lossy(&output.stdout).into_owned() + &String::from_utf8_lossy(&output.stderr)
 }
 
@@ -165,7 +166,7 @@ impl Session<'_> {
         let path = if tool.starts_with("./") { PathBuf::from(tool) } else { path_of(tool) };
         let mut shell = program("sh");
         shell.args(["-c", &script, "sh"]).arg(path).args(arguments).current_dir(self.folder.path());
-        let output = shell.stdin(Stdio::null()).output().unwrap();
+        let output = shell.stdin(Stdio::null()).output_watched().unwrap();
         let [stdout, stderr] =
             [output.stdout, output.stderr].map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
         Output { code: output.status.code(), signal: output.status.signal(), stdout, stderr }

@@ -4,7 +4,6 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Child;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
@@ -12,6 +11,7 @@ use rustix::process::{Pid, Signal, kill_process};
 
 use super::super::{Run, file, folder, run};
 use super::{Hosts, together, wait};
+use crate::suite::support::process::Process;
 use crate::suite::support::scale;
 
 /// Nine levels, and a deadlock in the last.
@@ -76,7 +76,7 @@ fn disturbed(
     folder: &Path,
     (process, level): (usize, usize),
     signal: Signal,
-) -> (Child, Vec<Child>) {
+) -> (Process, Vec<Process>) {
     let hosts = Hosts::new(3);
     let mut children = hosts.start_all(&resuming(call, folder));
     until(|| kept(folder, process, level).is_some());

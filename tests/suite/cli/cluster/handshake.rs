@@ -7,6 +7,7 @@ use std::process::{Command, Stdio};
 use super::super::{RING, file, folder, run};
 use super::faults::{assert_reports, until};
 use super::{Hosts, together, wait};
+use crate::suite::support::process::Watched;
 
 const CALL: [&str; 4] = ["explore", "examples/ring.rs", "--size", "4"];
 
@@ -71,8 +72,8 @@ fn another_executable_is_rejected() {
     // it could not be executed.
     let mut copying = Command::new("sh");
     copying.args(["-c", r#"cp "$0" "$1" && echo >> "$1""#]).arg(usual.get_program()).arg(&copy);
-    assert!(copying.status().unwrap().success());
-    let other = Command::new(&copy).args(usual.get_args()).stderr(Stdio::piped()).spawn().unwrap();
+    assert!(copying.status_watched().unwrap().success());
+    let other = Command::new(&copy).args(usual.get_args()).stderr(Stdio::piped()).spawn_watched().unwrap();
     assert_reports(&wait([hosts.start(&CALL, 0), other]), 2, "in: the program\n");
     std::fs::remove_file(copy).unwrap();
 }

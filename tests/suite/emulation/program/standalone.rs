@@ -11,6 +11,7 @@ use paramcheck_reference::Schedule;
 use paramcheck_text::limits::Budget;
 
 use super::{Plain, Subject, data, encode_process, examples, instances, nothing, process, triple};
+use crate::suite::support::process::Watched;
 use crate::suite::support::scale::{count, every, is_sampled};
 use crate::suite::support::tools::{Scratch, output, program};
 use crate::suite::support::{BARREN, barren};
@@ -38,7 +39,7 @@ fn compile(folder: &Scratch, files: &[String]) {
 fn run(folder: &Scratch, file: &str, seed: u32, steps: u32) -> (String, i32) {
     let mut tcc: Command = program("tcc");
     let numbers = [seed.to_string(), steps.to_string()];
-    let ran = tcc.current_dir(folder.path()).args(["-run", file]).args(numbers).output().unwrap();
+    let ran = tcc.current_dir(folder.path()).args(["-run", file]).args(numbers).output_watched().unwrap();
     assert!(ran.stderr.is_empty(), "{file}: {}", String::from_utf8_lossy(&ran.stderr));
     (String::from_utf8(ran.stdout).unwrap(), ran.status.code().unwrap())
 }

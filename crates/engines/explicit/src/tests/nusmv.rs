@@ -14,6 +14,7 @@ use paramcheck_text::random::Random;
 
 use super::explicit::{Graph, Node};
 use super::formulas::{ATOMS, formula, seeds};
+use super::process::Watched;
 use super::tiny::Tiny;
 use crate::labeled::Strength;
 use crate::ltl::ltl;
@@ -119,7 +120,8 @@ fn engine_and_nusmv_agree() {
         let script = folder.join("commands");
         std::fs::write(&script, commands).unwrap();
         let mut command = Command::new(program());
-        let output = command.args(["-dcx", "-source"]).arg(&script).stdin(Stdio::null()).output().unwrap();
+        let output =
+            command.args(["-dcx", "-source"]).arg(&script).stdin(Stdio::null()).output_watched().unwrap();
         let report = String::from_utf8_lossy(&output.stdout).into_owned();
         let results = report.lines().filter(|line| line.starts_with("-- specification"));
         let results: Vec<bool> = results.map(|line| line.ends_with("is true")).collect();
