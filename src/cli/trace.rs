@@ -150,10 +150,16 @@ impl Traced {
         }
         let mut subject =
             Subject::load(session, &Input { language, settings: trace.settings.clone(), ..input.clone() })?;
-        let is_replaced =
-            request.is_some() && request != trace.property.as_ref().map(|property| &*property.name);
+        let is_recorded = trace.property.as_ref().is_some_and(|recorded| {
+            let mut declared = subject.model.properties().iter();
+            let is_edited = declared
+                .any(|property| property.name == recorded.name && property.formula != recorded.formula);
+            request == Some(&recorded.name) && !is_edited
+        });
+        let is_replaced = request.is_some() && !is_recorded;
         if is_replaced {
-            (trace.property, trace.witnesses) = (None, Vec::new());
+            trace.property = None;
+            trace.witnesses.clear();
         }
         subject.model = driver::prepare(subject.model, &trace, &supervisor::budget())?;
         if is_replaced && let Some(&id) = subject.select(session, properties)?.first() {

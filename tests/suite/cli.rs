@@ -6,6 +6,7 @@
 mod advice;
 #[cfg(unix)]
 mod backends;
+mod caveats;
 mod classic;
 #[cfg(all(feature = "distributed", target_os = "linux"))]
 mod cluster;

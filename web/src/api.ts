@@ -261,6 +261,13 @@ export type Crosscheck = {
     /** The total number of states of these instances, as a decimal string, if they were explored. */
     states: string | null;
   }>;
+  /** The validation of the translations; absent if a limit stopped it, or the model has no translation. */
+  validation: {
+    /** Whether they agree in all compared states. A mismatch is a bug in paramcheck. */
+    agrees: boolean;
+    /** The extent of the comparison, or the mismatch with its state. */
+    text: string;
+  } | null;
 };
 
 /** An engine-specific or language-specific result. All details are printed in the same way, and no code branches on them. */
@@ -359,6 +366,13 @@ export type Document = {
       /** The total number of states of these instances, as a decimal string, if they were explored. */
       states: string | null;
     }>;
+    /** The validation of the translations; absent if a limit stopped it, or the model has no translation. */
+    validation: {
+      /** Whether they agree in all compared states. A mismatch is a bug in paramcheck. */
+      agrees: boolean;
+      /** The extent of the comparison, or the mismatch with its state. */
+      text: string;
+    } | null;
   }>;
   /** The unexpected results found by `test`. */
   differences?: Array<{
@@ -794,6 +808,8 @@ export type Schedule = "any" | "round-robin" | "strict-turns";
 
 /** The systems and runs that a result covers. */
 export type Scope = ({
+  /** The unverified assumption on which a proof depends, if any. */
+  assumption?: "no-overflow" | null;
   /** The fairness assumption. If it is absent, the model's own fairness declarations apply. */
   fairness: Fairness | null;
   /** The maximum length of the runs in steps, if they are bounded. */

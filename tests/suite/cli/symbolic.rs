@@ -133,7 +133,7 @@ fn properties_count_agents() {
 #[test]
 fn a_property_that_is_settled_early_is_proved_for_an_unbounded_int() {
     let model = format!("{FOUND}/outside-counter.rcp");
-    assert!(run(&[&*model, "-p", "1"]).output_of(0).contains("assumes that no `int` overflows"));
+    assert!(run(&[&*model, "-p", "1", "-q"]).output_of(0).contains("assuming that no `int` overflows"));
     let doubling = fs::read_to_string(&model).unwrap().replace("total + 1", "total + total + 3");
     let output = run(&[&*file(&folder("doubling"), "doubling.rcp", doubling), "-p", "1"]).output;
     assert!(output.contains("runtime error") && !output.contains("proved"), "{output}");

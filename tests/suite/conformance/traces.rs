@@ -6,7 +6,7 @@ use std::sync::Arc;
 use paramcheck::languages::ALL;
 use paramcheck::{Budget, Model, SourceFile, Trace};
 use paramcheck_driver::{ReplayError, Replayed, prepare, replay_on, with_simulator};
-use paramcheck_interface::{Change, End, Truth, Value};
+use paramcheck_interface::{Change, End, Kind, Participant, Truth, Value};
 use paramcheck_picture::{ChartStyle, chart};
 
 /// Replays, steps through and draws a counterexample of the model in `source`. Returns the model of its instance.
@@ -45,7 +45,7 @@ pub(crate) fn examine(source: &Arc<SourceFile>, trace: &Trace) {
     }
 }
 
-/// Variants of a trace that are not runs of its model.
+/// Variants of a trace that replay must reject.
 fn forgeries(trace: &Trace) -> Vec<(&'static str, Trace)> {
     let mut all = Vec::new();
     let mut forge = |name, edit: &dyn Fn(&mut Trace)| {
@@ -55,11 +55,42 @@ fn forgeries(trace: &Trace) -> Vec<(&'static str, Trace)> {
     };
     let value = || Value::Text("forged".to_owned());
     forge("another language", &|trace| trace.language.push('x'));
+    // A new field of `Trace` needs a forgery. The settings and the instance select the model.
+    let Trace {
+        language: _,
+        settings: _,
+        instance: _,
+        property: _,
+        max_steps: _,
+        variables: _,
+        initial: _,
+        steps: _,
+        end: _,
+        witnesses: _,
+    } = trace;
+    forge("an instance", &|trace| trace.instance = trace.instance.take().xor(Some("A.1".to_owned())));
+    forge("a formula", &|trace| trace.property.as_mut().unwrap().formula.push('x'));
+    forge("a kind", &|trace| {
+        let kind = &mut trace.property.as_mut().unwrap().kind;
+        *kind = if *kind == Kind::Error { Kind::Invariant } else { Kind::Error };
+    });
+    if trace.language != "labs" {
+        forge("a bound", &|trace| trace.max_steps = Some(1_000));
+    }
+    forge("an unknown witness", &|trace| trace.witnesses = vec!["Ghost#9".to_owned()]);
+    if let Some(first) = trace.witnesses.first() {
+        forge("a repeated witness", &|trace| trace.witnesses.push(first.clone()));
+        forge("witnesses without a property", &|trace| trace.property = None);
+    }
     forge("an initial value", &|trace| trace.initial[0] = value());
     forge("a missing variable", &|trace| drop((trace.variables.pop(), trace.initial.pop())));
     forge("an empty cycle", &|trace| trace.end = End::Loop { from: trace.steps.len() });
     forge("a runtime error", &|trace| trace.end = End::Fault { message: "forged".to_owned() });
     for position in [0, trace.steps.len().saturating_sub(1)].into_iter().filter(|_| !trace.steps.is_empty()) {
+        forge("a participant", &|trace| {
+            let participant = Participant { agent: "Ghost#9".to_owned(), action: String::new() };
+            trace.steps[position].event.participants.push(participant);
+        });
         forge("a label", &|trace| trace.steps[position].event.label.push('x'));
         forge("a change", &|trace| {
             trace.steps[position].changes.push(Change { variable: 0, value: value() })

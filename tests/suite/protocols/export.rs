@@ -29,9 +29,7 @@ use super::{check, count_states, load, nets, sized, source};
 use crate::suite::formats;
 use crate::suite::support::corpus;
 use crate::suite::support::dialogue::{Function, ask};
-use crate::suite::support::random::protocol::{
-    Fragment, {self as random},
-};
+use crate::suite::support::random::protocol::{self as random, Fragment};
 use crate::suite::support::scale::{assert_enough, count, is_sampled, seeds};
 
 /// The maximum number of initial states of an instance that is compared.
@@ -241,19 +239,32 @@ fn the_rules_of_a_shape_have_the_same_states() {
     for case in cases() {
         let name = &case.source.name;
         let text = emit(&*load(&case.source), "rws");
-        // Only `system Name;` may remain, which selects the root of a model's own rules.
-        assert!(
-            !text.lines().any(|line| line.starts_with("system ") && line.matches(' ').count() > 1),
-            "{text}"
-        );
+        // `system Name;` is not a shape: it selects the root of a model's own rules.
+        let has_shape = text.lines().any(|line| line.starts_with("system ") && line.matches(' ').count() > 1);
+        assert_eq!(has_shape, name.ends_with("shapes-star.rws"), "{text}");
         assert!(text.starts_with(case.source.text.lines().next().unwrap()), "{text}");
-        let has_omissions = text.contains("// A shape omits");
-        assert_eq!(has_omissions, name.ends_with("shapes-star.rws"), "{text}");
-        if !has_omissions {
-            let (size, states) = case.states.iter().take(3).rfind(|(_, states)| **states < 2_000).unwrap();
-            assert_eq!(count_states(&*load(&source(&text)), *size), *states, "{text}");
+        let (size, states) = case.states.iter().take(3).rfind(|(_, states)| **states < 2_000).unwrap();
+        assert_eq!(count_states(&*load(&source(&text)), *size), *states, "{text}");
+    }
+}
+
+#[test]
+#[ignore = "loads the whole corpus three times"]
+fn slow_every_export_as_rws_loads() {
+    let mut exported = 0;
+    for folder in ["examples", "tests/cases"].into_iter().flat_map(corpus::folders) {
+        for name in corpus::models(&folder) {
+            if [".rws", ".rs", ".cub"].iter().any(|extension| name.ends_with(extension))
+                // Some cases are deliberately not UTF-8.
+                && let Ok(text) = std::fs::read_to_string(format!("{folder}/{name}"))
+                && let Some(model) = super::try_load(&paramcheck::SourceFile::new(&name, text).into()).model
+            {
+                load(&source(&emit(&*model, "rws")));
+                exported += 1;
+            }
         }
     }
+    assert!(exported > 100, "{exported}");
 }
 
 /// Runs the exported programs of each case, with all its safety properties.

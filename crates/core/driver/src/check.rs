@@ -2,7 +2,8 @@
 //!
 //! Properties are decided group by group, and results are sent to a callback. Under a time limit, each group
 //! gets an equal share of the remaining time. A group that times out is retried with the time that the other
-//! groups did not use. Advice for unknown results is computed last.
+//! groups did not use. Within a group, a hard property can hold up the joint search, so a part of the group's time
+//! is reserved for checking the undecided properties one by one. Advice for unknown results is computed last.
 
 mod engines;
 mod slice;
@@ -14,8 +15,9 @@ use std::time::Duration;
 use engines::Engines;
 use itertools::Itertools;
 use paramcheck_interface::{
-    Bug, CheckResult, Decided, Failure, Inclusion, Model, Options, PropertyId, Verdict,
+    Bug, CheckResult, Decided, Failure, Inclusion, Model, Options, PropertyId, Reason, Status, Verdict,
 };
+use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Instant, Outcome, Stop};
 
@@ -30,6 +32,9 @@ const SLICES_MS: [u64; 3] = [40, 400, 2_000];
 /// The maximum number of properties in one search. All results of a search are in memory at once, regardless
 /// of the memory limit.
 const MAX_GROUP: usize = 500;
+
+/// The fraction of a group's time that the joint search for several properties may use.
+const JOINT_FRACTION: f64 = 0.75;
 
 /// The caller's choice of engines, order and advice for [`check`].
 #[derive(Clone, Copy, Debug, Default)]
@@ -79,7 +84,17 @@ pub fn check(
 ) -> Result<(), Failure> {
     let requested = properties.iter().copied().collect();
     let engines = Engines::new(model, plan.engines, options)?;
-    let mut run = Run { model, plan, options, budget, events, engines, requested, unadvised: Vec::new() };
+    let mut run = Run {
+        model,
+        plan,
+        options,
+        budget,
+        events,
+        engines,
+        requested,
+        unadvised: Vec::new(),
+        warnings: Vec::new(),
+    };
     let mut groups = groups(model, properties)?;
     // All processes of a cluster must run the same searches in the same order, so timing must not affect the
     // order.
@@ -185,6 +200,8 @@ struct Run<'a, 'b> {
     requested: BTreeSet<PropertyId>,
     /// The unknown results whose advice has not been computed yet.
     unadvised: Vec<(PropertyId, CheckResult)>,
+    /// The warnings that have been reported. Several results may come with the same one.
+    warnings: Vec<Diagnostic>,
 }
 
 impl Run<'_, '_> {
@@ -212,7 +229,7 @@ impl Run<'_, '_> {
         for (position, group) in groups.iter().enumerate() {
             let begin = Instant::now();
             let open = groups.len() - position;
-            let results = self.decide(group, &self.share(open))?;
+            let results = self.decide_fairly(group, open)?;
             let may_retry = self.options.cluster.is_none() && self.budget.check().is_ok();
             let (timed_out, done): (Vec<_>, Vec<_>) =
                 results.into_iter().partition(|(_, decided)| may_retry && has_timed_out(decided));
@@ -226,11 +243,55 @@ impl Run<'_, '_> {
             let budget = self.share(count - position);
             // A retry is useful only if it gets more time than the first attempt.
             if budget.deadline.is_some_and(|deadline| deadline > Instant::now() + spent) {
-                results = self.decide(&results.iter().map(|(id, _)| *id).collect_vec(), &budget)?;
+                results =
+                    self.decide_fairly(&results.iter().map(|(id, _)| *id).collect_vec(), count - position)?;
             }
             results.into_iter().for_each(|(id, decided)| self.finish(id, decided, count - position));
         }
         Ok(())
+    }
+
+    /// Decides `group` within `1 / open` of the remaining time, of which every property gets a part. Returns the results
+    /// that it has not reported yet.
+    fn decide_fairly(
+        &mut self,
+        group: &[PropertyId],
+        open: usize,
+    ) -> Result<Vec<(PropertyId, Decided)>, Failure> {
+        let budget = self.share(open);
+        let (requested, implied): (Group, Group) = group.iter().partition(|id| self.requested.contains(id));
+        let Some(end) = budget.deadline.filter(|_| requested.len() > 1 && self.options.cluster.is_none())
+        else {
+            return self.decide(group, &budget);
+        };
+        let joint = budget.within(end.saturating_duration_since(Instant::now()).mul_f64(JOINT_FRACTION));
+        let results = self.decide(group, &joint)?;
+        if joint.check() != Err(Stop::Time) && !results.iter().any(|(_, decided)| has_timed_out(decided)) {
+            return Ok(results);
+        }
+        let mut pending = Vec::new();
+        for (id, decided) in results {
+            if may_need_time(&decided) {
+                pending.push((id, decided));
+            } else {
+                self.finish(id, decided, open + group.len());
+            }
+        }
+        let starved = pending.iter().map(|(id, _)| *id).filter(|id| requested.contains(id)).collect_vec();
+        for (position, &id) in starved.iter().enumerate().take_while(|_| budget.check().is_ok()) {
+            let alone = [&[id], implied.as_slice()].concat();
+            let left = starved.len() - position;
+            for (id, decided) in self.decide(&alone, &share(&budget, left))? {
+                // Of two unknown results, the first comes from the longer search.
+                if !may_need_time(&decided)
+                    && let Some(index) = pending.iter().position(|(other, _)| *other == id)
+                {
+                    drop(pending.remove(index));
+                    self.finish(id, decided, open + left);
+                }
+            }
+        }
+        Ok(pending)
     }
 
     /// Returns the budget for the next of `open` remaining tasks.
@@ -251,13 +312,17 @@ impl Run<'_, '_> {
 
     /// Reports a final result. Computing its advice may use `1 / open` of the remaining time.
     fn finish(&mut self, id: PropertyId, decided: Decided, open: usize) {
-        let Ok(result) = decided else { return (self.events)(CheckEvent::Complete(id, Box::new(decided))) };
+        let Ok(mut result) = decided else {
+            return (self.events)(CheckEvent::Complete(id, Box::new(decided)));
+        };
         match result.verdict() {
             Verdict::Violated => self.budget.progress.record(&result.property.name, Outcome::Violated),
             _ if !self.requested.contains(&id) => return,
             Verdict::Proved => self.budget.progress.record(&result.property.name, Outcome::Proved),
             Verdict::Unknown => {}
         }
+        result.warnings.retain(|warning| !self.warnings.contains(warning));
+        self.warnings.extend_from_slice(&result.warnings);
         (self.events)(CheckEvent::Verdict(id, &result));
         if result.verdict() == Verdict::Unknown && self.plan.with_advice && self.model.family().is_some() {
             self.unadvised.push((id, result));
@@ -282,6 +347,13 @@ impl Run<'_, '_> {
         }
         (self.events)(CheckEvent::Complete(id, Box::new(Ok(result))));
     }
+}
+
+/// Whether more time might give a verdict. An engine with several methods may report the failure of one of them,
+/// although it had no time to try the next.
+fn may_need_time(decided: &Decided) -> bool {
+    let Ok(CheckResult { status: Status::Unknown { unknown }, .. }) = decided else { return false };
+    !matches!(unknown.reason, Reason::RuntimeError | Reason::Unsupported)
 }
 
 fn has_timed_out(decided: &Decided) -> bool {

@@ -54,7 +54,7 @@ pub fn replay<S: Semantics>(
     trace: &Trace,
     budget: &Budget,
 ) -> Result<Run<S::State, S::Step>, Mismatch> {
-    semantics.set_max_steps(trace.max_steps);
+    semantics.set_max_steps(trace.max_steps).map_err(|halt| mismatch(0, halt))?;
     let initial = initial_state(semantics, trace).map_err(|halt| mismatch(0, halt))?;
     let mut branches = vec![Branch { state: initial.clone(), cycle_start: None }];
     // For each step of the trace and each resulting branch: the parent branch and the step taken from it.
@@ -90,6 +90,13 @@ fn initial_state<S: Semantics>(semantics: &mut S, trace: &Trace) -> Result<S::St
     let header = semantics.header();
     if header.language != trace.language {
         return Err(Halt::Rejected(format!("the trace is for the language `{}`", trace.language)));
+    }
+    if header.instance.is_some() != trace.instance.is_some() {
+        let problem = match trace.instance {
+            Some(_) => "the trace names an instance, but the model is not parameterized",
+            None => "the trace names no instance",
+        };
+        return Err(Halt::Rejected(problem.to_owned()));
     }
     if header.variables != trace.variables || trace.initial.len() != trace.variables.len() {
         return Err(Halt::Rejected("the trace's variables differ from the model's".to_owned()));
@@ -190,7 +197,7 @@ pub(crate) fn end_in<S: Semantics>(semantics: &mut S, state: &S::State) -> Resul
 }
 
 /// Prepares a model for replaying `trace`: selects the trace's instance and defines its property. If the
-/// model already has a property of that name, the model's definition is used. `model` must have been loaded
+/// model already has a property of that name, [`replay_on`] compares the definitions. `model` must have been loaded
 /// with the trace's settings.
 ///
 /// # Errors
@@ -225,7 +232,7 @@ pub struct Replayed {
 /// An error from [`replay_on`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ReplayError {
-    /// The trace is not a run of the model.
+    /// The trace does not agree with the model.
     Invalid {
         /// The number of steps that were replayed.
         replayed: usize,
@@ -248,15 +255,31 @@ impl From<Mismatch> for ReplayError {
 /// Replays a trace on a model returned by [`prepare`], and evaluates the trace's property.
 ///
 /// # Errors
-/// The trace is not a run of the model, or a limit is reached.
+/// The trace is not a run of the model, its property or its witnesses are wrong, or a limit is reached.
 pub fn replay_on(model: &dyn Model, trace: &Trace, budget: &Budget) -> Result<Replayed, ReplayError> {
     let id = trace.property.as_ref().and_then(|property| find(model.properties(), &property.name));
     let property = id.and_then(|id| crate::property(model, id).ok());
     let failed = |halt: Halt| ReplayError::Failed(halt.into());
+    let invalid = |message| ReplayError::Invalid { replayed: trace.steps.len(), message };
     with_simulator(model, budget, |simulator| {
         simulator.load(trace, budget)?;
+        if let (Some(recorded), Some(Property { name, kind, formula, .. })) = (&trace.property, property)
+            && (recorded.kind != *kind || recorded.formula != *formula)
+        {
+            return Err(invalid(format!(
+                "the trace's definition of `{name}` differs from the model's, `{formula}`"
+            )));
+        }
         let saved = simulator.save(property, budget).map_err(failed)?;
         let truth = id.map(|id| simulator.judge(id, budget)).transpose().map_err(failed)?;
+        // Only a counterexample has witnesses.
+        if trace.witnesses.is_empty() || matches!(truth, Some(Truth::NotViolated(_) | Truth::Undecided(_))) {
+            return Ok(Replayed { trace: saved, truth });
+        }
+        let id = id.ok_or_else(|| invalid("the trace has witnesses, but no property".to_owned()))?;
+        if !simulator.has_witnesses(id, &trace.witnesses, budget).map_err(failed)? {
+            return Err(invalid(format!("the violation is not witnessed by {}", trace.witnesses.join(", "))));
+        }
         Ok(Replayed { trace: Trace { witnesses: trace.witnesses.clone(), ..saved }, truth })
     })
     .map_err(ReplayError::Failed)?

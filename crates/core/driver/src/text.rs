@@ -11,8 +11,8 @@ mod wrap;
 
 use itertools::Itertools;
 use paramcheck_interface::{
-    CheckResult, CheckedBy, Detail, Explanation, Extent, Fairness, Kind, Schedule, Scope, StateSpace, Status,
-    Verdict,
+    Assumption, CheckResult, CheckedBy, Detail, Explanation, Extent, Fairness, Kind, Schedule, Scope,
+    StateSpace, Status, Verdict,
 };
 use paramcheck_text::printable;
 pub(crate) use trace::{changes, state};
@@ -192,6 +192,9 @@ pub fn scope(scope: &Scope) -> String {
         _ => format!("--{name} {value}"),
     }));
     parts.extend(scope.max_steps.map(|steps| format!("within {}", plural(steps, "step"))));
+    if let Some(Assumption::NoOverflow) = scope.assumption {
+        parts.push("assuming that no `int` overflows 64 bits".to_owned());
+    }
     parts.join(", ")
 }
 

@@ -291,6 +291,16 @@ impl<S: Semantics> Simulator for Walk<S> {
         self.semantics.judge(property, &run, budget)
     }
 
+    fn has_witnesses(
+        &mut self,
+        property: PropertyId,
+        witnesses: &[String],
+        budget: &Budget,
+    ) -> Result<bool, Halt> {
+        let run = self.run()?;
+        self.semantics.has_witnesses(property, &run, witnesses, budget)
+    }
+
     fn end(&mut self) -> Result<End, Halt> {
         if self.position == self.length() && self.end != End::Open {
             return Ok(self.end.clone());

@@ -22,7 +22,7 @@ mod trace;
 pub use failure::{Bug, Failure};
 pub use family::{
     Certified, Comparison, Crosscheck, Explanation, Family, Grown, GrownNode, Growth, Instance, Instances,
-    Invariant, InvariantMember, OfferedRule, Selection, SizeCount,
+    Invariant, InvariantMember, OfferedRule, Selection, SizeCount, Validation,
 };
 pub use language::{Choice, Info, Language, LanguageOption, Loaded, Needs, Output, Template};
 pub use model::{
@@ -31,7 +31,8 @@ pub use model::{
 };
 pub use options::{DEFAULT_MAX_STATES, Options, states_per_turn};
 pub use result::{
-    Advice, CheckResult, CheckedBy, Detail, EngineRun, Extent, Proof, Reason, Scope, Status, Unknown, Verdict,
+    Advice, Assumption, CheckResult, CheckedBy, Detail, EngineRun, Extent, Proof, Reason, Scope, Status,
+    Unknown, Verdict,
 };
 pub use semantics::{Enabled, Halt, Mismatch, Run, Semantics, Simulator, Start, Truth};
 pub use settings::{Fairness, Schedule, Settings};

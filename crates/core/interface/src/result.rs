@@ -164,12 +164,24 @@ pub struct Scope {
     pub settings: Settings,
     /// The maximum length of the runs in steps, if they are bounded.
     pub max_steps: Option<usize>,
+    /// The unverified assumption on which a proof depends, if any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub assumption: Option<Assumption>,
+}
+
+/// An assumption about the runs of a model that has been neither proved nor refuted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[schemars(inline)]
+pub enum Assumption {
+    /// No unbounded integer overflows 64 bits.
+    NoOverflow,
 }
 
 impl Scope {
     /// Creates the scope of all runs of `extent` under `settings`.
     pub fn new(extent: Extent, settings: &Settings) -> Self {
-        Scope { extent, settings: settings.clone(), max_steps: None }
+        Scope { extent, settings: settings.clone(), max_steps: None, assumption: None }
     }
 }
 
@@ -252,6 +264,11 @@ impl Unknown {
     /// Creates an unknown result with this reason and description.
     pub fn new(reason: Reason, text: impl Into<String>) -> Self {
         Unknown { reason, text: text.into() }
+    }
+
+    /// Creates the result for a property that is not proved because a runtime error is reachable.
+    pub fn runtime_error() -> Self {
+        Unknown::new(Reason::RuntimeError, "the model has a runtime error")
     }
 
     /// Creates the result of a search that stopped at its limit of `limit` states.

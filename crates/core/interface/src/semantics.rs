@@ -24,8 +24,13 @@ pub trait Semantics {
     fn header(&self) -> Trace;
 
     /// Sets the step bound under which [`Semantics::judge`] evaluates properties. Replay passes
-    /// [`Trace::max_steps`].
-    fn set_max_steps(&mut self, _max_steps: Option<usize>) {}
+    /// [`Trace::max_steps`]. By default, a bound is rejected.
+    fn set_max_steps(&mut self, max_steps: Option<usize>) -> Result<(), Halt> {
+        match max_steps {
+            Some(_) => Err(Halt::Rejected("this language has no bound on the number of steps".to_owned())),
+            None => Ok(()),
+        }
+    }
 
     /// Returns the value of each variable of the header.
     fn values(&self, state: &Self::State) -> Vec<Value>;
@@ -100,6 +105,18 @@ pub trait Semantics {
         run: &Run<Self::State, Self::Step>,
         budget: &Budget,
     ) -> Result<Truth, Halt>;
+
+    /// Whether `witnesses`, a nonempty list as in [`Trace::witnesses`], are the witnesses of a counterexample to
+    /// `property`. By default, counterexamples have none.
+    fn has_witnesses(
+        &mut self,
+        _property: PropertyId,
+        _run: &Run<Self::State, Self::Step>,
+        _witnesses: &[String],
+        _budget: &Budget,
+    ) -> Result<bool, Halt> {
+        Ok(false)
+    }
 
     /// Whether an enabled step, or its target state, satisfies a condition that the user has typed. By
     /// default, the condition is matched as a substring of the step's label.
@@ -260,6 +277,13 @@ pub trait Simulator {
     fn violates(&mut self, property: PropertyId) -> Result<bool, Halt>;
     /// Evaluates a property on the run up to the current position.
     fn judge(&mut self, property: PropertyId, budget: &Budget) -> Result<Truth, Halt>;
+    /// Applies [`Semantics::has_witnesses`] to the run up to the current position.
+    fn has_witnesses(
+        &mut self,
+        property: PropertyId,
+        witnesses: &[String],
+        budget: &Budget,
+    ) -> Result<bool, Halt>;
     /// Returns how the run ends or continues at the current position.
     fn end(&mut self) -> Result<End, Halt>;
     /// Whether the enabled step with this number satisfies a condition; see [`Semantics::satisfies`].

@@ -46,8 +46,19 @@ pub fn to_result<V>(
     budget: &Budget,
     trace: impl FnOnce(V) -> Result<Trace, Bug>,
 ) -> Decided {
-    let Finding { status, states, by_symmetry, is_alone, elapsed, remarks, mut details, warning, transcript } =
-        finding;
+    let scope = Scope { assumption: finding.assumption.filter(|_| finding.is_proved()), ..scope };
+    let Finding {
+        status,
+        assumption: _,
+        states,
+        by_symmetry,
+        is_alone,
+        elapsed,
+        remarks,
+        mut details,
+        warning,
+        transcript,
+    } = finding;
     let search = plural(states, "state") + if by_symmetry { " up to symmetry" } else { "" };
     let status = match status.inspect(|status| status.record(&property.name, budget))? {
         Status::Proved(found) => proof(found, search, &mut details).into(),

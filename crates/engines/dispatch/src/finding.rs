@@ -4,7 +4,7 @@ use std::fmt::Display;
 use std::time::Duration;
 
 use paramcheck_emulation::triple::NotEncoded;
-use paramcheck_interface::{Bug, Detail, Reason, Unknown};
+use paramcheck_interface::{Assumption, Bug, Detail, Reason, Unknown};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::{Budget, Outcome};
 
@@ -41,6 +41,8 @@ pub type Rechecked<V> = Result<Status<Proof, V, Unknown>, Bug>;
 pub struct Finding<V> {
     /// The verdict.
     pub status: Rechecked<V>,
+    /// The unverified assumption on which the verdict depends if it is a proof.
+    pub assumption: Option<Assumption>,
     /// The number of states that the search has visited.
     pub states: usize,
     /// Whether symmetric states were counted once.
@@ -98,6 +100,7 @@ impl<V> Finding<V> {
     pub fn new(status: Rechecked<V>) -> Self {
         Finding {
             status,
+            assumption: None,
             states: 0,
             by_symmetry: false,
             is_alone: false,
@@ -139,12 +142,15 @@ impl<V> Finding<V> {
     /// Withdraws a proof unless `faults`, the same verifier's result about runtime errors, excludes them.
     pub fn unless_faulty<F>(self, faults: &Finding<F>) -> Self {
         let doubt = match &faults.status {
-            _ if !self.is_proved() || faults.is_proved() => return self,
+            _ if !self.is_proved() => return self,
+            Ok(Status::Proved(_)) => {
+                return Finding { assumption: self.assumption.or(faults.assumption), ..self };
+            }
             Ok(Status::Unknown(Unknown { reason, text })) => Unknown::new(
                 *reason,
                 format!("holds unless the model has a runtime error, which could not be ruled out: {text}"),
             ),
-            _ => runtime_error(),
+            _ => Unknown::runtime_error(),
         };
         Finding { status: Ok(Status::Unknown(doubt)), ..self }
     }
@@ -153,11 +159,6 @@ impl<V> Finding<V> {
     pub fn violation(&self) -> Option<&V> {
         if let Ok(Status::Violated(violation)) = &self.status { Some(violation) } else { None }
     }
-}
-
-/// The result for a property that is not proved because of a runtime error.
-pub fn runtime_error() -> Unknown {
-    Unknown::new(Reason::RuntimeError, "the model has a runtime error")
 }
 
 /// The result for a model that has no triples.

@@ -14,7 +14,7 @@ mod finding;
 pub mod verifiers;
 
 pub use aut::Aldebaran;
-pub use finding::{Finding, Proof, Rechecked, Status, not_encoded, runtime_error};
+pub use finding::{Finding, Proof, Rechecked, Status, not_encoded};
 use paramcheck_interface::LanguageOption;
 
 /// The template `$name`, whose text is the file `$file` in the folder `templates`.

@@ -105,7 +105,7 @@ impl Report {
 
 /// Returns the first steps of a counterexample. They have no source positions if the budget is exhausted.
 fn steps(model: Box<dyn Model>, trace: &Trace, budget: &Budget) -> Vec<ReportedStep> {
-    let mut prefix = Trace { property: None, end: End::Open, ..trace.clone() };
+    let mut prefix = Trace { property: None, witnesses: Vec::new(), end: End::Open, ..trace.clone() };
     prefix.steps.truncate(MAX_STEPS);
     // Engines need not record source positions, but replay adds them.
     if prefix.steps.iter().all(|step| step.event.span.is_none()) {

@@ -12,6 +12,7 @@ mod pictures;
 mod semantics;
 mod sliver;
 mod trace;
+mod undefined;
 
 use std::sync::Arc;
 

@@ -9,7 +9,7 @@ use std::borrow::Cow;
 use std::time::Duration;
 
 use engine::Claim;
-use paramcheck_dispatch::{Finding, Proof, Status, runtime_error};
+use paramcheck_dispatch::{Finding, Proof, Status};
 use paramcheck_explicit::ltl::is_safety;
 use paramcheck_interface::{Bug, Options, Reason, Unknown};
 use paramcheck_labs_engine::reduce::symmetry::is_symmetric;
@@ -206,7 +206,7 @@ pub fn decide(
             Claim::Bug(bug) => Err(bug),
             Claim::NoValue(property, run, found) => {
                 fault = fault.or_else(|| FaultyRun::of_formula(system, rules, &run, property, found, budget));
-                Ok(Status::Unknown(runtime_error()))
+                Ok(Status::Unknown(Unknown::runtime_error()))
             }
             Claim::Violated(property, found) => {
                 let found = confirm(
@@ -223,7 +223,7 @@ pub fn decide(
         };
         let status = status.and_then(|status| match (status, &bug) {
             (_, Some(bug)) => Err(bug.clone()),
-            (Status::Proved(_), None) if is_faulty => Ok(Status::Unknown(runtime_error())),
+            (Status::Proved(_), None) if is_faulty => Ok(Status::Unknown(Unknown::runtime_error())),
             (status, None) => Ok(status),
         });
         let (name, by_symmetry) = match goal {

@@ -68,5 +68,6 @@ pub mod meaning {
         WIDE_OF = "W0702";
         EMPTY_KIND = "W0703";
         LACKING_LINK = "W0704";
+        ALWAYS_UNDEFINED = "W0705";
     }
 }

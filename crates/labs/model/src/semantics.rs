@@ -9,6 +9,7 @@
 //! - [`check`] decides properties on the state space.
 //! - [`run`] replays a run, and [`judge`](mod@judge) decides whether it is a counterexample.
 //! - [`inductive`] checks that sets of values form an inductive invariant.
+//! - [`undefined`] finds the undefined values that disable a step or falsify a property.
 //!
 //! Source: the thesis, Tables 3.3 to 3.8. `docs/reference/labs.md` settles the points that the thesis leaves
 //! open.
@@ -26,3 +27,4 @@ pub mod store;
 mod temporal;
 #[cfg(test)]
 mod tests;
+pub mod undefined;

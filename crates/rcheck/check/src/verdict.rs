@@ -3,15 +3,14 @@
 //! The crate `rcheck-engine` computes the steps, and the crate `explore` searches. A counterexample is replayed on
 //! the reference semantics, and the property is evaluated on it by its definition. A proof is repeated on the
 //! reference semantics if there are few states. Nothing is proved if a runtime error is reachable. The one exception is
-//! the overflow of an `int` that grows without bound: a proof that does not depend on it says so in a remark.
+//! the overflow of an `int` that grows without bound: a proof that does not depend on it states that assumption.
 
 use paramcheck_dispatch::budget::{for_replay, roll_call};
-use paramcheck_dispatch::runtime_error;
 use paramcheck_explicit::cluster::Job;
 use paramcheck_explicit::ltl::is_safety;
 use paramcheck_explicit::result::{CheckResult, Incomplete, Limits, Run as FoundRun};
 use paramcheck_explicit::system::Halt;
-use paramcheck_interface::{Bug, Failure, Options, Reason, Unknown};
+use paramcheck_interface::{Assumption, Bug, Failure, Options, Reason, Unknown};
 use paramcheck_rcheck_engine::{Engine, Explored, NO_VALUE, Property, Reducer, Trace};
 use paramcheck_rcheck_model::codes::meaning::NO_START;
 use paramcheck_rcheck_model::model::{Spec, System};
@@ -43,8 +42,6 @@ const MAX_RECHECKING_WORK: u64 = 1 << 13;
 
 /// The least number of states that are searched for an overflow before a proof disregards it.
 const MIN_OVERFLOW_STATES: usize = 200_000;
-/// The remark on a proof that disregards overflow.
-const NO_OVERFLOW: &str = "this assumes that no `int` overflows 64 bits";
 
 /// The result for one [`Goal`]. The state count comes from the largest search of the same call, up to
 /// symmetry. A warning means that the published engine gives, or may give, a different verdict.
@@ -104,7 +101,7 @@ pub fn decide(
     for (goal, outcome) in goals.iter().zip(&mut outcomes) {
         let is_proved = matches!(outcome.status, Ok(Status::Proved(_)));
         if is_proved && decider.is_endless == Some(true) && matches!(goal, Goal::Spec(..)) {
-            outcome.remarks.push(NO_OVERFLOW.to_owned());
+            outcome.assumption = Some(Assumption::NoOverflow);
         }
         outcome.states = if is_proved { states } else { most_states };
         if let Goal::Spec(position, _) = goal
@@ -322,7 +319,7 @@ impl<'a> Decider<'a> {
     /// A proof if all states are known and none has a runtime error.
     fn exhausted(&mut self) -> Status<Proof, Violation, Unknown> {
         match *self.explored() {
-            Explored { fault: Some(_), .. } => Status::Unknown(runtime_error()),
+            Explored { fault: Some(_), .. } => Status::Unknown(Unknown::runtime_error()),
             Explored { incomplete: Some(incomplete), .. } => {
                 Status::Unknown(unknown(incomplete, &self.limits))
             }
@@ -354,7 +351,7 @@ impl<'a> Decider<'a> {
                     CheckResult::Fault(fault) if fault.id == NO_VALUE => {
                         return Ok(Status::Unknown(no_value()));
                     }
-                    CheckResult::Fault(_) => return Ok(Status::Unknown(runtime_error())),
+                    CheckResult::Fault(_) => return Ok(Status::Unknown(Unknown::runtime_error())),
                     CheckResult::Unknown(incomplete) => {
                         return Ok(Status::Unknown(unknown(incomplete, &self.limits)));
                     }

@@ -21,4 +21,5 @@ paramcheck_text::codes! {
     NEVER_READ = "W1102";
     NEVER_ASSIGNED = "W1103";
     NEVER_FIRED = "W1104";
+    VACUOUS_INSTANCE = "W1106";
 }

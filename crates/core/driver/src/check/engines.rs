@@ -4,8 +4,8 @@ use std::thread;
 
 use itertools::Itertools;
 use paramcheck_interface::{
-    Bug, CheckResult, Checker, Decided, EngineRun, Failure, Inclusion, Model, Options, PropertyId, Reason,
-    Status, Unknown, Verdict,
+    Assumption, Bug, CheckResult, Checker, Decided, EngineRun, Failure, Inclusion, Model, Options,
+    PropertyId, Reason, Status, Unknown, Verdict,
 };
 use paramcheck_text::limits::{Budget, Instant};
 
@@ -27,6 +27,8 @@ pub(super) struct Engines<'a> {
     options: Options<'a>,
     /// Whether the default [`strategy`] chooses the engines.
     has_strategy: bool,
+    /// Whether some engine has found a runtime error.
+    has_fault: bool,
 }
 
 struct Engine<'a> {
@@ -66,6 +68,7 @@ impl<'a> Engines<'a> {
             others: engines.map(|engine| engine.name).collect(),
             options: *options,
             has_strategy,
+            has_fault: false,
         })
     }
 
@@ -76,7 +79,21 @@ impl<'a> Engines<'a> {
         group: &[PropertyId],
         budget: &Budget,
     ) -> Result<Vec<Decided>, Failure> {
-        let Engines { first, others, options, has_strategy } = self;
+        let mut results = self.run(model, group, budget)?;
+        self.has_fault |= results.iter().flatten().any(is_fault);
+        if self.has_fault {
+            results.iter_mut().flatten().for_each(withdraw_conditional_proof);
+        }
+        Ok(results)
+    }
+
+    fn run(
+        &mut self,
+        model: &dyn Model,
+        group: &[PropertyId],
+        budget: &Budget,
+    ) -> Result<Vec<Decided>, Failure> {
+        let Engines { first, others, options, has_strategy, .. } = self;
         if *has_strategy {
             return strategy::decide(model, group, options, |name, options, open| {
                 Engine { name, checker: model.checker(name, options)? }.decide(model, open, budget)
@@ -150,20 +167,32 @@ impl Engine<'_> {
     }
 }
 
+/// Whether `result` reports a reachable runtime error.
+fn is_fault(result: &CheckResult) -> bool {
+    result.property.inclusion == Inclusion::IfViolated && result.trace().is_some()
+}
+
+/// Makes `result` unknown if it is a proof that disregards a kind of runtime error.
+fn withdraw_conditional_proof(result: &mut CheckResult) {
+    let Some(Assumption::NoOverflow) = result.scope.assumption.take() else { return };
+    result.status = Unknown::runtime_error().into();
+    for run in result.engines.iter_mut().filter(|run| run.verdict == Verdict::Proved) {
+        run.verdict = Verdict::Unknown;
+        run.unknown = Some(Unknown::runtime_error());
+    }
+}
+
 /// Detects a contradiction: one engine finds a runtime error, and another engine misses it and proves a
 /// property.
 ///
 /// An engine whose own result for runtime errors is inconclusive is exempt, because some proofs need only a
 /// part of the state space.
 fn proof_despite_fault(by_engine: &[Vec<Decided>]) -> Option<Bug> {
-    let is_fault = |result: &&CheckResult| {
-        result.property.inclusion == Inclusion::IfViolated && result.trace().is_some()
-    };
-    let fault = by_engine.iter().flatten().flatten().find(is_fault)?;
+    let fault = by_engine.iter().flatten().flatten().find(|result| is_fault(result))?;
     let admits_fault = |result: &CheckResult| {
         let is_open =
             matches!(&result.status, Status::Unknown { unknown } if unknown.reason == Reason::Inconclusive);
-        is_fault(&result) || is_open && result.property.inclusion == Inclusion::IfViolated
+        is_fault(result) || is_open && result.property.inclusion == Inclusion::IfViolated
     };
     let others = by_engine.iter().filter(|results| !results.iter().flatten().any(admits_fault));
     let proof = others.flatten().flatten().find(|result| result.verdict() == Verdict::Proved)?;

@@ -14,11 +14,9 @@ use paramcheck_text::limits::Budget;
 use serde_json::json;
 
 use super::trace::Recorder;
-use super::{LabsModel, Meaning};
+use super::{LabsModel, Meaning, undefined};
 use crate::verdict::simulate::simulate;
-use crate::verdict::{
-    ClosedSet, FaultyRun, Goal, NoStart, Violation, {self as verdict},
-};
+use crate::verdict::{self as verdict, ClosedSet, FaultyRun, Goal, NoStart, Violation};
 
 /// The two-sided 95 % quantile of the normal distribution.
 const QUANTILE: f64 = 1.959_964;
@@ -91,9 +89,15 @@ impl Checker for Engine<'_> {
                     "no runtime error was found; use `-p fault` alone to search all states",
                 ),
             };
-            self.to_result(property, finding.unwrap_or_else(|| Finding::unknown(unknown)), budget)
+            let mut finding = finding.unwrap_or_else(|| Finding::unknown(unknown));
+            if let (Meaning::Written(written), Some(violation)) = (meaning, finding.violation()) {
+                finding.remarks.extend(undefined::remark(self.model, written, violation));
+            }
+            self.to_result(property, finding, budget)
         });
-        Ok(results.collect())
+        let mut results: Vec<Decided> = results.collect();
+        undefined::annotate_proofs(self.model, &mut results, budget);
+        Ok(results)
     }
 }
 

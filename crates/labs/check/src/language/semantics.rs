@@ -205,8 +205,9 @@ impl Semantics for Reference<'_> {
         self.recorder.header()
     }
 
-    fn set_max_steps(&mut self, max_steps: Option<usize>) {
+    fn set_max_steps(&mut self, max_steps: Option<usize>) -> Result<(), Halt> {
         self.recorder.max_steps = max_steps;
+        Ok(())
     }
 
     fn values(&self, state: &State) -> Vec<Value> {

@@ -15,7 +15,7 @@ use paramcheck_reference::tree::Tree;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use super::engine::{Claim, Faulty};
-use super::{NoStart, ReplayedRun, runtime_error, within_bound};
+use super::{NoStart, ReplayedRun, within_bound};
 
 /// Searches at most `max_states` states for a shortest run to a deadlock. If it finds a runtime error instead, and
 /// `first_fault` is absent, it stores the run and the failing step there.
@@ -74,7 +74,7 @@ pub(super) fn search<'g>(
                     let initial = stores.remove(0).cells;
                     let run = Run { initial, steps: labels.into_iter().zip(stores).collect() };
                     first_fault.get_or_insert((run, label, fault));
-                    return ControlFlow::Break(Claim::Unknown(runtime_error()));
+                    return ControlFlow::Break(Claim::Unknown(Unknown::runtime_error()));
                 }
                 Ok(_) if tree.states().len() >= max_states => {
                     gap.get_or_insert_with(|| Unknown::state_limit(max_states));

@@ -17,7 +17,7 @@ use paramcheck_text::limits::{Budget, Instant, Stop};
 
 use super::recheck::proof::{MAX_RECHECKED_STATES, is_implied};
 use super::recheck::{confirm, unroll_lasso};
-use super::{Goal, NoStart, Proof, ReplayedRun, deadlock, fitted, runtime_error, within_bound};
+use super::{Goal, NoStart, Proof, ReplayedRun, deadlock, fitted, within_bound};
 
 /// The values of [`Options::reduction`].
 pub const REDUCTIONS: [Choice; 4] = [
@@ -246,7 +246,7 @@ impl Search<'_> {
             Ok(Outcome::Fault(fault, evidence)) => match evidence.fault.clone() {
                 Some((label, fault)) => {
                     self.fault.get_or_insert((run(evidence), label, fault));
-                    Claim::Unknown(runtime_error())
+                    Claim::Unknown(Unknown::runtime_error())
                 }
                 None => Claim::NoValue(property, run(evidence), fault),
             },

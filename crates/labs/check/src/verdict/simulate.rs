@@ -20,7 +20,7 @@ use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use super::engine::{run, unknown};
 use super::recheck::{confirm, status};
-use super::{FaultyRun, NoStart, ReplayedRun, Violation, fitted, runtime_error};
+use super::{FaultyRun, NoStart, ReplayedRun, Violation, fitted};
 
 /// The results of a simulation.
 #[derive(Clone, Debug)]
@@ -80,7 +80,7 @@ pub fn simulate(
         let first = judged.iter().zip(0..).find_map(|(run, number)| Some((number, run.violated[position]?)));
         let status = match first.map(|(number, length)| again.violation(property, number, length)) {
             Some(found) => status(found),
-            None if held.contains(&false) => Ok(Status::Unknown(runtime_error())),
+            None if held.contains(&false) => Ok(Status::Unknown(Unknown::runtime_error())),
             None => {
                 let sampled = || Unknown::new(Reason::Bounded, "no counterexample among the random runs");
                 Ok(Status::Unknown(stopped.clone().unwrap_or_else(sampled)))

@@ -23,7 +23,7 @@ use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
 
 use super::recheck::{confirm, unroll_lasso};
-use super::{DEADLOCK, FaultyRun, NoStart, ReplayedRun, Violation, runtime_error, within_bound};
+use super::{DEADLOCK, FaultyRun, NoStart, ReplayedRun, Violation, within_bound};
 
 /// The maximum number of initial states that are listed to rule out a runtime error in an assumption.
 const MAX_TESTED: usize = 100_000;
@@ -112,7 +112,7 @@ impl Translation<'_> {
             let budget = &share(budget, goals.len() - position);
             let (name, finding) = match *goal {
                 super::Goal::Property(property) if formulas[position].violation().is_some() => {
-                    (&*property.name, Finding::unknown(runtime_error()))
+                    (&*property.name, Finding::unknown(Unknown::runtime_error()))
                 }
                 super::Goal::Property(property) => {
                     let confirm = |run| self.violation(property, run, budget);

@@ -23,7 +23,7 @@ fn example(explanation: &str, head: &str) -> String {
 #[test]
 fn each_code_is_caused_by_its_wrong_example_only() {
     // These errors are detected only when a property is checked.
-    let later = [meaning::NO_INITIAL_STATE.id, meaning::OUT_OF_RANGE.id];
+    let later = [meaning::NO_INITIAL_STATE.id, meaning::OUT_OF_RANGE.id, meaning::ALWAYS_UNDEFINED.id];
     for code in meaning::ALL.iter().filter(|code| !later.contains(&code.id)) {
         assert_eq!(codes(&example(explanation(code), "Wrong:")), [code.id], "{}", explanation(code));
         assert_eq!(codes(&example(explanation(code), "Right:")), [] as [&str; 0], "{}", explanation(code));

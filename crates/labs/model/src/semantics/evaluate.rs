@@ -12,7 +12,7 @@ use rustc_hash::FxHashMap;
 
 use super::domain::Domain;
 use crate::ast::Operator;
-use crate::model::{AgentId, AgentRef, Expr, System};
+use crate::model::{AgentId, AgentRef, Expr, NameId, System};
 use crate::number::{Fault, Width, apply};
 
 /// An integer, or `None` for the undefined value.
@@ -35,6 +35,15 @@ impl From<Fault> for Halt {
     }
 }
 
+/// A variable whose value is undefined.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum UndefinedVariable {
+    /// A cell that has no value yet.
+    Cell(usize),
+    /// A variable that the type of this agent does not have.
+    Missing(AgentId, NameId),
+}
+
 /// The nondeterministic choices made during a step. [`Choices::advance`] enumerates each combination once.
 #[derive(Clone, Debug, Default)]
 pub struct Choices {
@@ -44,6 +53,10 @@ pub struct Choices {
     open: Option<Open>,
     /// One more than the last cell that has been read, or 0.
     pub(super) cells_read: usize,
+    /// The last undefined variable that has been read in the current combination.
+    pub(super) undefined: Option<UndefinedVariable>,
+    /// Whether a `count` has been undefined.
+    pub(super) has_undefined_count: bool,
 }
 
 /// Cells that have a set of possible values instead of one value. Reading such a cell is a choice.
@@ -82,6 +95,7 @@ impl Choices {
         }
         self.made.truncate(self.at);
         self.at = 0;
+        self.undefined = None;
         while let Some((chosen, of)) = self.made.pop() {
             if chosen + 1 < of {
                 self.made.push((chosen + 1, of));
@@ -94,7 +108,12 @@ impl Choices {
     /// Reads a cell, choosing its value if it has a set of values.
     fn read(&mut self, cell: usize, cells: &[Value]) -> Value {
         self.cells_read = self.cells_read.max(cell + 1);
-        let Some(open) = &self.open else { return cells[cell] };
+        let Some(open) = &self.open else {
+            if cells[cell].is_none() {
+                self.undefined = Some(UndefinedVariable::Cell(cell));
+            }
+            return cells[cell];
+        };
         if let Some(known) = open.known.get(&cell) {
             return *known;
         }
@@ -173,7 +192,10 @@ impl<'a> Evaluator<'a> {
             Expr::Of(agent_ref, name, indices) => {
                 let Some(agent) = self.agent(agent_ref, choices)? else { return Ok(None) };
                 let place = &self.system.names[*name].places[self.system.agents[agent]];
-                let Some(place) = place else { return Ok(None) };
+                let Some(place) = place else {
+                    choices.undefined = Some(UndefinedVariable::Missing(agent, *name));
+                    return Ok(None);
+                };
                 let flat = self.flat(&place.extents, indices, choices)?;
                 let first = self.system.first_cells[agent] + place.offset;
                 flat.and_then(|flat| choices.read(first + flat, self.cells))
@@ -227,6 +249,7 @@ impl<'a> Evaluator<'a> {
                     self.bound.pop();
                     count = count.zip(truth?).map(|(count, truth)| count + i64::from(truth != 0));
                 }
+                choices.has_undefined_count |= count.is_none();
                 count.map(|count| self.width.fit(count)).transpose()?
             }
         })

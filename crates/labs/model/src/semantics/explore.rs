@@ -89,6 +89,17 @@ pub fn initial_values(
     max: usize,
     budget: &Budget,
 ) -> Result<Vec<Vec<Value>>, NoSpace> {
+    let all = first_initial_values(system, rules, max.saturating_add(1), budget)?;
+    if all.len() > max { Err(NoSpace::TooMany) } else { Ok(all) }
+}
+
+/// Like [`initial_values`], but stops after `count` valuations. `count` must be at least 1.
+pub(super) fn first_initial_values(
+    system: &System,
+    rules: &Rules,
+    count: usize,
+    budget: &Budget,
+) -> Result<Vec<Vec<Value>>, NoSpace> {
     let mut all = Vec::new();
     let mut numbers = vec![0u64; system.initial.len()];
     loop {
@@ -100,10 +111,10 @@ pub fn initial_values(
             holds = holds && holds_in(system, &assumption.formula, &cells, rules).map_err(no_space)?;
         }
         if holds {
-            if all.len() == max {
-                return Err(NoSpace::TooMany);
-            }
             all.push(cells);
+            if all.len() == count {
+                return Ok(all);
+            }
         } else {
             let mut evaluator = Evaluator::new(system, &cells, rules.width);
             let failing =

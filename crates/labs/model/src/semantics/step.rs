@@ -246,7 +246,7 @@ impl<'a> Stepper<'a> {
     }
 
     /// Returns the first steps of an agent, or an empty list if the listing is cut.
-    fn edges(&mut self, state: &State, agent: AgentId) -> Vec<Edge> {
+    pub(super) fn edges(&mut self, state: &State, agent: AgentId) -> Vec<Edge> {
         if self.stop().is_some() {
             return Vec::new();
         }
@@ -444,7 +444,7 @@ impl<'a> Stepper<'a> {
     }
 
     /// Executes `action` on `cells`. Returns `false` if it is disabled.
-    fn execute(
+    pub(super) fn execute(
         &self,
         action: &Action,
         agent: AgentId,

@@ -10,7 +10,7 @@ use paramcheck_dispatch::{Finding, Status};
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::replay::Replayed;
 use paramcheck_explicit::random::random_run;
-use paramcheck_interface::{Bug, Failure};
+use paramcheck_interface::{Assumption, Bug, Failure};
 use paramcheck_rcheck_engine::Engine;
 use paramcheck_rcheck_engine::program::{Goal, Integers, NotProgrammed, Sequential};
 use paramcheck_rcheck_model::model::System;
@@ -18,7 +18,7 @@ use paramcheck_reference::Schedule;
 use paramcheck_temporal::system::Run;
 use paramcheck_text::limits::Budget;
 
-use super::{End, NO_OVERFLOW, Violation, confirmed, evidence, open_overflow, starved, truth};
+use super::{End, Violation, confirmed, evidence, open_overflow, starved, truth};
 
 /// The maximum number of random runs that are joined to a fair continuation of a bad prefix.
 const MAX_ROUNDS: u64 = 100;
@@ -44,7 +44,7 @@ impl Foreign<'_> {
         let faults = self.reply(Goal::Fault, &share(self.budget, open.min(1) + 1));
         goals.iter().map(move |&goal| {
             if matches!(goal, Goal::Fault) {
-                let is_open = faults.is_proved() && !faults.remarks.is_empty();
+                let is_open = faults.is_proved() && faults.assumption.is_some();
                 return if is_open { Finding::unknown(open_overflow()) } else { faults.clone() };
             }
             let budget = share(self.budget, open);
@@ -70,7 +70,7 @@ impl Foreign<'_> {
             _ => verifier.decide(&program, budget, |run| self.violation(goal, &made, run)),
         };
         if finding.is_proved() && structure.is_unbounded() {
-            finding.remarks.push(NO_OVERFLOW.to_owned());
+            finding.assumption = Some(Assumption::NoOverflow);
         }
         finding
     }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use itertools::Itertools;
 use paramcheck_interface::{Bug, Failure, Language, Needs, Output};
 use paramcheck_rewriting_model::lower::expand_shape;
 use paramcheck_rewriting_model::syntax::ast::{Item, Model};
@@ -22,27 +23,32 @@ pub(super) const RWS: Output = Output {
     )
 };
 
-/// The comment that precedes rules which do not load as they are.
-const OMISSIONS: &str = "// A shape omits the interactions on ports that a component lacks, but rules do not.\n\
-                         // Split the links that the following rules apply to such components.\n";
-
-/// Prints the model of `core`, and keeps its comments.
+/// Prints the model of `core`, and keeps its comments. If the rules are not valid without the shape, the shape
+/// remains, and the rules are printed as a comment before it.
+///
+/// # Errors
+/// The budget is exhausted.
 pub(super) fn emit(core: &Core, budget: &Budget) -> Result<String, Failure> {
     let original = &core.source.text;
-    let items = expand_shape(&parser::parse(original).model)?.items;
+    let format =
+        |text: &str| print::format(text).map_err(|_| Bug::new("the expanded model has a syntax error"));
+    let mut items = expand_shape(&parser::parse(original).model)?.items;
     let shape =
         items.iter().find_map(|item| if let Item::Shape(shape) = item { Some(shape.span) } else { None });
-    let rules = print::print(&Model {
-        items: items.into_iter().filter(|item| matches!(item, Item::Rule(_))).collect(),
-    });
-    let with_comment = |comment: &str| {
-        let mut text = original.to_string();
-        shape.inspect(|span| {
-            text.replace_range(span.start..span.end, &format!("{comment}{}", rules.trim_end()))
-        });
-        print::format(&text).map_err(|_| Bug::new("the rules of a shape have a syntax error"))
+    let Some(shape) = shape else { return Ok(format(original)?) };
+    items.retain(|item| matches!(item, Item::Rule(_)));
+    let rules = print::print(&Model { items });
+    let before = &original[..shape.start];
+    let expanded = format(&[before, rules.trim_end(), &original[shape.end..]].concat())?;
+    let loaded =
+        Rewriting.load(Arc::new(SourceFile::new(&core.source.name, &expanded)), &core.settings, budget);
+    budget.check()?;
+    // A shape omits the interactions on ports that a component lacks, but rules do not. Splitting the links would
+    // change the meaning of conditions that test them.
+    let Some(error) = loaded.diagnostics.iter().find(|diagnostic| diagnostic.is_error()) else {
+        return Ok(expanded);
     };
-    let text = with_comment("")?;
-    let loaded = Rewriting.load(Arc::new(SourceFile::new(&core.source.name, &text)), &core.settings, budget);
-    Ok(if loaded.model.is_some() { text } else { with_comment(OMISSIONS)? })
+    let comment = format!("These rules cannot replace the shape: {}.\n{rules}", error.message);
+    let comment = comment.lines().map(|line| format!("// {line}\n")).join("");
+    Ok(format(&[before, "\n", &comment, &original[shape.start..]].concat())?)
 }

@@ -16,6 +16,7 @@ mod product;
 mod programs;
 mod semantics;
 mod temporal;
+mod vacuity;
 
 use std::sync::Arc;
 
@@ -155,7 +156,8 @@ impl ProtocolModel {
             Kind::Invariant => safety(SafetyKind::Invariant),
             Kind::Liveness => {
                 let response = |own: &_| {
-                    lower_response(&self.protocol, own).map(|own| (response_property(own), Vec::new()))
+                    lower_response(&self.protocol, own)
+                        .map(|(response, warnings)| (response_property(response), warnings))
                 };
                 Ok(match well_formed(parser::parse_live_definition(text))? {
                     Item::Liveness(live) => lower_live(&self.core.system, &live)
@@ -172,7 +174,7 @@ impl ProtocolModel {
             }
             Kind::Ltl | Kind::Equivalence => {
                 let lowered = lower_ltl(&self.protocol, &well_formed(parser::parse_property(text))?);
-                Ok(lowered.map(|ltl| (ltl_property(ltl), Vec::new())).map_err(|error| vec![error]))
+                Ok(lowered.map(|(ltl, warnings)| (ltl_property(ltl), warnings)).map_err(|error| vec![error]))
             }
         }
     }

@@ -95,6 +95,8 @@ pub struct Searched {
     pub incomplete: Option<Unknown>,
     /// The interchangeable components, if symmetry was used. All counts then refer to representatives.
     pub families: Vec<Family>,
+    /// Whether some symmetric states may have been counted separately, although symmetry was used.
+    pub is_partially_reduced: bool,
 }
 
 /// Converts the reason why an instance was not built to a result.
@@ -191,6 +193,7 @@ pub fn search(
         faulty: reached.faulty,
         depth: reached.depth,
         incomplete: limit,
+        is_partially_reduced: quotient.as_ref().is_some_and(Quotient::is_partial),
         families: quotient.map_or_else(Vec::new, |quotient| quotient.families),
     }
 }

@@ -16,6 +16,7 @@
 //! limit, all states of an orbit have the same representative.
 
 use std::ops::ControlFlow;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use itertools::Itertools;
 use paramcheck_explicit::result::Run;
@@ -49,6 +50,8 @@ pub struct Quotient<'a> {
     orbits: Vec<u64>,
     /// The representative of each initial state of `system`.
     initial: Vec<Packed>,
+    /// Whether the search for some representative has reached [`MAX_WORK`].
+    is_partial: AtomicBool,
 }
 
 /// The dependence of a slot on vertices.
@@ -146,10 +149,23 @@ impl<'a> Quotient<'a> {
             SlotShape { base: slot.index() - offset, coordinates, content }
         });
         let slots = slots.collect();
-        let quotient = Quotient { system, families, slots, offsets, orbits, initial: Vec::new() };
+        let quotient = Quotient {
+            system,
+            families,
+            slots,
+            offsets,
+            orbits,
+            initial: Vec::new(),
+            is_partial: AtomicBool::new(false),
+        };
         let representative = |state| system.budget.check().map(|()| quotient.representative(state, &mut 0));
         let initial = system.initial.iter().map(representative).try_collect()?;
         Ok(Some(Quotient { initial, ..quotient }))
+    }
+
+    /// Whether one of the orbits that have been reached so far may have several representatives.
+    pub fn is_partial(&self) -> bool {
+        self.is_partial.load(Ordering::Relaxed)
     }
 
     /// Converts a finite run of the quotient to a run of the system, of the same length and through equivalent states.
@@ -201,6 +217,9 @@ impl<'a> Quotient<'a> {
         self.system.layout.unpack_values(state.words(), &mut values);
         let least = self.search(&values, self.orbits.clone(), &mut own);
         *work += own;
+        if own >= MAX_WORK {
+            self.is_partial.store(true, Ordering::Relaxed);
+        }
         least
     }
 

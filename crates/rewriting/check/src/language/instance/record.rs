@@ -137,7 +137,7 @@ impl Recorder<'_> {
         states.all(|(component, &state)| self.system.types[component.component_type].states[state].is_final)
     }
 
-    fn names(self, components: impl IntoIterator<Item = ComponentId>) -> Vec<String> {
+    pub(super) fn names(self, components: impl IntoIterator<Item = ComponentId>) -> Vec<String> {
         components.into_iter().map(|id| self.net.components()[id].name.clone()).collect()
     }
 }

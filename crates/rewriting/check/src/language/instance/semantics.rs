@@ -166,17 +166,35 @@ impl<'a> Reference<'a> {
         Ok(truth)
     }
 
+    /// Computes the states of a run. The result names no starving component.
+    fn lasso(&mut self, run: &Run<Marking, NetTransition>, budget: &Budget) -> Result<Lasso, Halt> {
+        let mut state = run.initial.clone();
+        let mut markings = vec![state.clone()];
+        for step in &run.steps {
+            budget.check()?;
+            state = self.apply(&state, step)?;
+            markings.push(state.clone());
+        }
+        let trace = FiringSequence { steps: run.steps.clone(), markings };
+        let loop_from = if let End::Loop { from } = run.end { Some(from) } else { None };
+        Ok(Lasso { trace, loop_from, component: None, waits_from: 0 })
+    }
+
     /// Checks a run against a liveness property. A trace does not record when a component starts to starve,
-    /// so each component is tried from the earliest possible position.
+    /// so each component is tried from the earliest possible position. If `lasso` names a component, only that one is
+    /// tried.
     fn judge_liveness(&self, live: &Liveness, mut lasso: Lasso, budget: &Budget) -> Result<Truth, Halt> {
         let Recorder { system, net, settings, .. } = self.instance;
         let fairness = granted(settings.fairness, &system.fairness);
-        let components = match live {
+        let mut components = match live {
             Liveness::Response { .. } | Liveness::ResponseBySome { .. } | Liveness::PossibleEach(_) => {
                 net.components().indices().map(Some).collect()
             }
             _ => vec![None],
         };
+        if lasso.component.is_some() {
+            components.retain(|component| *component == lasso.component);
+        }
         let mut truth =
             Truth::NotViolated("the goal is reached whenever the property requires it".to_owned());
         for component in components {
@@ -331,6 +349,30 @@ impl Semantics for Reference<'_> {
         Ok(self.is_error(property, state)? == Some(true))
     }
 
+    fn has_witnesses(
+        &mut self,
+        property: PropertyId,
+        run: &Run<Marking, NetTransition>,
+        witnesses: &[String],
+        budget: &Budget,
+    ) -> Result<bool, Halt> {
+        let Recorder { system, net, .. } = self.instance;
+        let lasso = self.lasso(run, budget)?;
+        match (self.goal(property)?, witnesses) {
+            (Goal::Error(error), _) => {
+                let last = lasso.trace.markings.last();
+                let found = last.and_then(|last| pictures::witnesses(system, net, &error.formula, last));
+                Ok(found.is_some_and(|found| self.instance.names(found) == witnesses))
+            }
+            (Goal::Liveness(live), [name]) => {
+                let Some(&component) = self.by_name.get(name.as_str()) else { return Ok(false) };
+                let lasso = Lasso { component: Some(component), ..lasso };
+                Ok(self.judge_liveness(&live.form, lasso, budget)? == Truth::Violated)
+            }
+            (Goal::Liveness(_) | Goal::Marking(_) | Goal::Ltl(_), _) => Ok(false),
+        }
+    }
+
     fn judge(
         &mut self,
         property: PropertyId,
@@ -341,24 +383,12 @@ impl Semantics for Reference<'_> {
         if run.initial != net.initial() {
             return Ok(Truth::NotViolated("the run does not start in the initial state".to_owned()));
         }
-        let mut state = run.initial.clone();
-        let mut markings = vec![state.clone()];
-        for step in &run.steps {
-            budget.check()?;
-            state = self.apply(&state, step)?;
-            markings.push(state.clone());
-        }
-        let trace = FiringSequence { steps: run.steps.clone(), markings };
-        let loop_from = if let End::Loop { from } = run.end { Some(from) } else { None };
+        let lasso = self.lasso(run, budget)?;
         match self.goal(property)? {
-            Goal::Error(_) | Goal::Marking(_) => self.judge_safety(property, &trace.markings, budget),
-            Goal::Liveness(live) => self.judge_liveness(
-                &live.form,
-                Lasso { trace, loop_from, component: None, waits_from: 0 },
-                budget,
-            ),
+            Goal::Error(_) | Goal::Marking(_) => self.judge_safety(property, &lasso.trace.markings, budget),
+            Goal::Liveness(live) => self.judge_liveness(&live.form, lasso, budget),
             Goal::Ltl(ltl) => {
-                let run = InstanceRun { trace, loop_start: loop_from };
+                let run = InstanceRun { trace: lasso.trace, loop_start: lasso.loop_from };
                 Ok(judge(system, net, ltl, &run, settings.fairness.unwrap_or_default()))
             }
         }

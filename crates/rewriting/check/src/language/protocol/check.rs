@@ -33,6 +33,7 @@ use super::product::{
 };
 use super::semantics::Reference;
 use super::temporal::Temporal;
+use super::vacuity::Vacuity;
 use super::{Goal, ProtocolModel, clauses};
 use crate::language::checker::only_on_instances;
 use crate::language::instance::{Instance, MAX_SIZE, Selected, reduction, search_limits, withdraw};
@@ -125,9 +126,12 @@ pub(super) struct Totals {
     /// The cost of the transitions of one state, on average in the last instance.
     branching: usize,
     pub(super) has_initial_state: bool,
+    vacuity: Vacuity,
     pub(super) has_fault: bool,
     /// Whether symmetric states were counted once in some instance.
     is_reduced: bool,
+    /// Whether the symmetry reduction was partial in some instance.
+    is_partially_reduced: bool,
     /// For each action, whether it has been enabled.
     pub(super) was_enabled: IndexVec<ActionId, bool>,
 }
@@ -150,16 +154,14 @@ impl Checker for Sweep<'_> {
         };
         let is_typed = |task: &Task<'_>| self.is_typed(task);
         let covered = tasks.iter().filter_map(|task| task.limit.as_ref()).map(|(_, size)| size - 1).min();
-        let components =
-            covered.map_or_else(|| selected.components(system), |size| sizes::up_to(system, size));
-        let is_complete = covered.is_none() || tasks.iter().any(Task::is_open);
-        let is_representative = is_complete || allowance.is_some() && covered >= Some(smallest);
-        if !totals.has_initial_state && totals.instances > 0 && is_representative && budget.check().is_ok() {
-            return Err(model.no_initial_state(&components));
+        let is_complete = is_exhaustive && tasks.iter().any(Task::is_open);
+        let is_vacuous = !totals.has_initial_state && totals.instances > 0;
+        if is_vacuous && is_complete {
+            return Err(model.no_initial_state(&selected.components(system)));
         }
         // A search that ends at its last counterexample may not have tried every action.
         let is_searched = |task: &Task<'_>| task.result.is_none() && (is_exhaustive || !is_typed(task));
-        let mut warnings = match tasks.iter().any(is_searched) && model.selected.is_none() {
+        let mut warnings = match tasks.iter().any(is_searched) && model.selected.is_none() && !is_vacuous {
             true => self.never_enabled(&totals, covered.is_none_or(|size| size > smallest)),
             false => Vec::new(),
         };
@@ -182,10 +184,13 @@ impl Checker for Sweep<'_> {
                     self.result(&task, Proof::new("by the types", CheckedBy::None).into())
                 }
                 _ => match task.attempt.clone() {
-                    Some(Attempt::Proved(result)) => *result,
+                    Some(Attempt::Proved(result)) if !is_vacuous => *result,
                     attempt => {
-                        let mut unknown = self.unknown(&task, &selected, allowance.is_some());
-                        if let Some(Attempt::Failed { remarks, details }) = attempt {
+                        let mut unknown =
+                            self.unknown(&task, &selected, &totals.vacuity, allowance.is_some());
+                        if let Some(Attempt::Failed { remarks, details }) = attempt
+                            && !is_vacuous
+                        {
                             unknown.remarks.extend(remarks);
                             unknown.details.extend(details);
                         }
@@ -201,6 +206,9 @@ impl Checker for Sweep<'_> {
                         .has_fault
                         .then(|| "runs end at a runtime error; see the property `fault`".to_owned()),
                 );
+            }
+            if is_vacuous || matches!(result.status, Status::Proved { .. }) {
+                result.warnings.extend(totals.vacuity.warning(model));
             }
             result.warnings.append(&mut warnings);
             Ok(result)
@@ -269,6 +277,7 @@ impl<'a> Sweep<'a> {
             let known = Totals {
                 was_enabled: totals.was_enabled,
                 has_fault: totals.has_fault,
+                vacuity: totals.vacuity,
                 has_initial_state: totals.has_initial_state,
                 ..Totals::default()
             };
@@ -406,12 +415,14 @@ impl<'a> Sweep<'a> {
         }
         totals.instances += 1;
         totals.is_reduced |= !searched.families.is_empty();
+        totals.is_partially_reduced |= searched.is_partially_reduced;
         totals.states += searched.states;
         let transitions = searched.transitions as usize / TRANSITIONS_PER_STATE;
         totals.branching = transitions / searched.states.max(1);
         totals.cost +=
             searched.states + transitions + system.commands.len() + instance.slots.len() + INSTANCE_COST;
         totals.has_initial_state |= system.has_initial_state();
+        totals.vacuity.record(self.model, prepared);
         totals.has_fault |= searched.faulty > 0;
         for command in system.enabled_so_far() {
             if let Some(Origin::Action(action)) = command.origin {
@@ -443,7 +454,13 @@ impl<'a> Sweep<'a> {
     }
 
     /// The result for a property that has no counterexample in the instances that were searched completely.
-    fn unknown(&self, task: &Task<'_>, selected: &Selected, is_bounded: bool) -> CheckResult {
+    fn unknown(
+        &self,
+        task: &Task<'_>,
+        selected: &Selected,
+        vacuity: &Vacuity,
+        is_bounded: bool,
+    ) -> CheckResult {
         let (first, last) = selected.sizes().into_inner();
         let (mut unknown, covered) = match &task.limit {
             Some((limit, size)) => (limit.clone(), size - 1),
@@ -453,6 +470,13 @@ impl<'a> Sweep<'a> {
         let covered = Some(covered).filter(|size| *size >= first);
         if is_bounded && covered.is_some() && unknown.reason == Reason::StateLimit {
             unknown = Unknown::new(Reason::Inconclusive, "not proved");
+        }
+        if let Some(size) = covered.filter(|size| vacuity.is_vacuous_up_to(*size)) {
+            let components = sizes::of_range(&self.model.core.system, &(first..=size));
+            unknown.text += &format!("; no instance with {components} has an initial state");
+            let advice =
+                Advice { text: "select a larger instance with --size".to_owned(), command: Vec::new() };
+            return CheckResult { advice: vec![advice], ..self.result(task, unknown.into()) };
         }
         unknown.text.extend(
             covered.map(|size| {
@@ -490,7 +514,12 @@ impl<'a> Sweep<'a> {
 
 fn exhaustive(totals: &Totals) -> Proof {
     let instances = (totals.instances > 1).then(|| plural(totals.instances, "instance"));
-    let states = plural(totals.states, "state") + if totals.is_reduced { " up to symmetry" } else { "" };
+    let mut states = plural(totals.states, "state");
+    if totals.is_partially_reduced {
+        states += " under partial symmetry reduction";
+    } else if totals.is_reduced {
+        states += " up to symmetry";
+    }
     Proof::new(instances.into_iter().chain([states]).join(", "), CheckedBy::None)
 }
 

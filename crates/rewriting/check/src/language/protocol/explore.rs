@@ -60,7 +60,7 @@ impl ProtocolModel {
     }
 
     /// The position of the `init` conditions, or else of the first variable.
-    fn initial_span(&self) -> Span {
+    pub(super) fn initial_span(&self) -> Span {
         let variables = self.protocol.variables.iter().map(|variable| variable.span);
         self.protocol
             .initial
@@ -142,7 +142,13 @@ fn state_space(
     let counts = counts.into_iter().filter(|(_, count)| *count > 0);
     let mut details: Vec<_> =
         counts.map(|(key, count)| Detail::new(key, count.to_string()).with_value(count)).collect();
-    details.extend(symmetry_detail(instance.net, &found.families));
+    if let Some(mut detail) = symmetry_detail(instance.net, &found.families) {
+        if found.is_partially_reduced {
+            detail.key = "partial-symmetry";
+            detail.text = "some symmetric states may be counted more than once".to_owned();
+        }
+        details.push(detail);
+    }
     details.push(
         Detail::verbose("bits-per-state", system.layout.bits().to_string()).with_value(system.layout.bits()),
     );

@@ -10,6 +10,7 @@ use paramcheck_text::limits::{Budget, Outcome};
 
 use super::explore::Prepared;
 use super::semantics::Reference;
+use super::vacuity::Vacuity;
 use super::{Goal, ProtocolModel};
 use crate::language::instance::search_limits;
 use crate::verdict::Status;
@@ -58,6 +59,7 @@ impl Engine<'_> {
         };
         let mut instances = selected.all(&model.core.system, model.signature());
         let mut proof = None;
+        let mut vacuity = Vacuity::default();
         while let Some(next) = instances.next(budget).transpose() {
             let unfolded = match next {
                 Ok(unfolded) => unfolded,
@@ -66,7 +68,10 @@ impl Engine<'_> {
             let Prepared { instance, system, .. } =
                 match model.prepare(&unfolded, &search_limits(&self.options, &unfolded, budget))? {
                     Ok(prepared) if prepared.system.has_initial_state() => prepared,
-                    Ok(_) => continue,
+                    Ok(prepared) => {
+                        vacuity.record(model, &prepared);
+                        continue;
+                    }
                     Err(limit) => return conclude(Finding::unknown(limit)),
                 };
             let finding = run_verifier(verifier, &instance, &system, &property.name, violation, budget);
@@ -82,6 +87,7 @@ impl Engine<'_> {
             }
             proof = Some(finding);
         }
-        conclude(proof.ok_or_else(|| model.no_initial_state(&selected.components(&model.core.system)))?)
+        let proof = proof.ok_or_else(|| model.no_initial_state(&selected.components(&model.core.system)))?;
+        conclude(Finding { warning: vacuity.warning(model), ..proof })
     }
 }

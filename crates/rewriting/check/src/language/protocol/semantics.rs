@@ -108,7 +108,13 @@ impl<'a> Reference<'a> {
     }
 
     /// Evaluates a temporal property on a run, which violates it if it violates one of its obligations.
-    fn judge_temporal(&self, temporal: &Temporal, run: &Run<Concrete, Step>) -> Result<Truth, Halt> {
+    /// Evaluates a temporal property on a run. With a `witness`, only the obligations of that component count.
+    fn judge_temporal(
+        &self,
+        temporal: &Temporal,
+        run: &Run<Concrete, Step>,
+        witness: Option<&str>,
+    ) -> Result<Truth, Halt> {
         let obligations = self
             .model
             .obligations(self.instance, temporal)
@@ -120,6 +126,9 @@ impl<'a> Reference<'a> {
         let assumption = self.model.assumption(temporal);
         let mut truth = Truth::NotViolated("the property applies to no component".to_owned());
         for obligation in &obligations {
+            if witness.is_some() && obligation.component.map(|id| self.name(id)).as_deref() != witness {
+                continue;
+            }
             truth = judge(&self.interpreter, &lasso, obligation, &assumption)?;
             if matches!(truth, Truth::Violated) {
                 break;
@@ -351,6 +360,27 @@ impl Semantics for Reference<'_> {
         }
     }
 
+    fn has_witnesses(
+        &mut self,
+        property: PropertyId,
+        run: &Run<Concrete, Step>,
+        witnesses: &[String],
+        _: &Budget,
+    ) -> Result<bool, Halt> {
+        match (self.goal(property)?, witnesses) {
+            (Goal::Safety(violation @ Violation::Condition(error)), _) => {
+                let last = run.steps.iter().rev().find_map(|step| step.target.as_ref().ok());
+                let last = last.unwrap_or(&run.initial.values);
+                Ok(violates(&self.interpreter, violation, last)?
+                    && self.interpreter.witnesses(error, last)? == witnesses)
+            }
+            (Goal::Temporal(temporal), [name]) => {
+                Ok(self.judge_temporal(temporal, run, Some(name))? == Truth::Violated)
+            }
+            (Goal::Safety(Violation::Fault) | Goal::Temporal(_), _) => Ok(false),
+        }
+    }
+
     fn judge(
         &mut self,
         property: PropertyId,
@@ -359,7 +389,7 @@ impl Semantics for Reference<'_> {
     ) -> Result<Truth, Halt> {
         let violation = match self.goal(property)? {
             Goal::Safety(violation) => violation,
-            Goal::Temporal(temporal) => return self.judge_temporal(temporal, run),
+            Goal::Temporal(temporal) => return self.judge_temporal(temporal, run, None),
         };
         let targets = run.steps.iter().filter_map(|step| step.target.as_ref().ok());
         for state in [&run.initial.values].into_iter().chain(targets).rev() {

@@ -1,0 +1,127 @@
+//! Results state what qualifies them: assumptions, undefined values, vacuous instances and partial reductions.
+
+use serde_json::Value;
+
+use super::{Run, run, run_with};
+
+/// Runs a call that starts with the name of a regression case.
+fn check(call: &str) -> Run {
+    run(&format!("tests/cases/found/{call}").split(' ').collect::<Vec<_>>())
+}
+
+fn first_result(run: &Run) -> Value {
+    serde_json::from_str::<Value>(&run.output).unwrap()["results"][0].take()
+}
+
+#[track_caller]
+fn assert_contains(text: &str, part: &str) {
+    assert!(text.contains(part), "{text}");
+}
+
+#[test]
+#[ignore = "runs Z3"]
+fn a_conditional_proof_states_its_assumption_and_falls_with_it() {
+    let line = check("int-doubles.rcp --engine z3 -q").output_of(0);
+    assert_contains(&line, "assuming that no `int` overflows");
+    let alone = first_result(&check("int-doubles.rcp --engine z3 --json"));
+    assert_eq!(alone["scope"]["assumption"], "no-overflow");
+    let both = check("int-doubles.rcp --engine explicit,z3").output_of(1);
+    assert!(!both.contains("proved") && !both.contains("assuming"), "{both}");
+}
+
+#[test]
+fn every_engine_reports_undefined_values() {
+    for engine in ["explicit", "bdd", "ic3", "explicit,ic3"] {
+        let proof = check(&format!("undefined-quantifier.labs --engine {engine} -q"));
+        assert_eq!((proof.code, proof.errors.matches("warning[W0705]").count()), (0, 1), "{proof:?}");
+    }
+    for engine in ["explicit", "bdd", "ic3", "random", "explicit --simulate 1 --max-steps 2"] {
+        let output = check(&format!("undefined-count.labs --engine {engine}")).output_of(1);
+        assert_contains(&output, "the count is undefined in the initial state, where `x` of A 1");
+    }
+}
+
+fn agents(behavior: &str, property: &str) -> Run {
+    let model = format!(
+        "system {{ environment = e: undef  spawn = A: 2 }}
+        agent A {{ interface = x: undef; y: 0; a[2]: 0  Behavior = {behavior} }}
+        check {{ P = {property} }}"
+    );
+    run_with(&["-", "--language", "labs"], model)
+}
+
+#[test]
+fn only_a_step_that_is_always_undefined_gets_a_warning() {
+    let blocked = ["y <- x; x <- 1", "e = 0 -> y <- 1", "y <- 1; a[x] <- 1", "(y <- 1; Behavior) ++ y <- e"];
+    for behavior in blocked {
+        assert_contains(&agents(behavior, "always true").errors, "W0705");
+    }
+    for behavior in ["x <- 1; y <- x", "y <- e || e <-- 1", "y = 1 -> y <- x", "x = 0 or y = 0 -> y <- 1"] {
+        agents(behavior, "always true").output_of(0);
+    }
+    let large = agents("(y <- (y + 1) % 100; Behavior) ++ y <- e", "always true");
+    assert_contains(&large.output_of(0), "disabled in all sampled states: `e` is undefined");
+}
+
+#[test]
+fn only_an_undefined_condition_gets_a_note() {
+    for modality in ["always", "eventually", "fairly", "ltl G"] {
+        let property = format!("{modality} (e = 1)");
+        assert_contains(&agents("y <- 1", &property).output_of(1), "`e` is undefined");
+    }
+    assert!(!agents("e <-- 0", "eventually e = 1").output_of(1).contains("is undefined"));
+}
+
+#[test]
+fn a_proof_warns_about_the_smallest_instance_without_an_initial_state() {
+    for options in ["--max-states 500", "--size 1..4", "--size 1..4 --engine bdd"] {
+        let run = check(&format!("init-allows-2.rws -p crowded {options}"));
+        assert_eq!(run.code, 0, "{run:?}");
+        assert_contains(&run.errors, "an instance with 3 Node has no initial state");
+    }
+    assert!(!check("init-allows-2.rws -p crowded --size 1..2").errors.contains("W1106"));
+}
+
+#[test]
+fn a_search_without_initial_states_is_neither_an_error_nor_evidence() {
+    for call in ["init-needs-25.rws -p bad", "init-needs-10.rws -p outage", "init-needs-10.rws -p none=false"]
+    {
+        let run = check(&format!("{call} --max-states 400 --invariants trap -q"));
+        assert_eq!(run.code, 3, "{run:?}");
+        assert_contains(&run.output, "has an initial state");
+    }
+    assert_eq!(check("init-needs-25.rws -p bad --size 25").code, 1);
+}
+
+#[test]
+#[ignore = "exhausts the work limit for representatives"]
+fn slow_a_partial_symmetry_reduction_says_so() {
+    let explore = |size| {
+        let model = "tests/cases/found/symmetric-pairs.rws";
+        run(&["explore", model, "--size", size, "--reduction", "symmetry", "--json"]).output_of(0)
+    };
+    assert_contains(&explore("6"), "\"symmetry\"");
+    assert_contains(&explore("12"), "\"partial-symmetry\"");
+}
+
+#[test]
+fn a_component_that_takes_no_part_in_a_violation_is_not_its_witness() {
+    let folder = super::folder("witnesses");
+    for data in ["", "var on: bool = false;"] {
+        let text = format!(
+            "{data} component P {{ states a, b; init a; b -> b; }} system P, P[b];
+            error idle = exists p in P: p.state == a; live served = a ~> b;"
+        );
+        let model = super::file(&folder, "model.rws", text);
+        for property in ["idle", "served"] {
+            let mut trace =
+                first_result(&run(&[&model, "--size", "2", "-p", property, "--json"]))["trace"].take();
+            assert_eq!(run_with(&["replay", &model, "-"], trace.to_string()).code, 0);
+            trace["witnesses"][0] = trace["witnesses"][0].as_str().unwrap().replace("#1", "#2").into();
+            assert_contains(
+                &run_with(&["replay", &model, "-"], trace.to_string()).output,
+                "not witnessed by",
+            );
+        }
+    }
+}
