@@ -23,17 +23,19 @@ use super::supervisor;
 
 pub(super) const COMMAND: Command = Command::new::<Arguments>(
     "crosscheck",
-    "Compare the verdicts for all sizes with exhaustive search of small instances",
+    "Compare the verdicts for all sizes with a search of fixed sizes",
 );
 
 #[derive(Args)]
 #[command(mut_arg("max_size", |argument| argument.required(true)), after_help = "\
+The translations that proofs trust are also compared with the reference semantics, in
+instances that together use every rule. These may be larger than --max-size.
 At most half of --time-limit is spent on the verdicts for all sizes.
 
 Exit codes:
     0  no contradiction up to --max-size
     3  no contradiction, but a limit stopped the comparison early
-  101  a contradiction, which is a bug in paramcheck
+  101  a contradiction or a wrong translation, which is a bug in paramcheck
 
 Examples:
   paramcheck crosscheck ring.rs --max-size 8
@@ -110,6 +112,14 @@ impl Arguments {
                     comparison.property, comparison.text
                 );
                 session.recover(Err(Bug { message, transcript: sizes(&found, &kinds) }.into()))?;
+            }
+        }
+        if let Some(validation) = &found.validation {
+            let word = if validation.agrees { "validated " } else { "MISMATCH  " };
+            session.print_result(&format!("{word}  {}\n", printable::escape(&validation.text)))?;
+            if !validation.agrees {
+                session
+                    .recover(Err(Bug::new(format!("a translation is wrong: {}", validation.text)).into()))?;
             }
         }
         session.add(|document| &mut document.crosschecks, found);

@@ -5,9 +5,7 @@ use std::time::Duration;
 use paramcheck_dispatch::{Finding, Proof, Status};
 use paramcheck_interface::{Options, Reason, Unknown};
 use paramcheck_labs_check::verdict::simulate::simulate;
-use paramcheck_labs_check::verdict::{
-    ClosedSet, Findings, Goal, NoStart, Violation, {self as verdict},
-};
+use paramcheck_labs_check::verdict::{self as verdict, ClosedSet, Findings, Goal, NoStart, Violation};
 use paramcheck_labs_model::model::System;
 use paramcheck_labs_model::number::Width;
 use paramcheck_labs_model::semantics::run::Ending;

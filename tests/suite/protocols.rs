@@ -4,14 +4,16 @@ mod clauses;
 mod diagnostics;
 mod differential;
 mod export;
+mod generator;
 mod known;
 mod limits;
 mod meaning;
+mod metamorphic;
 mod product;
 mod shapes;
 mod symmetry;
 mod temporal;
-mod theory;
+mod validation;
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;

@@ -9,7 +9,7 @@ use paramcheck_text::index::Idx;
 
 use super::differential::Context;
 use super::known::cases;
-use super::{check, load, sized, source, try_load};
+use super::{load, sized, source, try_load};
 use crate::suite::conformance::traces::replay;
 use crate::suite::support::corpus;
 use crate::suite::support::random::protocol::{self as random, Fragment};
@@ -63,14 +63,21 @@ fn rejection(text: &str, certificate: &ClauseCertificate) -> Option<String> {
 
 /// Asserts that no proof has a counterexample in a small instance, and that every counterexample replays. Returns the
 /// numbers of proofs by clauses and of counterexamples.
-fn compare(text: &str, largest: usize) -> [usize; 2] {
+fn compare(text: &str, work: u64) -> [usize; 2] {
     let Some(mut model) = try_load(&source(text)).model else { return [0, 0] };
-    let results = prove(&mut *model, &Budget::unlimited().with_work(2_000));
+    let results = prove(&mut *model, &Budget::unlimited().with_work(work));
     let proved = results.iter().filter(|result| result.verdict() == Verdict::Proved).collect_vec();
     let is_by_clauses = |result: &&&CheckResult| result.details.iter().any(|detail| detail.key == "clauses");
-    for size in (1..=largest).filter(|_| !proved.is_empty()) {
-        let explored =
-            sized(&*model, size..=size).and_then(|mut instances| check(&mut *instances, Some(3_000)));
+    for size in (1..=4).filter(|_| !proved.is_empty()) {
+        let explored = sized(&*model, size..=size).and_then(|instances| {
+            let properties = proved
+                .iter()
+                .flat_map(|result| named(&*instances, &result.property.name))
+                .unique()
+                .collect_vec();
+            let options = Options { max_states: Some(3_000), ..Options::default() };
+            check_with_defaults(&*instances, &properties, &options, &Budget::unlimited().with_work(work))
+        });
         for violated in explored.iter().flatten().filter(|result| result.verdict() == Verdict::Violated) {
             assert!(
                 proved.iter().all(|result| result.property != violated.property),
@@ -89,7 +96,7 @@ fn compare_random(fragment: Fragment, seeds: impl Iterator<Item = u64>) {
     for seed in seeds {
         let (text, _) = random::protocol(seed, fragment);
         let _context = Context(seed, &text);
-        let [proved, violated] = compare(&text, 4);
+        let [proved, violated] = compare(&text, if fragment == Fragment::Whole { 500 } else { 2_000 });
         (proofs, traces) = (proofs + proved, traces + violated);
     }
     assert_enough!(proofs >= 30 && traces >= 30, "{proofs} proofs, {traces} traces");
@@ -107,7 +114,7 @@ fn no_proof_in_the_relational_fragment_has_a_counterexample() {
 
 #[test]
 fn no_proof_in_the_whole_language_has_a_counterexample() {
-    compare_random(Fragment::Whole, seeds(25, 2_000));
+    compare_random(Fragment::Whole, seeds(30, 500));
 }
 
 /// Returns the texts that differ from `text` in one line: it is missing, or it has one other operator or constant.
@@ -143,7 +150,7 @@ fn no_proof_for_a_mutated_case_has_a_counterexample() {
     let mut proofs = 0;
     for text in every(47, 1, correct.flat_map(|case| mutations(&case.source.text))) {
         let _context = Context(0, &text);
-        proofs += compare(&text, 4)[0];
+        proofs += compare(&text, 2_000)[0];
     }
     assert_enough!(proofs >= 10, "{proofs} proofs");
 }

@@ -22,9 +22,7 @@ use paramcheck_text::source::Span;
 
 use super::{check, load, nets, sized, source};
 use crate::suite::conformance::traces::replay;
-use crate::suite::support::random::protocol::{
-    Fragment, {self as random},
-};
+use crate::suite::support::random::protocol::{self as random, Fragment};
 use crate::suite::support::random::{mixed, structure};
 use crate::suite::support::scale::{assert_enough, seeds};
 

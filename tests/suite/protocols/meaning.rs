@@ -89,8 +89,8 @@ fn other_leaves_out_self_parameters_and_outer_names_but_not_let() {
         error crowd = exists i, j in other P: i == j;
         invariant marks = seen == 1 => chosen.mark & exists i, j in other P: !i.mark & !j.mark;
         invariant spared = forall i in P: i.state == done => !i.mark;
-        // A definition is expanded where it is used, but a property has a meaning of its own.
-        invariant expanded = (forall i in P: alone) <=> #start + #done == 1;
+        // Definitions and properties ignore the names that are bound where they are used.
+        invariant expanded = forall i in P: !alone;
         error reached_any = exists j in other P: true;
         invariant closed = forall i in P: reached_any;";
     assert_meaning(text, &[]);

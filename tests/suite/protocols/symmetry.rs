@@ -25,9 +25,7 @@ use super::differential::Context;
 use super::{load, nets, sized, source};
 use crate::suite::conformance::traces::replay;
 use crate::suite::support::corpus;
-use crate::suite::support::random::protocol::{
-    Fragment, {self as random},
-};
+use crate::suite::support::random::protocol::{self as random, Fragment};
 use crate::suite::support::scale::{assert_enough, count, seeds};
 
 type Permutation = IndexVec<ComponentId, ComponentId>;

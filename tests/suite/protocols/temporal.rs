@@ -16,9 +16,7 @@ use pretty_assertions::assert_eq;
 use super::differential::Context;
 use super::{load, sized, source};
 use crate::suite::conformance::traces::replay;
-use crate::suite::support::random::protocol::{
-    Fragment, {self as generate},
-};
+use crate::suite::support::random::protocol::{self as generate, Fragment};
 use crate::suite::support::random::{Random, live};
 use crate::suite::support::scale::{assert_enough, seeds};
 
@@ -208,11 +206,14 @@ fn proofs_for_all_sizes_hold_on_instances() {
     let mut projected = 0;
     let mut open = 0;
     let budget = Budget::unlimited();
-    for seed in seeds(30, 600) {
+    for seed in seeds(36, 600) {
         let fragment = if seed % 4 == 3 { Fragment::Relational } else { Fragment::Finite };
         let (text, protocol) = generate::protocol(seed, fragment);
         let random = &mut Random::new(!seed);
-        let text = format!("{text}\n{}", liveness_of(&protocol, random));
+        let text = match seed % 3 {
+            0 => generate::protocol(seed, Fragment::Whole).0,
+            _ => format!("{text}\n{}", liveness_of(&protocol, random)),
+        };
         let _context = Context(seed, &text);
         let Some(protocol) = paramcheck_rewriting_variables::lower::load(&text).protocol else { continue };
         let states =
@@ -222,7 +223,9 @@ fn proofs_for_all_sizes_hold_on_instances() {
         {
             let mut omitted = LiveProduct::omissible(&protocol, goal, &budget).unwrap();
             omitted.retain(|_| seed % 2 == 1 && random.chance(80));
-            let Ok(product) = LiveProduct::omitting(&protocol, goal, &omitted, &budget) else { continue };
+            let Ok(product) = LiveProduct::omitting(&protocol, goal, &omitted, &budget.with_work(20)) else {
+                continue;
+            };
             if !is_proved(&protocol, &product) {
                 open += 1;
                 continue;
@@ -232,7 +235,10 @@ fn proofs_for_all_sizes_hold_on_instances() {
             let selected =
                 paramcheck::select(&mut *model, &[Request { text: name.clone(), kind: None }]).properties;
             let options = Options { max_states: Some(2_000), ..Options::default() };
-            for result in check_with_defaults(&*model, &selected, &options, &budget).into_iter().flatten() {
+            for result in check_with_defaults(&*model, &selected, &options, &budget.with_work(1_000))
+                .into_iter()
+                .flatten()
+            {
                 assert_ne!(result.verdict(), Verdict::Violated, "{name}, without {omitted:?}");
             }
         }

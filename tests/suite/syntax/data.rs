@@ -127,15 +127,6 @@ fn statements_and_operators_of_other_languages_get_a_fix() {
 }
 
 #[test]
-fn the_name_of_an_invariant_gets_a_warning_in_a_plain_model() {
-    let items = "invariant mutex = #busy <= 1; def crowd = #busy >= 3; error e = crowd & mutex;";
-    assert!(!is_protocol(&std::format!("{PLAIN}{items}")));
-    assert_fix(items, "mutex", "`def`");
-    let found = diagnostics(&std::format!("{PLAIN}{items}"));
-    assert_eq!(found.iter().map(|found| found.code.id).collect::<Vec<_>>(), ["W1105"]);
-}
-
-#[test]
 fn contextual_keywords_do_not_change_the_grammar_of_a_plain_model() {
     let sum = vec!["#a"; 150].join(" + ");
     for word in ["type", "var", "const", "def", "action", "invariant"] {

@@ -233,8 +233,20 @@ pub struct Crosscheck {
     pub sizes: Vec<SizeCount>,
     /// One comparison for each result.
     pub comparisons: Vec<Comparison>,
+    /// The validation of the translations; absent if a limit stopped it, or the model has no translation.
+    pub validation: Option<Validation>,
     /// The limit that stopped the exploration, if any.
     pub incomplete: Option<Unknown>,
+}
+
+/// A comparison of the translations that proofs trust with the reference semantics, state by state.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct Validation {
+    /// Whether they agree in all compared states. A mismatch is a bug in paramcheck.
+    pub agrees: bool,
+    /// The extent of the comparison, or the mismatch with its state.
+    pub text: String,
 }
 
 /// A comparison of one verdict for all sizes with exhaustive exploration.

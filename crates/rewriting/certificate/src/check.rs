@@ -73,7 +73,7 @@ use self::rejection::Section;
 use crate::data::{self, Certificate, Proof};
 
 /// The value of a certificate's `format` field.
-pub const FORMAT: &str = "paramcheck-rewriting-certificate";
+pub const FORMAT: &str = "paramcheck-certificate";
 
 /// Checks that `certificate` proves that no instance of `system` reaches `error`.
 ///

@@ -34,7 +34,7 @@ pub const UNOBSERVED: &str = "*";
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Certificate {
-    /// Always `paramcheck-rewriting-certificate`.
+    /// Always `paramcheck-certificate`.
     pub format: String,
     /// The format version, which must be [`VERSION`].
     pub version: u32,

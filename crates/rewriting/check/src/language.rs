@@ -16,6 +16,7 @@ mod pictures;
 mod protocol;
 mod safety;
 mod sizes;
+mod validation;
 mod words;
 
 use std::sync::Arc;

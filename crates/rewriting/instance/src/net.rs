@@ -16,6 +16,7 @@ use std::sync::OnceLock;
 
 use paramcheck_rewriting_model::component::{StateId, TransitionId, TypeId};
 use paramcheck_rewriting_model::quantified_interaction::Quantifier;
+use paramcheck_rewriting_model::rule::VariableId;
 use paramcheck_rewriting_model::rule::{InteractionId, PatternGroupId, RuleId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
@@ -284,6 +285,32 @@ impl Net {
         let id = ComponentId::new(position);
         let component = self.components.get(id)?;
         (component.node == node).then_some(id)
+    }
+
+    /// Returns the component of each variable at each node of the rewriting tree. The net is an instance of `system`.
+    pub fn bindings(&self, system: &System) -> Vec<IndexVec<VariableId, ComponentId>> {
+        let nodes = &self.tree().nodes;
+        // Each variable that `new` binds gets a position in `components`, which its instance atom fills later.
+        let mut components = Vec::new();
+        let mut positions: Vec<IndexVec<VariableId, usize>> = vec![IndexVec::new(); nodes.len()];
+        for (number, node) in nodes.iter().enumerate() {
+            let rule = &system.rules[node.rule];
+            for _ in rule.parameter_count..rule.variables.len() {
+                positions[number].push(components.len());
+                components.push(None);
+            }
+            for (call, child) in rule.predicate_atoms().zip(&node.children) {
+                positions[*child] =
+                    call.arguments.iter().map(|variable| positions[number][*variable]).collect();
+            }
+            for (index, atom) in rule.instance_atoms().enumerate() {
+                components[positions[number][atom.variable]] = self.component_at(number, index);
+            }
+        }
+        let component = |position: &usize| {
+            components[*position].unwrap_or_else(|| unreachable!("every variable is instantiated"))
+        };
+        positions.iter().map(|all| all.iter().map(component).collect()).collect()
     }
 
     /// The number of places: states over all components.

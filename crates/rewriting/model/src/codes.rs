@@ -115,6 +115,5 @@ pub mod warnings {
         VACUOUS_LEADS_TO = "W0219";
         SERVED_AT_ONCE = "W0220";
         FAIRNESS_UNUSED = "W0221";
-        NAMED_INVARIANT = "W1105";
     }
 }

@@ -28,6 +28,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::UNSUPPORTED;
 use paramcheck_text::source::Span;
 
+use crate::error::NamedError;
 use crate::syntax::{ast, parser};
 use crate::system::System;
 
@@ -64,7 +65,7 @@ pub use constants::Constants;
 pub use error::{lower_error, lower_formula};
 pub use link::{MARKER, link_marker};
 pub use live::lower_live;
-pub use plain::{is_protocol, named_invariant, plain_error};
+pub use plain::{is_protocol, plain_error};
 pub use property::lower_property;
 pub use shape::expand_shape;
 
@@ -100,24 +101,33 @@ pub fn lower_with(model: &ast::Model, constants: &Constants) -> Lowered {
     if !plain::has_abbreviations(model) {
         return lower_expanded(model, AtomOrder::Inferred);
     }
-    let warnings = plain::named_invariants(model);
+    let invariants = plain::invariants(model);
     let mut model = match expand_shape(model) {
         Ok(model) => model,
         Err(error) => return failed(error),
     };
     let mut definitions = Vec::new();
     for item in &mut model.items {
-        let Some(error) = plain::as_error(item, constants) else { continue };
-        definitions.extend(matches!(item, ast::Item::Definition(_)).then(|| error.name.text.clone()));
-        *item = ast::Item::Error(error);
+        if let Some(error) = plain::as_error(item, constants) {
+            if matches!(item, ast::Item::Definition(_)) {
+                definitions.push(error.name.text.clone());
+            }
+            *item = ast::Item::Error(error);
+        }
+        if let ast::Item::Error(error) = item {
+            plain::negate_names(&mut error.body, &invariants);
+        }
     }
     let mut lowered = lower_expanded(&model, AtomOrder::Inferred);
     if let Some(system) = &mut lowered.system {
         let (named, errors): (_, Vec<_>) =
             system.errors.iter().cloned().partition(|error| definitions.contains(&error.name));
-        (system.definitions, system.errors) = (named, errors.into_iter().collect());
-        lowered.diagnostics.extend(warnings);
-        lowered.diagnostics.sort_by_key(Diagnostic::span);
+        system.definitions = named;
+        for error in errors.iter().filter(|error| invariants.contains(&error.name)) {
+            let formula = error.formula.clone().negated();
+            system.definitions.push(NamedError { name: error.name.clone(), formula });
+        }
+        system.errors = errors.into_iter().collect();
     }
     lowered
 }

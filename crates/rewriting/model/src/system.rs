@@ -28,7 +28,8 @@ pub struct System {
     pub pattern_groups: IndexVec<PatternGroupId, String>,
     /// The error conditions in source order: `error` items, `critical`, and pattern groups.
     pub errors: IndexVec<ErrorId, NamedError>,
-    /// The conditions that `def` names. Properties can refer to them, but they are not checked.
+    /// The conditions that `def` and `invariant` name, as written. A name in a property refers to one of these
+    /// rather than to an error condition of the same name.
     pub definitions: Vec<NamedError>,
     /// The liveness properties in source order. Their names differ from those of the error conditions.
     pub lives: Vec<NamedLiveness>,

@@ -16,3 +16,4 @@ pub mod product;
 pub mod semantics;
 pub mod temporal;
 pub mod theory;
+pub mod validation;

@@ -11,6 +11,7 @@
 mod architecture;
 mod declarations;
 mod expression;
+mod faults;
 mod operators;
 mod statement;
 mod steps;
@@ -120,8 +121,13 @@ fn passes(model: &ast::Model, constants: &Constants, report: &mut Vec<Diagnostic
     is_valid(report).then(|| steps::lower(&model, &mut protocol, report))?;
     protocol.fairness = is_valid(report).then(|| temporal::fairness(&model, &protocol, report))?;
     for written in items!(model, Response) {
-        let lowered = lower_response(&protocol, written).map_err(|error| report.push(error));
-        protocol.responses.extend(lowered.map(|own| Response { span: Some(written.span), ..own }));
+        match lower_response(&protocol, written) {
+            Ok((response, warnings)) => {
+                protocol.responses.push(Response { span: Some(written.span), ..response });
+                report.extend(warnings);
+            }
+            Err(error) => report.push(error),
+        }
     }
     is_valid(report).then(|| warnings::warn(&protocol, report))?;
     Some(protocol)

@@ -39,6 +39,8 @@ pub struct Embedding {
     pub errors: Vec<Option<Expr>>,
     /// Sentences that explain the components and the variables that the system does not have.
     pub notes: Vec<String>,
+    /// The variables that hold the state of each type of the system.
+    pub(crate) digits: IndexVec<TypeId, Vec<Digit>>,
 }
 
 /// Embeds a system. The protocol depends only on it and on the first of `errors`. Returns `None` if it would be too
@@ -49,10 +51,10 @@ pub fn embed(system: &System, errors: &[&ErrorFormula]) -> Option<Embedding> {
 }
 
 /// A variable that holds a state, or one digit of its number.
-struct Digit {
-    variable: VariableId,
+pub(crate) struct Digit {
+    pub(crate) variable: VariableId,
     /// The value for each state.
-    values: IndexVec<StateId, i64>,
+    pub(crate) values: IndexVec<StateId, i64>,
 }
 
 /// The transitions on one port that lead to one state.
@@ -131,7 +133,7 @@ impl<'a> Builder<'a> {
         };
         let errors = errors.iter().map(|error| own.error(error)).collect_vec();
         let notes = system.types.indices().filter_map(|ty| own.note(&protocol.architecture, ty)).collect();
-        errors.first()?.is_some().then_some(Embedding { protocol, errors, notes })
+        errors.first()?.is_some().then_some(Embedding { protocol, errors, notes, digits: own.digits })
     }
 
     /// Says where the state of a type is, unless it is in `state`.

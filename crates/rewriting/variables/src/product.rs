@@ -14,6 +14,7 @@
 
 mod cases;
 mod cone;
+mod encoding;
 mod errors;
 mod evaluate;
 mod layout;
@@ -23,6 +24,7 @@ mod rules;
 
 use cases::Splitter;
 use cone::Cone;
+pub(crate) use encoding::{Encoding, View};
 use layout::Layout;
 pub use live::{LiveGoal, LiveProduct};
 use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
@@ -83,6 +85,7 @@ pub struct Product {
     /// The condition for a state to be one of the protocol's. The other states precede the step that establishes
     /// the `init` conditions and the initial references.
     pub started: ErrorFormula,
+    pub(crate) encoding: Encoding,
 }
 
 impl Product {
@@ -112,6 +115,7 @@ impl Product {
             builder.system.errors.push(NamedError { name: name.to_owned(), formula });
         }
         Ok(Product {
+            encoding: Encoding::new(&builder.splitter),
             started: builder.started(&behavior),
             is_exact: builder.is_exact,
             system: builder.system,

@@ -64,6 +64,16 @@ pub enum Origin {
     Interaction(InteractionId),
 }
 
+impl Origin {
+    /// Returns the action, unless the origin is an interaction.
+    pub fn action(self) -> Option<ActionId> {
+        match self {
+            Origin::Action(action) => Some(action),
+            Origin::Interaction(_) => None,
+        }
+    }
+}
+
 /// An enabled step with one of its outcomes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
@@ -395,7 +405,17 @@ impl<'a> Interpreter<'a> {
     /// # Errors
     /// The budget is exhausted. The inner error is the condition's fault, which counts as a violation of a property.
     pub fn holds(&self, condition: &Expr, state: &State) -> Result<Result<bool, Fault>, Stop> {
-        faulty(Evaluator::new(self, state, &[]).holds(condition))
+        self.holds_for(condition, &[], state)
+    }
+
+    /// Like [`Interpreter::holds`], with these values for the first local names.
+    pub(crate) fn holds_for(
+        &self,
+        condition: &Expr,
+        arguments: &[i64],
+        state: &State,
+    ) -> Result<Result<bool, Fault>, Stop> {
+        faulty(Evaluator::new(self, state, arguments).holds(condition))
     }
 
     /// Returns the values of the quantified names that make an error condition true, as in `i = Cache#1`, and the

@@ -164,7 +164,7 @@ impl Protocol {
 }
 
 /// Returns the action of a step, with its fairness.
-fn action_of(fairness: &Fairness, instance: &Instance<'_>, label: &Label) -> (Unit, Strength) {
+pub(crate) fn action_of(fairness: &Fairness, instance: &Instance<'_>, label: &Label) -> (Unit, Strength) {
     let protocol = instance.protocol;
     let system = &instance.protocol.architecture;
     let divided = |count, divides: &dyn Fn(TypeId, PortId) -> bool| {

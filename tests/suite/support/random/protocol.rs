@@ -4,6 +4,10 @@
 //! every text is valid. Guards are short and most steps assign something, which keeps state spaces from being trivial.
 
 mod expression;
+mod spelling;
+mod whole;
+
+pub(crate) use spelling::Spelling;
 
 use expression::{Local, Scope};
 use itertools::Itertools;
@@ -18,27 +22,47 @@ pub(crate) enum Fragment {
     /// Only those that reduce to a system without variables. Components hold no references, there are no opaque or
     /// ordered values, the quantifiers of steps are not nested, and a guard tests at most one link.
     Finite,
-    /// All constructs.
+    /// All kinds of variables, expressions and statements.
     Relational,
+    /// One of the above, with the rest of the language: fairness, liveness, all error conditions and regions, and
+    /// constructs that exceed the limits of a translation.
+    Whole,
 }
 
 /// The text and the protocol of `seed`.
 pub(crate) fn protocol(seed: u64, fragment: Fragment) -> (String, Protocol) {
-    let mut texts = (0..20).map(|attempt| text(seed ^ (attempt << 48), fragment));
-    texts.find_map(|text| load(&text).protocol.map(|protocol| (text, protocol))).expect("a valid text")
+    let (template, protocol) = valid_template(seed, fragment);
+    (Spelling::Original.of(&template), protocol)
+}
+
+/// Like [`protocol`], with a template from which each [`Spelling`] can be obtained.
+pub(crate) fn valid_template(seed: u64, fragment: Fragment) -> (String, Protocol) {
+    let mut templates = (0..20).map(|attempt| template(seed ^ (attempt << 48), fragment));
+    templates
+        .find_map(|text| load(&Spelling::Original.of(&text)).protocol.map(|protocol| (text, protocol)))
+        .expect("a valid text")
 }
 
 /// The first text that [`protocol`] tries. It may be invalid.
 pub(crate) fn text(seed: u64, fragment: Fragment) -> String {
+    Spelling::Original.of(&template(seed, fragment))
+}
+
+fn template(seed: u64, fragment: Fragment) -> String {
     let mut random = Random::new(seed);
+    let is_whole = fragment == Fragment::Whole;
     let topology = *random.pick(&TOPOLOGIES);
     let kinds = (0..if topology == Topology::Clusters || random.chance(35) { 2 } else { 1 }).map(|kind| {
-        let is_stateless = topology != Topology::Clusters && random.chance(15 + 15 * kind);
+        let needs_states = topology == Topology::Clusters || is_whole && kind == 0;
+        let is_stateless = !needs_states && random.chance(15 + 15 * kind);
         if is_stateless { 0 } else { 2 + usize::from(random.chance(30)) }
     });
     let states = kinds.collect_vec();
     let mut generator = Generator {
-        is_relational: fragment == Fragment::Relational,
+        is_whole,
+        has_union: is_whole && random.chance(50),
+        actions: Vec::new(),
+        is_relational: fragment == Fragment::Relational || is_whole && random.chance(40),
         is_risky: random.chance(35),
         has_ports: states[0] > 0 && random.chance(45),
         topology,
@@ -132,11 +156,17 @@ struct Variable {
 #[derive(Clone)]
 struct Definition {
     name: String,
-    parameter: Option<Type>,
+    parameter: Option<Local>,
+    body: String,
 }
 
 struct Generator {
     random: Random,
+    is_whole: bool,
+    /// Whether fairness unites actions, so that their first component parameter is special.
+    has_union: bool,
+    /// The actions so far, each with the type of its first component parameter.
+    actions: Vec<(String, Option<usize>)>,
     is_relational: bool,
     /// Whether values may leave their types, and references may be followed without a test for `none`.
     is_risky: bool,
@@ -174,6 +204,9 @@ impl Generator {
         }
         items.extend((0..2).map(|_| self.property()));
         items.extend((self.states[0] > 0 && self.random.chance(25)).then(|| "critical a1;".to_owned()));
+        if self.is_whole {
+            items.extend(self.remaining_items());
+        }
         items.join("\n") + "\n"
     }
 
@@ -242,15 +275,17 @@ impl Generator {
     }
 
     fn definition(&mut self) -> String {
-        self.scope = Scope::default();
+        self.scope = Scope { is_definition: true, ..Scope::default() };
         let name = self.name("is");
         let ty = if self.random.chance(75) { Type::Component(self.kind()) } else { Type::Small };
         let parameter = self.random.chance(75).then_some(ty);
         let written = parameter.map(|ty| format!("({})", self.parameter(ty))).unwrap_or_default();
         // In the finite fragment, a use under a quantifier must not nest another.
         self.scope.quantifiers = 1;
-        let body = self.condition(1);
-        self.definitions.push(Definition { name: name.clone(), parameter });
+        let body =
+            if self.is_whole && self.random.chance(50) { self.about_others() } else { self.condition(1) };
+        let parameter = self.scope.locals.first().cloned();
+        self.definitions.push(Definition { name: name.clone(), parameter, body: body.clone() });
         format!("def {name}{written} = {body};")
     }
 
@@ -321,13 +356,18 @@ impl Generator {
     }
 
     fn action(&mut self) -> String {
-        self.scope = Scope::default();
         let kinds = (0..*self.random.pick(&[0, 1, 1, 1, 2, 2])).map(|_| self.kind()).collect_vec();
+        self.action_of(&kinds)
+    }
+
+    /// Returns an action whose first component parameters have these types.
+    fn action_of(&mut self, kinds: &[usize]) -> String {
+        self.scope = Scope::default();
         let mut parameters = kinds.iter().map(|&kind| self.parameter(Type::Component(kind))).collect_vec();
         let names = self.scope.locals.iter().map(|local| local.name.clone()).collect_vec();
         parameters.extend(self.random.chance(35).then(|| self.any_parameter()));
         let mut ports = Vec::new();
-        for (name, &kind) in names.iter().zip(&kinds) {
+        for (name, &kind) in names.iter().zip(kinds) {
             if self.has_ports && self.states[kind] > 0 && self.random.chance(55) {
                 ports.push(format!("{}({name})", self.random.pick(&["give", "take"])));
             }
@@ -342,7 +382,9 @@ impl Generator {
         };
         let name = self.name("act");
         let guard = self.guard(related, 65);
-        format!("action {name}({}){ports}{guard} {}", parameters.join(", "), self.block(2))
+        self.actions.push((name.clone(), kinds.first().copied()));
+        let parameters = if self.is_whole { self.permutable(parameters) } else { parameters.join(", ") };
+        format!("action {name}({parameters}){ports}{guard} {}", self.block(2))
     }
 
     /// Returns the name of a component type, sometimes with initial values.
@@ -358,6 +400,9 @@ impl Generator {
     }
 
     fn architecture(&mut self) -> String {
+        if self.is_whole && self.topology != Topology::Clique && self.random.chance(40) {
+            return self.rules();
+        }
         let interactions = [
             "give(x)",
             "take(x) + give(x)",

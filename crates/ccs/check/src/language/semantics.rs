@@ -237,7 +237,7 @@ pub(super) fn empty_trace(model: &ProcessModel, property: &Property, budget: &Bu
     trace(model, property, &run)
 }
 
-/// The trace of a counterexample that `paramcheck-rewriting-check` has already replayed.
+/// The trace of a counterexample that [`crate::verdict`] has already replayed.
 pub(super) fn trace(model: &ProcessModel, property: &Property, run: &Execution) -> Trace {
     let agents = &model.agents;
     let first_turn = agents.first().filter(|_| model.schedule == Schedule::RoundRobin);

@@ -10,9 +10,7 @@ use paramcheck_labs_model::model::{Expr, Property};
 use paramcheck_text::limits::{Budget, Instant};
 
 use super::{LabsModel, trace};
-use crate::verdict::{
-    Explored, {self as verdict},
-};
+use crate::verdict::{self as verdict, Explored};
 
 impl LabsModel {
     /// Counts the states by explicit search.

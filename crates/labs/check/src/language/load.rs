@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use paramcheck_driver::Declaration;
 use paramcheck_interface::{
-    Defined, Inclusion, Kind, Loaded, Property, PropertyId, Settings, {self as interface},
+    self as interface, Defined, Inclusion, Kind, Loaded, Property, PropertyId, Settings,
 };
 use paramcheck_labs_engine::program::FAULT;
 use paramcheck_labs_model::ast::{Section, Variable};

@@ -260,7 +260,7 @@ fn describe(system: &System, fault: &Fault) -> String {
     format!("{}, in {}", fault.message, system.instances[fault.instance].name)
 }
 
-/// The trace of a counterexample that `paramcheck-rewriting-check` has already replayed.
+/// The trace of a counterexample that [`crate::verdict`] has already replayed.
 pub(super) fn trace(model: &RcheckModel, property: &Property, mut found: Violation) -> Result<Trace, Bug> {
     if let Some(fault) = &found.fault {
         found.run.end = End::Fault { message: describe(&model.system, fault) };

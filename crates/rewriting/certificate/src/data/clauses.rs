@@ -21,7 +21,7 @@ pub const NOT: &str = "not";
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ClauseCertificate {
-    /// Always `paramcheck-rewriting-certificate`.
+    /// Always `paramcheck-certificate`.
     pub format: String,
     /// The format version, which must be [`VERSION`](super::VERSION).
     pub version: u32,

@@ -35,7 +35,7 @@ pub type Convert<'a, S, T, E> = &'a mut dyn FnMut(Table, &S) -> Result<T, E>;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LivenessCertificate {
-    /// Always `paramcheck-rewriting-certificate`.
+    /// Always `paramcheck-certificate`.
     pub format: String,
     /// [`VERSION`].
     pub version: u32,

@@ -10,9 +10,7 @@ use paramcheck_picture::TooLarge;
 use paramcheck_rewriting_explanation::live::{
     LivenessExplanation, {self},
 };
-use paramcheck_rewriting_explanation::{
-    Explained, ShownSet, {self as explanation},
-};
+use paramcheck_rewriting_explanation::{self as explanation, Explained, ShownSet};
 use paramcheck_rewriting_instance::net::Marking;
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_invariants::kind::InvariantKind;

@@ -19,9 +19,7 @@ use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
 use paramcheck_rewriting_clauses::Depth;
 use paramcheck_rewriting_engine::nets::system::fair::Lasso;
 use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_invariants::direct::live::{
-    Limit, LivenessOutcome, Problem, {self as engine},
-};
+use paramcheck_rewriting_invariants::direct::live::{self as engine, Limit, LivenessOutcome, Problem};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::live::{Fairness, Liveness, NamedLiveness, Strength};
 use paramcheck_rewriting_model::system::System;

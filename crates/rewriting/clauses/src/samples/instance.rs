@@ -13,8 +13,7 @@ use paramcheck_rewriting_instance::structure::Signature;
 use paramcheck_rewriting_instance::unfold::unfold_within;
 use paramcheck_rewriting_model::logic::cube::MAX_ELEMENTS;
 use paramcheck_rewriting_model::logic::formula::{Mask, TRUE};
-use paramcheck_rewriting_model::logic::theory::{FieldId, Meaning, SortId, StepId, Theory};
-use paramcheck_rewriting_model::rule::Atom;
+use paramcheck_rewriting_model::logic::theory::{FieldId, Meaning, SortId, StepId};
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_variables::instance::{Instance, NotBuilt, SlotId, State};
 use paramcheck_rewriting_variables::model::{ActionId, NONE, Relation};
@@ -131,40 +130,13 @@ fn or_stopped<T>(result: Result<T, NotBuilt>) -> Result<Option<T>, Stop> {
     if let Err(NotBuilt::Stopped(stop)) = result { Err(stop) } else { Ok(result.ok()) }
 }
 
-/// Returns the component of each variable at each node of the rewriting tree.
-fn bindings(theory: &Theory, net: &Net) -> Vec<Vec<Element>> {
-    let nodes = &net.tree().nodes;
-    let mut components = Vec::new();
-    // Each variable that `new` binds gets a position in `components`.
-    let mut positions: Vec<Vec<usize>> = vec![Vec::new(); nodes.len()];
-    for (own, node) in nodes.iter().enumerate() {
-        let rule = &theory.architecture.rules[node.rule];
-        for _ in rule.parameter_count..rule.variables.len() {
-            positions[own].push(components.len());
-            components.push(0);
-        }
-        for (call, child) in rule.predicate_atoms().zip(&node.children) {
-            positions[*child] =
-                call.arguments.iter().map(|variable| positions[own][variable.index()]).collect();
-        }
-    }
-    for (id, component) in net.components().enumerate() {
-        let atoms = theory.architecture.rules[nodes[component.node].rule].atoms.iter();
-        let created = atoms.filter(|atom| matches!(atom, Atom::Instance(_))).nth(component.atom);
-        created.into_iter().for_each(|atom| {
-            components[positions[component.node][atom.variables()[0].index()]] = id.index() as Element
-        });
-    }
-    positions.iter().map(|all| all.iter().map(|position| components[*position]).collect()).collect()
-}
-
 /// Returns the places of `instance` at which a relation holds. `whole` has its components.
 fn relations(translation: &Translation<'_>, instance: &Instance<'_>, whole: &Cube) -> FxHashSet<Place> {
     let theory = &translation.theory;
     let net = instance.net;
     let mut relations = FxHashSet::default();
     let nodes = &net.tree().nodes;
-    let bindings = bindings(theory, net);
+    let bindings = net.bindings(&theory.architecture);
     let components =
         |place: Place| place.arguments().map(|element| ComponentId::new(element.into())).collect_vec();
     for (&relation, &field) in translation.relations.iter().filter(|(it, _)| !matches!(it, Relation::Link(_)))
@@ -197,7 +169,7 @@ fn relations(translation: &Translation<'_>, instance: &Instance<'_>, whole: &Cub
                     relations.insert(Place::new(
                         theory,
                         field,
-                        variables.iter().map(|variable| bound[variable.index()]),
+                        variables.iter().map(|variable| bound[*variable].index() as Element),
                     ));
                 }
             }

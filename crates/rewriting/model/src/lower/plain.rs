@@ -4,12 +4,9 @@
 //! reduced is a *protocol*, and is lowered by the crate `protocol`.
 
 use itertools::Itertools;
-use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::reading::Ident;
 use rustc_hash::FxHashSet;
 
 use super::constants::Constants;
-use crate::codes::warnings::NAMED_INVARIANT;
 use crate::syntax::ast::data::{Arithmetic, Behavior, Expression, Kind, Operator, Safety, SafetyKind};
 use crate::syntax::ast::structure::{Position, Relation};
 use crate::syntax::ast::{
@@ -92,21 +89,33 @@ fn conditions(model: &Model) -> impl Iterator<Item = &Expression> {
     })
 }
 
-/// Returns a warning for each use of an invariant's name in a condition.
-pub(super) fn named_invariants(model: &Model) -> Vec<Diagnostic> {
-    let invariants = model.items.iter().filter_map(|item| match item {
-        Item::Safety(Safety { kind: SafetyKind::Invariant, name, .. }) => Some(&name.text),
+/// Returns the names of the invariants of a model.
+pub(super) fn invariants(model: &Model) -> FxHashSet<String> {
+    let names = model.items.iter().filter_map(|item| match item {
+        Item::Safety(Safety { kind: SafetyKind::Invariant, name, .. }) => Some(name.text.clone()),
         _ => None,
     });
-    let invariants: FxHashSet<_> = invariants.collect();
-    let used = conditions(model).flat_map(Expression::names);
-    used.filter(|name| invariants.contains(&name.text)).map(named_invariant).collect()
+    names.collect()
 }
 
-/// Builds the warning for a condition that uses the `name` of an invariant.
-pub fn named_invariant(name: &Ident) -> Diagnostic {
-    let message = format!("`{}` is true in the states that violate this invariant", name.text);
-    Diagnostic::new(&NAMED_INVARIANT, message, name.span, "").help("to reuse a condition, name it with `def`")
+/// Negates the names of `invariants` in `condition`. An invariant is stored as its error condition, but its name
+/// denotes the condition as written.
+pub(super) fn negate_names(condition: &mut ErrorExpression, invariants: &FxHashSet<String>) {
+    match condition {
+        ErrorExpression::Name(name) if invariants.contains(&name.text) => {
+            let span = name.span;
+            *condition = ErrorExpression::Not(Box::new(condition.clone()), span);
+        }
+        ErrorExpression::Not(inner, _) => negate_names(inner, invariants),
+        ErrorExpression::And(parts) | ErrorExpression::Or(parts) => {
+            parts.iter_mut().for_each(|part| negate_names(part, invariants));
+        }
+        ErrorExpression::Name(_)
+        | ErrorExpression::Deadlock(_)
+        | ErrorExpression::Count(_)
+        | ErrorExpression::Wsks(_)
+        | ErrorExpression::Arrangement(_) => {}
+    }
 }
 
 /// Converts a property or a `def` to an `error` item, if that is possible.

@@ -4,7 +4,7 @@ use itertools::Itertools;
 use paramcheck_rewriting_model::codes::errors;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::error::ErrorFormula;
-use paramcheck_rewriting_model::lower::{lower_formula, named_invariant};
+use paramcheck_rewriting_model::lower::lower_formula;
 use paramcheck_rewriting_model::syntax::ast::data::{Binder, Definition, Expression, Kind};
 use paramcheck_rewriting_model::syntax::ast::{Comparison, Count, ErrorExpression};
 use paramcheck_text::diagnostic::Diagnostic;
@@ -16,8 +16,7 @@ use super::declarations::{field, hidden, resolve, resolve_finite};
 use super::{Global, NamedCondition, did_you_mean};
 use crate::codes;
 use crate::model::{
-    Domain, Expr, ExprKind, Local, LocalId, NONE, Place, Protocol, Quantifier, Relation, SafetyKind, Type,
-    VariableId,
+    Domain, Expr, ExprKind, Local, LocalId, NONE, Place, Protocol, Quantifier, Relation, Type, VariableId,
 };
 
 /// The maximum depth of an expression, and the maximum number of names in scope, after definitions are expanded.
@@ -46,8 +45,8 @@ pub(super) struct Binding {
     pub(super) name: Ident,
     /// The expression that replaces the name.
     pub(super) value: Expr,
-    /// Whether `other` excludes this value. It does not exclude the names that `let` binds.
-    pub(super) is_excluded: bool,
+    /// The declared type, from which `other` excludes this value. A name that `let` binds has none.
+    pub(super) declared: Option<Domain>,
 }
 
 /// The state of lowering within one item.
@@ -104,7 +103,11 @@ impl<'a> Scope<'a> {
         let id = LocalId::new(self.locals);
         self.locals += 1;
         let value = Expr { kind: ExprKind::Local(id), ty: ty.clone(), span: name.span };
-        self.bindings.push(Binding { name: name.clone(), value, is_excluded });
+        self.bindings.push(Binding {
+            name: name.clone(),
+            value,
+            declared: is_excluded.then(|| ty.domain.clone()),
+        });
         Local { id, name: name.text.clone(), ty }
     }
 
@@ -249,11 +252,7 @@ impl<'a> Scope<'a> {
             }
             (_, Some(named)) => {
                 self.only_in_properties(span)?;
-                // Unlike a definition, a property means the same everywhere, so `other` ignores the names here.
-                let outer = (std::mem::take(&mut self.bindings), std::mem::take(&mut self.hidden));
-                let condition = self.named_condition(name, named);
-                (self.bindings, self.hidden) = outer;
-                condition
+                self.named_condition(name, named)
             }
             (_, None) => Err(self.unknown(name)),
         }
@@ -272,13 +271,7 @@ impl<'a> Scope<'a> {
                 })
             }
             NamedCondition::Expression(safety) => {
-                let body =
-                    self.within(name, safety.body.span, Vec::new(), |scope| scope.condition(&safety.body))?;
-                if safety.kind == SafetyKind::Error {
-                    return Ok(body);
-                }
-                self.warnings.extend(self.expanding.is_empty().then(|| named_invariant(name)));
-                Ok(body.negated())
+                self.within(name, safety.body.span, Vec::new(), |scope| scope.condition(&safety.body))
             }
         }
     }
@@ -520,7 +513,7 @@ impl<'a> Scope<'a> {
             let mut value = self.compatible(argument, &declared)?;
             // The body was checked for the declared type, so a narrower one must not make it invalid.
             value.ty = value.ty.join(&declared).unwrap_or_else(|| unreachable!("the types are compatible"));
-            bindings.push(Binding { name: name.clone(), value, is_excluded: true });
+            bindings.push(Binding { name: name.clone(), value, declared: Some(declared.domain) });
         }
         self.within(&name, definition.body.span, bindings, |scope| scope.value(&definition.body))
     }
@@ -561,10 +554,10 @@ impl<'a> Scope<'a> {
     pub(super) fn binder(&mut self, binder: &Binder, what: &str) -> Lowering<Vec<(Local, Option<Expr>)>> {
         let ty = resolve_finite(self.protocol, &binder.domain, what)?;
         let bind = |name: &Ident| {
-            let outer = self
-                .bindings
-                .iter()
-                .filter(|outer| binder.is_other && outer.is_excluded && outer.value.ty.domain == ty.domain);
+            // A definition means the same wherever it is used, so the names of its caller do not count.
+            let visible = self.bindings[self.hidden..].iter();
+            let outer =
+                visible.filter(|outer| binder.is_other && outer.declared.as_ref() == Some(&ty.domain));
             let outer = outer.map(|outer| outer.value.clone()).collect_vec();
             let local = self.bind(name, ty.clone())?;
             let own = Expr { kind: ExprKind::Local(local.id), ty: ty.clone(), span: name.span };

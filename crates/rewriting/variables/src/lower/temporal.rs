@@ -16,6 +16,7 @@ use paramcheck_temporal::system::Kind;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::Idx;
 use paramcheck_text::reading::Ident;
+use std::cell::RefCell;
 
 use super::did_you_mean;
 use super::expression::{Context, Lowering, Scope};
@@ -117,11 +118,14 @@ fn selector(protocol: &Protocol, owner: Owner, name: &Ident) -> Lowering<Selecto
     })
 }
 
-/// Lowers a liveness property whose sides are conditions.
+/// Lowers a liveness property whose sides are conditions. Returns it with its warnings.
 ///
 /// # Errors
 /// The property is invalid.
-pub fn lower_response(protocol: &Protocol, definition: &ResponseDefinition) -> Result<Response, Diagnostic> {
+pub fn lower_response(
+    protocol: &Protocol,
+    definition: &ResponseDefinition,
+) -> Result<(Response, Vec<Diagnostic>), Diagnostic> {
     let mut scope = Scope::new(protocol);
     scope.enter(Context::Property);
     let bound = definition
@@ -137,14 +141,19 @@ pub fn lower_response(protocol: &Protocol, definition: &ResponseDefinition) -> R
         .fold(from, |from, guard| Expr::condition(ExprKind::And(vec![guard, from]), definition.span));
     let name = definition.name.text.clone();
     let text = print::response(definition);
-    Ok(Response { name, text, locals, from, to: scope.condition(&definition.to)?, span: None })
+    let to = scope.condition(&definition.to)?;
+    Ok((Response { name, text, locals, from, to, span: None }, scope.warnings))
 }
 
-/// Lowers an LTL property. Its atoms can be the names of definitions, Boolean variables and properties.
+/// Lowers an LTL property. Its atoms can be the names of definitions, Boolean variables and properties. Returns it
+/// with its warnings.
 ///
 /// # Errors
 /// The property is invalid. The spans refer to its own text.
-pub fn lower_ltl(protocol: &Protocol, definition: &PropertyDefinition) -> Result<Ltl, Diagnostic> {
+pub fn lower_ltl(
+    protocol: &Protocol,
+    definition: &PropertyDefinition,
+) -> Result<(Ltl, Vec<Diagnostic>), Diagnostic> {
     let component = |own: &written::Component| {
         Ok::<_, Diagnostic>(Component {
             component_type: component_type(protocol, &own.component_type)?,
@@ -160,9 +169,10 @@ pub fn lower_ltl(protocol: &Protocol, definition: &PropertyDefinition) -> Result
         };
         Ok(Atom::Step(kind, selector(protocol, owner, &port.name)?))
     };
+    let scope = RefCell::new(Scope::new(protocol));
     let atom = |atom: &PropertyAtom| match atom {
         PropertyAtom::Error(formula) => {
-            let mut scope = Scope::new(protocol);
+            let mut scope = scope.borrow_mut();
             scope.enter(Context::Property);
             scope.error_formula(formula, definition.name.span).map(Atom::Condition)
         }
@@ -186,5 +196,7 @@ pub fn lower_ltl(protocol: &Protocol, definition: &PropertyDefinition) -> Result
     };
     let formula =
         definition.formula.try_map(&mut |own| atom(own).map(Formula::Atom), &mut |own| atom(own))?;
-    Ok(Ltl { name: definition.name.text.clone(), text: definition.text.clone(), formula })
+    let formula = super::faults::without_faults(protocol, formula, definition.name.span)?;
+    let ltl = Ltl { name: definition.name.text.clone(), text: definition.text.clone(), formula };
+    Ok((ltl, scope.into_inner().warnings))
 }

@@ -49,7 +49,7 @@ pub(super) struct Layout<'a> {
     /// The variables that have cells.
     pub(super) kept: &'a BTreeSet<VariableId>,
     /// The sorts that have two values.
-    compared: FxHashSet<SortId>,
+    pub(super) compared: FxHashSet<SortId>,
 }
 
 impl<'a> Layout<'a> {

@@ -15,6 +15,7 @@ use paramcheck_rewriting_model::live::{Fairness, Liveness, Places, Strength};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::{Budget, Stop};
 
+use super::Encoding;
 use super::cases::{Case, Party, Splitter};
 use super::cone::Cone;
 use super::evaluate::{Purpose, SHARED};
@@ -45,6 +46,7 @@ pub struct LiveProduct {
     pub is_partial: bool,
     /// The variables that the product omits although they can affect the property.
     pub omitted: Vec<VariableId>,
+    pub(crate) encoding: Encoding,
     origins: Vec<Origin>,
     /// Whether the product ignores `each` in the interactions of rules.
     drops_each: bool,
@@ -54,7 +56,7 @@ pub struct LiveProduct {
 const MAX_KEPT: usize = 24;
 
 impl<'a> LiveGoal<'a> {
-    fn conditions(self) -> Vec<&'a Expr> {
+    pub(crate) fn conditions(self) -> Vec<&'a Expr> {
         match self {
             LiveGoal::States(_) => Vec::new(),
             LiveGoal::Response(response) => vec![&response.from, &response.to],
@@ -144,8 +146,17 @@ impl LiveProduct {
         violation.forbidden.extend(
             (!early.is_empty()).then(|| Exclusion::Local { rule, conditions: vec![(hidden(), early)] }),
         );
+        let encoding = Encoding::new(&builder.splitter);
         let Builder { system, origins, splitter: Splitter { drops_each, .. }, .. } = builder;
-        Ok(LiveProduct { system, violation, is_partial, omitted: omitted.to_vec(), origins, drops_each })
+        Ok(LiveProduct {
+            system,
+            violation,
+            is_partial,
+            omitted: omitted.to_vec(),
+            encoding,
+            origins,
+            drops_each,
+        })
     }
 
     /// Returns the name of each action that the cases refer to.

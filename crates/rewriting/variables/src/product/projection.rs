@@ -113,15 +113,19 @@ impl Run<'_, '_> {
         for taker in takers {
             fires = fires && self.can_take(taker)?;
         }
+
+        // The members of a union have only their first component parameter in common.
         let union_of = |id: ActionId| protocol.fairness.union_of(Subject::Action(id.index()));
-        for (other, action) in protocol.actions.enumerate().filter(|_| union_of(id).is_some()) {
-            if !fires
-                && union_of(other) == union_of(id)
-                && action.parameters.len() == 1
-                && action.ports.is_empty()
-            {
-                self.locals = arguments.clone();
-                fires = self.can_fire(&action.body, None)?;
+        let common =
+            protocol.actions[id].parameters.iter().find(|parameter| parameter.ty.component().is_some());
+        if let (Some(union), Some(common)) = (union_of(id), common) {
+            let component = arguments[&common.id] as usize;
+            for (other, action) in protocol.actions.enumerate() {
+                let needs_no_choice = action.ports.is_empty()
+                    && matches!(&action.parameters[..], [only] if only.ty == common.ty);
+                if !fires && union_of(other) == Some(union) && needs_no_choice {
+                    fires = self.can_fire(&action.body, Some(component))?;
+                }
             }
         }
         self.locals = arguments;

@@ -220,7 +220,7 @@ impl Translation<'_> {
                     self.some_component(&mut |own, x| Ok(is_outside(own, x)))?.negated()
                 }
                 structure::Atom::Related(x, structure::Relation::Meets(p, q), y) => {
-                    self.meets([(scope[x.index()], *p), (scope[y.index()], *q)])
+                    self.meets([(scope[x.index()], *p), (scope[y.index()], *q)])?
                 }
                 structure::Atom::Related(x, relation, y) => {
                     let arguments = [x, y].map(|variable| scope[variable.index()].0);

@@ -9,6 +9,7 @@ use paramcheck_rewriting_model::component::{PortId, TypeId};
 use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_model::logic::formula::{Atom, Formula, Name, TRUE};
 use paramcheck_rewriting_model::logic::theory::FieldId;
+use paramcheck_rewriting_model::logic::theory::MAX_ARITY;
 use paramcheck_rewriting_model::quantified_interaction::{Quantifier, Region, Side};
 use paramcheck_rewriting_model::rule::{self, Interaction, PredicateId, Rule, VariableId};
 use paramcheck_rewriting_model::system::System;
@@ -221,7 +222,15 @@ impl Translation<'_> {
     }
 
     /// Returns the formula that some interaction names both components, each with its port if it has one.
-    pub(super) fn meets(&mut self, both: [(Typed, Option<PortId>); 2]) -> Formula {
+    pub(super) fn meets(&mut self, both: [(Typed, Option<PortId>); 2]) -> Translated<Formula> {
+        // The arguments of a link meet too, though on no port that a property can name.
+        let has_no_field = self.protocol.links.iter().any(|link| link.ports.len() > MAX_ARITY);
+        if has_no_field && both.iter().all(|(_, port)| port.is_none()) {
+            return unsupported(format!(
+                "the property uses `meets`, and a link has more than {MAX_ARITY} parameters"
+            ));
+        }
+
         let mut parts = Vec::new();
         for Meeting { field, ports, types } in self.meetings.clone() {
             let [first, second] = both.map(|((_, ty), wanted)| {
@@ -240,7 +249,7 @@ impl Translation<'_> {
                 parts.extend(others.multi_cartesian_product().map(|others| exists(&others, related.clone())));
             }
         }
-        Formula::any(parts)
+        Ok(Formula::any(parts))
     }
 }
 

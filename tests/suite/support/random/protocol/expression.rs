@@ -3,6 +3,8 @@
 
 use itertools::Itertools;
 
+use super::Definition;
+use super::spelling::{Spelling, map_words};
 use super::{FINITE_TYPES, Generator, Topology, Type, Variable, indexed};
 
 /// An operand that is never `none`: a bound name, or a reference that has been tested.
@@ -19,6 +21,7 @@ pub(super) struct Scope {
     pub(super) owner: Option<usize>,
     pub(super) is_port: bool,
     pub(super) is_property: bool,
+    pub(super) is_definition: bool,
     pub(super) locals: Vec<Local>,
     /// The number of enclosing quantifiers and loops.
     pub(super) quantifiers: usize,
@@ -187,7 +190,43 @@ impl Generator {
         let is_finite = self.scope.is_port || self.random.chance(15);
         let ty = if is_finite { *self.random.pick(&FINITE_TYPES) } else { Type::Component(self.kind()) };
         let quantifier = self.random.pick(&["forall", "exists"]);
-        self.binding(ty, |own, binder, _| format!("({quantifier} {binder}: {})", own.condition(depth)))
+        self.binding(ty, |own, binder, local| {
+            let body = own.condition(depth);
+            own.quantify(quantifier, &binder, &local, &body)
+        })
+    }
+
+    /// A condition on the states of the other components.
+    pub(super) fn about_others(&mut self) -> String {
+        let quantifier = self.random.pick(&["forall", "exists"]);
+        self.binding(Type::Component(0), |own, _, local| {
+            let body = format!("{}.state == {}", local.name, own.state(0));
+            own.quantify(quantifier, &format!("{} in other A", local.name), &local, &body)
+        })
+    }
+
+    /// Writes a quantifier. Where a definition is inlined, `other` is spelled out, because more names are in scope.
+    fn quantify(&self, quantifier: &str, binder: &str, local: &Local, body: &str) -> String {
+        let written = format!("({quantifier} {binder}: {body})");
+        if !self.scope.is_definition || !binder.contains("other ") {
+            return written;
+        }
+        let is_bound =
+            |name: &str| name.strip_prefix('x').is_some_and(|number| number.parse::<u32>().is_ok());
+        let outer = self
+            .scope
+            .locals
+            .iter()
+            .filter(|outer| outer.ty == local.ty && outer.name != local.name && is_bound(&outer.name));
+        let differs = outer.map(|outer| format!(" & {} != {}", local.name, outer.name)).join("");
+        let connective = if quantifier == "forall" { "=>" } else { "&" };
+        Spelling::Inlined.either(
+            &written,
+            &format!(
+                "({quantifier} {}: (true{differs}) {connective} ({body}))",
+                binder.replace("other ", "")
+            ),
+        )
     }
 
     /// A condition without connectives.
@@ -201,11 +240,7 @@ impl Generator {
                 (!self.scope.written.contains(&format!("{owner}.state"))).then_some(test)
             }
             3..=4 if !self.scope.is_port => self.relation(),
-            5 if !self.scope.is_port && self.scope.written.is_empty() => {
-                let definition = self.one_of(&self.definitions.clone())?;
-                let Some(ty) = definition.parameter else { return Some(definition.name) };
-                Some(format!("{}({})", definition.name, self.value(ty, Absence::Faulty, 0)?))
-            }
+            5 if !self.scope.is_port && self.scope.written.is_empty() => self.call(),
             6 if self.scope.is_property && self.states[kind] > 0 => Some(match self.random.below(4) {
                 0 => "deadlock".to_owned(),
                 1 => format!("#{} + #{} == TOP", self.state(kind), self.state(kind)),
@@ -213,6 +248,18 @@ impl Generator {
             }),
             _ => self.comparison(depth),
         }
+    }
+
+    /// A use of a definition.
+    pub(super) fn call(&mut self) -> Option<String> {
+        let Definition { name, parameter, body } = self.one_of(&self.definitions.clone())?;
+        let Some(parameter) = parameter else {
+            return Some(Spelling::Inlined.either(&name, &format!("({body})")));
+        };
+        let argument = self.value(parameter.ty, Absence::Faulty, 0)?;
+        let inlined =
+            map_words(&body, |word| if word == parameter.name { &argument } else { word }.to_owned());
+        Some(Spelling::Inlined.either(&format!("{name}({argument})"), &format!("({inlined})")))
     }
 
     fn comparison(&mut self, depth: usize) -> Option<String> {

@@ -4,7 +4,7 @@ use itertools::Itertools;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{Explanation, Failure, Invariant, InvariantMember, Selection};
 use paramcheck_rewriting_explanation::{
-    Claim, Explained, Reason, Set, ShownSet, weight, {self as explanation},
+    self as explanation, Claim, Explained, Reason, Set, ShownSet, weight,
 };
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_model::system::System;

@@ -11,6 +11,7 @@ use paramcheck_text::limits::{Budget, Phase};
 
 use super::explore::{limit, stop_or_state_limit};
 use crate::language::loaded::Core;
+use crate::language::validation::validate;
 use crate::language::{Evidence, sizes};
 use crate::verdict::crosscheck::{Plan, Seen, compare, compare_liveness, sweep};
 
@@ -32,8 +33,10 @@ pub(in crate::language) fn crosscheck(
         Evidence::Safety(verdict) => Some(verdict.error.clone()),
         Evidence::Liveness(_) => None,
     });
+    let errors: Vec<_> = errors.collect();
+    let validation = validate(system, budget, |validator| validator.system(system, &errors));
     budget.progress.enter(Phase::Exploring);
-    let seen = sweep(system, &errors.collect::<Vec<_>>(), &plan, budget);
+    let seen = sweep(system, &errors, &plan, budget);
     let complete: Vec<&SizeTotal> = seen.sizes.iter().filter(|total| total.is_complete).collect();
     let by_size = |verdict: &dyn Fn(&SizeTotal) -> Verdict| {
         complete.iter().map(|total| (total.instances > 0).then(|| verdict(total))).collect()
@@ -85,7 +88,7 @@ pub(in crate::language) fn crosscheck(
         states: Some(total.states.to_string()),
         nets: None,
     };
-    Crosscheck { sizes: complete.iter().map(count).collect(), comparisons, incomplete }
+    Crosscheck { sizes: complete.iter().map(count).collect(), comparisons, validation, incomplete }
 }
 
 /// Describes a result that is consistent with exploration.

@@ -1,14 +1,20 @@
 //! Comparison of a protocol's results for all sizes with the exhaustive exploration of small instances.
 
+use paramcheck_interface::Validation;
 use paramcheck_interface::{
     CheckResult, Comparison, Crosscheck, Extent, Options, PropertyId, Reason, SizeCount, Unknown, Verdict,
 };
+use paramcheck_rewriting_variables::product::LiveProduct;
+use paramcheck_rewriting_variables::validation::{Projected, Properties, Safety};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
+use super::Goal;
 use super::ProtocolModel;
 use super::check::Sweep;
 use crate::language::instance::{CROSSCHECK_STATES, Selected, describe};
+use crate::language::validation::validate;
+use crate::verdict::live::granted;
 
 /// The results of exploration for one property.
 #[derive(Default)]
@@ -30,7 +36,8 @@ pub(super) fn crosscheck(
     let sweep = Sweep { model, options: Options { reduction: None, ..*options }, prover: None };
     let id = |result: &CheckResult| model.properties.iter().position(|own| own.name == result.property.name);
     let mut rows: Vec<Row> = results.iter().map(|_| Row::default()).collect();
-    let mut crosscheck = Crosscheck::default();
+    let validation = validation(model, results, budget);
+    let mut crosscheck = Crosscheck { validation, ..Crosscheck::default() };
     let max_states = options.max_states.unwrap_or(CROSSCHECK_STATES);
     let mut left = max_states;
     for size in 1..=max_size {
@@ -77,6 +84,29 @@ pub(super) fn crosscheck(
     crosscheck.comparisons =
         results.iter().zip(rows).map(|(result, row)| compare(model, result, row)).collect();
     crosscheck
+}
+
+/// Validates the translations on which the properties of `results` can be proved.
+fn validation(model: &ProtocolModel, results: &[CheckResult], budget: &Budget) -> Option<Validation> {
+    let fairness = &granted(model.core.settings.fairness, &model.protocol.fairness);
+    let mut properties = Properties { safety: Vec::new(), liveness: Vec::new(), fairness };
+    for (property, goal) in model.properties.iter().zip(&model.goals) {
+        let name = property.name.as_str();
+        match goal {
+            _ if results.iter().all(|result| result.property.name != name) => {}
+            Goal::Safety(violation) => {
+                properties.safety.push(Safety::new(&model.protocol, name, violation.goal(), budget))
+            }
+            Goal::Temporal(temporal) => {
+                if let Some(goal) = temporal.goal()
+                    && let Ok(product) = LiveProduct::new(&model.protocol, goal, budget)
+                {
+                    properties.liveness.push(Projected { name, goal, product });
+                }
+            }
+        }
+    }
+    validate(&model.core.system, budget, |validator| validator.protocol(&model.protocol, &properties))
 }
 
 fn compare(model: &ProtocolModel, result: &CheckResult, Row { by_size, seen, bug }: Row) -> Comparison {

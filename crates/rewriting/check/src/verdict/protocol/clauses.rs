@@ -7,9 +7,7 @@ use itertools::Itertools;
 use paramcheck_interface::Bug;
 use paramcheck_rewriting_certificate::check::FORMAT;
 use paramcheck_rewriting_certificate::check::clauses::Invariant;
-use paramcheck_rewriting_certificate::data::clauses::{
-    ClauseCertificate, KIND, NOT, {self as data},
-};
+use paramcheck_rewriting_certificate::data::clauses::{self as data, ClauseCertificate, KIND, NOT};
 use paramcheck_rewriting_certificate::data::{Certificate, VERSION};
 use paramcheck_rewriting_clauses::{Depth, Outcome, Outcomes, Property, Start, TreeEngine};
 use paramcheck_rewriting_model::logic::cube::{Cube, position};
