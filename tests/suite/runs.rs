@@ -29,7 +29,8 @@ fn property(system: &System, text: &str) -> Property {
 
 /// A run that violates a property, if there is one.
 fn violation(system: &System, net: &Net, property: &Property, fairness: Fairness) -> Option<InstanceRun> {
-    match check_ltl(system, net, property, fairness, &Options::default(), &Budget::unlimited()).unwrap() {
+    match check_ltl(system, net, property, Some(fairness), &Options::default(), &Budget::unlimited()).unwrap()
+    {
         Status::Proved(_) => None,
         Status::Violated(run) => Some(run),
         Status::Unknown(why) => panic!("{}: {why:?}", property.text),
@@ -181,15 +182,15 @@ fn a_forged_run_is_rejected() {
     let judged = |property: &Property, change: &dyn Fn(&mut InstanceRun)| {
         let mut run = run.clone();
         change(&mut run);
-        judge(&system, &net, property, &run, Fairness::Strong)
+        judge(&system, &net, property, &run, Some(Fairness::Strong), &Budget::unlimited())
     };
     assert_eq!(judged(&wanted, &|_| {}), Truth::Violated);
     assert_eq!(
         judged(&property(&system, "it = F Node#1.busy"), &|_| {}),
-        not_violated("satisfies the property")
+        not_violated("does not violate the property")
     );
     // The finite run can be extended, so it does not violate the property.
-    assert_eq!(judged(&wanted, &|run| run.loop_start = None), not_violated("satisfies the property"));
+    assert_eq!(judged(&wanted, &|run| run.loop_start = None), not_violated("does not violate the property"));
     assert_eq!(
         judged(&wanted, &|run| run.loop_start = Some(1)),
         not_violated("does not return to the state after step 1")
@@ -211,7 +212,10 @@ fn a_component_alone_may_be_left_out_unless_runs_are_fair() {
     let net = unfold(&system, &trees(&system, 2).next().unwrap());
     let wanted = property(&system, "it = F Cell#2.on");
     let run = violation(&system, &net, &wanted, Fairness::None).unwrap();
-    assert_eq!(judge(&system, &net, &wanted, &run, Fairness::Weak), not_violated("is not fair"));
+    assert_eq!(
+        judge(&system, &net, &wanted, &run, Some(Fairness::Weak), &Budget::unlimited()),
+        Truth::NotViolated("the cycle is not fair to `set(Cell#2)`".to_owned())
+    );
     assert_eq!(violation(&system, &net, &wanted, Fairness::Weak), None);
 }
 

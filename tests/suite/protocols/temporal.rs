@@ -82,12 +82,67 @@ fn an_unused_variable_changes_no_verdict() {
         for (expected, found) in expected.iter().zip_eq(check(&padded, 3, &properties).unwrap()) {
             assert_eq!(found.verdict(), expected.verdict(), "{}", found.property.formula);
             found.trace().map(|trace| replay(&source(&padded), trace));
+            expected.trace().map(|trace| replay(&source(&plain), trace));
             verdicts.push(found.verdict());
         }
     }
     let counts = [Verdict::Proved, Verdict::Violated]
         .map(|wanted| verdicts.iter().filter(|own| **own == wanted).count());
     assert_enough!(counts.iter().all(|count| *count > 50), "{counts:?}");
+}
+
+#[test]
+fn ltl_has_the_fairness_of_liveness_properties() {
+    let mut verdicts = Vec::new();
+    for seed in seeds(40, 1_500) {
+        let (text, system) = live::system(seed);
+        let (fairness, _) = declarations(&system, &mut Random::new(!seed));
+        let state = format!("{}.s{}", system.types.as_slice()[0].name, seed % 2);
+        let pairs = [
+            "live a = terminates".to_owned(),
+            "ltl b = F [[true]] false".to_owned(),
+            format!("live c = eventually some {state}"),
+            format!("ltl d = F #{state} >= 1"),
+        ];
+        for variable in ["", "var coin: bool = any; init coin;"] {
+            let text = format!("{text}\n{fairness}{variable}");
+            let _context = Context(seed, &text);
+            for (live, ltl) in check(&text, 3, &pairs).iter().flatten().tuples() {
+                assert_eq!(ltl.verdict(), live.verdict(), "{}", ltl.property.formula);
+                ltl.trace().map(|trace| replay(&source(&text), trace));
+                verdicts.push(ltl.verdict());
+            }
+        }
+    }
+    assert_enough!(
+        verdicts.contains(&Verdict::Proved) && verdicts.contains(&Verdict::Violated),
+        "{verdicts:?}"
+    );
+}
+
+#[test]
+fn a_run_that_has_ended_takes_no_step_and_does_not_resume() {
+    let cases = [
+        ("F P#1.b", Verdict::Violated),
+        ("X P#1.b", Verdict::Violated),
+        ("G (P#1.b -> F P#1.c)", Verdict::Proved),
+        ("G (P#1.c -> F P#1.a)", Verdict::Violated),
+        ("(X P#1.a) -> G P#1.a", Verdict::Proved),
+        ("G (P#1.c -> did on)", Verdict::Proved),
+        ("G (P#1.c -> can back)", Verdict::Proved),
+        ("G (P#1.c -> [[true]] P#1.a)", Verdict::Proved),
+        ("G <<true>> true", Verdict::Violated),
+        ("G !deadlock", Verdict::Proved),
+    ];
+    for (guard, (formula, verdict)) in ["", "when true"].into_iter().cartesian_product(cases) {
+        let text = format!(
+            "component P {{ states a, b, c; init a; a -> b {guard}; b -on-> c; c -back-> a; }}
+            S() <- new p . <on(p) + back(p)> (P(p)); unfair a -> b, back;"
+        );
+        let result = check(&text, 1, &[format!("ltl it = {formula}")]).unwrap().remove(0);
+        assert_eq!(result.verdict(), verdict, "{formula} {guard}");
+        result.trace().map(|trace| replay(&source(&text), trace));
+    }
 }
 
 #[test]

@@ -1,14 +1,14 @@
 //! The searches on one instance of a rewriting system.
 
-use paramcheck_explicit::labeled::Strength;
-use paramcheck_explicit::pack::Layout;
-use paramcheck_rewriting_engine::nets::system::atoms::Atoms;
-use paramcheck_rewriting_engine::nets::system::petri::{MarkingLayout, NetSystem};
-use paramcheck_rewriting_engine::nets::system::runs::Runs;
+use paramcheck_rewriting_engine::runs::Runs;
+use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_model::live::Strength;
 use paramcheck_rewriting_model::lower::lower_property;
 use paramcheck_rewriting_model::syntax::parser::parse_property;
+use paramcheck_rewriting_variables::plain::Exact;
+use paramcheck_rewriting_variables::temporal::{Assumption, Demand, numbered_atoms};
 use paramcheck_text::limits::Budget;
 
 use crate::suite::support::system;
@@ -28,9 +28,16 @@ fn an_instance_of_a_rewriting_system_gets_every_search() {
     let net = unfold(&system, &trees(&system, 4).next().unwrap());
     let definition = parse_property("served = G F User#1.inside").0.unwrap();
     let (property, _) = lower_property(&system, &definition).unwrap();
-    let atoms = Atoms::new(&system, &net, &property).unwrap();
-    let layout = Layout::of_net(&net);
-    let packed = NetSystem::new(&net, &layout, &Budget::unlimited()).unwrap();
-    let is_served = |strength| super::exercise(&Runs::new(&packed, &atoms, strength));
+    let budget = &Budget::unlimited();
+    let exact = Exact::new(&system);
+    let instance = exact.instance(&net, budget).unwrap();
+    let Demand::Formula(formula) = instance.obligation(&(&property).into()).unwrap().demand else { panic!() };
+    let (_, atoms) = numbered_atoms(&formula);
+    let ground = ProtocolSystem::new(&instance, 1, budget).unwrap();
+    let is_served = |strength| {
+        super::exercise(
+            &Runs::new(&instance, &ground, &atoms, &Assumption::PerComponent(strength), budget).unwrap(),
+        )
+    };
     assert_eq!([Strength::Weak, Strength::Strong].map(is_served), [false, true]);
 }

@@ -192,14 +192,17 @@ impl<'a> Instance<'a> {
             let ty = &protocol.architecture.types[net.components()[taken.component].component_type];
             let port = ty.transitions[taken.transition]
                 .port
-                .unwrap_or_else(|| unreachable!("an architecture has only ports"));
+                .unwrap_or_else(|| unreachable!("an interaction uses only ports"));
             Participant { component: taken.component, port }
         };
         let links: FxHashMap<_, _> =
             protocol.links.enumerate().filter_map(|(id, link)| Some((*link.ports.first()?, id))).collect();
         let markers: FxHashMap<_, _> = protocol.overrides.iter().map(|own| (own.port, &own.values)).collect();
         let mut overrides = FxHashMap::default();
-        for transition in net.transitions() {
+        // The net of a system without variables also has internal transitions, and one transition for each choice
+        // of an interaction's moves.
+        let interactions = net.transitions().iter().filter(|transition| transition.interaction.is_some());
+        for transition in interactions.unique_by(|transition| (transition.node, transition.interaction)) {
             let participants = transition.moves.iter().map(participant).collect_vec();
             let Participant { component, port } = participants[0];
             if let Some(&link) = links.get(&port) {

@@ -6,11 +6,13 @@
 //! rewrites the rules accordingly, and `errors` the error condition. This file builds the variables and the steps.
 
 mod errors;
+mod exact;
 mod layout;
 mod rules;
 
 use std::sync::Arc;
 
+pub use exact::Exact;
 use indexmap::IndexSet;
 use itertools::Itertools;
 use layout::{Home, Layout};

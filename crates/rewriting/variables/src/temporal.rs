@@ -1,7 +1,7 @@
 //! Temporal properties of a protocol, and the fairness under which they are checked.
 //!
-//! Both `live` and LTL properties become [`Obligation`]s of an instance. They differ in fairness: `live` is fair to
-//! actions, like WF and SF in TLA+, and LTL to components, as for models without variables.
+//! Both `live` and LTL properties become [`Obligation`]s of an instance. Declared fairness applies to
+//! actions, like WF and SF in TLA+. In a model without declarations, LTL can be fair to components instead.
 
 use itertools::Itertools;
 use paramcheck_rewriting_instance::net::ComponentId;
@@ -72,7 +72,7 @@ pub enum Atom {
 }
 
 /// A set of steps.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Selector {
     /// All steps.
     Any,
@@ -361,15 +361,34 @@ fn leads_to(from: Formula<Atom>, to: Formula<Atom>) -> Demand {
 
 /// Numbers the atoms of a formula.
 pub fn numbered_atoms(formula: &Formula<Atom>) -> (Formula<paramcheck_temporal::formula::Atom>, Vec<Atom>) {
-    let mut atoms = Vec::new();
+    let mut atoms: Vec<Atom> = Vec::new();
     let numbered = formula.map(|atom| {
-        atoms.push(atom.clone());
-        paramcheck_temporal::formula::Atom(atoms.len() as u32 - 1)
+        // Repeated atoms share a number, which keeps the automaton small.
+        let number = atoms.iter().position(|known| known.is_same(atom)).unwrap_or_else(|| {
+            atoms.push(atom.clone());
+            atoms.len() - 1
+        });
+        paramcheck_temporal::formula::Atom(number as u32)
     });
     (numbered, atoms)
 }
 
 impl Atom {
+    /// Whether two atoms are evidently equivalent.
+    fn is_same(&self, other: &Atom) -> bool {
+        match (self, other) {
+            (Atom::Condition(left), Atom::Condition(right)) => match (&left.kind, &right.kind) {
+                (ExprKind::Formula(left), ExprKind::Formula(right)) => left == right,
+                (ExprKind::Deadlock, ExprKind::Deadlock) => true,
+                _ => false,
+            },
+            (Atom::Step(kind, selector), Atom::Step(other_kind, other_selector)) => {
+                kind == other_kind && selector == other_selector
+            }
+            _ => false,
+        }
+    }
+
     /// Returns the part of a run that the atom refers to.
     pub fn kind(&self) -> Kind {
         if let Atom::Step(kind, _) = self { *kind } else { Kind::State }

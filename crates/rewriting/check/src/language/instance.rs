@@ -28,7 +28,6 @@ use paramcheck_interface::{
     About, Checker, Defined, Failure, Kind, Model, Options, Property, Scope, Selection, StateSpace, Summary,
     WithSimulator,
 };
-use paramcheck_rewriting_engine::nets::system::atoms::{Atoms, NoComponent};
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_model::property::Property as LtlProperty;
 use paramcheck_rewriting_model::system::System;
@@ -197,7 +196,11 @@ pub(super) fn reject_invariants(options: &Options<'_>) -> Result<(), Failure> {
 /// The diagnostic for the first component that an LTL property names but the instance lacks. Its label points
 /// into the property's declaration.
 fn missing_component(system: &System, net: &Net, property: &LtlProperty) -> Option<Diagnostic> {
-    let NoComponent { component, .. } = Atoms::new(system, net, property).err()?;
+    let component = property.components().into_iter().find(|named| {
+        let of_type =
+            net.components().iter().filter(|component| component.component_type == named.component_type);
+        !(1..=of_type.count() as u64).contains(&named.number)
+    })?;
     let name = &system.types[component.component_type].name;
     let message =
         format!("the instance with {} has no component `{name}#{}`", of_net(system, net), component.number);

@@ -9,7 +9,9 @@ mod fairness;
 mod instance;
 mod search;
 
-pub use fairness::{MAX_IDLE, UNITE, below, divide, granted, level, strongest};
+pub use fairness::{
+    MAX_IDLE, MAY_END, UNITE, below, divide, granted, level, ltl_assumption, ltl_level, strongest,
+};
 pub use instance::search_instance;
 use paramcheck_interface::{Bug, Fairness as Level, Reason, Unknown};
 use paramcheck_rewriting_certificate::check::live::Claim;

@@ -3,10 +3,9 @@
 //! [`petri`] turns a net into a transition system, with its reductions: `redundant` transitions, `stubborn` sets and
 //! [`symmetry`]. [`goal`] turns error conditions into goals. [`search`] puts these together for one instance.
 //!
-//! [`runs`] adds atoms and units of fairness, for LTL properties ([`atoms`]) and liveness properties ([`fair`]).
+//! [`runs`] adds atoms and units of fairness, for liveness properties ([`fair`]).
 //! [`trace`] replays firing sequences by the reference semantics. Exploration alone proves nothing about all sizes.
 
-pub mod atoms;
 mod distance;
 pub mod fair;
 pub mod goal;

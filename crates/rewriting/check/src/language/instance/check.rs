@@ -31,7 +31,7 @@ use super::{Instance, InstanceModel, Target, missing_component, starvation};
 use crate::language::loaded::Goal;
 use crate::language::sizes;
 use crate::verdict::instance::check_ltl;
-use crate::verdict::live::{below, level, search_instance, strongest};
+use crate::verdict::live::{MAY_END, below, level, ltl_level, search_instance, strongest};
 use crate::verdict::{Status as Found, recheck};
 
 /// The default state limit for liveness and LTL properties, whose searches need more time and memory per
@@ -158,7 +158,7 @@ impl<'a> Engine<'a> {
                 }
                 Goal::Ltl(ltl) => match missing_component(system, &instance.net, ltl) {
                     Some(missing) => return Err(Diagnostic { labels: Vec::new(), ..missing }.into()),
-                    None => self.check_ltl(task.property, ltl, instance, budget),
+                    None => self.check_ltl(task, ltl, instance, budget),
                 },
             };
             self.record(task, instance, finding, budget);
@@ -262,18 +262,21 @@ impl<'a> Engine<'a> {
 
     fn check_ltl(
         &self,
-        property: &Property,
+        task: &mut Task<'_>,
         ltl: &LtlProperty,
         instance: &Instance,
         budget: &Budget,
     ) -> Result<Finding, Bug> {
         let core = &self.model.core;
         let options = Options { max_states: Some(self.graph_limit()), ..self.options };
-        let fairness = core.settings.fairness.unwrap_or_default();
+        let fairness = core.settings.fairness;
         match check_ltl(&core.system, &instance.net, ltl, fairness, &options, budget)? {
             Found::Proved(states) => Ok(Finding::Proved(states)),
             Found::Violated(run) => {
-                instance.recorder(core).run(property, &run.trace, run.loop_start).map(violated)
+                if run.ends_early {
+                    remark(task, MAY_END);
+                }
+                instance.recorder(core).run(task.property, &run.trace, run.loop_start).map(violated)
             }
             Found::Unknown(unknown) => Ok(Finding::Unknown(unknown)),
         }
@@ -351,7 +354,7 @@ impl<'a> Engine<'a> {
                 let needed = task.weaker.first().filter(|_| matches!(status, Status::Proved { .. }));
                 Some(level(strongest(needed.unwrap_or(&core.fairness()))))
             }
-            Goal::Ltl(_) => core.settings.fairness,
+            Goal::Ltl(_) => ltl_level(core.settings.fairness, &core.system.fairness),
             Goal::Error(_) | Goal::Marking(_) | Goal::Liveness(_) => None,
         };
         let mut result = CheckResult {

@@ -388,8 +388,8 @@ impl Semantics for Reference<'_> {
             Goal::Error(_) | Goal::Marking(_) => self.judge_safety(property, &lasso.trace.markings, budget),
             Goal::Liveness(live) => self.judge_liveness(&live.form, lasso, budget),
             Goal::Ltl(ltl) => {
-                let run = InstanceRun { trace: lasso.trace, loop_start: lasso.loop_from };
-                Ok(judge(system, net, ltl, &run, settings.fairness.unwrap_or_default()))
+                let run = InstanceRun { trace: lasso.trace, loop_start: lasso.loop_from, ends_early: false };
+                Ok(judge(system, net, ltl, &run, settings.fairness, budget))
             }
         }
     }

@@ -2,7 +2,7 @@
 
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{CheckResult, Decided, End, Failure, Fairness, Kind, Scope, Trace};
-use paramcheck_rewriting_model::live::{NamedLiveness, Strength};
+use paramcheck_rewriting_model::live::NamedLiveness;
 use paramcheck_rewriting_variables::instance::Instance;
 use paramcheck_rewriting_variables::semantics::Interpreter;
 use paramcheck_rewriting_variables::temporal::{Assumption, Demand, Ltl, Obligation, Response};
@@ -14,7 +14,7 @@ use super::explore::Prepared;
 use super::semantics::Reference;
 use crate::language::sizes;
 use crate::verdict::Status;
-use crate::verdict::live::{granted, level, strongest};
+use crate::verdict::live::{MAY_END, granted, level, ltl_assumption, strongest};
 use crate::verdict::protocol::temporal::{Lasso, check, explain_cycle};
 
 /// The default state limit for a temporal property, whose search needs more time and memory per state.
@@ -35,9 +35,7 @@ impl ProtocolModel {
             (Temporal::Liveness(_) | Temporal::Response(_), choice) => {
                 Assumption::PerAction(granted(choice, &self.protocol.fairness))
             }
-            (Temporal::Ltl(_), None | Some(Fairness::None)) => Assumption::PerComponent(Strength::Progress),
-            (Temporal::Ltl(_), Some(Fairness::Weak)) => Assumption::PerComponent(Strength::Weak),
-            (Temporal::Ltl(_), Some(Fairness::Strong)) => Assumption::PerComponent(Strength::Strong),
+            (Temporal::Ltl(_), choice) => ltl_assumption(choice, &self.protocol.fairness),
         }
     }
 
@@ -105,8 +103,14 @@ impl ProtocolModel {
                     let remarks = is_per_action
                         .then(|| explain_cycle(&interpreter, &lasso, obligation.component, &assumption).ok())
                         .flatten();
-                    let result =
-                        violated(&mut Reference::new(self, interpreter), task, &obligation, lasso, scope);
+                    let result = violated(
+                        &mut Reference::new(self, interpreter),
+                        task,
+                        &obligation,
+                        lasso,
+                        checked.stops,
+                        scope,
+                    );
                     task.result = Some(result.map(|mut result| {
                         result.remarks.extend(remarks.into_iter().flatten());
                         result
@@ -125,16 +129,15 @@ fn violated(
     task: &Task<'_>,
     obligation: &Obligation,
     lasso: Lasso,
+    stops: bool,
     scope: Scope,
 ) -> Decided {
     let end = lasso.loop_from.map_or_else(|| reference.end(lasso.run.last()), |from| End::Loop { from });
     let witness = obligation.component.map(|component| reference.name(component));
     let remark = match (&obligation.demand, &witness) {
-        _ if task.property.kind == Kind::Ltl => None,
+        _ if task.property.kind == Kind::Ltl && !stops => None,
         (Demand::Possible(_), _) => Some("the goal cannot be reached from the last state".to_owned()),
-        _ if end == End::Open => {
-            Some("the run can end here, because every enabled step is declared `unfair`".to_owned())
-        }
+        _ if end == End::Open => Some(MAY_END.to_owned()),
         (_, witness) => witness.as_ref().map(|name| format!("{name} starves")),
     };
     let trace =

@@ -47,6 +47,8 @@ pub struct Checked {
     pub states: usize,
     /// Whether a step with a fault was found. A run cannot continue through it.
     pub has_fault: bool,
+    /// Whether the counterexample is a complete finite run, and not a lasso or a prefix.
+    pub stops: bool,
 }
 
 /// Decides an obligation on the runs that `assumption` allows. `system` must not be reduced.
@@ -62,18 +64,26 @@ pub fn check(
         Demand::Formula(formula) => numbered_atoms(formula),
         Demand::Possible(goal) => numbered_atoms(&Formula::Atom(Atom::Condition(goal.clone()))),
     };
+    let is_possibility = matches!(obligation.demand, Demand::Possible(_));
+    // A goal remains possible even where a run may end.
+    let assumption = if is_possibility { &Assumption::PerComponent(Strength::Progress) } else { assumption };
     let runs = match Runs::new(instance, system, &atoms, assumption, limits.budget) {
         Ok(runs) => runs,
         Err(reason) => {
-            return Checked { status: Ok(Status::Unknown(not_built(reason))), states: 0, has_fault: false };
+            return Checked {
+                status: Ok(Status::Unknown(not_built(reason))),
+                states: 0,
+                has_fault: false,
+                stops: false,
+            };
         }
     };
-    let is_possibility = matches!(obligation.demand, Demand::Possible(_));
     let report = match is_possibility {
         true => closed_set(&Product::new(&runs, &Avoids(None)), formula::Atom(0), limits).report,
         false => ltl(&runs, &formula, limits),
     };
     let has_fault = matches!(report.result, CheckResult::Fault(_));
+    let stops = matches!(&report.result, CheckResult::Violated(run) if run.end == End::Stops);
     let status = match report.result {
         CheckResult::Fault(_) if is_possibility => {
             Ok(Status::Unknown(Unknown::new(Reason::RuntimeError, "the model has a runtime error")))
@@ -82,11 +92,11 @@ pub fn check(
         CheckResult::Unknown(reason) => Ok(Status::Unknown(incomplete(reason, limits.max_states))),
         CheckResult::Violated(run) => {
             let interpreter = Interpreter::new(instance, &limits.budget.for_evidence());
-            recheck(&interpreter, system, &runs.without_endings(run), obligation, assumption)
+            recheck(&interpreter, system, &runs.project(run), obligation, assumption)
                 .unwrap_or_else(|stop| Ok(Status::Unknown(stop.into())))
         }
     };
-    Checked { status, states: report.states, has_fault }
+    Checked { status, states: report.states, has_fault, stops }
 }
 
 fn recheck(

@@ -1,16 +1,14 @@
-//! The runs of an instance: its net with atoms and units of fairness, for LTL and liveness properties.
+//! The runs of an instance: its net with atoms and units of fairness, for liveness properties.
 //!
-//! LTL properties are fair to components. Liveness properties are fair to actions. No reduction is used, because
-//! none of ours preserves fair cycles.
+//! No reduction is used, because none of ours preserves fair cycles.
 
 use std::ops::ControlFlow;
 
 use itertools::Itertools;
 use paramcheck_explicit::breadth_first::Reached;
 use paramcheck_explicit::labeled::{AtomKind, Labeled, Step, Strength};
-use paramcheck_explicit::ltl::ltl;
 use paramcheck_explicit::pack::{Cubes, Layout};
-use paramcheck_explicit::result::{Limits, Report, Run};
+use paramcheck_explicit::result::Run;
 use paramcheck_explicit::system::{Action, Expanded, FaultId, Halt, Hints, Packed, State, TransitionSystem};
 use paramcheck_rewriting_instance::action::FairAction;
 use paramcheck_rewriting_instance::choices::Choices;
@@ -23,10 +21,8 @@ use paramcheck_temporal::formula::Atom;
 use paramcheck_temporal::letter::{Letter, set, words};
 use paramcheck_temporal::system::End;
 use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::Stop;
 use rustc_hash::FxHashMap;
 
-use crate::nets::system::atoms::Atoms;
 use crate::nets::system::petri::{
     MarkingLayout, NetSystem, {self},
 };
@@ -112,8 +108,6 @@ impl<'a> Actions<'a> {
 /// The atoms and units of a property.
 #[derive(Clone, Copy)]
 pub(super) enum Labels<'a> {
-    /// An LTL property, and the strength of every component.
-    Ltl(&'a Atoms<'a>, Strength),
     /// A liveness property about fair runs.
     Response(&'a [Obligation], &'a Actions<'a>),
     /// A liveness property of the form `possible`.
@@ -122,7 +116,7 @@ pub(super) enum Labels<'a> {
 
 /// A net with labels. A listed transition's action is its number; the enabled choices of a marking follow.
 #[derive(Clone, Copy)]
-pub struct Runs<'a> {
+pub(super) struct Runs<'a> {
     pub(super) system: &'a NetSystem<'a, Packed>,
     pub(super) labels: Labels<'a>,
     /// If present, runs start in those of these markings in which the obligation begins.
@@ -131,9 +125,7 @@ pub struct Runs<'a> {
 
 /// A unit of fairness.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub enum Unit {
-    /// A component.
-    Component(ComponentId),
+pub(super) enum Unit {
     /// An action that includes a listed transition.
     Listed {
         /// Its number in the instance.
@@ -151,14 +143,13 @@ impl Unit {
         match self {
             Unit::Listed { strength, .. } => *strength,
             Unit::Quantified(action) => action.strength,
-            Unit::Component(_) => unreachable!("only LTL properties are fair to components"),
         }
     }
 }
 
 /// Buffers that are reused from one marking to the next.
 #[derive(Default)]
-pub struct Scratch {
+pub(super) struct Scratch {
     net: petri::Scratch,
     /// The enabled choices of each quantified interaction.
     choices: Vec<Choices>,
@@ -195,29 +186,21 @@ impl Labeled for Runs<'_> {
 
     fn atoms(&self) -> &[AtomKind] {
         match self.labels {
-            Labels::Ltl(atoms, _) => atoms.kinds(),
             Labels::Response(..) => &[AtomKind::Step; 2 * MAX_OBLIGATIONS + 1],
             Labels::Possibility(_) => &[AtomKind::State; 2 * MAX_OBLIGATIONS + 1],
         }
     }
 
     fn strength(&self, unit: &Unit) -> Strength {
-        match self.labels {
-            Labels::Ltl(_, strength) => strength,
-            _ => match unit.declared() {
-                live::Strength::Unfair | live::Strength::Progress => Strength::Unfair,
-                live::Strength::Weak => Strength::Weak,
-                live::Strength::Strong => Strength::Strong,
-            },
+        match unit.declared() {
+            live::Strength::Unfair | live::Strength::Progress => Strength::Unfair,
+            live::Strength::Weak => Strength::Weak,
+            live::Strength::Strong => Strength::Strong,
         }
     }
 
     fn state_atoms(&self, state: &Packed, _: &mut Scratch, letter: &mut [u64]) -> Result<(), Halt> {
         match self.labels {
-            Labels::Ltl(atoms, _) => {
-                let marking = self.system.layout().unpack(state);
-                atoms.of_marking(&marking, letter).ok_or(Halt::Stopped(Stop::Work))?;
-            }
             Labels::Possibility(obligations) => {
                 for position in obligations.iter().positions(|obligation| obligation.goal.any_holds(state)) {
                     set(letter, ObligationAtoms::at(position).goal);
@@ -252,10 +235,6 @@ impl Labeled for Runs<'_> {
             letter.fill(0);
             units.clear();
             match self.labels {
-                Labels::Ltl(atoms, _) => {
-                    atoms.of_step(step, letter);
-                    units.extend(step.moves.iter().map(|local_move| Unit::Component(local_move.component)));
-                }
                 Labels::Response(obligations, actions) => {
                     let listed = actions.listed.get(NetTransitionId::new(action));
                     let unit = listed.cloned().unwrap_or_else(|| actions.of_choice(net, step));
@@ -300,28 +279,9 @@ impl Labeled for Runs<'_> {
     }
 }
 
-impl<'a> Runs<'a> {
-    /// The runs of `system` with the `atoms` of an LTL property of its net. Each component has this `strength`.
-    pub fn new(system: &'a NetSystem<'a, Packed>, atoms: &'a Atoms<'a>, strength: Strength) -> Self {
-        Runs { system, labels: Labels::Ltl(atoms, strength), starts: None }
-    }
-}
-
-/// Decides whether all runs of an instance satisfy an LTL property, if each component has this `strength`. A
-/// [`Fault`](paramcheck_explicit::result::CheckResult::Fault) is a marking with more than [`MAX_STEPS`] choices. An atom
-/// that is too expensive to evaluate ends the search with [`Stop::Work`], although the budget is not exhausted.
-///
-/// # Errors
-/// The budget was exhausted before the net was prepared.
-pub fn check_ltl(atoms: &Atoms<'_>, strength: Strength, limits: &Limits<'_>) -> Result<Report, Stop> {
-    let layout = Layout::of_net(atoms.net());
-    let system = &NetSystem::new(atoms.net(), &layout, limits.budget)?;
-    Ok(ltl(&Runs::new(system, atoms, strength), atoms.formula(), limits))
-}
-
 /// A counterexample of a search in the runs of `net` as a trace, with the number of steps before its cycle if it has
 /// one. It ends where it would begin to idle.
-pub fn trace_of(net: &Net, run: &Run) -> (Trace, Option<usize>) {
+pub(super) fn trace_of(net: &Net, run: &Run) -> (Trace, Option<usize>) {
     let layout = Layout::of_net(net);
     let mut trace = Trace { steps: Vec::new(), markings: Vec::new() };
     for (state, action) in &run.positions {
