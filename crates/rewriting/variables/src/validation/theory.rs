@@ -9,7 +9,7 @@ use paramcheck_rewriting_instance::structure::{Relations, Signature};
 use paramcheck_rewriting_model::logic::formula::{self, Atom, Formula, Mask, Name, Update};
 use paramcheck_rewriting_model::logic::theory::{self, FieldId, Meaning, SortId, Theory};
 use paramcheck_text::graph::reachable;
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashSet;
 
