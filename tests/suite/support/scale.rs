@@ -21,9 +21,10 @@ fn number(variable: &str) -> Option<u64> {
 }
 
 /// The seeds of the random systems to try. `PARAMCHECK_SYSTEMS` overrides their number, and `PARAMCHECK_SEED` the
-/// first.
+/// first. `PARAMCHECK_PERCENT` scales the number of the long mode.
 pub(crate) fn seeds(short: u64, long: u64) -> Range<u64> {
     let first = number("PARAMCHECK_SEED").unwrap_or(1);
+    let long = (long * number("PARAMCHECK_PERCENT").unwrap_or(100)).div_ceil(100).max(short);
     first..first + number("PARAMCHECK_SYSTEMS").unwrap_or(count(short, long))
 }
 
@@ -37,10 +38,10 @@ pub(crate) fn every<T>(short: u64, long: u64, items: impl IntoIterator<Item = T>
 /// Like `assert!`, for the claim that a random test has seen enough cases of each kind to mean something.
 ///
 /// Choose thresholds for the short mode, and enough cases in the long mode to meet them with any seed. Nothing is
-/// asserted if `PARAMCHECK_SYSTEMS` is set, since that may select a single case.
+/// asserted if `PARAMCHECK_SYSTEMS` or `PARAMCHECK_PERCENT` is set, since they may select few cases.
 macro_rules! assert_enough {
     ($is_enough:expr, $($counts:tt)+) => {
-        if std::env::var_os("PARAMCHECK_SYSTEMS").is_none() {
+        if ["PARAMCHECK_SYSTEMS", "PARAMCHECK_PERCENT"].iter().all(|name| std::env::var_os(name).is_none()) {
             assert!($is_enough, "too few cases to mean much: {}", format_args!($($counts)+));
         }
     };
