@@ -41,15 +41,17 @@ export function Figure({ picture, marks = {}, paints = [], onPick }: Props) {
       </p>
     );
   return (
-    <figure class={`figure of-${picture.kind}`}>
+    <figure
+      class={`figure of-${picture.kind}`}
+      style={{
+        "--width": `${svg.viewBox.baseVal.width}px`,
+        "--height": `${svg.viewBox.baseVal.height}px`,
+        "--min-scale": minScale,
+      }}
+    >
       <div
         ref={box}
         class={isZoomed ? "paper zoomed" : "paper"}
-        style={{
-          "--width": `${svg.viewBox.baseVal.width}px`,
-          "--height": `${svg.viewBox.baseVal.height}px`,
-          "--min-scale": minScale,
-        }}
         role="img"
         aria-label={title}
         tabIndex={0}

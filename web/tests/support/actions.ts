@@ -93,7 +93,10 @@ export async function audit(page: Page, name: string) {
   }
   const wide = page.viewportSize()!;
   await page.setViewportSize({ width: 320, height: 1600 });
-  await shoot(page, `${name}-narrow`);
+  for (const colorScheme of ["dark", "light"] as const) {
+    await page.emulateMedia({ colorScheme });
+    await shoot(page, `${name}-narrow-${colorScheme}`);
+  }
   assert.equal(await page.evaluate("document.documentElement.scrollWidth"), 320, `${name} is too wide`);
   await page.setViewportSize(wide);
 }

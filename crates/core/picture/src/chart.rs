@@ -32,7 +32,7 @@ const MAX_SMALL_SYSTEM: usize = 4;
 const MAX_WITH_IDLE: usize = 24;
 /// The maximum length of a note or a label, in characters.
 const MAX_LINE: usize = 140;
-/// The maximum length of a line that lists several changes, in characters. It keeps the lifelines close.
+/// The maximum length of a line that lists several values, in characters. It keeps the lifelines close.
 const MAX_JOINED: usize = 24;
 /// The maximum number of lines for the changes that one step makes to one agent.
 const MAX_CHANGES: usize = 8;
@@ -254,7 +254,7 @@ impl<'a> Reader<'a> {
         let mut text = self.describe(agent, |_| true);
         let mut note = None;
         let data = self.describe(agent, |variable| !self.is_control(variable));
-        if text.chars().count() > font::MAX_NAME && !data.is_empty() {
+        if text.chars().count() > MAX_JOINED && !data.is_empty() {
             note = Some(font::truncated(&format!("{name} starts with {data}"), MAX_LINE));
             text = self.describe(agent, |variable| self.is_control(variable));
         }
