@@ -5,7 +5,6 @@
 // `cfg(test)` is always true here; this attribute lets clippy know that helpers may unwrap.
 #[cfg(test)]
 mod suite {
-    mod advice;
     mod agree;
     mod backends;
     mod book;
@@ -32,7 +31,6 @@ mod suite {
     mod forged_live;
     mod formats;
     mod formulas;
-    mod history;
     mod instance;
     mod labs;
     mod last_resort;
@@ -45,7 +43,6 @@ mod suite {
     mod naive;
     mod never;
     mod page;
-    mod phases;
     mod picture;
     mod processes;
     mod protocols;

@@ -104,7 +104,7 @@ pub struct Outcome {
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct Suggestion {
-    /// The suggestion. Any lines after the first are model source code.
+    /// The suggestion.
     pub text: String,
     /// A command that carries out the suggestion.
     pub command: Option<String>,

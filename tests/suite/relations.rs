@@ -11,9 +11,8 @@ use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking, evaluate};
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::structure::ground::{Ground, ground, holds, witnesses};
 use paramcheck_rewriting_instance::unfold::{unfold, unfold_within};
-use paramcheck_rewriting_model::component::{StateId, TypeId};
+use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::error::ErrorFormula;
-use paramcheck_rewriting_model::history::{History, with_history};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
@@ -213,23 +212,6 @@ fn large_instances_are_decided() {
         assert_eq!(evaluate(&system, &net, &error(&system, "odd"), &marking), Some(truths[0]));
     }
     assert_eq!(ground(&system, &net, error(&system, "odd").structural_formulas().next().unwrap()), None);
-}
-
-#[test]
-fn an_error_means_the_same_where_components_remember() {
-    let system = case("structure/flip-two.rs");
-    let net = first_net(&system, 3);
-    let mut random = Random::new(1);
-    for error in &system.errors {
-        let with = with_history(&system, error, TypeId::new(0), History::Visited(StateId::new(1))).unwrap();
-        let split = first_net(&with.system, 3);
-        for _ in 0..50 {
-            let marking = any_marking(&net, &mut random);
-            let copies = marking.iter().map(|&state| *random.pick(&with.copies[state])).collect();
-            let found = evaluate(&with.system, &split, &with.error.formula, &copies);
-            assert_eq!(found, evaluate(&system, &net, &error.formula, &marking), "{}", error.name);
-        }
-    }
 }
 
 #[test]

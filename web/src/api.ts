@@ -4,7 +4,7 @@
 export type Advice = {
   /** The suggested command: its name (`check`, `draw`, …), then its options. The caller inserts the model's file and settings after the name. Empty if there is no command. */
   command: Array<string>;
-  /** The suggestion. It may have several lines. */
+  /** The suggestion. */
   text: string;
 };
 
@@ -665,7 +665,7 @@ export type Outcome = {
   advice: Array<{
     /** A command that carries out the suggestion. */
     command: string | null;
-    /** The suggestion. Any lines after the first are model source code. */
+    /** The suggestion. */
     text: string;
   }>;
   /** The result, as in `--json`. */

@@ -9,16 +9,12 @@ export function Advice({ advice }: Pick<Outcome, "advice">) {
     <>
       <h3>What to try next</h3>
       <ul class="advice">
-        {advice.map(({ text, command }) => {
-          const [first = "", ...code] = text.split("\n");
-          return (
-            <li>
-              <Prose text={capitalized(first)} />
-              {code.length > 0 && <pre>{code.join("\n")}</pre>}
-              {command && <pre>{command}</pre>}
-            </li>
-          );
-        })}
+        {advice.map(({ text, command }) => (
+          <li>
+            <Prose text={capitalized(text)} />
+            {command && <pre>{command}</pre>}
+          </li>
+        ))}
       </ul>
     </>
   );

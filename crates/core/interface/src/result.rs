@@ -345,7 +345,7 @@ pub struct EngineRun {
 /// A suggestion for what to try next.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Advice {
-    /// The suggestion. It may have several lines.
+    /// The suggestion.
     pub text: String,
     /// The suggested command: its name (`check`, `draw`, …), then its options. The caller inserts the model's
     /// file and settings after the name. Empty if there is no command.

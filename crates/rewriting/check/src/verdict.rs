@@ -14,13 +14,13 @@
 //! This module contains no proof search, reads no file and starts no process. Other verifiers run on the host
 //! that the caller provides.
 
-pub mod advice;
 mod bounded_exploration;
 mod clauses;
 pub mod crosscheck;
 pub mod instance;
 pub mod live;
 mod mona_program;
+pub(crate) mod nearest;
 mod potential_counterexamples;
 pub mod protocol;
 mod recheck;

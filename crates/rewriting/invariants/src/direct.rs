@@ -42,7 +42,6 @@ mod refute;
 mod results;
 mod scale;
 mod sets;
-mod stronger;
 mod structure;
 mod summaries;
 mod unobserved;
@@ -65,7 +64,6 @@ use paramcheck_text::limits::{Budget, Phase, Stop};
 use readiness::Readiness;
 use refute::Uniform;
 use sets::{Interned, SetState, Sets};
-pub use stronger::{Excluded, excluded};
 use structure::Structure;
 use summaries::Summaries;
 

@@ -1,8 +1,6 @@
 //! Component types: finite state machines whose transitions are labeled with ports (Bozga and Iosif, FACS
 //! 2021, section 2).
 
-pub mod print;
-
 use std::collections::BTreeMap;
 use std::ops::Deref;
 

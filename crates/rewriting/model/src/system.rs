@@ -71,12 +71,6 @@ impl System {
         self.lives.iter().find(|live| live.name == name).cloned()
     }
 
-    /// Returns a copy without liveness properties and fairness, for transformations that renumber states or
-    /// transitions.
-    pub(crate) fn without_liveness(&self) -> System {
-        System { lives: Vec::new(), fairness: Fairness::default(), ..self.clone() }
-    }
-
     /// Returns the built-in error condition `deadlock`.
     pub fn deadlock() -> NamedError {
         NamedError { name: "deadlock".to_owned(), formula: ErrorFormula::Deadlock }

@@ -23,8 +23,8 @@ use super::pictures::{
     Scene, {self},
 };
 use super::{Evidence, sizes, words};
-use crate::verdict::advice::nearest;
 use crate::verdict::live::{LivenessUnknown, LivenessVerdict};
+use crate::verdict::nearest::nearest;
 use crate::verdict::{InvariantChoice, Proved, Status, Unresolved, Verdict, proof_by};
 
 /// Kinds of invariants that may give a simpler proof, in order of preference.

@@ -6,7 +6,7 @@ use paramcheck_interface::{Detail, Unknown};
 use paramcheck_rewriting_instance::net::{ComponentId, Marking, Net, NetTransition};
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_invariants::firing::InteractionFiring;
-use paramcheck_rewriting_model::component::{StateId, TransitionId, TypeId};
+use paramcheck_rewriting_model::component::{TransitionId, TypeId};
 use paramcheck_rewriting_model::quantified_interaction::Quantifier;
 use paramcheck_rewriting_model::quantified_interaction::print::print_interaction;
 use paramcheck_rewriting_model::rule::{InteractionId, RuleId};
@@ -38,16 +38,6 @@ pub(super) fn listed(items: &[impl AsRef<str>]) -> String {
 /// The name of a component's state in `marking`.
 pub(super) fn state<'a>(system: &'a System, net: &Net, marking: &Marking, id: ComponentId) -> &'a str {
     &system.types[net.components()[id].component_type].states[marking[id]].name
-}
-
-/// A list of states of one component type, each in backticks.
-pub(super) fn states(system: &System, component: TypeId, states: &[StateId]) -> String {
-    listed(
-        &states
-            .iter()
-            .map(|&state| format!("`{}`", system.types[component].states[state].name))
-            .collect_vec(),
-    )
 }
 
 /// A state of an instance, as in `Phil#1..#3 wait, Fork#1 busy`.

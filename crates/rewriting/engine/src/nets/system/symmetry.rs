@@ -58,14 +58,6 @@ pub(crate) struct Symmetry {
     families: Vec<Family>,
 }
 
-/// Whether interchangeable components or groups that `error` cannot distinguish are found in `net`.
-///
-/// # Errors
-/// The budget is exhausted.
-pub fn is_symmetric(system: &System, net: &Net, error: &ErrorFormula, budget: &Budget) -> Result<bool, Stop> {
-    Ok(!Symmetry::new(system, net, &Layout::of_net(net), &[error], budget)?.families().is_empty())
-}
-
 /// Finds families among the components of `net`, inner families first, without regard to its transitions. Their
 /// exchanges preserve `interactions`, given as components with ports, the relations of `signature`, and the patterns of
 /// `errors`.

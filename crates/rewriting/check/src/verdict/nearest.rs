@@ -12,18 +12,21 @@ const MAX_STATES: usize = 20_000;
 
 /// A reachable marking in the instance of a potential counterexample.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Nearest {
+pub(crate) struct Nearest {
     /// The first marking found that differs from the potential counterexample in the fewest components.
-    pub marking: Marking,
+    pub(crate) marking: Marking,
     /// The components in which it differs; at least one.
-    pub differing: Vec<ComponentId>,
+    pub(crate) differing: Vec<ComponentId>,
     /// Whether all reachable markings were visited.
-    pub is_of_all: bool,
+    pub(crate) is_of_all: bool,
 }
 
 /// Finds the nearest reachable marking. Returns `None` if none was visited or the potential counterexample
 /// itself is reachable.
-pub fn nearest(potential_counterexample: &PotentialCounterexample, budget: &Budget) -> Option<Nearest> {
+pub(crate) fn nearest(
+    potential_counterexample: &PotentialCounterexample,
+    budget: &Budget,
+) -> Option<Nearest> {
     let PotentialCounterexample { net, marking: wanted, .. } = potential_counterexample;
     let mut best: Option<(usize, Marking)> = None;
     let is_of_all = reachable(net, MAX_STATES, budget, |marking| {
@@ -36,6 +39,6 @@ pub fn nearest(potential_counterexample: &PotentialCounterexample, budget: &Budg
     let (_, marking) = best?;
     let differing: Vec<ComponentId> =
         net.components().indices().filter(|&id| marking[id] != wanted[id]).collect();
-    // Without a difference, this is a real counterexample and needs no advice.
+    // Without a difference, this is a real counterexample.
     (!differing.is_empty()).then_some(Nearest { marking, differing, is_of_all })
 }
