@@ -64,15 +64,11 @@ impl Run for Arguments {
 
 impl Arguments {
     fn describe(&self, found: &Instances, style: &text::Style) -> String {
-        let mut rows = vec![["size", "instances", "distinct nets"].map(str::to_owned).to_vec()];
-        rows.extend(found.counts.iter().map(|count| {
-            let nets = count.nets.as_deref().map(text::decimal).unwrap_or_default();
-            vec![count.size.to_string(), text::decimal(&count.instances), nets]
-        }));
-        if found.counts.iter().all(|count| count.nets.is_none()) {
-            rows.iter_mut().for_each(|row| row.truncate(2));
-        }
-        let mut lines = table(&rows, 3);
+        let mut rows = vec![["size", "instances"].map(str::to_owned).to_vec()];
+        rows.extend(
+            found.counts.iter().map(|count| vec![count.size.to_string(), text::decimal(&count.instances)]),
+        );
+        let mut lines = table(&rows, 2);
         for (size, listed) in &found.listed.iter().chunk_by(|instance| instance.size) {
             for (number, instance) in (1..).zip(listed) {
                 let label =

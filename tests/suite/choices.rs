@@ -10,7 +10,6 @@ use paramcheck_explicit::result::Limits;
 use paramcheck_rewriting_engine::export::instance::encode;
 use paramcheck_rewriting_engine::nets::system::search::{NetExploration, Reduction, Until, explore_net};
 use paramcheck_rewriting_instance::enumerate::{smallest_size, trees};
-use paramcheck_rewriting_instance::isomorphism::canonical_form;
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::{Move, Net};
 use paramcheck_rewriting_instance::unfold::{unfold, unfold_within};
@@ -204,22 +203,6 @@ fn reductions_reduce() {
          S() <- new x . <go(x) all lit> (A(x), S()) | new l . L(l);",
     );
     assert_eq!(explored(&readers, 9, Reduction { stubborn: true, symmetry: false }).states, 9);
-}
-
-#[test]
-fn regions_distinguish_nets() {
-    let nets = |region: &str| {
-        let system = system(&format!(
-            "component A {{ states a, b; init a, b; a -go-> b; guard free: a; }}
-             link l(x) = <go(x) all free {region}>;
-             S() <- new x . <l(x)> (A(x), S()) | new x . <l(x)> A(x);"
-        ));
-        trees(&system, 4)
-            .map(|tree| canonical_form(&system, &unfold(&system, &tree), &Budget::unlimited()).unwrap())
-            .unique()
-            .count()
-    };
-    assert_eq!([nets(""), nets("left of x")], [5, 16]);
 }
 
 #[test]

@@ -6,7 +6,6 @@ use paramcheck_explicit::result::Limits;
 use paramcheck_rewriting_engine::nets::sweep::Sweep;
 use paramcheck_rewriting_engine::nets::system::search::{Reduction, Until, explore_net};
 use paramcheck_rewriting_instance::enumerate::trees;
-use paramcheck_rewriting_instance::isomorphism::canonical_form;
 use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking, evaluate};
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::structure::ground::{Ground, ground, holds, witnesses};
@@ -160,21 +159,6 @@ fn symmetry_preserves_exactly_the_relations_in_use() {
             Until::Exhausted,
         );
         assert_eq!(found.states, states, "{formula}");
-    }
-}
-
-#[test]
-fn isomorphism_preserves_the_relations_in_use() {
-    let rules = "S() <- new x . (C[b](x), P()) | new x . (Q(), C[b](x)) | new x, y . (C(x), C[b](y));
-                 P() <- new x . C(x); Q() <- new x . C(x);";
-    for (formula, classes) in
-        [("#b > 0", [0, 0, 0]), ("some a left of some b", [0, 1, 1]), ("some a below some b", [0, 0, 2])]
-    {
-        let system = system(&format!("{CELL} {rules} error e = {formula};"));
-        let form = |tree| canonical_form(&system, &unfold(&system, &tree), &Budget::unlimited()).unwrap();
-        let forms = trees(&system, 2).map(form).collect_vec();
-        let firsts = forms.iter().map(|form| forms.iter().position(|one| one == form).unwrap());
-        assert_eq!(firsts.collect_vec(), classes, "{formula}");
     }
 }
 

@@ -254,8 +254,6 @@ export type Crosscheck = {
   sizes: Array<{
     /** The number of instances, as a decimal string. */
     instances: string;
-    /** The number of distinct Petri nets up to isomorphism, as a decimal string, if it was computed. */
-    nets: string | null;
     /** The number of components. */
     size: number;
     /** The total number of states of these instances, as a decimal string, if they were explored. */
@@ -359,8 +357,6 @@ export type Document = {
     sizes: Array<{
       /** The number of instances, as a decimal string. */
       instances: string;
-      /** The number of distinct Petri nets up to isomorphism, as a decimal string, if it was computed. */
-      nets: string | null;
       /** The number of components. */
       size: number;
       /** The total number of states of these instances, as a decimal string, if they were explored. */
@@ -410,8 +406,6 @@ export type Document = {
     counts: Array<{
       /** The number of instances, as a decimal string. */
       instances: string;
-      /** The number of distinct Petri nets up to isomorphism, as a decimal string, if it was computed. */
-      nets: string | null;
       /** The number of components. */
       size: number;
       /** The total number of states of these instances, as a decimal string, if they were explored. */

@@ -9,7 +9,6 @@ use paramcheck_ccs_model::semantics::explore::{after, with_interpreter};
 use paramcheck_ccs_model::semantics::network::Interpreter;
 use paramcheck_ccs_model::{Language, load};
 use paramcheck_rewriting_instance::enumerate::trees;
-use paramcheck_rewriting_instance::isomorphism::canonical_form;
 use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking};
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::term::print_term;
@@ -119,14 +118,8 @@ fn counts_of_instances() {
             ["counts", "listed"].map(|key| document["instances"][0][key].as_array().unwrap());
         let mut listed = listed.iter();
         for size in 1..=MAX_SIZE {
-            let mut classes = Vec::new();
             for tree in trees(&system, size) {
                 let net = unfold(&system, &tree);
-                let form = canonical_form(&system, &net, &Budget::unlimited()).unwrap();
-                let class = classes.iter().position(|known| *known == form).unwrap_or_else(|| {
-                    classes.push(form);
-                    classes.len() - 1
-                });
                 let places: usize = net.components().iter().map(|component| component.state_count).sum();
                 let found = listed.next().unwrap();
                 assert_includes(
@@ -134,18 +127,11 @@ fn counts_of_instances() {
                     &json!({ "instance": print_term(&system, &tree), "size": size }),
                     file,
                 );
-                let expected =
-                    json!({ "class": class + 1, "places": places, "transitions": net.transitions().len() });
+                let expected = json!({ "places": places, "transitions": net.transitions().len() });
                 assert_eq!(found["details"][0]["value"], expected, "{file}, size {size}");
             }
-            match counts.iter().find(|count| count["size"] == size) {
-                Some(count) => {
-                    let [instances, nets] =
-                        [trees(&system, size).count(), classes.len()].map(|count| count.to_string());
-                    assert_includes(count, &json!({ "instances": instances, "nets": nets }), file);
-                }
-                None => assert!(classes.is_empty(), "{file}, size {size}"),
-            }
+            let expected = json!({ "size": size, "instances": trees(&system, size).count().to_string() });
+            assert_includes(&counts[size - 1], &expected, file);
         }
         assert_eq!(listed.next(), None, "{file}");
     }

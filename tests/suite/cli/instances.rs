@@ -68,7 +68,11 @@ fn searches_end_at_the_limits_on_memory_and_time() {
         let late = with_enough_time(call, |run| !run.output.is_empty());
         assert!(late.code == 3 && late.output.contains("time limit"), "{command:?}: {late:?}");
     }
-    ends(&["instances", "-", "--size", "25", "--memory-limit", "10"], CHOICES, "memory limit");
+    ends(
+        &["instances", "-", "--size", "25", "--limit", "100000000", "--memory-limit", "10"],
+        CHOICES,
+        "memory limit",
+    );
     ends(&["crosscheck", HERMAN, "--max-size", "20", "--memory-limit", "10"], "", "memory limit");
 }
 

@@ -106,8 +106,6 @@ pub struct SizeCount {
     pub instances: String,
     /// The total number of states of these instances, as a decimal string, if they were explored.
     pub states: Option<String>,
-    /// The number of distinct Petri nets up to isomorphism, as a decimal string, if it was computed.
-    pub nets: Option<String>,
 }
 
 /// An instance of a parameterized model.

@@ -2,8 +2,8 @@
 //! (paper, sections 2.1 and 2.2).
 //!
 //! [`unfold`] builds a [`net::Net`] from a rewriting tree. [`enumerate`] lists trees by size, [`term`] prints
-//! and parses them, and [`path`] names the position of a component in a tree. [`isomorphism`] decides whether
-//! two nets are isomorphic, and [`census`] counts them. [`marking`] evaluates error formulas in markings. A
+//! and parses them, and [`path`] names the position of a component in a tree. [`census`] counts the
+//! instances of each size. [`marking`] evaluates error formulas in markings. A
 //! [`quantified_interaction`] uses `all` or `some`, and its transitions are its [`choices`]. [`structure`]
 //! defines the relations between components that error formulas can use. Reachability is left to
 //! the crate `nets`.
@@ -12,7 +12,6 @@ pub mod action;
 pub mod census;
 pub mod choices;
 pub mod enumerate;
-pub mod isomorphism;
 pub mod marking;
 pub mod net;
 pub mod path;

@@ -86,7 +86,6 @@ pub(in crate::language) fn crosscheck(
         size: total.size,
         instances: total.instances.to_string(),
         states: Some(total.states.to_string()),
-        nets: None,
     };
     Crosscheck { sizes: complete.iter().map(count).collect(), comparisons, validation, incomplete }
 }

@@ -10,6 +10,7 @@ use paramcheck_rewriting_instance::net::{ComponentId, Net};
 use paramcheck_rewriting_instance::path::Paths;
 use paramcheck_rewriting_instance::structure::Signature;
 use paramcheck_rewriting_instance::term::print_term;
+use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, try_unfold};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_variables::instance as data;
@@ -34,49 +35,48 @@ pub(in crate::language) fn list(
     budget: &Budget,
 ) -> Result<Instances, Failure> {
     let system = &core.system;
-    let entry = |tree: &RewritingTree, net: &Net, class| {
+    let entry = |tree: &RewritingTree, net: &Net| {
         let size = protocol.map(|_| Detail::new("size", sizes::of_net(system, net)));
-        let details = vec![size.unwrap_or_else(|| net_detail(system, net, class))];
+        let details = vec![size.unwrap_or_else(|| net_detail(system, net))];
         Listed { instance: print_term(system, tree), size: net.components().len(), details }
     };
     let sizes = match Selected::new(system, selection, budget)? {
         Selected::Sizes(sizes) => sizes,
         Selected::One(instance) => {
-            let mut listed = entry(&instance.tree, &instance.net, None);
+            let mut listed = entry(&instance.tree, &instance.net);
             let data = protocol
                 .map(|protocol| data::Instance::new(protocol, &instance.net, &Signature::default(), budget));
             let data = data.transpose().map_err(not_built)?;
             listed.details.extend(parts(system, &instance, data.as_ref(), limit, budget));
-            let count = SizeCount { size: listed.size, instances: "1".to_owned(), states: None, nets: None };
+            let count = SizeCount { size: listed.size, instances: "1".to_owned(), states: None };
             let incomplete = budget.check().err().map(Unknown::from);
             return Ok(Instances { counts: vec![count], listed: vec![listed], incomplete });
         }
     };
     let mut listed = Vec::new();
-    let (counts, end) = census(system, sizes, budget, |tree, net, class| {
+    let (counts, end) = census(system, sizes, budget, |tree| {
         if listed.len() < limit {
-            listed.push(entry(tree, net, class));
+            listed.push(entry(tree, &try_unfold(system, tree, MAX_TRANSITIONS, budget)?));
         }
+        Ok(())
     });
     Ok(Instances {
-        counts: counts.iter().map(|counted| count(counted, protocol.is_none())).collect(),
+        counts: counts.iter().map(count).collect(),
         listed,
         incomplete: end.err().map(not_enumerated),
     })
 }
 
-fn count(count: &census::SizeCount, has_nets: bool) -> SizeCount {
-    let nets = (has_nets && count.nets.start() == count.nets.end()).then(|| count.nets.start().to_string());
-    SizeCount { size: count.size, instances: count.trees.to_string(), states: None, nets }
+fn count(count: &census::SizeCount) -> SizeCount {
+    SizeCount { size: count.size, instances: count.trees.to_string(), states: None }
 }
 
-/// The summary of a net. `class` is its isomorphism class among the nets of the same size.
-fn net_detail(system: &System, net: &Net, class: Option<usize>) -> Detail {
+/// The summary of a net.
+fn net_detail(system: &System, net: &Net) -> Detail {
     let places = net.place_count();
     let transitions = net.transition_count();
-    let mut text = format!("{}, {}", sizes::of_net(system, net), plural(transitions, "transition"));
-    text.extend(class.map(|class| format!(", isomorphism class {class}")));
-    let value = json!({ "places": places, "transitions": transitions, "class": class });
+    let text = format!("{}, {}", sizes::of_net(system, net), plural(transitions, "transition"));
+    let value = json!({ "places": places, "transitions": transitions });
     Detail::new("net", text).with_value(value)
 }
 

@@ -61,7 +61,7 @@ pub(super) fn crosscheck(
         left = left.saturating_sub(totals.states);
         let instances = totals.instances.to_string();
         let states = Some(totals.states.to_string());
-        crosscheck.sizes.push(SizeCount { size, instances, states, nets: None });
+        crosscheck.sizes.push(SizeCount { size, instances, states });
         for (row, task) in rows.iter_mut().zip(tasks) {
             let verdict = match (task.result, task.limit) {
                 (Some(Ok(result)), _) => {
