@@ -105,39 +105,6 @@ fn triples_are_those_of_the_figures() {
 }
 
 #[test]
-fn the_papers_triples_are_printed_with_their_faults() {
-    let text = "K = c.K; system (a.0 | ((b.0; 'a.0) + (d.0; K)); 0 | ((a.0 | b.0) |[a]| a.0); e.0) \\ {d};";
-    let paper = |text: &str| run_with(&["emit", "-", "--language", "ccs", "--as", "triples-paper"], text);
-    insta::assert_snapshot!("paper", paper(text).output_of(0));
-    let open = "tests/cases/emulation/2pc-open.ccs";
-    insta::assert_snapshot!("paper-2pc", run(&["emit", open, "--as", "triples-paper"]).output_of(0));
-    // The triples that lose their continuation.
-    let losing = |text: &str| {
-        let output = paper(text).output_of(0);
-        let lines = output.lines().filter(|line| line.contains("the continuation is lost"));
-        lines.map(|line| line.split("  ").nth(2).unwrap_or_default().to_owned()).collect::<Vec<_>>()
-    };
-    assert_eq!(losing("system 0; a.0;"), ["λ start"]);
-    assert_eq!(losing("A = 0; system A; a.0;"), ["λ start"]);
-    assert_eq!(losing("system a.(0; b.0);"), ["a"]);
-    assert_eq!(losing("system a.b.0 + 0; c.0;"), ["λ start"]);
-    assert_eq!(losing("system (a.0; 0); b.0;"), ["a"]);
-    assert_eq!(losing("K = a.0; system x.(K; e.0) + y.(K; f.0);"), ["a", "y"]);
-    assert_eq!(losing("system (0; a.0 | b.0); c.0;"), ["λ start"]);
-    assert_eq!(losing("B = b.B; system (a.B + 0); c.0;"), [""; 0]);
-    assert_eq!(losing("system (0 | 0); a.b.0;"), [""; 0]);
-    let rejected = |text: &str| paper(text).errors_of(2);
-    assert!(rejected("system (a.0 | b.0) + c.0;").contains("a choice with a parallel operand"));
-    assert!(run(&["emit", STOCK, "--as", "triples-paper"]).errors_of(2).contains("no loops"));
-    let chain = "a.".repeat(15_000);
-    assert!(paper(&format!("system {chain}0;")).output_of(0).contains("15001"));
-    let chain = "a.".repeat(30_000);
-    assert!(rejected(&format!("system {chain}0;")).contains("more than 20000 triples"));
-    let constants: String = (0..500).map(|n| format!("P{n} = a.P{};\n", n + 1)).collect();
-    assert!(rejected(&format!("{constants}P500 = a.0; system P0;")).contains("deep"));
-}
-
-#[test]
 fn programs_are_written() {
     let open = "examples/ccs/2pc-unrestricted.ccs";
     for format in ["c", "chc", "promela", "smv"] {

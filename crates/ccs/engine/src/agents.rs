@@ -66,14 +66,14 @@ pub(crate) fn triples(
 }
 
 /// Combines the triples of the agents, which `agent` encodes from left to right.
-pub(crate) fn combined<X: Clone, E: From<NotEncoded>>(
+fn combined(
     system: &System,
     operators: &Operators<'_>,
     work: &mut Work<'_>,
-    mut agent: impl FnMut(TermId, &mut Work<'_>) -> Result<Vec<Draft<X>>, E>,
-) -> Result<Vec<Draft<X>>, E> {
+    mut agent: impl FnMut(TermId, &mut Work<'_>) -> Result<Vec<Draft>, NotEncoded>,
+) -> Result<Vec<Draft>, NotEncoded> {
     let mut todo = vec![Todo::Enter(system.root)];
-    let mut done: Vec<Vec<Draft<X>>> = Vec::new();
+    let mut done: Vec<Vec<Draft>> = Vec::new();
     while let Some(next) = todo.pop() {
         work.step()?;
         match next {

@@ -12,14 +12,13 @@ use crate::work::Work;
 
 /// A triple whose exit condition is not yet one location per counter.
 #[derive(Clone, Debug)]
-pub(crate) struct Draft<X = PositionId> {
+pub(crate) struct Draft {
     /// The entry condition, ascending by counter.
     pub(crate) entry: Vec<(CounterId, OfferId)>,
     /// The action.
     pub(crate) action: Action,
-    /// The target positions, in order. For each counter, the last target wins. The paper's original encoding
-    /// uses another type `X`.
-    pub(crate) exit: Vec<X>,
+    /// The target positions, in order. For each counter, the last target wins.
+    pub(crate) exit: Vec<PositionId>,
     /// The participants, ascending.
     pub(crate) agents: Vec<u32>,
     /// For a `tau` of two actions: the one with the smaller id.
@@ -28,7 +27,7 @@ pub(crate) struct Draft<X = PositionId> {
     pub(crate) parts: Vec<LabelId>,
 }
 
-impl<X> Draft<X> {
+impl Draft {
     /// The agents, with their labels.
     fn participants(&self) -> impl Iterator<Item = (u32, Option<LabelId>)> {
         self.agents.iter().enumerate().map(|(position, agent)| (*agent, self.parts.get(position).copied()))
@@ -54,13 +53,13 @@ impl<'a> Operators<'a> {
     }
 
     /// Applies the restriction `P \ {…}` to the triples of P. λ cannot be restricted.
-    pub(crate) fn restrict<X>(&self, set: RestrictionId, triples: &mut Vec<Draft<X>>) {
+    pub(crate) fn restrict(&self, set: RestrictionId, triples: &mut Vec<Draft>) {
         let forbidden = &self.system.restrictions[set];
         triples.retain(|triple| triple.label().is_none_or(|label| forbidden.binary_search(&label).is_err()));
     }
 
     /// Applies the relabeling `P[…]` to the triples of P.
-    pub(crate) fn relabel<X>(&self, map: RelabelingId, triples: &mut [Draft<X>]) {
+    pub(crate) fn relabel(&self, map: RelabelingId, triples: &mut [Draft]) {
         let names = &self.system.relabelings[map];
         for triple in triples {
             if let Some(new) = triple.label().and_then(|label| names.get(&label)) {
@@ -72,12 +71,12 @@ impl<'a> Operators<'a> {
     /// Composes the triples of parallel operands: first their independent steps, then their joint steps. This
     /// is Algorithm 1 for `|[…]|`, and pairing for `|`. λ always occurs alone, so joins within operands are
     /// kept.
-    pub(crate) fn parallel<X: Clone>(
+    pub(crate) fn parallel(
         &self,
         synchronization: SynchronizationId,
-        operands: Vec<Vec<Draft<X>>>,
+        operands: Vec<Vec<Draft>>,
         work: &mut Work<'_>,
-    ) -> Result<Vec<Draft<X>>, NotEncoded> {
+    ) -> Result<Vec<Draft>, NotEncoded> {
         let kind = &self.system.synchronizations[synchronization];
         let algebra = Algebra::new(self.system, &self.complements, kind);
         let joint = match algebra.arity() {
@@ -98,12 +97,12 @@ impl<'a> Operators<'a> {
 }
 
 /// Returns the joint steps of all synchronizing pairs of triples from different operands.
-fn pairs<X: Clone>(
+fn pairs(
     algebra: &Algebra<'_>,
-    operands: &[Vec<Draft<X>>],
+    operands: &[Vec<Draft>],
     work: &mut Work<'_>,
-) -> Result<Vec<Draft<X>>, NotEncoded> {
-    let mut by_label: FxHashMap<LabelId, Vec<(usize, &Draft<X>)>> = FxHashMap::default();
+) -> Result<Vec<Draft>, NotEncoded> {
+    let mut by_label: FxHashMap<LabelId, Vec<(usize, &Draft)>> = FxHashMap::default();
     let mut result = Vec::new();
     // Each triple is paired with those before it, so each pair comes up once.
     for (operand, triples) in operands.iter().enumerate() {
@@ -122,16 +121,16 @@ fn pairs<X: Clone>(
 }
 
 /// Returns the joint steps of all synchronizing tuples with one triple from each operand.
-fn all_together<X: Clone>(
+fn all_together(
     algebra: &Algebra<'_>,
-    operands: &[Vec<Draft<X>>],
+    operands: &[Vec<Draft>],
     work: &mut Work<'_>,
-) -> Result<Vec<Draft<X>>, NotEncoded> {
+) -> Result<Vec<Draft>, NotEncoded> {
     let Some((first, others)) = operands.split_first() else { return Ok(Vec::new()) };
-    let has_partner = |triple: &&Draft<X>| triple.label().and_then(|label| algebra.partner(label)).is_some();
-    let mut result: Vec<Draft<X>> = first.iter().filter(has_partner).cloned().collect();
+    let has_partner = |triple: &&Draft| triple.label().and_then(|label| algebra.partner(label)).is_some();
+    let mut result: Vec<Draft> = first.iter().filter(has_partner).cloned().collect();
     for triples in others {
-        let mut by_label: FxHashMap<LabelId, Vec<&Draft<X>>> = FxHashMap::default();
+        let mut by_label: FxHashMap<LabelId, Vec<&Draft>> = FxHashMap::default();
         for triple in triples {
             work.step()?;
             if let Some(label) = triple.label() {
@@ -154,12 +153,7 @@ fn all_together<X: Clone>(
 }
 
 /// Merges two triples into a joint step labeled `label`.
-fn both<X: Clone>(
-    one: &Draft<X>,
-    other: &Draft<X>,
-    label: LabelId,
-    work: &mut Work<'_>,
-) -> Result<Draft<X>, NotEncoded> {
+fn both(one: &Draft, other: &Draft, label: LabelId, work: &mut Work<'_>) -> Result<Draft, NotEncoded> {
     work.triple()?;
     work.conditions(one.entry.len() + other.entry.len() + one.exit.len() + other.exit.len())?;
     let mut entry = [one.entry.as_slice(), &other.entry].concat();

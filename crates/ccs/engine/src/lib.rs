@@ -36,7 +36,6 @@ mod agents;
 mod algebra;
 mod joint;
 mod location;
-pub mod paper;
 mod position;
 pub mod query;
 mod work;

@@ -1,7 +1,7 @@
 //! The output formats of processes and choreographies.
 
+use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_engine::query::query_of_check;
-use paramcheck_ccs_engine::{encode, paper};
 use paramcheck_ccs_model::model::System;
 use paramcheck_ccs_model::semantics::explore::explore;
 use paramcheck_ccs_model::{Language, show};
@@ -11,7 +11,7 @@ use paramcheck_emulation::writers::c::Shape;
 use paramcheck_emulation::{dot, table};
 use paramcheck_interface::{About, Failure, Needs, Output};
 use paramcheck_text::columns;
-use paramcheck_text::diagnostic::codes::calls::{NOT_IN_THE_PAPER, TOO_LARGE};
+use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
 use paramcheck_text::limits::Budget;
 
 use super::model::{ProcessModel, Requirement};
@@ -31,11 +31,6 @@ pub(super) const FORMATS: &[Output] = &[
     export::LTS_REDUCED_DOT,
     export::TRIPLES,
     export::TRIPLES_DOT,
-    Output {
-        name: "triples-paper",
-        help: "The triples as the paper's tables define them",
-        ..export::TRIPLES
-    },
     Output::new("peers", Needs::Nothing, "The projection of each peer"),
 ];
 
@@ -55,17 +50,6 @@ pub(super) fn emit(
     let text = match format {
         "triples" => Ok(table::table(&structure()?, budget)?),
         "triples-dot" => Ok(dot::dot(&structure()?, name, budget)?),
-        "triples-paper" => paper::printed(system, budget).map_err(|reason| match reason {
-            paper::NotPrinted::NotEncoded(reason) => export::not_encoded(reason),
-            reason => {
-                let message = format!("the paper's tables define no triples for `{name}`: {reason}");
-                Failure::input(
-                    &NOT_IN_THE_PAPER,
-                    message,
-                    "use `--as triples`, the encoding on which all verdicts are based",
-                )
-            }
-        }),
         "peers" if system.language == Language::Chor => peers(system, budget),
         _ if export::is_lts(format) => {
             export::lts(format, &explore(system, about.options.state_limit(), budget).lts, about, budget)

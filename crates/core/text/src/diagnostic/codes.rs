@@ -46,7 +46,6 @@ pub mod calls {
         OTHER_KIND_OF_FILE = "E0502";
         TOO_LARGE = "E0504";
         MISSING_BACKEND = "E0507";
-        NOT_IN_THE_PAPER = "E0508";
     }
 }
 
