@@ -177,7 +177,7 @@ fn quantified(random: &mut Random, depth: usize, bound: usize, relation: &str) -
 /// The engine and the checker both rely on this splitting, so it is compared with evaluation in every marking.
 #[test]
 fn the_disjuncts_of_a_quantified_formula_are_equivalent_to_it() {
-    let mut split = [0, 0];
+    let mut split = 0;
     for (seed, relation) in scale::seeds(150, 1_500).cartesian_product(["=", "left"]) {
         let text = format!("wsks {{ {} }}", quantified(&mut Random::new(seed), 4, 0, relation));
         let (system, error) = with_error(RING, &text);
@@ -188,22 +188,15 @@ fn the_disjuncts_of_a_quantified_formula_are_equivalent_to_it() {
             let check = ErrorCheck::new(&system, &net, formula);
             markings.iter().map(|marking| check.holds(&net, marking).unwrap()).collect_vec()
         };
-        for truth in [true, false] {
-            let parts: Option<Vec<ErrorFormula>> = match &error.formula {
-                ErrorFormula::Components(formula) => (formula.disjuncts(&system, truth))
-                    .map(|parts| parts.map(|part| ErrorFormula::Components(part.into())).collect()),
-                ErrorFormula::Structure(formula) if truth => formula
-                    .disjuncts()
-                    .map(|parts| parts.map(|part| ErrorFormula::Structure(part.into())).collect()),
-                _ => None,
-            };
-            let Some(parts) = parts else { continue };
-            let joined = if truth { ErrorFormula::Or(parts) } else { ErrorFormula::And(parts) };
-            assert_eq!(values(&joined), values(&error.formula), "{truth}: {text}");
-            split[usize::from(error.formula.has_structure())] += 1;
+        for whole in [error.formula.clone(), error.formula.negated()] {
+            let ErrorFormula::Structure(formula) = &whole else { panic!("{text}") };
+            let Some(parts) = formula.disjuncts() else { continue };
+            let joined = ErrorFormula::Or(parts.map(|part| ErrorFormula::Structure(part.into())).collect());
+            assert_eq!(values(&joined), values(&whole), "{}", formula.text);
+            split += 1;
         }
     }
-    assert_enough!(split.iter().all(|&count| count >= 20), "{split:?}");
+    assert_enough!(split >= 40, "{split}");
 }
 
 /// A random Boolean combination of counts. Most of its literals are unreachable where they count as `truth`.

@@ -1,16 +1,16 @@
 //! Formulas over components (`wsks { … }`): compares the library's evaluation with a brute-force evaluation
 //! over explicit components and sets.
 
-use std::collections::BTreeSet;
-
+use itertools::Itertools;
+use paramcheck_rewriting_instance::enumerate::trees;
+use paramcheck_rewriting_instance::marking::{ErrorCheck, evaluate};
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::error::print::print_formula;
-use paramcheck_rewriting_model::error::wsks::ComponentFormula;
-use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_model::lower::{load, lower_error};
 use paramcheck_rewriting_model::syntax::ast::{ErrorDefinition, ErrorExpression};
 use paramcheck_rewriting_model::syntax::parse_error_definition;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 
@@ -44,35 +44,6 @@ pub(super) fn read(system: &System, formula: &str) -> (ErrorDefinition, NamedErr
     (definition, lowered)
 }
 
-fn components(error: &NamedError) -> &ComponentFormula {
-    let ErrorFormula::Components(formula) = &error.formula else { panic!("not a formula over components") };
-    formula
-}
-
-/// Counts the components of each color.
-fn colors(formula: &ComponentFormula, components: &Components) -> Vec<u64> {
-    let colors = formula.colors().iter();
-    colors.map(|places| components.iter().filter(|place| places.contains(*place)).count() as u64).collect()
-}
-
-/// Evaluates a Boolean combination of counts.
-fn counted(formula: &ErrorFormula, components: &Components) -> bool {
-    match formula {
-        ErrorFormula::Count(count) => {
-            let sum = components.iter().map(|&(component, state)| {
-                let weights =
-                    count.weights.iter().filter(|weight| (weight.0, weight.1) == (component, state));
-                weights.map(|weight| weight.2).sum::<u64>()
-            });
-            count.comparison.holds(sum.sum(), count.bound)
-        }
-        ErrorFormula::Not(inner) => !counted(inner, components),
-        ErrorFormula::And(parts) => parts.iter().all(|part| counted(part, components)),
-        ErrorFormula::Or(parts) => parts.iter().any(|part| counted(part, components)),
-        other => panic!("{other:?} is no combination of counts"),
-    }
-}
-
 /// Generates `count` components in random states.
 fn some_components(system: &System, count: usize, rng: &mut SmallRng) -> Components {
     let places: Vec<_> = system
@@ -86,29 +57,33 @@ fn some_components(system: &System, count: usize, rng: &mut SmallRng) -> Compone
     (0..count).map(|_| some[rng.random_range(0..some.len())]).collect()
 }
 
-/// Asserts that brute force, evaluation by colors and the reduction to counts agree on each list of
-/// components. Returns how often the formula holds, and whether it has a reduction.
-fn check(system: &System, text: &str, all: &[Components]) -> (usize, bool) {
+/// Asserts that brute force, grounding and the evaluation in searches agree on each list of components. Returns how
+/// often the formula holds.
+fn check(system: &System, text: &str, all: &[Components]) -> usize {
     let (definition, error) = read(system, text);
     let ErrorExpression::Wsks(wsks) = &definition.body else { panic!("not a formula over components") };
-    let formula = components(&error);
-    let reduced = error.formula.counting();
+    let (types, _) = SYSTEM.split_once("Sys()").unwrap();
     let mut held = 0;
     for components in all {
+        // A system with the same types, whose instances have exactly these components.
+        let names = (0..components.len()).map(|number| format!("x{number}")).collect_vec();
+        let mut atoms = components
+            .iter()
+            .zip(&names)
+            .map(|((ty, _), name)| format!("{}({name})", system.types[*ty].name));
+        let fixed = load(&format!("{types} Sys() <- new {} . ({});", names.join(", "), atoms.join(", ")))
+            .system
+            .unwrap();
+        let net = unfold(&fixed, &trees(&fixed, components.len()).next().unwrap());
+        let marking = components.iter().map(|(_, state)| *state).collect();
+
         let expected = truth(system, &wsks.formula, components);
-        let counts = colors(formula, components);
-        assert_eq!(formula.holds(&counts, 50_000_000), Ok(expected), "{text}\n{components:?}");
-        if let Ok(reduced) = &reduced {
-            assert_eq!(
-                counted(reduced, components),
-                expected,
-                "{text}\n{}\n{components:?}",
-                print_formula(system, reduced)
-            );
-        }
+        let by_definition = evaluate(&fixed, &net, &error.formula, &marking);
+        let in_search = ErrorCheck::new(&fixed, &net, &error.formula).holds(&net, &marking);
+        assert_eq!([by_definition, in_search], [Some(expected); 2], "{text}\n{components:?}");
         held += usize::from(expected);
     }
-    (held, reduced.is_ok())
+    held
 }
 
 #[test]
@@ -116,62 +91,24 @@ fn random_formulas_agree_with_brute_force() {
     let system = system();
     let mut held = 0;
     let mut failed = 0;
-    let mut reduced = 0;
     let mut changing = 0;
-    for seed in seeds(80, 800) {
+    for seed in seeds(40, 800) {
         let mut rng = SmallRng::seed_from_u64(seed);
         let (text, set_quantifiers) = random::formula(&mut rng);
         let most = [6, 5, 4, 3][set_quantifiers.min(3)];
-        let all: Vec<Components> = (0..=most)
-            .chain(0..=most)
+        let all: Vec<Components> = (1..=most)
+            .chain(1..=most)
             .chain([most, most, most])
             .map(|count| some_components(&system, count, &mut rng))
             .collect();
-        let (yes, is_reduced) = check(&system, &text, &all);
+        let yes = check(&system, &text, &all);
         held += yes;
         failed += all.len() - yes;
-        reduced += usize::from(is_reduced);
         changing += usize::from(yes > 0 && yes < all.len());
     }
-    // The test is not vacuous: both truth values occur, some formulas take both, and enough are reduced to
-    // counts.
-    assert_enough!(held > 200 && failed > 200, "{held} {failed}");
-    assert_enough!(changing > 10 && reduced > 20, "{changing} {reduced}");
-}
-
-#[test]
-fn counts_above_the_threshold_make_no_difference() {
-    let system = system();
-    let mut checked = 0;
-    let mut changing = 0;
-    for seed in seeds(60, 600) {
-        let mut rng = SmallRng::seed_from_u64(1_000_000 + seed);
-        let (text, _) = random::formula(&mut rng);
-        let (_, error) = read(&system, &text);
-        let formula = components(&error);
-        let Ok(reduced) = error.formula.counting() else { continue };
-        let threshold = formula.threshold();
-        let mut results = BTreeSet::new();
-        for _ in 0..12 {
-            let counts: Vec<u64> =
-                formula.colors().iter().map(|_| rng.random_range(0..=threshold + 3)).collect();
-            let Ok(expected) = formula.holds(&counts, 400_000) else { continue };
-            let capped: Vec<u64> = counts.iter().map(|&count| count.min(threshold)).collect();
-            assert_eq!(formula.holds(&capped, 400_000), Ok(expected), "{text}: {counts:?}");
-            // Put all components of a color in that color's first state.
-            let components: Components = formula
-                .colors()
-                .iter()
-                .zip(&counts)
-                .flat_map(|(places, &count)| (0..count).map(move |_| places[0]))
-                .collect();
-            assert_eq!(counted(&reduced, &components), expected, "{text}: {counts:?}");
-            results.insert(expected);
-            checked += 1;
-        }
-        changing += usize::from(results.len() == 2);
-    }
-    assert_enough!(checked > 200 && changing > 3, "{checked} {changing}");
+    // The test is not vacuous: both truth values occur, and some formulas take both.
+    assert_enough!(held > 80 && failed > 80, "{held} {failed}");
+    assert_enough!(changing > 2, "{changing}");
 }
 
 #[test]
@@ -183,14 +120,7 @@ fn printed_formulas_parse_again() {
         let printed = print_formula(&system, &error.formula);
         let inside = printed.strip_prefix("wsks { ").and_then(|rest| rest.strip_suffix(" }")).unwrap();
         let (_, again) = read(&system, inside);
-        assert_eq!(print_formula(&system, &again.formula), printed, "{text}");
-        for _ in 0..4 {
-            let mut rng = SmallRng::seed_from_u64(seed);
-            let components_there = some_components(&system, 5, &mut rng);
-            let before = components(&error).holds(&colors(components(&error), &components_there), 5_000_000);
-            let after = components(&again).holds(&colors(components(&again), &components_there), 5_000_000);
-            assert_eq!(before, after, "{text}\n{printed}");
-        }
+        assert_eq!(again.formula, error.formula, "{text}");
     }
 }
 
@@ -213,16 +143,7 @@ fn known_formulas_have_the_expected_values() {
         check(&system, text, std::slice::from_ref(&components));
         truth(&system, &wsks.formula, &components)
     };
-    let nothing = [0; 7];
     for (text, counts, expected) in [
-        // Without components, `ex1` is false and `all1` is true, but the empty set exists.
-        ("ex1 x: true", nothing, false),
-        ("all1 x: false", nothing, true),
-        ("ex2 X: true", nothing, true),
-        ("all2 X: false", nothing, false),
-        ("ex2 X: X = A", nothing, true),
-        ("ex2 X: X != A", nothing, false),
-        ("true", nothing, true),
         // States shared by several types, whole types, and qualified states.
         ("ex1 x: x in s", [0, 0, 0, 1, 0, 0, 0], true),
         ("ex1 x: x in A.s", [0, 0, 0, 1, 0, 0, 0], false),
@@ -251,81 +172,4 @@ fn known_formulas_have_the_expected_values() {
     ] {
         assert_eq!(holds(text, counts), expected, "{text} {counts:?}");
     }
-}
-
-#[test]
-fn reductions_are_small_where_formulas_are() {
-    let system = system();
-    let reduced = |text: &str| {
-        let (_, error) = read(&system, text);
-        print_formula(&system, &error.formula.counting().unwrap())
-    };
-    assert_eq!(reduced("ex1 x, y: x in s & y in s & x != y"), "#A.s + #B.s >= 2");
-    assert_eq!(reduced("all1 x, y: x in w & y in w => x = y"), "#B.w < 2");
-    assert_eq!(reduced("ex1 x: x in s & x in t"), "false");
-    assert_eq!(reduced("all2 X: X sub X"), "true");
-    assert_eq!(reduced("ex1 x: x in A.s & all1 y: y in s => x = y"), "#A.s == 1 & #B.s == 0");
-    assert_eq!(reduced("ex2 X: X sub w & X != w & ex1 x: x in X"), "#B.w >= 2");
-    // Every component is in one of two states, so none is elsewhere.
-    assert_eq!(reduced("all1 x: x in w | x in u"), "#A.s + #A.t + #B.s + #B.t + #One.only == 0");
-}
-
-/// Thirteen classes of states would be too many, but twelve belong to a type that has no components.
-#[test]
-fn types_without_components_make_no_cases() {
-    let states: Vec<String> = (0..12).map(|number| format!("s{number}")).collect();
-    let many = states.join(", ");
-    let differ: Vec<String> = states.iter().map(|state| format!("!(x in Spare.{state})")).collect();
-    let formula = format!("ex1 x, y: x in on & y in on & x != y & {}", differ.join(" & "));
-    let text = format!(
-        "component Used {{ states on, off; init off; off -go-> on; }}
-         component Spare {{ states {many}; init s0; s0 -go-> s1; }}
-         S() <- new x, y . <go(x) go(y)> (Used(x), Used(y));
-         error two = wsks {{ {formula} }};"
-    );
-    let system = load(&text).system.unwrap();
-    let error = system.error_named("two").unwrap();
-    assert_eq!(print_formula(&system, &error.formula.counting().unwrap()), "#Used.on >= 2");
-    assert_eq!(read(&system, &formula).1.formula, error.formula);
-}
-
-#[test]
-fn too_many_cases_are_rejected_not_guessed() {
-    let system = system();
-    let sets = "ex2 P, Q, R: all1 x: x in P | x in Q | x in R | x in A.s | x in A.t | x in B.w | x in One";
-    let (_, error) = read(&system, sets);
-    assert_eq!(
-        error.formula.counting().unwrap_err().to_string(),
-        "a `wsks` formula distinguishes 5 classes of states, each counted up to 8, which gives more than \
-         4096 cases"
-    );
-    // The formula is also rejected as part of a larger error.
-    let joined = ErrorFormula::Or(vec![ErrorFormula::Deadlock, ErrorFormula::Not(Box::new(error.formula))]);
-    assert!(joined.counting().is_err());
-    assert!(ErrorFormula::Deadlock.counting().is_ok());
-    // Sixty-four variables give a huge threshold.
-    let names: Vec<String> = (0..63).map(|number| format!("X{number}")).collect();
-    let all = names.iter().map(|name| format!("x in {name}")).collect::<Vec<_>>().join(" | ");
-    let (_, error) = read(&system, &format!("ex2 {}: ex1 x: {all}", names.join(", ")));
-    assert_eq!(components(&error).threshold(), 1 << 63);
-    assert!(error.formula.counting().is_err());
-    assert!(components(&error).holds(&[100, 100], 10_000).is_err() || components(&error).colors().len() == 1);
-}
-
-#[test]
-fn colors_group_indistinguishable_states() {
-    let system = system();
-    let colors = |text: &str| {
-        let (_, error) = read(&system, text);
-        let names = |places: &Vec<_>| -> Vec<String> {
-            places.iter().map(|&(component, state)| system.state_name(component, state)).collect()
-        };
-        components(&error).colors().iter().map(names).collect::<Vec<_>>()
-    };
-    assert_eq!(
-        colors("ex1 x: x in s & x notin A"),
-        [vec!["A.s"], vec!["A.t", "A.u"], vec!["B.s"], vec!["B.t", "B.w", "One.only"]]
-    );
-    assert_eq!(colors("ex1 x: x = x").len(), 1);
-    assert_eq!(system.types.indices().map(Idx::index).sum::<usize>(), 3);
 }

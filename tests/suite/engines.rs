@@ -339,7 +339,6 @@ fn random_quantified_interactions(short: u64, long: u64) -> Vec<(String, System)
     systems.map(|(seed, (text, system))| (format!("seed {seed}\n{text}"), system)).collect()
 }
 
-/// The direct engine reduces a formula over components to counts, whereas MONA uses the formula itself.
 #[test]
 fn engines_agree_on_random_formulas_over_components() {
     let system = components::system();
@@ -348,7 +347,7 @@ fn engines_agree_on_random_formulas_over_components() {
     for seed in support::seeds(25, 200) {
         let (text, sets) = components::random::formula(&mut SmallRng::seed_from_u64(3_000_000 + seed));
         let (_, error) = components::read(&system, &text);
-        if sets <= 2 && error.formula.counting().is_ok() {
+        if sets <= 2 {
             queries.push((queries.len(), text, error));
         }
     }

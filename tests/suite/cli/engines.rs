@@ -88,7 +88,7 @@ mod without_mona {
 #[cfg(feature = "mona")]
 mod with_mona {
     use super::super::json::document;
-    use super::super::{HERMAN, RING, THIEF, command, file, folder, run, run_with};
+    use super::super::{HERMAN, THIEF, command, file, folder, run, run_with};
     use crate::suite::support::process::{Process, Watched};
     use crate::suite::support::{large_ring as large, scale};
 
@@ -108,12 +108,19 @@ mod with_mona {
 
     #[test]
     fn mona_decides_a_formula_that_the_direct_engine_does_not_support() {
-        let formula = "odd = wsks { ex2 A, B, C, D, E, F: ex1 x, y: x in busy & y in busy & x != y \
-                       & x in A & x in B & x in C & y in D & y in E & y in F }";
-        let ask = |engine| run_with(&["-q", "-", "--error", formula, "--engine", engine], RING);
+        // The direct engine supports at most 64 pattern groups.
+        let groups: Vec<String> = (0..65).map(|number| format!("g{number}")).collect();
+        let model = format!(
+            "component N {{ states a, b; init a; b -p-> a; a -q-> b; }}
+             S() <- new x, y . <p(x) q(y)> forbid {} <b(x) b(y)> (N[b](x), N(y));
+             error wide = {};",
+            groups.join(" <b(x) b(y)> forbid "),
+            groups.join(" & ")
+        );
+        let ask = |engine| run_with(&["-q", "-", "--error", "wide", "--engine", engine], &model);
         assert!(ask("direct").output_of(3).contains("not supported"));
         for engine in scale::every(3, 1, ["all", "mona", "direct,mona"]) {
-            assert!(ask(engine).output_of(0).contains("mutex invariant, by MONA"), "{engine}");
+            assert!(ask(engine).output_of(0).contains("invariant, by MONA"), "{engine}");
         }
     }
 

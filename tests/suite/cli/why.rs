@@ -129,14 +129,11 @@ fn invariants_are_shown_even_if_every_instance_with_an_error_is_large() {
         let output = run_with(&[&["-", "--why", "--error"], call].concat(), clocks()).output_of(0);
         output.split_whitespace().collect::<Vec<_>>().join(" ")
     };
-    for call in [&["crowd"][..], &["two = #busy >= 2 & #s7 >= 4"]] {
+    for call in [&["crowd"][..], &["here"], &["two = #busy >= 2 & #s7 >= 4"]] {
         let output = of(call);
         assert!(output.contains("Node is in `busy`"), "{output}");
         assert!(output.contains("a SAT search shows that each error state"), "{output}");
     }
-    // A formula over components has no SAT encoding, so the explanation must claim nothing about it.
-    let open = of(&["here"]);
-    assert!(open.contains("no error state, reachable or not, was found") && !open.contains("SAT"), "{open}");
     let folder = super::folder("why-large");
     let model = super::file(&folder, "clocks.rs", clocks());
     let picture = folder.join("set.svg");

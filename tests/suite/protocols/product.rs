@@ -201,7 +201,9 @@ fn products_of_special_constructs_agree_with_the_interpreter() {
         "var seen[P, bool]: bool = false; action go(p: P) when !seen[p, p.x == 0] { seen[p, true] := true; p.x := 1; } \
          invariant e = exists p in P: !seen[p, true];",
         "var n: 0..3 = 0; action go(p: P) when p.state == a { p.state := b; n := n + 1; } \
-         error e = n + 1 < #b + #b; error f = 3 <= #a + n & !deadlock; error g = wsks { all1 p: p in b };",
+         error e = n + 1 < #b + #b; error f = 3 <= #a + n & !deadlock; error g = wsks { all1 p: p in b }; \
+         error h = n == 1 & !wsks { ex1 p: p notin b }; error i = wsks { all2 X: b sub X => X = P }; \
+         error j = wsks { ex2 X: a sub X & X != a };",
         "action go(p, q: P) when q left of p & forall o in P: o right of p => o.x == q.x { q.x := 1; p.state := b; } \
          error e = exists p, q in P: p left of q & p.state == b & q.x == 1;",
         "var m, l: D = any; init m == l; action put(p: P, v: D) when p.d == none { p.d := v; l := v; } \

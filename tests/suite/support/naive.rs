@@ -180,7 +180,7 @@ impl<'a> Queries<'a> {
             ErrorFormula::Deadlock => self.deadlock = true,
             ErrorFormula::Count(count) => self.counts.push(count),
             ErrorFormula::Pattern(group) => self.patterns.push(*group),
-            ErrorFormula::Components(_) | ErrorFormula::Structure(_) => return false,
+            ErrorFormula::Structure(_) => return false,
             ErrorFormula::Not(inner) => return self.add(inner),
             ErrorFormula::And(parts) | ErrorFormula::Or(parts) => {
                 return parts.iter().all(|part| self.add(part));
@@ -199,7 +199,7 @@ impl<'a> Queries<'a> {
             ErrorFormula::Pattern(group) => {
                 state.patterns[self.patterns.iter().position(|other| other == group).unwrap()]
             }
-            ErrorFormula::Components(_) | ErrorFormula::Structure(_) => unreachable!("not asked"),
+            ErrorFormula::Structure(_) => unreachable!("not asked"),
             ErrorFormula::Not(inner) => !self.holds(inner, state),
             ErrorFormula::And(parts) => parts.iter().all(|part| self.holds(part, state)),
             ErrorFormula::Or(parts) => parts.iter().any(|part| self.holds(part, state)),

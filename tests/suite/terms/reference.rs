@@ -13,9 +13,8 @@ use paramcheck_rewriting_model::error::print::print_formula;
 use paramcheck_rewriting_model::error::structure::terms::steps::{Part, Partial, parts, steps};
 use paramcheck_rewriting_model::error::structure::terms::{TermId, Terms};
 use paramcheck_rewriting_model::error::structure::{
-    Atom, Relation, Set, StructuralFormula, Subformula, SubformulaId,
+    Atom, Order, Relation, Set, StructuralFormula, Subformula, SubformulaId,
 };
-use paramcheck_rewriting_model::error::wsks::Order;
 use paramcheck_rewriting_model::error::{Comparison, Count, ErrorFormula, NamedError};
 use paramcheck_rewriting_model::rule::{self, PredicateId, VariableId};
 use paramcheck_rewriting_model::system::System;

@@ -31,10 +31,7 @@ fn truth(system: &System, counts: &[usize], error: &ErrorFormula) -> Truth {
     };
     match error {
         ErrorFormula::Count(count) => compared(system, counts, count),
-        ErrorFormula::Deadlock
-        | ErrorFormula::Pattern(_)
-        | ErrorFormula::Components(_)
-        | ErrorFormula::Structure(_) => ANY,
+        ErrorFormula::Deadlock | ErrorFormula::Pattern(_) | ErrorFormula::Structure(_) => ANY,
         ErrorFormula::Not(inner) => {
             let inner = truth(system, counts, inner);
             Truth { may_hold: inner.may_fail, may_fail: inner.may_hold }
@@ -88,10 +85,7 @@ fn compared(system: &System, counts: &[usize], count: &Count) -> Truth {
 pub(crate) fn counted(error: &ErrorFormula) -> BTreeSet<TypeId> {
     match error {
         ErrorFormula::Count(count) => count.weights.iter().map(|term| term.0).collect(),
-        ErrorFormula::Deadlock
-        | ErrorFormula::Pattern(_)
-        | ErrorFormula::Components(_)
-        | ErrorFormula::Structure(_) => BTreeSet::new(),
+        ErrorFormula::Deadlock | ErrorFormula::Pattern(_) | ErrorFormula::Structure(_) => BTreeSet::new(),
         ErrorFormula::Not(inner) => counted(inner),
         ErrorFormula::And(all) | ErrorFormula::Or(all) => all.iter().flat_map(counted).collect(),
     }

@@ -51,8 +51,8 @@ pub(crate) struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    /// Starts a search for markings of `net` that satisfy the goal. Returns `None` if the goal has no
-    /// encoding, as for a formula over components, or if the encoding is too large.
+    /// Starts a search for markings of `net` that satisfy the goal. Returns `None` if the goal is too large
+    /// to encode.
     pub(crate) fn new(
         system: &'a System,
         net: &'a Net,
@@ -282,7 +282,6 @@ impl<'a> Search<'a> {
                 }
                 self.any(&found)
             }
-            ErrorFormula::Components(_) => return None,
             ErrorFormula::Structure(formula) => self.ground(&ground(system, net, formula)?),
             ErrorFormula::Not(inner) => !self.formula(inner)?,
             ErrorFormula::And(all) => {

@@ -1,18 +1,13 @@
 //! Evaluates error formulas in the markings of an instance.
 //!
-//! A formula over components (`wsks { … }`) is evaluated from the number of components of each color. If that
-//! is too expensive, the formula is *undecided*, as is any result that depends on it. Structural formulas are
-//! left to [`structure`](super::structure), which has its own limits.
+//! Structural formulas are left to [`structure`](super::structure). If one is too expensive, it is *undecided*, as
+//! is any result that depends on it.
 
-use std::sync::{Arc, Mutex, PoisonError};
-
-use paramcheck_rewriting_model::error::wsks::{ColorId, ComponentFormula};
 use paramcheck_rewriting_model::error::{Comparison, ErrorFormula};
 use paramcheck_rewriting_model::rule::PatternGroupId;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::TreeMarking;
 use paramcheck_text::index::{Idx, IndexVec};
-use rustc_hash::FxHashMap;
 
 use crate::net::{Net, NetPlaceId};
 use crate::structure::{StructureCheck, ground};
@@ -35,12 +30,7 @@ pub fn from_tree(net: &Net, marking: &TreeMarking) -> Option<Marking> {
     states.collect()
 }
 
-/// The work limit for a formula over components in one marking.
-const MAX_WORK: u64 = 1_000_000;
-/// The work limit for such a formula over all markings of a net. Evaluation does not check the budget.
-const MAX_TOTAL_WORK: u64 = 5_000_000;
-
-/// Whether `marking` satisfies `formula`; `None` if a formula over components is too expensive. To evaluate
+/// Whether `marking` satisfies `formula`; `None` if a structural formula is too expensive. To evaluate
 /// many markings, build an [`ErrorCheck`] once.
 ///
 /// Structural formulas are evaluated by their definition if that is affordable, so this function rechecks the
@@ -67,60 +57,11 @@ enum Prepared {
         bound: u64,
     },
     Pattern(PatternGroupId),
-    Components(PreparedComponents),
     Structure(Box<StructureCheck>),
     Constant(bool),
     Not(Box<Prepared>),
     And(Vec<Prepared>),
     Or(Vec<Prepared>),
-}
-
-/// A formula over components, prepared for one net.
-#[derive(Debug)]
-struct PreparedComponents {
-    formula: Arc<ComponentFormula>,
-    /// For each place, its color.
-    colors: IndexVec<NetPlaceId, ColorId>,
-    memory: Mutex<Memory>,
-}
-
-/// The cache that is kept between markings.
-#[derive(Clone, Debug)]
-struct Memory {
-    /// The results, by the number of components of each color. Many markings share a key.
-    known: FxHashMap<Vec<u64>, Option<bool>>,
-    /// The work that is left.
-    work: u64,
-}
-
-impl PreparedComponents {
-    fn new(net: &Net, formula: &Arc<ComponentFormula>) -> Self {
-        let mut colors = net.per_place(ColorId::new(0));
-        for (id, component) in net.components().enumerate() {
-            for (color, places) in formula.colors().enumerate() {
-                for &(_, state) in places.iter().filter(|place| place.0 == component.component_type) {
-                    colors[net.place(id, state)] = color;
-                }
-            }
-        }
-        let memory = Mutex::new(Memory { known: FxHashMap::default(), work: MAX_TOTAL_WORK });
-        PreparedComponents { formula: Arc::clone(formula), colors, memory }
-    }
-
-    fn holds(&self, net: &Net, marking: &Marking) -> Option<bool> {
-        let mut counts = vec![0; self.formula.colors().len()];
-        for (component, &state) in marking.enumerate() {
-            counts[self.colors[net.place(component, state)].index()] += 1;
-        }
-        let mut memory = self.memory.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(&known) = memory.known.get(&counts) {
-            return known;
-        }
-        let (holds, cost) = self.formula.holds_and_cost(&counts, MAX_WORK.min(memory.work));
-        memory.work -= cost;
-        memory.known.insert(counts, holds.ok());
-        holds.ok()
-    }
 }
 
 impl ErrorCheck {
@@ -142,7 +83,7 @@ impl ErrorCheck {
         ErrorCheck { is_final, formula }
     }
 
-    /// Whether `marking` is an error; `None` if a formula over components is too expensive. `net` must be the
+    /// Whether `marking` is an error; `None` if a structural formula is too expensive. `net` must be the
     /// net that the check was prepared for.
     pub fn holds(&self, net: &Net, marking: &Marking) -> Option<bool> {
         self.evaluate(&self.formula, net, marking)
@@ -168,7 +109,6 @@ impl ErrorCheck {
                         .iter()
                         .all(|(component, states)| states.contains(&marking[*component]))
             }),
-            Prepared::Components(components) => return components.holds(net, marking),
             Prepared::Structure(check) => return check.holds(net, marking),
             Prepared::Constant(value) => *value,
             Prepared::Not(inner) => !self.evaluate(inner, net, marking)?,
@@ -211,7 +151,6 @@ impl Prepared {
                 Prepared::Count { weights, comparison: count.comparison, bound: count.bound }
             }
             ErrorFormula::Pattern(group) => Prepared::Pattern(*group),
-            ErrorFormula::Components(formula) => Prepared::Components(PreparedComponents::new(net, formula)),
             ErrorFormula::Structure(formula) => {
                 match only.and_then(|marking| ground::holds(system, net, formula, marking)) {
                     Some(value) => Prepared::Constant(value),

@@ -187,7 +187,7 @@ impl<'e, 'a> Session<'e, 'a> {
             prefers_uniform: false,
         };
         let mut open = Vec::new();
-        for (position, formula) in cases::split(engine.system, error).into_iter().enumerate() {
+        for (position, formula) in cases::split(error).into_iter().enumerate() {
             let query = learner.query(None, ErrorAutomaton::new(&formula)?);
             open.push(Case::new(position, formula, query));
         }

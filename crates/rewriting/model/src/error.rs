@@ -11,10 +11,8 @@ pub use crate::syntax::ast::Comparison;
 
 pub mod print;
 pub mod structure;
-pub mod wsks;
 
 use structure::{Relation, StructuralFormula};
-use wsks::ComponentFormula;
 
 define_index! {
     /// The index of an error condition in a system.
@@ -39,9 +37,7 @@ pub enum ErrorFormula {
     Count(Count),
     /// Some pattern of the group matches at some node of the rewriting tree.
     Pattern(PatternGroupId),
-    /// A formula over components and sets of components (`wsks { … }`).
-    Components(Arc<ComponentFormula>),
-    /// A formula that refers to the structure of the rewriting tree. Lowering never puts one under a `Not`:
+    /// A `wsks { … }` formula or an arrangement. Lowering never puts one under a `Not`:
     /// see [`Self::negated`].
     Structure(Arc<StructuralFormula>),
     /// Negation.
@@ -62,7 +58,7 @@ impl ErrorFormula {
                     Self::Structure(formula) => return Some(formula),
                     Self::Not(inner) => open.push(inner),
                     Self::And(parts) | Self::Or(parts) => open.extend(parts.iter().rev()),
-                    Self::Deadlock | Self::Count(_) | Self::Pattern(_) | Self::Components(_) => {}
+                    Self::Deadlock | Self::Count(_) | Self::Pattern(_) => {}
                 }
             }
         })

@@ -6,8 +6,9 @@ use itertools::Itertools;
 use paramcheck_text::index::IndexVec;
 
 use crate::component::{StateId, Transition, TypeId};
-use crate::error::structure::{Atom, Relation, Set, StructuralFormula, Subformula};
-use crate::error::wsks::{Order, Quantifier, Variable};
+use crate::error::structure::{
+    Atom, Order, Quantifier, Relation, Set, StructuralFormula, Subformula, Variable,
+};
 use crate::error::{ErrorFormula, NamedError};
 use crate::live::Places;
 use crate::system::System;

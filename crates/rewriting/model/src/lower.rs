@@ -151,7 +151,6 @@ pub fn lower_expanded(model: &ast::Model, order: AtomOrder) -> Lowered {
     let groups = draft::Groups::collect(model);
     let links = link::expand_links(model, &components, &groups, &mut budget, &mut report);
     let mut draft = rule::draft_rules(model, components, groups, &links, &mut budget, &mut report);
-    draft.note_created();
     root::find_root(model, &mut draft, &mut report);
     let derivable = &productive::analyze(&draft, &mut report);
     let owners = &ownership::infer(&draft, derivable, &mut report);

@@ -39,14 +39,14 @@ pub(super) fn formulas(
             let text = print_formula(system, &formula);
             if listed.get(index).is_some_and(|case| case.formula == text) {
                 found.push(formula);
-            } else if split(system, &formula, false).is_some() {
+            } else if split(&formula, false).is_some() {
                 path.push((formula, 0));
             } else {
                 return Err(Rejection::Case { index, problem: format!("the cases do not cover `{text}`") });
             }
         }
         let Some((formula, visited)) = path.last_mut() else { break };
-        next = disjunct(system, formula, *visited);
+        next = disjunct(formula, *visited);
         *visited += 1;
         if next.is_none() {
             path.pop();
@@ -59,24 +59,21 @@ pub(super) fn formulas(
     Ok(found)
 }
 
-fn disjunct(system: &System, formula: &ErrorFormula, position: usize) -> Option<ErrorFormula> {
-    split(system, formula, false)?.nth(position)
+fn disjunct(formula: &ErrorFormula, position: usize) -> Option<ErrorFormula> {
+    split(formula, false)?.nth(position)
 }
 
 /// The copies of `formula` that each keep one disjunct of its first disjunction. Their union is `formula`; below an
 /// odd number of negations (`is_negated`), their intersection is.
-fn split<'a>(system: &'a System, formula: &'a ErrorFormula, is_negated: bool) -> Option<Formulas<'a>> {
+fn split(formula: &ErrorFormula, is_negated: bool) -> Option<Formulas<'_>> {
     match formula {
         ErrorFormula::Deadlock | ErrorFormula::Count(_) | ErrorFormula::Pattern(_) => None,
         ErrorFormula::Structure(_) if is_negated => None,
         ErrorFormula::Structure(inner) => {
             Some(Box::new(inner.disjuncts()?.map(Arc::new).map(ErrorFormula::Structure)))
         }
-        ErrorFormula::Components(inner) => {
-            Some(Box::new(inner.disjuncts(system, !is_negated)?.map(Arc::new).map(ErrorFormula::Components)))
-        }
         ErrorFormula::Not(inner) => {
-            Some(Box::new(split(system, inner, !is_negated)?.map(Box::new).map(ErrorFormula::Not)))
+            Some(Box::new(split(inner, !is_negated)?.map(Box::new).map(ErrorFormula::Not)))
         }
         ErrorFormula::And(operands) | ErrorFormula::Or(operands) => {
             let is_and = matches!(formula, ErrorFormula::And(_));
@@ -85,7 +82,7 @@ fn split<'a>(system: &'a System, formula: &'a ErrorFormula, is_negated: bool) ->
             }
             let connective = if is_and { ErrorFormula::And } else { ErrorFormula::Or };
             for (position, operand) in operands.iter().enumerate() {
-                if let Some(copies) = split(system, operand, is_negated) {
+                if let Some(copies) = split(operand, is_negated) {
                     return Some(Box::new(copies.map(move |copy| {
                         let mut operands = operands.clone();
                         operands[position] = copy;

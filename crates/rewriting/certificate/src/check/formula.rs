@@ -105,12 +105,8 @@ impl Formula {
     /// Translates an error of a model.
     ///
     /// # Errors
-    /// [`Rejection::Unsupported`] for a formula over components that expands to too many counts, or a negated
-    /// structural formula.
+    /// [`Rejection::Unsupported`] for a negated structural formula.
     pub(super) fn new(formula: &ErrorFormula) -> Result<Formula, Rejection> {
-        let formula = &*formula.counting().map_err(|_| Rejection::Unsupported {
-            what: "a formula over components (`wsks`) that expands to too many counts",
-        })?;
         enum Task<'a> {
             Visit(&'a ErrorFormula, bool),
             Emit(Operation),
@@ -148,10 +144,6 @@ impl Formula {
                     return Err(Rejection::Unsupported { what: "a structural formula under a negation" });
                 }
                 ErrorFormula::Structure(structure) => Atom::Structure(result.structure_of(structure)),
-                // Replaced above.
-                ErrorFormula::Components(_) => {
-                    return Err(Rejection::Unsupported { what: "a formula over components (`wsks`)" });
-                }
                 ErrorFormula::Not(inner) => {
                     tasks.push(Task::Visit(inner, !positive));
                     continue;

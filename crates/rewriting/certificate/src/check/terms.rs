@@ -13,8 +13,7 @@ mod read;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use paramcheck_rewriting_model::error::structure::{StructuralFormula, Subformula, SubformulaId};
-use paramcheck_rewriting_model::error::wsks::Order;
+use paramcheck_rewriting_model::error::structure::{Order, StructuralFormula, Subformula, SubformulaId};
 use paramcheck_rewriting_model::rule::{Atom, Ownership, PredicateId, VariableId};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};

@@ -1,18 +1,14 @@
 //! Translates an [`ErrorFormula`] to a condition on one instance, whose components are known.
 //!
-//! Counts become sums over counters, local patterns become tests of locations, and formulas over components
-//! become counts. Relations are static, so a formula about them is expanded over the related components.
+//! Counts become sums over counters, and local patterns become tests of locations. Relations are static, so the
+//! quantifiers of a structural formula are expanded over the components.
 //! Subformulas that are constant in this instance are folded. Counters are components and locations are
 //! states, as in [`encode`](crate::export::instance::encode).
 
-use std::sync::Arc;
-
 use paramcheck_emulation::query::{Condition, Demand, Query, Term};
-use paramcheck_rewriting_instance::net::{Component, ComponentId, Net};
+use paramcheck_rewriting_instance::net::{ComponentId, Net};
 use paramcheck_rewriting_instance::structure::ground::{Ground, ground};
 use paramcheck_rewriting_model::component::StateId;
-use paramcheck_rewriting_model::error::wsks::ComponentFormula;
-use paramcheck_rewriting_model::error::wsks::counting::NotCounting;
 use paramcheck_rewriting_model::error::{Comparison, Count, ErrorFormula, NamedError};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::join::joined;
@@ -25,9 +21,6 @@ mod tests;
 /// The reason why an error condition cannot be translated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoCondition {
-    /// A formula over components is not a small combination of counts, even in this instance.
-    #[error("{0}, even in this instance")]
-    Components(NotCounting),
     /// A sum exceeds 2³¹ - 1, the limit of Spin and NuSMV.
     #[error("its sums can exceed 2^31 - 1")]
     Sum,
@@ -36,17 +29,13 @@ pub enum NoCondition {
     Structure,
 }
 
-/// The maximum number of distributions of components over colors to try.
-const MAX_CASES: usize = 4_096;
-/// The maximum work spent on evaluating these distributions.
-const MAX_WORK: u64 = 20_000_000;
 /// The largest integer in Spin and NuSMV.
 const MAX_COUNTED: u64 = i32::MAX as u64;
 
 /// Returns the property that the instance `net` never reaches `error`.
 ///
 /// # Errors
-/// The error condition is not a combination of counts, or its sums are too large.
+/// The sums of the error condition, or its expanded quantifiers, are too large.
 pub fn query_of_error(system: &System, net: &Net, error: &NamedError) -> Result<Query, NoCondition> {
     Ok(Query { name: error.name.clone(), demand: Demand::Never(of_error(system, net, &error.formula)?) })
 }
@@ -67,7 +56,6 @@ fn of_error(system: &System, net: &Net, formula: &ErrorFormula) -> Result<Condit
                 and(pattern.conditions.iter().map(|(at, states)| is_in(net, *at, states)).collect())
             })
             .collect()),
-        ErrorFormula::Components(formula) => of_components(system, net, formula)?,
         ErrorFormula::Structure(formula) => {
             of_ground(&ground(system, net, formula).ok_or(NoCondition::Structure)?)
         }
@@ -192,64 +180,4 @@ fn opposite(comparison: Comparison) -> Comparison {
         Comparison::Equal => Comparison::NotEqual,
         Comparison::NotEqual => Comparison::Equal,
     }
-}
-
-/// Translates a formula over components to counts that are valid in all instances or, failing that, in this
-/// instance.
-fn of_components(
-    system: &System,
-    net: &Net,
-    formula: &Arc<ComponentFormula>,
-) -> Result<Condition, NoCondition> {
-    let counting = ErrorFormula::Components(Arc::clone(formula));
-    let rejected = match counting.counting() {
-        Ok(counts) => return of_error(system, net, &counts),
-        Err(rejected) => rejected,
-    };
-    // The maximum number of components of each color.
-    let colors: Vec<_> = formula.colors().iter().collect();
-    let capacity = colors.iter().map(|places| {
-        let is_possible =
-            |component: &&Component| places.iter().any(|place| place.0 == component.component_type);
-        net.components().iter().filter(is_possible).count()
-    });
-    let capacity: Vec<usize> = capacity.collect();
-    let mut disjuncts = Vec::new();
-    let mut work = MAX_WORK;
-    let cases = sums(net.components().len(), &capacity).ok_or(NoCondition::Components(rejected))?;
-    for counts in cases {
-        let numbers: Vec<u64> = counts.iter().map(|&count| count as u64).collect();
-        let (holds, cost) = formula.holds_and_cost(&numbers, work);
-        work -= cost;
-        if holds.map_err(|_| NoCondition::Components(rejected))? {
-            let parts = colors.iter().zip(numbers).map(|(places, bound)| {
-                let weights = places.iter().map(|&(component, state)| (component, state, 1)).collect();
-                of_count(net, &Count { weights, comparison: Comparison::Equal, bound })
-            });
-            disjuncts.push(and(parts.collect::<Result<_, _>>()?));
-        }
-    }
-    Ok(or(disjuncts))
-}
-
-/// Lists all ways to write `total` as a sum whose terms are bounded by `capacity`. Returns `None` if there
-/// are too many.
-fn sums(total: usize, capacity: &[usize]) -> Option<Vec<Vec<usize>>> {
-    let mut partial: Vec<(usize, Vec<usize>)> = vec![(total, Vec::new())];
-    for (position, &most) in capacity.iter().enumerate() {
-        let later: usize = capacity[position + 1..].iter().fold(0, |sum, &more| sum.saturating_add(more));
-        let mut longer = Vec::new();
-        for (left, numbers) in partial {
-            for number in left.saturating_sub(later)..=most.min(left) {
-                let mut numbers = numbers.clone();
-                numbers.push(number);
-                longer.push((left - number, numbers));
-                if longer.len() > MAX_CASES {
-                    return None;
-                }
-            }
-        }
-        partial = longer;
-    }
-    Some(partial.into_iter().filter(|(left, _)| *left == 0).map(|(_, numbers)| numbers).collect())
 }

@@ -1,10 +1,9 @@
 //! Tests of markings and errors on a ring built by hand.
 
-use std::sync::Arc;
-
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::error::Count;
-use paramcheck_rewriting_model::error::wsks::{Builder, Order, Part, Quantifier, SetTerm, Variable};
+use paramcheck_rewriting_model::lower::lower_error;
+use paramcheck_rewriting_model::syntax::parse_error_definition;
 use paramcheck_rewriting_model::system::System;
 
 use super::*;
@@ -59,24 +58,29 @@ fn a_final_marking_is_no_deadlock() {
     assert_eq!(deadlock(2), Some(true));
 }
 
-/// `ex2 X₁ … ex2 Xₙ: ex1 x: x in X₁ & … & x in Xₙ & x in the set of the busy`.
+/// `ex2 X₁, …, Xₙ: ex1 x: x in busy & x in X₁ & … & x in Xₙ`.
 fn common_to_sets(system: &System, sets: usize) -> ErrorFormula {
-    let quantifier = |order| Quantifier { is_universal: false, order };
-    let variable = |number| Variable::new(number).expect("few variables");
-    let mut builder = Builder::default();
-    let busy = builder.set((None, "busy".to_owned()), &[(TypeId::new(0), StateId::new(1))]);
-    let mut parts = vec![builder.add(Part::In(variable(sets), SetTerm::States(busy)))];
-    parts
-        .extend((0..sets).map(|set| builder.add(Part::In(variable(sets), SetTerm::Variable(variable(set))))));
-    let mut whole = builder.add(Part::And(parts));
-    for number in (0..=sets).rev() {
-        let order = if number == sets { Order::First } else { Order::Second };
-        let quantifier = quantifier(order);
-        let variable = variable(number);
-        whole =
-            builder.add(Part::Quantified { quantifier, variable, name: format!("v{number}"), body: whole });
-    }
-    ErrorFormula::Components(Arc::new(builder.finish(whole, &system.types, |_| true)))
+    let names: Vec<String> = (0..sets).map(|number| format!("X{number}")).collect();
+    read(
+        system,
+        &format!(
+            "e = wsks {{ ex2 {}: ex1 x: x in busy & x in {} }}",
+            names.join(", "),
+            names.join(" & x in ")
+        ),
+    )
+}
+
+/// A formula whose automaton must remember which of 12 sets are full and which are empty.
+fn expensive(system: &System) -> ErrorFormula {
+    let names: Vec<String> = (0..12).map(|number| format!("X{number}")).collect();
+    let parts: Vec<String> = names.iter().map(|set| format!("(x in {set} => y in {set})")).collect();
+    read(system, &format!("e = wsks {{ ex2 {}: all1 x, y: {} }}", names.join(", "), parts.join(" & ")))
+}
+
+fn read(system: &System, text: &str) -> ErrorFormula {
+    let (definition, _) = parse_error_definition(text);
+    lower_error(system, &definition.unwrap()).unwrap().0.formula
 }
 
 #[test]
@@ -95,10 +99,10 @@ fn formulas_over_components_are_evaluated() {
 #[test]
 fn expensive_formulas_are_undecided() {
     let system = token_ring();
-    let net = unfold(&system, &trees(&system, 40).next().unwrap());
-    let formula = || ErrorFormula::Not(Box::new(common_to_sets(&system, 40)));
-    // No component is busy, so all choices have to be tried.
-    let nothing = marking(&[0; 40]);
+    let net = unfold(&system, &trees(&system, 70).next().unwrap());
+    let formula = || expensive(&system);
+    // There are too many components to enumerate their sets.
+    let nothing = marking(&[0; 70]);
     assert_eq!(evaluate(&system, &net, &formula(), &nothing), None);
     // Unless it does not matter.
     let any = ErrorFormula::Or(vec![formula(), ErrorFormula::Deadlock]);
@@ -107,35 +111,6 @@ fn expensive_formulas_are_undecided() {
     assert_eq!(evaluate(&system, &net, &all, &nothing), Some(false));
     let all = ErrorFormula::And(vec![formula(), busy(Comparison::AtLeast, 0)]);
     assert_eq!(evaluate(&system, &net, &all, &nothing), None);
-}
-
-#[test]
-fn work_on_many_markings_of_a_net_ends_too() {
-    let system = token_ring();
-    let net = unfold(&system, &trees(&system, 12).next().unwrap());
-    // Some component is both busy and not busy, so all components and sets must be tried. Each single marking
-    // is affordable.
-    let variable = |number| Variable::new(number).expect("few variables");
-    let mut builder = Builder::default();
-    let busy = SetTerm::States(builder.set((None, "busy".to_owned()), &[(TypeId::new(0), StateId::new(1))]));
-    let inside = builder.add(Part::In(variable(2), busy));
-    let outside = builder.add(Part::Not(inside));
-    let sets = [0, 1].map(|set| builder.add(Part::In(variable(2), SetTerm::Variable(variable(set)))));
-    let mut whole = builder.add(Part::And([sets.as_slice(), &[inside, outside]].concat()));
-    for (number, order) in [(2, Order::First), (1, Order::Second), (0, Order::Second)] {
-        let quantifier = Quantifier { is_universal: false, order };
-        let name = format!("v{number}");
-        whole = builder.add(Part::Quantified { quantifier, variable: variable(number), name, body: whole });
-    }
-    let formula = ErrorFormula::Components(Arc::new(builder.finish(whole, &system.types, |_| true)));
-    let check = ErrorCheck::new(&system, &net, &formula);
-    let with_busy = |busy: usize| marking(&(0..12).map(|node| usize::from(node < busy)).collect::<Vec<_>>());
-    assert!((0..=12).all(|busy| evaluate(&system, &net, &formula, &with_busy(busy)) == Some(false)));
-    let decided = || (0..=12).filter(|&busy| check.holds(&net, &with_busy(busy)).is_some()).count();
-    let first = decided();
-    assert!((2..12).contains(&first), "{first}");
-    // Those that were decided stay so.
-    assert_eq!(decided(), first);
 }
 
 #[test]

@@ -7,8 +7,9 @@
 use std::collections::BTreeSet;
 
 use paramcheck_rewriting_model::component::StateId;
-use paramcheck_rewriting_model::error::structure::{Atom, Set, StructuralFormula, Subformula, SubformulaId};
-use paramcheck_rewriting_model::error::wsks::{MAX_VARIABLES, Order, Variable};
+use paramcheck_rewriting_model::error::structure::{
+    Atom, MAX_VARIABLES, Order, Set, StructuralFormula, Subformula, SubformulaId, Variable,
+};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::Idx;
 

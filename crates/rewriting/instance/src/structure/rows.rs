@@ -8,9 +8,8 @@
 use std::sync::{Arc, OnceLock};
 
 use paramcheck_rewriting_model::error::structure::{
-    Atom, Relation, Set, StructuralFormula, Subformula, SubformulaId,
+    Atom, MAX_VARIABLES, Order, Relation, Set, StructuralFormula, Subformula, SubformulaId, Variable,
 };
-use paramcheck_rewriting_model::error::wsks::{MAX_VARIABLES, Order, Variable};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::bits::ones;
 use paramcheck_text::index::{Idx, IndexVec};

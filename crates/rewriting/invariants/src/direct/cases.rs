@@ -13,7 +13,6 @@ use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::error::print::print_formula;
 use paramcheck_rewriting_model::error::structure::Set;
 use paramcheck_rewriting_model::rule::PatternGroupId;
-use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::{RewritingTree, TreeMarking};
 use paramcheck_text::limits::Stop;
 use rustc_hash::FxHashMap;
@@ -32,22 +31,22 @@ const ATOM_FACTOR: u64 = 8;
 const CASE_COST: u64 = ATOM_FACTOR * ATOM_FACTOR;
 
 /// Formulas whose union is `error`. The result is `error` alone unless splitting is estimated to be cheaper.
-pub(super) fn split(system: &System, error: &ErrorFormula) -> Vec<ErrorFormula> {
+pub(super) fn split(error: &ErrorFormula) -> Vec<ErrorFormula> {
     let mut room = MAX_CASES.min(MAX_TOTAL_SIZE / Atoms::of(error).size);
-    cheapest(system, error.clone(), &mut room).0
+    cheapest(error.clone(), &mut room).0
 }
 
 /// The cheapest cases of `formula` and their estimated cost. Every disjunct that is tried uses up `room`.
-fn cheapest(system: &System, formula: ErrorFormula, room: &mut usize) -> (Vec<ErrorFormula>, u64) {
+fn cheapest(formula: ErrorFormula, room: &mut usize) -> (Vec<ErrorFormula>, u64) {
     let whole = Atoms::of(&formula).factors.values().fold(1u64, |all, &one| all.saturating_mul(one));
     let whole = whole.saturating_add(CASE_COST);
     let is_promising = |count: usize| count <= *room && CASE_COST * (count as u64) < whole;
-    if let Some(parts) = disjuncts(system, &formula, true).filter(|parts| is_promising(parts.len())) {
+    if let Some(parts) = disjuncts(&formula, true).filter(|parts| is_promising(parts.len())) {
         *room -= parts.len();
         let mut cases = Vec::new();
         let mut cost = 0u64;
         for part in parts {
-            let (more, added) = cheapest(system, part, room);
+            let (more, added) = cheapest(part, room);
             cases.extend(more);
             cost = cost.saturating_add(added);
         }
@@ -61,22 +60,19 @@ fn cheapest(system: &System, formula: ErrorFormula, room: &mut usize) -> (Vec<Er
 type Disjuncts<'a> = Box<dyn ExactSizeIterator<Item = ErrorFormula> + 'a>;
 
 /// Splits at the first disjunction: `formula` has the value `truth` if and only if one of the results does.
-fn disjuncts<'a>(system: &'a System, formula: &'a ErrorFormula, truth: bool) -> Option<Disjuncts<'a>> {
-    use ErrorFormula::{And, Components, Count, Deadlock, Not, Or, Pattern, Structure};
+fn disjuncts(formula: &ErrorFormula, truth: bool) -> Option<Disjuncts<'_>> {
+    use ErrorFormula::{And, Count, Deadlock, Not, Or, Pattern, Structure};
     Some(match (formula, truth) {
         (Or(parts), true) | (And(parts), false) if parts.len() > 1 => Box::new(parts.iter().cloned()),
         (Or(parts) | And(parts), _) => {
             let mut all = parts.iter().enumerate();
-            let (at, inner) = all.find_map(|(at, part)| Some((at, disjuncts(system, part, truth)?)))?;
+            let (at, inner) = all.find_map(|(at, part)| Some((at, disjuncts(part, truth)?)))?;
             Box::new(inner.map(move |part| {
                 let parts = [&parts[..at], &[part], &parts[at + 1..]].concat();
                 if matches!(formula, And(_)) { And(parts) } else { Or(parts) }
             }))
         }
-        (Not(inner), _) => Box::new(disjuncts(system, inner, !truth)?.map(|part| Not(Box::new(part)))),
-        (Components(inner), _) => {
-            Box::new(inner.disjuncts(system, truth)?.map(|part| Components(part.into())))
-        }
+        (Not(inner), _) => Box::new(disjuncts(inner, !truth)?.map(|part| Not(Box::new(part)))),
         (Structure(inner), true) => Box::new(inner.disjuncts()?.map(|part| Structure(part.into()))),
         (Structure(_), false) | (Deadlock | Count(_) | Pattern(_), _) => return None,
     })
@@ -109,12 +105,6 @@ impl<'a> Atoms<'a> {
                 ErrorFormula::Count(count) => {
                     atoms.size += count.weights.len();
                     atoms.add(Atom::Sum(&count.weights), count.bound.saturating_add(2));
-                }
-                ErrorFormula::Components(inner) => {
-                    atoms.size += inner.parts().len();
-                    for set in inner.sets().iter() {
-                        atoms.add(Atom::States(&set.states), 0);
-                    }
                 }
                 ErrorFormula::Structure(inner) => {
                     atoms.size += inner.subformulas.len();

@@ -99,12 +99,11 @@ impl View<'_> {
 pub(crate) struct Unsupported(pub String);
 
 impl ErrorAutomaton {
-    /// Builds the automaton of `formula`. Fails if a formula over components expands to too many counts, or
+    /// Builds the automaton of `formula`. Fails if a structural formula is under a negation, or
     /// if there are more than 64 pattern groups.
     pub(crate) fn new(formula: &ErrorFormula) -> Result<Self, Unsupported> {
         let mut automaton = Self::empty();
-        let formula = formula.counting().map_err(|reason| Unsupported(reason.to_string()))?;
-        automaton.formula = automaton.number(&formula)?;
+        automaton.formula = automaton.number(formula)?;
         if automaton.groups.len() > 64 {
             return Err(Unsupported("the error condition uses more than 64 pattern groups".to_owned()));
         }
@@ -159,10 +158,6 @@ impl ErrorAutomaton {
             // The order on terms is valid only for formulas that occur positively.
             ErrorFormula::Not(inner) if inner.has_structure() => {
                 return Err(Unsupported("a structural formula under a negation".to_owned()));
-            }
-            // `counting` has eliminated these.
-            ErrorFormula::Components(_) => {
-                return Err(Unsupported("a formula over components where counts are expected".to_owned()));
             }
             ErrorFormula::Not(inner) => Node::Not(Box::new(self.number(inner)?)),
             ErrorFormula::And(parts) => {

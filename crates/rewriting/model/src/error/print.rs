@@ -2,8 +2,7 @@
 //!
 //! The output can be parsed again, except for the constants `true` and `false` and for patterns
 //! (`pattern forbidden` denotes the pattern group, not the error condition of the same name). States in
-//! counts are always qualified with their type. In formulas over components, a state is qualified if it
-//! denotes exactly one state of one type. Structural formulas are printed as they were written.
+//! counts are always qualified with their type. Structural formulas are printed as they were written.
 
 use crate::error::{Count, ErrorFormula};
 use crate::system::System;
@@ -35,7 +34,6 @@ fn print(system: &System, formula: &ErrorFormula, context: Context, text: &mut S
             text.push_str("pattern ");
             text.push_str(system.pattern_groups.get(*group).map_or("?", String::as_str));
         }
-        ErrorFormula::Components(formula) => text.push_str(&formula.print(system)),
         ErrorFormula::Structure(formula) => text.push_str(&formula.text),
         ErrorFormula::Not(inner) => {
             text.push_str("!(");

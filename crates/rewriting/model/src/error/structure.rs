@@ -1,11 +1,9 @@
-//! Resolved structural formulas: `wsks { … }` formulas that use a relation or a predicate, and arrangements
-//! such as `some S left of some S`.
+//! Resolved structural formulas: `wsks { … }` formulas, and arrangements such as `some S left of some S`.
 //!
 //! A structural formula is interpreted over an instance *together with its rewriting tree*, so it may
 //! distinguish two trees that generate the same net. It is closed and in negation normal form. `next`,
 //! `first` and `last` have been expanded, and `right` and `below` have been replaced by `left` and `above`
-//! with swapped arguments. Formulas that distinguish components only by their states belong to
-//! [`wsks`](super::wsks), and are decided by counting.
+//! with swapped arguments.
 
 use std::collections::BTreeSet;
 
@@ -13,9 +11,9 @@ use paramcheck_text::define_index;
 use paramcheck_text::index::IndexVec;
 use rustc_hash::FxHashMap;
 
-use super::wsks::{Quantifier, Variable};
 use crate::component::{PortId, StateId, TypeId};
 use crate::rule::PredicateId;
+pub use crate::syntax::ast::{Order, Quantifier};
 
 pub mod terms;
 
@@ -24,10 +22,32 @@ define_index! {
     pub struct SubformulaId;
 }
 
+/// The maximum number of variables in scope at once.
+pub const MAX_VARIABLES: usize = 64;
+
+/// A variable, represented by its de Bruijn level: the number of variables in scope at its binder. The level
+/// is less than [`MAX_VARIABLES`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Variable(u8);
+
+impl Variable {
+    /// Returns the variable that is bound when `in_scope` variables are already in scope, or `None` if that
+    /// exceeds [`MAX_VARIABLES`].
+    pub fn new(in_scope: usize) -> Option<Variable> {
+        let number = u8::try_from(in_scope).ok()?;
+        (in_scope < MAX_VARIABLES).then_some(Variable(number))
+    }
+
+    /// Returns the de Bruijn level.
+    pub fn index(self) -> usize {
+        usize::from(self.0)
+    }
+}
+
 /// A closed formula over the components of an instance and the relations between them.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct StructuralFormula {
-    /// The subformulas, operands before the formulas that contain them. Equal subformulas are shared.
+    /// The subformulas, operands before the formulas that contain them. Equal subformulas may be shared.
     pub subformulas: IndexVec<SubformulaId, Subformula>,
     /// The top-level formula.
     pub whole: SubformulaId,

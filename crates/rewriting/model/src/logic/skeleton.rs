@@ -12,8 +12,9 @@ use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 
 use crate::component::{ComponentType, PortId, State, StateId, Transition, TypeId};
-use crate::error::structure::{Atom, Relation, Set, StructuralFormula, Subformula, SubformulaId};
-use crate::error::wsks::{Order, Quantifier, Variable};
+use crate::error::structure::{
+    Atom, Order, Quantifier, Relation, Set, StructuralFormula, Subformula, SubformulaId, Variable,
+};
 use crate::error::{ErrorFormula, NamedError};
 use crate::logic::cube::{Cube, position};
 use crate::logic::formula::{

@@ -41,8 +41,6 @@ pub(super) struct Components<'a> {
     pub(crate) state_in: FxHashMap<(TypeId, &'a str), StateId>,
     /// The states of all types by name, in ascending order.
     pub(crate) states_named: FxHashMap<&'a str, Vec<(TypeId, StateId)>>,
-    /// The types that some rule instantiates. This is filled in after the rules are drafted.
-    pub(crate) created: FxHashSet<TypeId>,
     /// The predicates by name. Error conditions use predicates as sets of components.
     pub(crate) predicate_named: FxHashMap<&'a str, PredicateId>,
     /// For each transition of a statement with several sources, the first one of that statement.
@@ -95,9 +93,6 @@ impl<'a> Components<'a> {
             system.ports.enumerate().map(|(id, name)| (name.as_str(), (id, Span::default()))).collect();
         components.predicate_named =
             system.predicates.enumerate().map(|(id, predicate)| (predicate.name.as_str(), id)).collect();
-        let rules = system.rules.iter();
-        components.created =
-            rules.flat_map(|rule| rule.instance_atoms().map(|atom| atom.component)).collect();
         components
     }
 

@@ -254,16 +254,6 @@ pub(super) fn group_name(forbid: &ast::Forbid) -> (&str, Span) {
 }
 
 impl Draft<'_> {
-    /// Records which component types the rules instantiate.
-    pub(crate) fn note_created(&mut self) {
-        let targets = self.rules.iter().flat_map(|rule| rule.atoms.iter().map(|atom| &atom.target));
-        let created = targets.filter_map(|target| match target {
-            Target::Instance(component, _) => Some(*component),
-            Target::Predicate(_) | Target::Unknown => None,
-        });
-        self.components.created = created.collect();
-    }
-
     /// Removes the groups that have no pattern in any rule, because their patterns occur only in unused
     /// links.
     pub(crate) fn prune_groups(&mut self) {

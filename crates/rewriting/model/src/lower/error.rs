@@ -283,7 +283,6 @@ impl Measured {
 fn own_size(formula: &ErrorFormula) -> usize {
     match formula {
         ErrorFormula::Count(count) => 1 + count.weights.len(),
-        ErrorFormula::Components(formula) => formula.parts().len(),
         ErrorFormula::Structure(formula) => formula.subformulas.len(),
         _ => 1,
     }

@@ -103,7 +103,6 @@ fn collect_constraints(
         | ErrorFormula::Or(_)
         | ErrorFormula::Deadlock
         | ErrorFormula::Pattern(_)
-        | ErrorFormula::Components(_)
         | ErrorFormula::Structure(_) => {}
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! A name resolves to the first of the following that exists: the innermost variable, a state (of every type
 //! that has it), a component type (all its states), or a predicate (the components that its rules create).
-//! `relations` handles structural atoms, and `resolved` converts the result into its final form.
+//! `relations` handles structural atoms, and `resolved` converts the result to negation normal form.
 
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ use super::structure::Mention;
 use crate::codes::{errors, warnings};
 use crate::component::{StateId, TypeId};
 use crate::error::ErrorFormula;
-use crate::error::wsks::{Builder, MAX_VARIABLES, SetTerm, Variable};
+use crate::error::structure::{MAX_VARIABLES, Variable};
 use crate::syntax::ast::structure::Arrangement;
 use crate::syntax::ast::{
     ErrorExpression, Order, Wsks, WsksAtom, WsksFormula, WsksName, WsksQuantified, WsksRelation,
@@ -29,7 +29,7 @@ use crate::syntax::print;
 mod relations;
 mod resolved;
 
-use resolved::{Members, Resolved};
+use resolved::{Members, Resolved, StateSets};
 
 /// Lowers a formula, or returns `None` after reporting an error.
 pub(super) fn lower_wsks(
@@ -39,11 +39,7 @@ pub(super) fn lower_wsks(
 ) -> Option<ErrorFormula> {
     let mut lowerer = Lowerer::new(components, wsks.span, report);
     let resolved = lowerer.formula(&wsks.formula, 1)?;
-    let Some(whole) = resolved.by_states(&mut lowerer.builder) else {
-        return lowerer.structural(&resolved, &ErrorExpression::Wsks(wsks.clone()));
-    };
-    let is_created = |component| components.created.contains(&component);
-    Some(ErrorFormula::Components(Arc::new(lowerer.builder.finish(whole, &components.types, is_created))))
+    lowerer.structural(&resolved, &ErrorExpression::Wsks(wsks.clone()))
 }
 
 /// Lowers an arrangement, or returns `None` after reporting an error.
@@ -75,18 +71,18 @@ struct Lowerer<'l, 'c, 'w> {
     components: &'l Components<'c>,
     span: Span,
     scope: Vec<Bound<'w>>,
-    builder: Builder,
+    sets: StateSets,
     report: &'l mut Report,
 }
 
 impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
     fn new(components: &'l Components<'c>, span: Span, report: &'l mut Report) -> Self {
-        Lowerer { components, span, scope: Vec::new(), builder: Builder::default(), report }
+        Lowerer { components, span, scope: Vec::new(), sets: StateSets::default(), report }
     }
 
     /// Builds a structural error formula, or returns `None` after reporting that it is too large.
     fn structural(self, resolved: &Resolved, written: &ErrorExpression) -> Option<ErrorFormula> {
-        let formula = resolved.structural(&self.builder, print::expression(written));
+        let formula = resolved.structural(&self.sets, print::expression(written));
         if formula.is_none() {
             too_large(Some(self.span), self.report);
         }
@@ -184,11 +180,8 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
                     .help("remove the variable"),
                 );
             }
-            part = part.map(|body| {
-                let name = bound.name.text.clone();
-                let quantifier = quantified.quantifier;
-                Resolved::Quantified(quantifier, bound.variable, name, Box::new(body))
-            });
+            part =
+                part.map(|body| Resolved::Quantified(quantified.quantifier, bound.variable, Box::new(body)));
         }
         part.filter(|_| !is_broken)
     }
@@ -334,29 +327,28 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
 
     /// Resolves a name, or returns `None` after reporting an error. `order` is the expected order, if known.
     fn name(&mut self, name: &WsksName, order: Option<Order>) -> Option<Meaning> {
-        let key = (name.component.as_ref().map(|ident| ident.text.clone()), name.name.text.clone());
         if let Some(component) = &name.component {
             let component = find_type(self.components, component, self.report)?;
             let state = self.components.state_of(component, &name.name, self.report)?;
-            return Some(self.states(key, &[(component, state)]));
+            return Some(self.states(&[(component, state)]));
         }
         let text = name.name.text.as_str();
         if let Some(bound) = self.scope.iter_mut().rev().find(|bound| bound.name.text == text) {
             bound.is_used = true;
             return Some(match bound.order {
                 Order::First => Meaning::Component(bound.variable),
-                Order::Second => Meaning::Set(Members::Term(SetTerm::Variable(bound.variable))),
+                Order::Second => Meaning::Set(Members::Variable(bound.variable)),
             });
         }
         let components = self.components;
         let states = components.states_named.get(text);
         let component = components.type_named.get(text).copied();
         match (states, component) {
-            (Some(states), None) => Some(self.states(key, states)),
+            (Some(states), None) => Some(self.states(states)),
             (None, Some(component)) => {
                 let states = components.types[component].states.indices();
                 let states: Vec<(TypeId, StateId)> = states.map(|state| (component, state)).collect();
-                Some(self.states(key, &states))
+                Some(self.states(&states))
             }
             (Some(_), Some(_)) => {
                 if self.report.is_first(&errors::AMBIGUOUS_SET, text) {
@@ -383,8 +375,8 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
         }
     }
 
-    fn states(&mut self, name: (Option<String>, String), states: &[(TypeId, StateId)]) -> Meaning {
-        Meaning::Set(Members::Term(SetTerm::States(self.builder.set(name, states))))
+    fn states(&mut self, states: &[(TypeId, StateId)]) -> Meaning {
+        Meaning::Set(Members::States(self.sets.intern(states)))
     }
 
     /// Reports an unknown name.

@@ -50,7 +50,7 @@ impl Builder<'_> {
                         .collect(),
                 )
             }
-            ErrorFormula::Deadlock | ErrorFormula::Components(_) | ErrorFormula::Structure(_) => return None,
+            ErrorFormula::Deadlock | ErrorFormula::Structure(_) => return None,
         }))
     }
 

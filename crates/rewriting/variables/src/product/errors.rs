@@ -9,9 +9,13 @@ use std::collections::BTreeSet;
 use indexmap::IndexMap;
 use itertools::Itertools;
 use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
+use paramcheck_rewriting_model::error::structure::{
+    Atom, Order, Set, StructuralFormula, Subformula, SubformulaId,
+};
 use paramcheck_rewriting_model::error::{Comparison, Count, ErrorFormula};
 use paramcheck_rewriting_model::live::Places;
 use paramcheck_rewriting_model::rule::{Pattern, RuleId, VariableId};
+use paramcheck_text::index::IndexVec;
 use rustc_hash::FxBuildHasher;
 
 use super::cases::{Behavior, Case, Moves};
@@ -152,8 +156,6 @@ impl Builder<'_> {
 
     /// Translates a formula about the states of the architecture.
     fn translate(&self, formula: &ErrorFormula) -> Result<ErrorFormula, NoProduct> {
-        let unsupported =
-            || NoProduct::Unsupported("the property has a large or structural `wsks` formula".to_owned());
         let each = |parts: &[ErrorFormula]| {
             parts.iter().map(|part| self.translate(part)).collect::<Result<Vec<_>, _>>()
         };
@@ -164,15 +166,69 @@ impl Builder<'_> {
                 count(places.flat_map(|place| self.copies(place)), *comparison, *bound)
             }
             ErrorFormula::Pattern(_) => formula.clone(),
-            // Counts ignore the hidden component, which a quantifier would include.
-            ErrorFormula::Components(_) => {
-                self.translate(&*formula.counting().map_err(|_| unsupported())?)?
-            }
+            ErrorFormula::Structure(formula) => ErrorFormula::Structure(self.relativize(formula)?.into()),
             ErrorFormula::Not(inner) => not(self.translate(inner)?),
             ErrorFormula::And(parts) => all(each(parts)?),
             ErrorFormula::Or(parts) => any(each(parts)?),
-            ErrorFormula::Structure(_) | ErrorFormula::Deadlock => return Err(unsupported()),
+            ErrorFormula::Deadlock => {
+                return Err(NoProduct::Unsupported("`deadlock` is an operand of the property".to_owned()));
+            }
         })
+    }
+
+    /// Translates a `wsks` formula exactly: each state is replaced by its copies, and each quantifier is restricted
+    /// so that it ignores the hidden component. The text remains that of the original formula.
+    ///
+    /// # Errors
+    /// The formula has a relation or a predicate, whose meaning the rules of the product may not preserve.
+    fn relativize(&self, formula: &StructuralFormula) -> Result<StructuralFormula, NoProduct> {
+        let unsupported = || {
+            NoProduct::Unsupported("the property has a formula about the positions of components".to_owned())
+        };
+        let translate_set = |set: &Set| match set {
+            Set::Variable(_) => Ok(set.clone()),
+            Set::States(places) => {
+                Ok(Set::States(places.iter().flat_map(|place| self.copies(*place)).sorted().collect()))
+            }
+            Set::CreatedBy(_) => Err(unsupported()),
+        };
+        let types = self.splitter.layout.protocol.architecture.types.indices();
+        let visible = Set::States(
+            types.flat_map(|ty| self.splitter.states(ty).map(move |state| (ty, state))).collect(),
+        );
+
+        let mut subformulas = IndexVec::new();
+        let mut images: IndexVec<SubformulaId, SubformulaId> = IndexVec::new();
+        for subformula in &formula.subformulas {
+            let image = match subformula {
+                Subformula::Literal(atom, truth) => {
+                    let atom = match atom {
+                        Atom::In(x, set) => Atom::In(*x, translate_set(set)?),
+                        Atom::Subset(left, right) => {
+                            Atom::Subset(translate_set(left)?, translate_set(right)?)
+                        }
+                        Atom::Same(..) => atom.clone(),
+                        Atom::Related(..) => return Err(unsupported()),
+                    };
+                    Subformula::Literal(atom, *truth)
+                }
+                Subformula::And(parts) => Subformula::And(parts.iter().map(|part| images[*part]).collect()),
+                Subformula::Or(parts) => Subformula::Or(parts.iter().map(|part| images[*part]).collect()),
+                &Subformula::Quantified(quantifier, variable, body) => {
+                    let guard = match quantifier.order {
+                        Order::First => Atom::In(variable, visible.clone()),
+                        Order::Second => Atom::Subset(Set::Variable(variable), visible.clone()),
+                    };
+                    // The body becomes `!guard | body` below ∀, and `guard & body` below ∃.
+                    let guard = subformulas.push(Subformula::Literal(guard, !quantifier.is_universal));
+                    let connective = if quantifier.is_universal { Subformula::Or } else { Subformula::And };
+                    let body = subformulas.push(connective(vec![guard, images[body]]));
+                    Subformula::Quantified(quantifier, variable, body)
+                }
+            };
+            images.push(subformulas.push(image));
+        }
+        Ok(StructuralFormula { subformulas, whole: images[formula.whole], text: formula.text.clone() })
     }
 
     /// Adds the condition that `case` applies and the `formulas` hold.

@@ -5,8 +5,9 @@ use std::cmp::Ordering;
 use itertools::Itertools;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::error::ErrorFormula;
-use paramcheck_rewriting_model::error::structure::{self, Set, StructuralFormula, Subformula, SubformulaId};
-use paramcheck_rewriting_model::error::wsks::Order;
+use paramcheck_rewriting_model::error::structure::{
+    self, Order, Set, StructuralFormula, Subformula, SubformulaId,
+};
 use paramcheck_rewriting_model::logic::formula::{Atom, Formula, Name, TRUE};
 use paramcheck_rewriting_model::logic::theory::{FieldId, Goal, Meaning};
 use paramcheck_rewriting_model::rule::{Pattern, RuleId};
@@ -146,10 +147,6 @@ impl Translation<'_> {
                 let is_wanted = |ordering| count.comparison.holds((ordering as i8 + 1) as u64, 1);
                 self.count(&count.weights, i64::try_from(count.bound).unwrap_or(i64::MAX), is_wanted)?
             }
-            ErrorFormula::Components(_) => match error.counting() {
-                Ok(counting) => self.error_formula(&counting)?,
-                Err(_) => return unsupported("the property has a large `wsks` formula"),
-            },
             ErrorFormula::Structure(whole) => self.structural(whole, whole.whole, &[])?,
             ErrorFormula::Not(inner) => self.error_formula(inner)?.negated(),
             ErrorFormula::And(parts) | ErrorFormula::Or(parts) => {

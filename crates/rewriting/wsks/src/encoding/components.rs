@@ -1,16 +1,11 @@
-//! Encodes formulas over components.
+//! Encodes the variables and quantifiers of structural formulas.
 //!
 //! A component is the j-th one created at some node, so a component variable is a node together with a j.
 //! Quantifying it quantifies the node and enumerates all j, each with its own version of the body. A set
 //! variable is one set of nodes per j, restricted to the nodes that have a j-th component.
-//!
-//! This module encodes the formula itself, whereas the direct engine expands it to counts. The two therefore
-//! check each other.
 
 use paramcheck_rewriting_model::component::{StateId, TypeId};
-use paramcheck_rewriting_model::error::wsks::{
-    ComponentFormula, Order, Part, PartId, Quantifier, SetTerm, Variable,
-};
+use paramcheck_rewriting_model::error::structure::{Order, Quantifier, Variable};
 use paramcheck_rewriting_model::rule::RuleId;
 use paramcheck_text::index::Idx;
 use rustc_hash::FxHashMap;
@@ -51,98 +46,7 @@ impl Scope {
 /// A quantifier, its variable, and what that is called.
 type Binder<'n> = (Quantifier, Variable, &'n str);
 
-/// A formula in the course of being encoded.
-struct Translation<'f> {
-    formula: &'f ComponentFormula,
-    /// Encoded parts, by the positions of their free component variables.
-    known: FxHashMap<(PartId, Positions), FormulaId>,
-}
-
 impl Encoder<'_> {
-    /// X makes the formula true, U being a rewriting tree.
-    ///
-    /// # Errors
-    /// There are too many versions of its parts.
-    pub(super) fn components(&mut self, formula: &ComponentFormula) -> Result<FormulaId, EncodeError> {
-        let mut translation = Translation { formula, known: FxHashMap::default() };
-        let whole = self.component_part(&mut translation, formula.whole(), &mut Scope::default())?;
-        Ok(self.define(whole, "components", "The formula over components holds in X."))
-    }
-
-    /// A part of a formula. Recursion is bounded by the nesting of formulas.
-    fn component_part(
-        &mut self,
-        translation: &mut Translation<'_>,
-        id: PartId,
-        scope: &mut Scope,
-    ) -> Result<FormulaId, EncodeError> {
-        let formula = translation.formula;
-        let key = (id, scope.positions_of(|variable| formula.is_free(variable, id)));
-        if let Some(&known) = translation.known.get(&key) {
-            return Ok(known);
-        }
-        scope.count_version()?;
-        let is_in = |encoder: &mut Self, set: &SetTerm, component| match *set {
-            SetTerm::States(set) => encoder.is_in_states(&formula.sets()[set].states, component),
-            SetTerm::Variable(variable) => encoder.is_in_variable(scope, variable, component),
-        };
-        let result = match &formula.parts()[id] {
-            Part::Constant(true) => self.store.truth(),
-            Part::Constant(false) => self.store.falsity(),
-            Part::In(x, set) => {
-                let x = self.component_variable(scope, *x);
-                is_in(self, set, x)
-            }
-            Part::Same(x, y) => self.are_same(scope, *x, *y),
-            Part::SameSet(left, right) => self.for_all_components(|encoder, one| {
-                let [left, right] = [left, right].map(|set| is_in(encoder, set, one));
-                encoder.store.iff(left, right)
-            }),
-            Part::Subset(left, right) => self.for_all_components(|encoder, one| {
-                let [left, right] = [left, right].map(|set| is_in(encoder, set, one));
-                encoder.store.implies(left, right)
-            }),
-            Part::Not(part) => {
-                let part = self.component_part(translation, *part, scope)?;
-                self.store.not(part)
-            }
-            Part::And(parts) => {
-                let parts = self.component_parts(translation, parts, scope)?;
-                self.store.and(parts)
-            }
-            Part::Or(parts) => {
-                let parts = self.component_parts(translation, parts, scope)?;
-                self.store.or(parts)
-            }
-            Part::Implies(left, right) => {
-                let left = self.component_part(translation, *left, scope)?;
-                let right = self.component_part(translation, *right, scope)?;
-                self.store.implies(left, right)
-            }
-            Part::Iff(left, right) => {
-                let left = self.component_part(translation, *left, scope)?;
-                let right = self.component_part(translation, *right, scope)?;
-                self.store.iff(left, right)
-            }
-            Part::Quantified { quantifier, variable, name, body } => {
-                self.quantifier(scope, (*quantifier, *variable, name), |encoder, scope| {
-                    encoder.component_part(translation, *body, scope)
-                })?
-            }
-        };
-        translation.known.insert(key, result);
-        Ok(result)
-    }
-
-    fn component_parts(
-        &mut self,
-        translation: &mut Translation<'_>,
-        parts: &[PartId],
-        scope: &mut Scope,
-    ) -> Result<Vec<FormulaId>, EncodeError> {
-        parts.iter().map(|&part| self.component_part(translation, part, scope)).collect()
-    }
-
     /// A quantifier over what `body` encodes.
     pub(super) fn quantifier(
         &mut self,

@@ -22,7 +22,6 @@ impl Encoder<'_> {
             ErrorFormula::Deadlock => self.deadlock(),
             ErrorFormula::Count(count) => self.count(count)?,
             ErrorFormula::Pattern(group) => self.pattern(*group),
-            ErrorFormula::Components(formula) => self.components(formula)?,
             ErrorFormula::Structure(formula) => self.structure(formula)?,
             ErrorFormula::Not(inner) => {
                 let inner = self.error(inner)?;

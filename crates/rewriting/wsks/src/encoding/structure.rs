@@ -7,9 +7,8 @@
 
 use paramcheck_rewriting_model::component::{PortId, TypeId};
 use paramcheck_rewriting_model::error::structure::{
-    Atom, Relation, Set, StructuralFormula, Subformula, SubformulaId,
+    Atom, Order, Relation, Set, StructuralFormula, Subformula, SubformulaId, Variable,
 };
-use paramcheck_rewriting_model::error::wsks::{Order, Variable};
 use paramcheck_rewriting_model::rule::{Interaction, RuleId};
 use paramcheck_text::index::IndexVec;
 use rustc_hash::FxHashMap;

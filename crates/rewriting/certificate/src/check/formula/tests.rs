@@ -1,15 +1,11 @@
 //! Compares the overapproximation with brute force, and tests the layout of error states.
 
-use std::sync::Arc;
-
-use paramcheck_rewriting_model::component::{ComponentType, State, StateId, TypeId};
-use paramcheck_rewriting_model::error::wsks::{Builder, Order, Part, Quantifier, Variable};
+use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::error::{Comparison, Count, ErrorFormula};
 use paramcheck_rewriting_model::rule::PatternGroupId;
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_text::index::Idx;
 
 use super::Formula;
-use crate::check::Rejection;
 use crate::data::ErrorState;
 
 const COMPARISONS: [Comparison; 6] = [
@@ -190,35 +186,6 @@ fn sums_are_saturated_above_the_bound() {
     assert!(formula.fault_in(&state(4)).is_some());
     assert!(formula.fault_in(&ErrorState::default()).is_some());
     assert!(formula.fault_in(&ErrorState { live: true, ..state(0) }).is_some());
-}
-
-#[test]
-fn unsupported_formulas() {
-    let mut builder = Builder::default();
-    let mut whole = builder.add(Part::Constant(true));
-    for number in (0..30).rev() {
-        let variable = Variable::new(number).unwrap();
-        let quantifier = Quantifier { is_universal: false, order: Order::First };
-        let inside = builder.add(Part::Same(variable, variable));
-        let body = builder.add(Part::And(vec![inside, whole]));
-        whole = builder.add(Part::Quantified { quantifier, variable, name: "x".to_owned(), body });
-    }
-    // Thirty different colors, each counted up to thirty.
-    let state = |index: usize| State { name: format!("s{index}"), is_final: false };
-    let states = (0..30).map(state).collect();
-    let sets: Vec<_> = (0..30)
-        .map(|index| builder.set((None, format!("s{index}")), &[(TypeId::new(0), StateId::new(index))]))
-        .collect();
-    assert_eq!(sets.len(), 30);
-    let types = IndexVec::from_iter([ComponentType {
-        name: "T".to_owned(),
-        states,
-        initial: Vec::new(),
-        transitions: Default::default(),
-    }]);
-    let large = ErrorFormula::Components(Arc::new(builder.finish(whole, &types, |_| true)));
-    let hidden = not(ErrorFormula::And(vec![ErrorFormula::Deadlock, large]));
-    assert!(matches!(Formula::new(&hidden), Err(Rejection::Unsupported { .. })));
 }
 
 #[test]

@@ -4,8 +4,7 @@
 use std::collections::BTreeSet;
 
 use paramcheck_rewriting_model::component::PortId;
-use paramcheck_rewriting_model::error::structure::{Atom, Relation, Set};
-use paramcheck_rewriting_model::error::wsks::Variable;
+use paramcheck_rewriting_model::error::structure::{Atom, Relation, Set, Variable};
 use paramcheck_rewriting_model::rule::{PredicateId, VariableId};
 use paramcheck_text::index::Idx;
 

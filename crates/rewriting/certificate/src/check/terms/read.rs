@@ -7,8 +7,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use paramcheck_rewriting_model::error::structure::{Atom, Relation, Subformula, SubformulaId};
-use paramcheck_rewriting_model::error::wsks::Order;
+use paramcheck_rewriting_model::error::structure::{Atom, Order, Relation, Subformula, SubformulaId};
 use paramcheck_rewriting_model::rule::{Ownership, Predicate, PredicateId, VariableId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::Idx;

@@ -61,12 +61,6 @@ pub(in crate::language) fn witnesses(
             });
             patterns.flat_map(|pattern| &pattern.conditions).map(|condition| condition.0).collect()
         }
-        // A formula over components binds no variables when it is evaluated, so use the equivalent counts.
-        ErrorFormula::Components(_) => formula
-            .counting()
-            .ok()
-            .and_then(|counts| witnesses(system, net, &counts, marking))
-            .unwrap_or_default(),
         ErrorFormula::Count(_) | ErrorFormula::Not(_) => BTreeSet::new(),
         ErrorFormula::Structure(formula) => ground::witnesses(system, net, formula, marking),
         ErrorFormula::And(parts) | ErrorFormula::Or(parts) => {

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use itertools::Itertools;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::error::structure::{Set, StructuralFormula};
-use paramcheck_rewriting_model::error::wsks::{ComponentFormula, Part, SetTerm};
 use paramcheck_rewriting_model::error::{Comparison, Count, ErrorFormula};
 use paramcheck_rewriting_model::rule::{Pattern, PatternGroupId};
 use paramcheck_rewriting_model::system::System;
@@ -24,9 +24,6 @@ pub(super) fn mentioned_in(system: &System, formula: &ErrorFormula) -> BTreeSet<
             ErrorFormula::Pattern(group) => {
                 let conditions = patterns(system, *group).flat_map(|pattern| &pattern.conditions);
                 states.extend(conditions.map(|(_, places)| places.iter().copied().collect()));
-            }
-            ErrorFormula::Components(formula) => {
-                states.extend(formula.sets().iter().map(|set| set.states.iter().copied().collect()));
             }
             ErrorFormula::Not(inner) => waiting.push(inner),
             ErrorFormula::And(parts) | ErrorFormula::Or(parts) => waiting.extend(parts),
@@ -55,9 +52,7 @@ fn suffices_for(system: &System, formula: &ErrorFormula, truth: bool) -> States 
             single.flat_map(|pattern| &pattern.conditions).flat_map(|(_, places)| places).copied().collect()
         }
         ErrorFormula::Pattern(_) => States::new(),
-        // The position of a component matters too.
-        ErrorFormula::Structure(_) => States::new(),
-        ErrorFormula::Components(formula) => named_once(formula),
+        ErrorFormula::Structure(formula) => named_once(formula),
         ErrorFormula::Not(inner) => suffices_for(system, inner, !truth),
         ErrorFormula::And(parts) | ErrorFormula::Or(parts) => {
             let sets = parts.iter().map(|part| suffices_for(system, part, truth));
@@ -89,21 +84,14 @@ fn makes_false(count: &Count, weight: u64) -> bool {
     }
 }
 
-/// The states of a formula over components that mentions only one set of states. Such a formula, like
+/// The states of a formula that mentions only one set of states, and no position. Such a formula, like
 /// `ex1 x: x in broken`, is taken to be about their presence alone.
-fn named_once(formula: &ComponentFormula) -> States {
-    let is_set = |term: &SetTerm| matches!(term, SetTerm::States(_));
-    let names = formula.parts().iter().map(|part| match part {
-        Part::In(_, term) => usize::from(is_set(term)),
-        Part::SameSet(left, right) | Part::Subset(left, right) => {
-            usize::from(is_set(left)) + usize::from(is_set(right))
-        }
-        _ => 0,
-    });
-    if names.sum::<usize>() > 1 {
+fn named_once(formula: &StructuralFormula) -> States {
+    let has_predicate = formula.sets().any(|set| matches!(set, Set::CreatedBy(_)));
+    if has_predicate || !formula.relations().is_empty() {
         return States::new();
     }
-    formula.sets().iter().flat_map(|set| &set.states).copied().collect()
+    state_sets(formula).exactly_one().unwrap_or_default()
 }
 
 fn state_sets(formula: &StructuralFormula) -> impl Iterator<Item = States> {

@@ -91,20 +91,6 @@ fn conditions_agree_with_error_checks() {
 }
 
 #[test]
-fn formulas_over_components_are_counted_in_the_instance_where_need_be() {
-    // Too many cases for all instances at once.
-    let errors = "error many = wsks { ex2 X, Y: ex1 x: x in X & x in a & Y sub b & Y != c
-        & (d = Y | e sub Y) & (x in f | X sub D | x in Y | f sub X) };";
-    let system = system(&format!("{CHAIN}{errors}"));
-    let formula = &system.errors.iter().last().unwrap().formula;
-    assert!(formula.counting().is_err());
-    assert!(compare(&system, formula, 2..=4) > 0);
-    let large = unfold(&system, &trees(&system, 12).next().unwrap());
-    let rejected = of_error(&system, &large, formula).unwrap_err();
-    assert!(matches!(rejected, NoCondition::Components(_)), "{rejected}");
-}
-
-#[test]
 fn sums_that_no_program_can_add_are_rejected() {
     let term = "#a + ".repeat(20_000);
     let system = system(&format!("{CHAIN} error huge = {term}#b >= 20000;"));

@@ -49,7 +49,6 @@ pub(crate) fn goal<'a, S: State>(
 /// Such goals are deterministic if a single thread evaluates them.
 pub(crate) fn depends_on_order(net: &Net, formula: &ErrorFormula) -> bool {
     match formula {
-        ErrorFormula::Components(_) => true,
         ErrorFormula::Structure(formula) => !rows_suffice(net, formula),
         ErrorFormula::Not(inner) => depends_on_order(net, inner),
         ErrorFormula::And(parts) | ErrorFormula::Or(parts) => {
@@ -68,7 +67,6 @@ pub fn implies_dead(formula: &ErrorFormula) -> bool {
         ErrorFormula::Not(_)
         | ErrorFormula::Count(_)
         | ErrorFormula::Pattern(_)
-        | ErrorFormula::Components(_)
         | ErrorFormula::Structure(_) => false,
     }
 }
@@ -149,7 +147,7 @@ impl FastCheck {
                 // As much work as listing the patterns.
                 FastCheck::Pattern(Cubes::new(layout, &conditions, &Budget::unlimited()).ok().flatten()?)
             }
-            ErrorFormula::Components(_) | ErrorFormula::Structure(_) => return None,
+            ErrorFormula::Structure(_) => return None,
             ErrorFormula::Not(inner) => FastCheck::Not(Box::new(FastCheck::new(system, net, layout, inner)?)),
             ErrorFormula::And(parts) => FastCheck::And(all(parts)?),
             ErrorFormula::Or(parts) => FastCheck::Or(all(parts)?),

@@ -4,7 +4,7 @@
 //! transitions, viewed as their effects on components. It then maps reachable markings to reachable markings,
 //! so one marking can represent its whole orbit.
 //!
-//! The error formulas must be invariant too. Deadlock, counts and formulas over components always are.
+//! The error formulas must be invariant too. Deadlock and counts always are.
 //! Patterns are checked like transitions, and so are the relations and predicates that an error uses. Each
 //! quantified interaction is checked as a whole, with the options of all its members, which covers its
 //! regions. No exchange preserves document order.
@@ -511,9 +511,6 @@ fn mentions(formula: &ErrorFormula, group: PatternGroupId) -> bool {
         ErrorFormula::Pattern(own) => *own == group,
         ErrorFormula::Not(inner) => mentions(inner, group),
         ErrorFormula::And(parts) | ErrorFormula::Or(parts) => parts.iter().any(|part| mentions(part, group)),
-        ErrorFormula::Deadlock
-        | ErrorFormula::Count(_)
-        | ErrorFormula::Components(_)
-        | ErrorFormula::Structure(_) => false,
+        ErrorFormula::Deadlock | ErrorFormula::Count(_) | ErrorFormula::Structure(_) => false,
     }
 }

@@ -30,7 +30,7 @@ use steps::Step;
 
 use super::{StructuralFormula, Subformula, SubformulaId};
 use crate::component::{StateId, TypeId};
-use crate::error::wsks::Order;
+use crate::error::structure::Order;
 use crate::rule::{PredicateId, RuleId};
 
 /// The maximum number of choices that a quantifier keeps in one term.

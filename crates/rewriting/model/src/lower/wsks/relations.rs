@@ -11,8 +11,7 @@ use super::resolved::{Members, Resolved};
 use super::{Lowerer, Meaning};
 use crate::codes::{errors, warnings};
 use crate::component::PortId;
-use crate::error::structure::Relation;
-use crate::error::wsks::{Order, Quantifier, SetTerm, Variable};
+use crate::error::structure::{Order, Quantifier, Relation, Variable};
 use crate::lower::link::link_marker;
 use crate::lower::names::{listed, with_help};
 use crate::lower::structure::Mention;
@@ -37,12 +36,12 @@ impl Directed {
             None => Resolved::Related(x, self.relation, y),
             Some([set, u, v]) => {
                 // Every set that contains the successors of x and of its own members contains y.
-                let member = |variable| Resolved::In(variable, Members::Term(SetTerm::Variable(set)));
+                let member = |variable| Resolved::In(variable, Members::Variable(set));
                 let inside = Resolved::Or(vec![Resolved::Same(u, x), member(u)]);
                 let leaves = vec![inside, Resolved::Related(u, self.relation, v), member(v).negated()];
                 let body = Resolved::Or(vec![member(y), exists(u, exists(v, Resolved::And(leaves)))]);
                 let quantifier = Quantifier { is_universal: true, order: Order::Second };
-                Resolved::Quantified(quantifier, set, String::new(), Box::new(body))
+                Resolved::Quantified(quantifier, set, Box::new(body))
             }
         }
     }
@@ -59,7 +58,7 @@ fn is_irreflexive(chain: &[Directed]) -> bool {
 
 fn exists(variable: Variable, body: Resolved) -> Resolved {
     let quantifier = Quantifier { is_universal: false, order: Order::First };
-    Resolved::Quantified(quantifier, variable, String::new(), Box::new(body))
+    Resolved::Quantified(quantifier, variable, Box::new(body))
 }
 
 impl Lowerer<'_, '_, '_> {
@@ -127,11 +126,10 @@ impl Lowerer<'_, '_, '_> {
     }
 
     fn may_overlap(&self, first: Members, other: Members) -> bool {
-        let (Members::Term(SetTerm::States(first)), Members::Term(SetTerm::States(other))) = (first, other)
-        else {
+        let (Members::States(first), Members::States(other)) = (first, other) else {
             return true;
         };
-        self.builder.states(first).iter().any(|state| self.builder.states(other).binary_search(state).is_ok())
+        self.sets.states(first).iter().any(|state| self.sets.states(other).binary_search(state).is_ok())
     }
 
     /// Resolves an argument of the relation `word`, which must be a component.

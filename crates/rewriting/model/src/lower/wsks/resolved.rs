@@ -1,14 +1,15 @@
-//! Formulas over components after name resolution, and their conversion into one of two final forms.
+//! Formulas over components after name resolution, and their conversion to negation normal form.
 //!
-//! A formula that distinguishes components only by their states becomes a `ComponentFormula`. Any other
-//! formula is converted to negation normal form, as a [`StructuralFormula`]. The recursion depth is bounded
-//! by the nesting limit for formulas.
+//! The recursion depth is bounded by the nesting limit for formulas.
 
+use paramcheck_text::define_index;
 use paramcheck_text::index::IndexVec;
 use rustc_hash::FxHashMap;
 
-use crate::error::structure::{Atom, Relation, Set, StructuralFormula, Subformula, SubformulaId};
-use crate::error::wsks::{Builder, Part, PartId, Quantifier, SetTerm, Variable};
+use crate::component::{StateId, TypeId};
+use crate::error::structure::{
+    Atom, Quantifier, Relation, Set, StructuralFormula, Subformula, SubformulaId, Variable,
+};
 use crate::lower::error::MAX_FORMULA_SIZE;
 use crate::rule::PredicateId;
 
@@ -25,23 +26,39 @@ pub(super) enum Resolved {
     Or(Vec<Resolved>),
     Implies(Box<(Resolved, Resolved)>),
     Iff(Box<(Resolved, Resolved)>),
-    /// A quantifier, its variable, the variable's name, and the body.
-    Quantified(Quantifier, Variable, String, Box<Resolved>),
+    /// A quantifier, its variable and its body.
+    Quantified(Quantifier, Variable, Box<Resolved>),
 }
 
 /// A set of components.
 #[derive(Clone, Copy)]
 pub(super) enum Members {
-    Term(SetTerm),
+    Variable(Variable),
+    States(StateSetId),
     CreatedBy(PredicateId),
 }
 
-impl Members {
-    fn term(self) -> Option<SetTerm> {
-        match self {
-            Members::Term(term) => Some(term),
-            Members::CreatedBy(_) => None,
-        }
+define_index! {
+    /// The index of a set in [`StateSets`].
+    pub struct StateSetId;
+}
+
+/// The sets of states that a formula names. Each is stored once, because it may be large and occur often.
+#[derive(Default)]
+pub(super) struct StateSets {
+    sets: IndexVec<StateSetId, Vec<(TypeId, StateId)>>,
+    known: FxHashMap<Vec<(TypeId, StateId)>, StateSetId>,
+}
+
+impl StateSets {
+    /// Returns the index of the set of `states`, which are in ascending order.
+    pub(super) fn intern(&mut self, states: &[(TypeId, StateId)]) -> StateSetId {
+        *self.known.entry(states.to_vec()).or_insert_with(|| self.sets.push(states.to_vec()))
+    }
+
+    /// Returns the states of a set, in ascending order.
+    pub(super) fn states(&self, set: StateSetId) -> &[(TypeId, StateId)] {
+        &self.sets[set]
     }
 }
 
@@ -50,31 +67,9 @@ impl Resolved {
         Resolved::Not(Box::new(self))
     }
 
-    /// Adds the subformulas to `builder`. Returns `None` if the formula is structural.
-    pub(super) fn by_states(&self, builder: &mut Builder) -> Option<PartId> {
-        let mut add = |part: &Resolved| part.by_states(builder);
-        let part = match self {
-            Resolved::Related(..) => return None,
-            Resolved::Constant(value) => Part::Constant(*value),
-            Resolved::In(x, set) => Part::In(*x, set.term()?),
-            Resolved::Same(x, y) => Part::Same(*x, *y),
-            Resolved::SameSet(left, right) => Part::SameSet(left.term()?, right.term()?),
-            Resolved::Subset(left, right) => Part::Subset(left.term()?, right.term()?),
-            Resolved::Not(inner) => Part::Not(add(inner)?),
-            Resolved::And(parts) => Part::And(parts.iter().map(add).collect::<Option<_>>()?),
-            Resolved::Or(parts) => Part::Or(parts.iter().map(add).collect::<Option<_>>()?),
-            Resolved::Implies(both) => Part::Implies(add(&both.0)?, add(&both.1)?),
-            Resolved::Iff(both) => Part::Iff(add(&both.0)?, add(&both.1)?),
-            &Resolved::Quantified(quantifier, variable, ref name, ref body) => {
-                Part::Quantified { quantifier, variable, name: name.clone(), body: add(body)? }
-            }
-        };
-        Some(builder.add(part))
-    }
-
     /// Converts the formula to negation normal form, looking up state sets in `sets`. Returns `None` if the
     /// result is too large as a tree, which can happen because each `<=>` duplicates its operands.
-    pub(super) fn structural(&self, sets: &Builder, text: String) -> Option<StructuralFormula> {
+    pub(super) fn structural(&self, sets: &StateSets, text: String) -> Option<StructuralFormula> {
         let mut normal = NormalForm {
             sets,
             subformulas: IndexVec::new(),
@@ -88,7 +83,7 @@ impl Resolved {
 
 /// A negation normal form under construction.
 struct NormalForm<'a> {
-    sets: &'a Builder,
+    sets: &'a StateSets,
     subformulas: IndexVec<SubformulaId, Subformula>,
     known: FxHashMap<Subformula, SubformulaId>,
     /// The number of subformulas that may still be added, counting duplicates.
@@ -119,7 +114,7 @@ impl NormalForm<'_> {
                 let back = self.implication(&both.1, &both.0, truth)?;
                 return self.joined(truth, vec![forth, back]);
             }
-            Resolved::Quantified(quantifier, variable, _, ref body) => {
+            Resolved::Quantified(quantifier, variable, ref body) => {
                 let quantifier = Quantifier { is_universal: quantifier.is_universal == truth, ..quantifier };
                 let body = self.formula(body, truth)?;
                 return self.add(Subformula::Quantified(quantifier, variable, body));
@@ -149,8 +144,8 @@ impl NormalForm<'_> {
 
     fn set(&self, members: Members) -> Set {
         match members {
-            Members::Term(SetTerm::Variable(variable)) => Set::Variable(variable),
-            Members::Term(SetTerm::States(set)) => Set::States(self.sets.states(set).to_vec()),
+            Members::Variable(variable) => Set::Variable(variable),
+            Members::States(set) => Set::States(self.sets.states(set).to_vec()),
             Members::CreatedBy(predicate) => Set::CreatedBy(predicate),
         }
     }

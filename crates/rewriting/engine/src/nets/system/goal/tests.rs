@@ -17,7 +17,7 @@ const MODEL: &str = "
     error count = #a + #A.a + #e > 2;
     error mixed = deadlock | here & !(#c == 0);
     error rest = !deadlock & #d <= 1;
-    error sets = wsks { ex1 x, y: x != y & x in c & y in e };";
+    error sets = wsks { ex2 X: ex1 x, y: x in X & y notin X & x in c & y in e };";
 
 #[test]
 fn goals_hold_where_their_formulas_do() {

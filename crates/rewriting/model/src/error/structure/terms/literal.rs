@@ -10,8 +10,7 @@ use std::ops::Range;
 use paramcheck_text::index::Idx;
 
 use crate::component::{PortId, StateId, TypeId};
-use crate::error::structure::{Atom, Relation, Set};
-use crate::error::wsks::Variable;
+use crate::error::structure::{Atom, Relation, Set, Variable};
 use crate::rule::{Ownership, PredicateId, VariableId};
 
 /// The position of a component, as precise as its relation requires.
