@@ -278,6 +278,12 @@ pub(crate) struct StructureCheck {
 }
 
 impl StructureCheck {
+    /// A check that behaves as if its formula were too expensive. Reaching the real limits takes too long for a test.
+    #[cfg(test)]
+    pub(crate) fn undecided() -> Self {
+        StructureCheck { rows: None, on_tree: None }
+    }
+
     pub(crate) fn new(system: &System, net: &Net, formula: &Arc<StructuralFormula>) -> Self {
         let rows = Rows::new(system, net, formula);
         let on_tree = (!rows_suffice(net, formula)).then(|| Mutex::new(OnTree::new(system, net, formula)));

@@ -71,13 +71,6 @@ fn common_to_sets(system: &System, sets: usize) -> ErrorFormula {
     )
 }
 
-/// A formula whose automaton must remember which of 12 sets are full and which are empty.
-fn expensive(system: &System) -> ErrorFormula {
-    let names: Vec<String> = (0..12).map(|number| format!("X{number}")).collect();
-    let parts: Vec<String> = names.iter().map(|set| format!("(x in {set} => y in {set})")).collect();
-    read(system, &format!("e = wsks {{ ex2 {}: all1 x, y: {} }}", names.join(", "), parts.join(" & ")))
-}
-
 fn read(system: &System, text: &str) -> ErrorFormula {
     let (definition, _) = parse_error_definition(text);
     lower_error(system, &definition.unwrap()).unwrap().0.formula
@@ -97,20 +90,16 @@ fn formulas_over_components_are_evaluated() {
 }
 
 #[test]
-fn expensive_formulas_are_undecided() {
+fn an_undecided_operand_matters_unless_another_one_is_decisive() {
     let system = token_ring();
-    let net = unfold(&system, &trees(&system, 70).next().unwrap());
-    let formula = || expensive(&system);
-    // There are too many components to enumerate their sets.
-    let nothing = marking(&[0; 70]);
-    assert_eq!(evaluate(&system, &net, &formula(), &nothing), None);
-    // Unless it does not matter.
-    let any = ErrorFormula::Or(vec![formula(), ErrorFormula::Deadlock]);
-    assert_eq!(evaluate(&system, &net, &any, &nothing), Some(true));
-    let all = ErrorFormula::And(vec![formula(), busy(Comparison::AtLeast, 1)]);
-    assert_eq!(evaluate(&system, &net, &all, &nothing), Some(false));
-    let all = ErrorFormula::And(vec![formula(), busy(Comparison::AtLeast, 0)]);
-    assert_eq!(evaluate(&system, &net, &all, &nothing), None);
+    let net = unfold(&system, &trees(&system, 2).next().unwrap());
+    let check = ErrorCheck::new(&system, &net, &ErrorFormula::Deadlock);
+    let holds = |formula| check.evaluate(&formula, &net, &marking(&[0, 0]));
+    let undecided = || Prepared::Structure(Box::new(StructureCheck::undecided()));
+    assert_eq!(holds(Prepared::Not(Box::new(undecided()))), None);
+    assert_eq!(holds(Prepared::Or(vec![undecided(), Prepared::Constant(true)])), Some(true));
+    assert_eq!(holds(Prepared::And(vec![undecided(), Prepared::Constant(false)])), Some(false));
+    assert_eq!(holds(Prepared::And(vec![undecided(), Prepared::Constant(true)])), None);
 }
 
 #[test]

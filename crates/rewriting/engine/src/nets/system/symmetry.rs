@@ -34,8 +34,6 @@ use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::nets::system::petri::MarkingLayout;
-
 #[cfg(test)]
 mod tests;
 

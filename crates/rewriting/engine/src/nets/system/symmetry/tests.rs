@@ -5,6 +5,7 @@ use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::lower::load;
 
 use super::*;
+use crate::nets::system::petri::MarkingLayout;
 
 /// The families of the only instance of `text` with the given number of components.
 fn families(text: &str, size: usize, errors: &[&str]) -> Vec<String> {
