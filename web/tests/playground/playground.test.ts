@@ -87,7 +87,7 @@ function memorySection(module: Buffer): number {
 }
 
 scenario("running out of memory is reported, and the page goes on", async (page) => {
-  // A checker whose memory cannot grow beyond 64 MiB stands in for a large model.
+  // A checker whose memory cannot grow beyond 64 MiB simulates a large model.
   const checker = gunzipSync(await readFile(join(ROOT, "target/book/playground/checker.wasm.gz")));
   const pages = (count: number) => Buffer.from([0x80, 0x80 | ((count >> 7) & 0x7f), count >> 14]);
   pages(1024).copy(checker, checker.indexOf(pages(16384), memorySection(checker)));
