@@ -8,7 +8,6 @@ use paramcheck_reference::bisimulation::{Bisimulation, quotient};
 use paramcheck_reference::lts::{LabelId, Lts, TAU, Transition};
 use paramcheck_reference::relation::{Equivalence, Relation};
 use paramcheck_reference::traces::Simulation;
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::random::Random;
 
