@@ -1,5 +1,7 @@
 //! Lemmas. Each has a certificate of its own, about the system that results from assuming the earlier ones.
 
+use std::borrow::Cow;
+
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::lemma::{Lemma, without_patterns};
 use paramcheck_rewriting_model::live::Places;
@@ -35,13 +37,14 @@ pub fn resolve(system: &System, lemma: &data::Lemma) -> Result<Lemma, String> {
 }
 
 /// Checks `lemmas`. Returns the system and the error that remain to be proved.
-pub(super) fn check(
-    system: &System,
+pub(super) fn check<'a>(
+    system: &'a System,
     error: &NamedError,
     lemmas: &[data::Lemma],
     budget: &Budget,
-) -> Result<(System, NamedError), Rejection> {
-    let mut system = system.clone();
+) -> Result<(Cow<'a, System>, NamedError), Rejection> {
+    // A system contains all its properties, so a copy for each of them would take quadratic time.
+    let mut system = Cow::Borrowed(system);
     let mut error = error.clone();
     for (index, written) in lemmas.iter().enumerate() {
         let reject = |problem| Rejection::Lemma { index, problem };
@@ -55,7 +58,7 @@ pub(super) fn check(
             Err(Rejection::Stopped(stop)) => return Err(Rejection::Stopped(stop)),
             checked => checked.map_err(|reason| reject(reason.to_string()))?,
         }
-        lemma.assume(&mut system, &mut error.formula);
+        lemma.assume(system.to_mut(), &mut error.formula);
     }
     Ok((system, error))
 }
