@@ -3,7 +3,8 @@
 //! The first table compares exhaustive checks with Rumur (Debian packages `rumur` and `gcc`; skipped if missing), on
 //! the hand-written Murphi models in `benches/peers`. Both tools check the invariants and deadlock on one thread,
 //! without symmetry reduction, and can report a trace. The state counts must agree. Rumur's compilation is not
-//! counted. The second table gives the time to find the violations in `tests/cases/data`, for all sizes.
+//! counted. The second table gives the time to find the violations in `tests/cases/data`, for all sizes. The
+//! third shows that an unused type costs at most a factor of 2 and 50 ms.
 //!
 //! Times are the minimum CPU time of the whole process over several runs. Memory is the peak resident size. It
 //! includes the program's own code, which is nearly all of it at size 1.
@@ -29,6 +30,10 @@ fn main() {
     compare(&folder, "flash", 3, "-p deadlock -p oneOwner -p known");
     println!("\n| model | violated properties: s | all properties: s |");
     violations(&folder);
+    println!("\n| model | s | with an unused type: s |");
+    for model in ["examples/rings/railway.rws", "examples/trees/raymond.rws"] {
+        unused_type(&folder, model);
+    }
     fs::remove_dir_all(folder).expect("the folder can be removed");
 }
 
@@ -49,7 +54,13 @@ fn compare(folder: &Path, name: &str, size: usize, properties: &str) {
     if !Command::new("sh").args(["-c", script]).current_dir(folder).status().expect("a shell").success() {
         return;
     }
-    let at = |size| check(folder, &format!("{name}.rws"), &format!("--threads 1 --size {size} {properties}"));
+    let at = |size| {
+        check(
+            folder,
+            &format!("{name}.rws"),
+            &format!("--threads 1 --reduction none --size {size} {properties}"),
+        )
+    };
     let (ours, results) = at(size);
     let (smallest, _) = at(1);
     let (theirs, output) = measured(folder, &mut Command::new(folder.join("peer")));
@@ -85,4 +96,16 @@ fn violations(folder: &Path) {
         let (all, _) = check(folder, file, "");
         println!("| {file} | {:.2} | {:.2} |", selected.time.as_secs_f64(), all.time.as_secs_f64());
     }
+}
+
+/// Prints the row that compares the times for a model without and with an unused type.
+fn unused_type(folder: &Path, model: &str) {
+    let text = fs::read_to_string(root().join(model)).expect("a model");
+    let path = folder.join("padded.rws");
+    let [plain, padded] = ["", "type Unused = 0..1;"].map(|declaration| {
+        fs::write(&path, format!("{text}{declaration}")).expect("a file");
+        measured(folder, Command::new(program()).arg(&path)).0.time.as_secs_f64()
+    });
+    println!("| {model} | {plain:.3} | {padded:.3} |");
+    assert!(padded <= 2.0 * plain + 0.05, "{model}");
 }

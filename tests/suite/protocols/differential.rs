@@ -285,7 +285,7 @@ fn counterexamples_of_random_protocols_replay_from_json() {
     assert_enough!(steps >= 50 && faults >= 5, "{steps} steps, {faults} faults");
 }
 
-/// An unused type turns a system into a protocol. This tests the layout of an instance, which the engine and the
+/// A variable turns a system into a protocol. This tests the layout of an instance, which the engine and the
 /// interpreter share.
 #[test]
 fn a_protocol_without_variables_has_the_results_of_its_system() {
@@ -301,7 +301,7 @@ fn a_protocol_without_variables_has_the_results_of_its_system() {
             Some(named.filter(|(name, _)| name != "fault").collect::<BTreeSet<_>>())
         };
         let expected = outcomes(&text);
-        assert_eq!(outcomes(&format!("type Unused;\n{text}")), expected);
+        assert_eq!(outcomes(&format!("var unused: bool = false;\n{text}")), expected);
         verdicts.extend(expected.into_iter().flatten().map(|(_, (verdict, _))| verdict));
     }
     let counts = verdicts.into_iter().counts();

@@ -147,6 +147,17 @@ fn load_syntax(
             (model.map(|model| Box::new(model) as Box<dyn Model>), diagnostics)
         }
         Ok(constants) => {
+            // Unused types must still be valid, and only the lowering of protocols checks them.
+            if syntax.items.iter().any(|item| matches!(item, Item::Type(_))) {
+                let lowered = paramcheck_rewriting_variables::lower::lower(syntax, &constants);
+                if lowered.protocol.is_none() {
+                    return Loaded {
+                        diagnostics: lowered.diagnostics,
+                        constants: values,
+                        ..Loaded::default()
+                    };
+                }
+            }
             let (core, diagnostics) = Core::load(source, syntax, constants, settings);
             (core.map(|core| Box::new(AllSizes::new(core)) as Box<dyn Model>), diagnostics)
         }

@@ -19,14 +19,15 @@ const MAX_REPEATED: usize = 1_000;
 /// The maximum number of nodes that expansion adds to all conditions together.
 const MAX_ADDED: usize = 1_000_000;
 
-/// Whether `model` has variables, guards or actions, or a condition that only a protocol can have.
+/// Whether `model` has variables, guards or actions, or a condition that only a protocol can have. Nothing else
+/// can use a declared type, so types do not count.
 pub fn is_protocol(model: &Model, constants: &Constants) -> bool {
     let added = |body| expanded_size(body, constants).saturating_sub(size(body));
     if conditions(model).map(added).fold(0, usize::saturating_add) > MAX_ADDED {
         return true;
     }
     model.items.iter().any(|item| match item {
-        Item::Type(_) | Item::Variables(_) | Item::Action(_) | Item::Initial(_) => true,
+        Item::Variables(_) | Item::Action(_) | Item::Initial(_) => true,
         Item::Component(component) => component.items.iter().any(|item| match item {
             ComponentItem::Variables(_) => true,
             ComponentItem::Transition(transition) => transition.behavior != Behavior::default(),
