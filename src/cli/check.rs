@@ -1,5 +1,6 @@
 //! `paramcheck FILE...`, also `paramcheck check`: checks the properties of models.
 
+use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -189,6 +190,8 @@ impl Arguments {
             with_advice: !self.presentation.quiet || self.presentation.json,
             // Each remaining model gets the time share of one property.
             share: properties.len() as f64 / (properties.len() + later_inputs).max(1) as f64,
+            // `--trace` writes the first counterexample, which must not depend on where the output goes.
+            keeps_order: !std::io::stdout().is_terminal() || self.presentation.json || trace_path.is_some(),
         };
         task.run(session, &mut |session, mut result, budget| {
             session.raise(result.verdict().into());

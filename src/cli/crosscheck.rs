@@ -82,6 +82,7 @@ impl Arguments {
             options,
             with_advice: false,
             share: 0.5,
+            keeps_order: true,
         };
         let mut results = Vec::new();
         task.run(session, &mut |_, result, _| {

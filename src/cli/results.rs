@@ -1,5 +1,5 @@
-//! Checks properties for a command. The driver's results are delivered in the requested order, and none is
-//! lost if the supervisor terminates the process.
+//! Checks properties for a command. The driver's results are delivered in the requested order or as they
+//! are found, and none is lost if the supervisor terminates the process.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -31,11 +31,13 @@ pub(super) struct Task<'a> {
     pub with_advice: bool,
     /// The fraction of the remaining time that may be used.
     pub share: f64,
+    /// Whether a result waits for those of the earlier properties.
+    pub keeps_order: bool,
 }
 
 impl Task<'_> {
-    /// Announces and checks the properties, and passes each result to `receive` as soon as all earlier
-    /// results are available. A result stays pending until it is passed to [`Session::report`]. Internal
+    /// Announces and checks the properties, and passes each result to `receive` as soon as
+    /// [`Task::keeps_order`] allows. A result stays pending until it is passed to [`Session::report`]. Internal
     /// errors are reported here.
     pub(super) fn run(&self, session: &mut Session, receive: &mut Receiver<'_>) -> Result<(), Error> {
         driver::validate(session.languages, self.subject.info, &self.options)?;
@@ -43,8 +45,12 @@ impl Task<'_> {
         let now = Instant::now();
         let deadline =
             supervisor::deadline().map(|end| now + end.saturating_duration_since(now).mul_f64(self.share));
-        let mut queue =
-            Queue { order: self.properties.iter().copied().collect(), complete: BTreeMap::new(), receive };
+        let mut queue = Queue {
+            order: self.properties.iter().copied().collect(),
+            keeps_order: self.keeps_order,
+            complete: BTreeMap::new(),
+            receive,
+        };
         let mut pending = self.properties.to_vec();
         while !pending.is_empty() {
             pending = session.search(|session, budget| {
@@ -79,7 +85,9 @@ impl Task<'_> {
         let checked =
             driver::check(model, properties, &plan, &self.options, budget, &mut |event| match event {
                 CheckEvent::Started(id) => {
-                    if budget.switch.reason() != Some(Stop::Memory) {
+                    if budget.switch.reason() == Some(Stop::Memory) {
+                        in_time.remove(&id);
+                    } else {
                         in_time.insert(id);
                     }
                     session.show_progress(driver::property(model, id).ok().map(|property| &*property.name));
@@ -116,6 +124,7 @@ impl Task<'_> {
 struct Queue<'a, 'b> {
     /// The requested properties whose results have not been delivered yet.
     order: VecDeque<PropertyId>,
+    keeps_order: bool,
     /// The finished results; `None` for an internal error, which has already been reported.
     complete: BTreeMap<PropertyId, Option<Arc<CheckResult>>>,
     receive: &'a mut Receiver<'b>,
@@ -140,6 +149,12 @@ impl Queue<'_, '_> {
             }
         }
         self.complete.insert(id, checked.ok());
+        if !self.keeps_order
+            && let Some(position) = self.order.iter().position(|next| *next == id)
+        {
+            self.order.remove(position);
+            self.order.push_front(id);
+        }
         while let Some(checked) = self.order.front().and_then(|next| self.complete.remove(next)) {
             self.order.pop_front();
             checked.map_or(Ok(()), |result| (self.receive)(session, result, budget))?;

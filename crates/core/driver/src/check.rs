@@ -4,6 +4,8 @@
 //! gets an equal share of the remaining time. A group that times out is retried with the time that the other
 //! groups did not use. Within a group, a hard property can hold up the joint search, so a part of the group's time
 //! is reserved for checking the undecided properties one by one. Advice for unknown results is computed last.
+//!
+//! For all sizes, every group first gets a little work, so that a hard property does not delay the easy ones.
 
 mod engines;
 mod slice;
@@ -28,6 +30,12 @@ pub const ALL_ENGINES: &str = "all";
 
 /// The time slices of [`Order::FastestFirst`], in milliseconds.
 const SLICES_MS: [u64; 3] = [40, 400, 2_000];
+
+/// The work of a group's first attempt for all sizes, in budget checks.
+const BRIEF_WORK: u64 = 20_000;
+
+/// The receiver of the results that an engine has before it returns.
+type Report<'a> = &'a mut dyn FnMut(PropertyId, CheckResult);
 
 /// The maximum number of properties in one search. All results of a search are in memory at once, regardless
 /// of the memory limit.
@@ -84,17 +92,18 @@ pub fn check(
 ) -> Result<(), Failure> {
     let requested = properties.iter().copied().collect();
     let engines = Engines::new(model, plan.engines, options)?;
-    let mut run = Run {
+    let results = Results {
         model,
         plan,
         options,
         budget,
         events,
-        engines,
         requested,
+        finished: BTreeSet::new(),
         unadvised: Vec::new(),
         warnings: Vec::new(),
     };
+    let mut run = Run { model, options, budget, engines, results };
     let mut groups = groups(model, properties)?;
     // All processes of a cluster must run the same searches in the same order, so timing must not affect the
     // order.
@@ -102,9 +111,15 @@ pub fn check(
         for length in SLICES_MS {
             groups = run.run_slices(groups, Duration::from_millis(length))?;
         }
+    } else if model.family().is_some()
+        && plan.engines.is_empty()
+        && options.cluster.is_none()
+        && model.properties().iter().any(|property| property.group > 0)
+    {
+        groups = run.run_briefly(groups)?;
     }
     run.share_time(&groups)?;
-    run.advise_unknown();
+    run.results.advise_unknown();
     Ok(())
 }
 
@@ -192,12 +207,22 @@ fn groups(model: &dyn Model, properties: &[PropertyId]) -> Result<Vec<Group>, Fa
 /// The state of one call to [`check`].
 struct Run<'a, 'b> {
     model: &'a dyn Model,
+    options: &'a Options<'a>,
+    budget: &'a Budget,
+    engines: Engines<'a>,
+    results: Results<'a, 'b>,
+}
+
+/// The delivery of results to the caller of [`check`].
+struct Results<'a, 'b> {
+    model: &'a dyn Model,
     plan: &'a Plan<'a>,
     options: &'a Options<'a>,
     budget: &'a Budget,
     events: &'b mut dyn FnMut(CheckEvent<'_>),
-    engines: Engines<'a>,
     requested: BTreeSet<PropertyId>,
+    /// The requested properties whose verdicts have been sent.
+    finished: BTreeSet<PropertyId>,
     /// The unknown results whose advice has not been computed yet.
     unadvised: Vec<(PropertyId, CheckResult)>,
     /// The warnings that have been reported. Several results may come with the same one.
@@ -216,9 +241,38 @@ impl Run<'_, '_> {
             }
             match slice::run(self.budget, length, |budget| self.decide(&group, budget)) {
                 Some(results) => {
-                    results?.into_iter().for_each(|(id, decided)| self.finish(id, decided, count))
+                    results?.into_iter().for_each(|(id, decided)| self.results.finish(id, decided, count))
                 }
                 None => open.push(group),
+            }
+        }
+        Ok(open)
+    }
+
+    /// Gives each group [`BRIEF_WORK`]. Returns the groups that need more. Their work is discarded, so no result depends
+    /// on this limit.
+    fn run_briefly(&mut self, groups: Vec<Group>) -> Result<Vec<Group>, Failure> {
+        let mut open = Vec::new();
+        let count = groups.len();
+        for (position, group) in groups.into_iter().enumerate() {
+            let left = open.len() + count - position;
+            // The last open group cannot delay any other.
+            if left == 1 || self.budget.check().is_err() {
+                open.push(group);
+                continue;
+            }
+            let (results, is_cut) = self.share(left).bounded(BRIEF_WORK, |budget| {
+                (self.decide(&group, budget), budget.check() == Err(Stop::Work))
+            });
+            let results = results?;
+            let is_limited =
+                |result: &CheckResult| is_cut || matches!(result.stop(), Some(Stop::Work | Stop::Time));
+            if self.budget.check().is_ok()
+                && results.iter().any(|(_, decided)| decided.as_ref().is_ok_and(is_limited))
+            {
+                open.push(group);
+            } else {
+                results.into_iter().for_each(|(id, decided)| self.results.finish(id, decided, left));
             }
         }
         Ok(open)
@@ -233,7 +287,7 @@ impl Run<'_, '_> {
             let may_retry = self.options.cluster.is_none() && self.budget.check().is_ok();
             let (timed_out, done): (Vec<_>, Vec<_>) =
                 results.into_iter().partition(|(_, decided)| may_retry && has_timed_out(decided));
-            done.into_iter().for_each(|(id, decided)| self.finish(id, decided, open));
+            done.into_iter().for_each(|(id, decided)| self.results.finish(id, decided, open));
             if !timed_out.is_empty() {
                 retries.push((timed_out, begin.elapsed()));
             }
@@ -246,7 +300,7 @@ impl Run<'_, '_> {
                 results =
                     self.decide_fairly(&results.iter().map(|(id, _)| *id).collect_vec(), count - position)?;
             }
-            results.into_iter().for_each(|(id, decided)| self.finish(id, decided, count - position));
+            results.into_iter().for_each(|(id, decided)| self.results.finish(id, decided, count - position));
         }
         Ok(())
     }
@@ -259,7 +313,8 @@ impl Run<'_, '_> {
         open: usize,
     ) -> Result<Vec<(PropertyId, Decided)>, Failure> {
         let budget = self.share(open);
-        let (requested, implied): (Group, Group) = group.iter().partition(|id| self.requested.contains(id));
+        let (requested, implied): (Group, Group) =
+            group.iter().partition(|id| self.results.requested.contains(id));
         let Some(end) = budget.deadline.filter(|_| requested.len() > 1 && self.options.cluster.is_none())
         else {
             return self.decide(group, &budget);
@@ -274,7 +329,7 @@ impl Run<'_, '_> {
             if may_need_time(&decided) {
                 pending.push((id, decided));
             } else {
-                self.finish(id, decided, open + group.len());
+                self.results.finish(id, decided, open + group.len());
             }
         }
         let starved = pending.iter().map(|(id, _)| *id).filter(|id| requested.contains(id)).collect_vec();
@@ -287,7 +342,7 @@ impl Run<'_, '_> {
                     && let Some(index) = pending.iter().position(|(other, _)| *other == id)
                 {
                     drop(pending.remove(index));
-                    self.finish(id, decided, open + left);
+                    self.results.finish(id, decided, open + left);
                 }
             }
         }
@@ -299,17 +354,29 @@ impl Run<'_, '_> {
         share(self.budget, if self.options.cluster.is_none() { open } else { 1 })
     }
 
+    /// Decides the properties of `group` that have no verdict yet. Returns the results that it has not reported.
     fn decide(
         &mut self,
         group: &[PropertyId],
         budget: &Budget,
     ) -> Result<Vec<(PropertyId, Decided)>, Failure> {
-        for id in group.iter().filter(|id| self.requested.contains(id)) {
-            (self.events)(CheckEvent::Started(*id));
+        let results = &mut self.results;
+        let group = group.iter().copied().filter(|id| !results.finished.contains(id)).collect_vec();
+        for id in group.iter().filter(|id| results.requested.contains(id)) {
+            (results.events)(CheckEvent::Started(*id));
         }
-        Ok(group.iter().copied().zip(self.engines.decide(self.model, group, budget)?).collect())
+        let decided = self.engines.decide(self.model, &group, budget, &mut |id, result| {
+            // The end of a slice may have cut a result short, and engines need the property about runtime errors in every call.
+            if budget.check().is_ok() && result.property.inclusion != Inclusion::IfViolated {
+                results.finish(id, Ok(result), group.len());
+            }
+        })?;
+        let all = group.into_iter().zip(decided);
+        Ok(all.filter(|(id, decided)| decided.is_err() || !results.finished.contains(id)).collect())
     }
+}
 
+impl Results<'_, '_> {
     /// Reports a final result. Computing its advice may use `1 / open` of the remaining time.
     fn finish(&mut self, id: PropertyId, decided: Decided, open: usize) {
         let Ok(mut result) = decided else {
@@ -321,7 +388,15 @@ impl Run<'_, '_> {
             Verdict::Proved => self.budget.progress.record(&result.property.name, Outcome::Proved),
             Verdict::Unknown => {}
         }
-        result.warnings.retain(|warning| !self.warnings.contains(warning));
+        if self.requested.contains(&id) {
+            self.finished.insert(id);
+        }
+        result.warnings.retain(|warning| {
+            !self
+                .warnings
+                .iter()
+                .any(|known| known.message == warning.message && known.span() == warning.span())
+        });
         self.warnings.extend_from_slice(&result.warnings);
         (self.events)(CheckEvent::Verdict(id, &result));
         if result.verdict() == Verdict::Unknown && self.plan.with_advice && self.model.family().is_some() {
@@ -343,7 +418,7 @@ impl Run<'_, '_> {
             && result.verdict() != Verdict::Proved
             && let Some(family) = self.model.family()
         {
-            family.advise(&mut result, self.options, &self.share(open));
+            family.advise(&mut result, self.options, &share(self.budget, open));
         }
         (self.events)(CheckEvent::Complete(id, Box::new(Ok(result))));
     }

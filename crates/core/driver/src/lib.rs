@@ -14,6 +14,7 @@ pub mod editor;
 pub mod interpreter;
 mod load;
 mod replay;
+pub mod schedule;
 mod select;
 pub mod text;
 mod walk;

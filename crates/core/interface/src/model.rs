@@ -83,6 +83,20 @@ pub trait Checker {
     /// The model cannot be checked at all, for example because it has no initial state. Reaching a limit is
     /// not an error; it gives the verdict *unknown*.
     fn decide(&mut self, properties: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure>;
+
+    /// Like [`Checker::decide`], but may pass a final result to `report` while it still works on other properties. The
+    /// entry that it returns for that property is then ignored, unless it is a [`Bug`].
+    ///
+    /// # Errors
+    /// See [`Checker::decide`].
+    fn decide_and_report(
+        &mut self,
+        properties: &[PropertyId],
+        budget: &Budget,
+        _report: &mut dyn FnMut(PropertyId, CheckResult),
+    ) -> Result<Vec<Decided>, Failure> {
+        self.decide(properties, budget)
+    }
 }
 
 /// The result for one property, or the internal error found while rechecking it.

@@ -295,6 +295,21 @@ impl Budget {
             if is_due { self.check() } else { Ok(()) }
         }
     }
+
+    /// Runs `task` with at most `units` of work. Unlike with [`Budget::with_work`], that work also counts against the
+    /// limit of this budget.
+    pub fn bounded<T>(&self, units: u64, task: impl FnOnce(&Budget) -> T) -> T {
+        let left =
+            |budget: &Budget| budget.work.0.as_ref().map_or(u64::MAX, |left| left.load(Ordering::Relaxed));
+        let granted = units.min(left(self));
+        let inner = self.with_work(granted);
+        let result = task(&inner);
+        // This fails only if the task has also used this budget directly, and then all of it is spent.
+        if self.work.take(granted - left(&inner)).is_err() {
+            let _ = self.work.take(left(self));
+        }
+        result
+    }
 }
 
 #[cfg(test)]
@@ -327,6 +342,13 @@ mod tests {
         assert_eq!([other.check(), other.check()], [Ok(()), Err(Stop::Work)]);
         budget.switch.stop(Stop::Memory);
         assert_eq!(budget.check(), Err(Stop::Memory));
+    }
+
+    #[test]
+    fn bounded_work_counts_against_the_outer_limit() {
+        let budget = Budget::unlimited().with_work(5);
+        let exhaust = |budget: &Budget| std::iter::from_fn(|| budget.check().ok()).count();
+        assert_eq!([3, 3, 3].map(|units| budget.bounded(units, exhaust)), [3, 2, 0]);
     }
 
     #[test]

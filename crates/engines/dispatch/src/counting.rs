@@ -1,9 +1,12 @@
 //! The strategy of `explore`: explicit search and decision diagrams take turns, with growing limits on their work.
 
+use std::ops::ControlFlow;
+
+use paramcheck_driver::schedule::{Method, Turn, take_turns};
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::query::{Condition, Demand, Query};
-use paramcheck_interface::{Detail, Failure, Options, Reason, StateSpace, states_per_turn};
+use paramcheck_interface::{Detail, Failure, Options, Reason, StateSpace};
 use paramcheck_reference::Schedule;
 use paramcheck_text::limits::{Budget, Instant, Stop};
 
@@ -11,24 +14,15 @@ use crate::verifiers::{
     Counts, {self},
 };
 
-/// One turn of an engine.
-#[derive(Clone, Copy)]
-enum Turn {
-    /// Explicit search with this limit on states, or else with the default limit.
-    Explicit(Option<usize>),
-    /// Decision diagrams with this limit on work.
-    Diagrams(u64),
-}
+/// The turn that explicit search gets before any diagram is built.
+const HEAD_START: Turn<Method> = Turn::limited(Method::Explicit, 200_000);
 
-/// The number of states that explicit search gets before any diagram is built.
-const HEAD_START: usize = 200_000;
-
-const TURNS: [Turn; 5] = [
-    Turn::Diagrams(1 << 21),
-    Turn::Explicit(Some(1_000_000)),
-    Turn::Diagrams(1 << 23),
-    Turn::Diagrams(1 << 25),
-    Turn::Explicit(None),
+const TURNS: [Turn<Method>; 5] = [
+    Turn::limited(Method::Diagrams, 1 << 21),
+    Turn::limited(Method::Explicit, 1_000_000),
+    Turn::limited(Method::Diagrams, 1 << 23),
+    Turn::limited(Method::Diagrams, 1 << 25),
+    Turn::full(Method::Explicit),
 ];
 
 /// The number of states up to which explicit search is preferred, because it also counts transitions.
@@ -58,38 +52,39 @@ pub fn state_space(
         return explicit(options);
     }
     let begin = Instant::now();
-    let mut explicit = |max_states| explicit(&Options { max_states, ..*options });
     if options.max_work.is_some() {
-        return Ok(diagrams(options)?.replace(explicit(Some(1))?));
+        return Ok(diagrams(options)?.replace(explicit(&Options { max_states: Some(1), ..*options })?));
     }
-    let mut found = explicit(Some(states_per_turn(HEAD_START, agents)))?;
+    let mut found = explicit(&HEAD_START.options(options, agents))?;
     let mut tries_diagrams = true;
     let size = |states: &str| states.parse().unwrap_or(u64::MAX);
-    for turn in TURNS {
+    take_turns::<_, _, Failure>(&TURNS, |turn| {
         if found.incomplete.as_ref().is_none_or(|limit| limit.reason != Reason::StateLimit) {
-            break;
+            return Ok(ControlFlow::Break(()));
+        } else if !tries_diagrams && turn.work.is_some() {
+            return Ok(ControlFlow::Continue(()));
         }
-        match turn {
-            Turn::Explicit(limit) if tries_diagrams || limit.is_none() => {
-                let next = explicit(limit.map(|states| states_per_turn(states, agents)))?;
-                let is_better = next.incomplete.is_none() || size(&next.states) >= size(&found.states);
-                found = if is_better { next } else { StateSpace { incomplete: next.incomplete, ..found } };
+        let limited = &turn.options(options, agents);
+        if turn.method == Method::Explicit {
+            let next = explicit(limited)?;
+            if next.incomplete.is_none() || size(&next.states) >= size(&found.states) {
+                found = next;
+            } else {
+                found.incomplete = next.incomplete;
             }
-            Turn::Diagrams(work) if tries_diagrams => {
-                match diagrams(&Options { max_work: Some(work), ..*options }) {
-                    Ok(counted) => {
-                        let listed =
-                            (size(&counted.states) <= MAX_PREFERRED).then(|| explicit(None)).transpose()?;
-                        found = listed
-                            .filter(|it| it.incomplete.is_none())
-                            .unwrap_or_else(|| counted.replace(found));
-                    }
-                    Err(failure) => tries_diagrams = matches!(failure, Failure::Stopped(Stop::Work)),
+        } else {
+            match diagrams(limited) {
+                Ok(counted) => {
+                    let listed =
+                        (size(&counted.states) <= MAX_PREFERRED).then(|| explicit(options)).transpose()?;
+                    let complete = listed.filter(|space| space.incomplete.is_none());
+                    found = complete.unwrap_or_else(|| counted.replace(found.clone()));
                 }
+                Err(failure) => tries_diagrams = matches!(failure, Failure::Stopped(Stop::Work)),
             }
-            _ => {}
         }
-    }
+        Ok(ControlFlow::Continue(()))
+    })?;
     Ok(StateSpace { elapsed: begin.elapsed(), ..found })
 }
 
@@ -97,7 +92,7 @@ impl Counted {
     /// Replaces the counts of an explicit search.
     fn replace(self, explicit: StateSpace) -> StateSpace {
         let Counted { states, deadlocks, mut details } = self;
-        details.push(Detail::new("engine", "decision diagrams").with_value("bdd"));
+        details.push(Detail::new("engine", "decision diagrams").with_value(Method::Diagrams.name()));
         StateSpace {
             states,
             transitions: None,

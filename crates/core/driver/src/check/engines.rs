@@ -9,6 +9,7 @@ use paramcheck_interface::{
 };
 use paramcheck_text::limits::{Budget, Instant};
 
+use super::Report;
 use super::{ALL_ENGINES, strategy};
 use crate::load::no_such_value;
 use crate::select::property;
@@ -78,8 +79,14 @@ impl<'a> Engines<'a> {
         model: &dyn Model,
         group: &[PropertyId],
         budget: &Budget,
+        report: Report<'_>,
     ) -> Result<Vec<Decided>, Failure> {
-        let mut results = self.run(model, group, budget)?;
+        let mut results = self.run(model, group, budget, &mut |id, result| {
+            // A conditional proof may still be withdrawn.
+            if result.scope.assumption.is_none() {
+                report(id, result);
+            }
+        })?;
         self.has_fault |= results.iter().flatten().any(is_fault);
         if self.has_fault {
             results.iter_mut().flatten().for_each(withdraw_conditional_proof);
@@ -92,19 +99,37 @@ impl<'a> Engines<'a> {
         model: &dyn Model,
         group: &[PropertyId],
         budget: &Budget,
+        report: Report<'_>,
     ) -> Result<Vec<Decided>, Failure> {
         let Engines { first, others, options, has_strategy, .. } = self;
         if *has_strategy {
-            return strategy::decide(model, group, options, |name, options, open| {
-                Engine { name, checker: model.checker(name, options)? }.decide(model, open, budget)
+            return strategy::decide(model, group, options, report, |method, options, open| {
+                let name = method.name();
+                Engine { name, checker: model.checker(name, options)? }.decide(
+                    model,
+                    open,
+                    budget,
+                    &mut |_, _| {},
+                )
             });
         }
-        let run = |name| Engine { name, checker: model.checker(name, options)? }.decide(model, group, budget);
+        if others.is_empty() {
+            return first.decide(model, group, budget, report);
+        }
+        // No result is final before all engines agree.
+        let run = |name| {
+            Engine { name, checker: model.checker(name, options)? }.decide(
+                model,
+                group,
+                budget,
+                &mut |_, _| {},
+            )
+        };
         let by_engine: Result<Vec<_>, Failure> = thread::scope(|scope| {
             let spawn =
                 |&name| thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, move || run(name));
             let threads = others.iter().map(spawn).collect_vec();
-            let mut by_engine = vec![first.decide(model, group, budget)?];
+            let mut by_engine = vec![first.decide(model, group, budget, &mut |_, _| {})?];
             for thread in threads {
                 let thread = thread.map_err(|_| Failure::Stopped(paramcheck_text::limits::Stop::Memory))?;
                 by_engine.push(thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))?);
@@ -126,9 +151,14 @@ impl Engine<'_> {
         model: &dyn Model,
         group: &[PropertyId],
         budget: &Budget,
+        report: Report<'_>,
     ) -> Result<Vec<Decided>, Failure> {
         let begin = Instant::now();
-        let mut by_engine = match self.checker.decide(group, budget) {
+        let report = &mut |id, mut result| {
+            attribute(&mut result, self.name, begin);
+            report(id, result);
+        };
+        let mut by_engine = match self.checker.decide_and_report(group, budget, report) {
             Err(Failure::Stopped(stop)) => {
                 let scope = model.summary().scope;
                 let stopped =
@@ -152,19 +182,24 @@ impl Engine<'_> {
                 ))
                 .into());
             }
-            if result.elapsed.is_zero() {
-                result.elapsed = begin.elapsed();
-            }
-            let unknown = match &result.status {
-                Status::Unknown { unknown } => Some(unknown.clone()),
-                _ => None,
-            };
-            let engine = self.name.to_owned();
-            let verdict = result.verdict();
-            result.engines = vec![EngineRun { engine, verdict, unknown, elapsed: result.elapsed }];
+            attribute(result, self.name, begin);
         }
         Ok(by_engine)
     }
+}
+
+/// Records that `result` comes from the engine `name`, which started at `begin`.
+fn attribute(result: &mut CheckResult, name: &str, begin: Instant) {
+    if result.elapsed.is_zero() {
+        result.elapsed = begin.elapsed();
+    }
+    let unknown = match &result.status {
+        Status::Unknown { unknown } => Some(unknown.clone()),
+        _ => None,
+    };
+    let engine = name.to_owned();
+    let verdict = result.verdict();
+    result.engines = vec![EngineRun { engine, verdict, unknown, elapsed: result.elapsed }];
 }
 
 /// Whether `result` reports a reachable runtime error.

@@ -3,57 +3,47 @@
 //! The limits count work and not time, so the same input always gives the same result. Explicit search comes first, so a
 //! small model gets a shortest counterexample.
 
+use std::ops::ControlFlow;
+use std::time::Duration;
+
 use itertools::Itertools;
 use paramcheck_interface::{
-    Decided, EngineRun, Failure, Inclusion, Kind, Model, Options, PropertyId, Reason, Status, states_per_turn,
+    Decided, EngineRun, Failure, Inclusion, Kind, Model, Options, PropertyId, Reason, Status,
 };
-use paramcheck_text::limits::Instant;
 
+use super::Report;
+use crate::schedule::{Method, Turn, take_turns};
 use crate::select::property;
 
-/// One turn of an engine.
-#[derive(Clone, Copy)]
-enum Turn {
-    /// Explicit search with this limit on states, or else with the default limit.
-    Explicit(Option<usize>),
-    /// Another engine with this limit on work.
-    Limited(&'static str, u64),
-}
-
-const EXPLICIT: &str = "explicit";
-
-/// The least work that diagrams get for each agent. Even a diagram of linear size needs this much.
-const WORK_PER_AGENT: u64 = 4_000;
-
-const TURNS: [Turn; 13] = [
-    Turn::Explicit(Some(200_000)),
-    Turn::Limited("random", 100_000),
-    Turn::Limited("bdd", 1 << 19),
-    Turn::Limited("ic3", 1 << 21),
-    Turn::Explicit(Some(1_000_000)),
-    Turn::Limited("bdd", 1 << 22),
-    Turn::Limited("ic3", 1 << 24),
-    Turn::Limited("random", 1_000_000),
-    Turn::Limited("bdd", 1 << 25),
-    Turn::Limited("ic3", 1 << 26),
-    Turn::Explicit(None),
-    Turn::Limited("bdd", 1 << 27),
-    Turn::Limited("ic3", 1 << 28),
+const TURNS: [Turn<Method>; 13] = [
+    Turn::limited(Method::Explicit, 200_000),
+    Turn::limited(Method::Random, 100_000),
+    Turn::limited(Method::Diagrams, 1 << 19),
+    Turn::limited(Method::Ic3, 1 << 21),
+    Turn::limited(Method::Explicit, 1_000_000),
+    Turn::limited(Method::Diagrams, 1 << 22),
+    Turn::limited(Method::Ic3, 1 << 24),
+    Turn::limited(Method::Random, 1_000_000),
+    Turn::limited(Method::Diagrams, 1 << 25),
+    Turn::limited(Method::Ic3, 1 << 26),
+    Turn::full(Method::Explicit),
+    Turn::limited(Method::Diagrams, 1 << 27),
+    Turn::limited(Method::Ic3, 1 << 28),
 ];
 
 /// The turns for a comparison of two systems, which the symbolic engines do not support.
-const COMPARISON_TURNS: [Turn; 5] = [
-    Turn::Explicit(Some(10_000)),
-    Turn::Limited("compositional", 1 << 22),
-    Turn::Explicit(Some(1_000_000)),
-    Turn::Limited("compositional", 1 << 26),
-    Turn::Explicit(None),
+const COMPARISON_TURNS: [Turn<Method>; 5] = [
+    Turn::limited(Method::Explicit, 10_000),
+    Turn::limited(Method::Compositional, 1 << 22),
+    Turn::limited(Method::Explicit, 1_000_000),
+    Turn::limited(Method::Compositional, 1 << 26),
+    Turn::full(Method::Explicit),
 ];
 
 /// Whether the strategy applies. An option of explicit search selects that engine.
 pub(super) fn applies(model: &dyn Model, options: &Options<'_>) -> bool {
     let Options { max_states, simulate, reduction, cluster, .. } = options;
-    model.engines().first() == Some(&EXPLICIT)
+    model.engines().first() == Some(&Method::Explicit.name())
         && (max_states.is_none() && simulate.is_none() && reduction.is_none() && cluster.is_none())
 }
 
@@ -64,83 +54,108 @@ fn reason(decided: &Decided) -> Option<Reason> {
     }
 }
 
-/// Returns one result for each property of `group`. `run` runs one engine on some of them. If a limit is reached, the
-/// result lists how far each engine came.
+/// The progress on one property.
+struct Task {
+    id: PropertyId,
+    is_about_faults: bool,
+    result: Option<Decided>,
+    /// The latest turn of each engine.
+    attempts: Vec<EngineRun>,
+    /// The time of the turns so far.
+    elapsed: Duration,
+}
+
+impl Task {
+    fn is_open(&self) -> bool {
+        let is_limited = |result| matches!(reason(result), Some(Reason::StateLimit | Reason::MemoryLimit));
+        self.result.as_ref().is_none_or(is_limited)
+    }
+
+    /// Records the result of a turn.
+    fn update(&mut self, method: Method, mut new: Decided) {
+        let why = reason(&new);
+        if let Ok(result) = &mut new {
+            self.elapsed += result.elapsed;
+            result.elapsed = self.elapsed;
+            if !matches!(why, Some(Reason::TimeLimit | Reason::Interrupted | Reason::Unsupported)) {
+                self.attempts.retain(|earlier| result.engines.iter().all(|run| run.engine != earlier.engine));
+                self.attempts.extend_from_slice(&result.engines);
+            }
+        }
+        let is_better = match why {
+            None => self.result.as_ref().is_none_or(|known| reason(known).is_some()),
+            Some(Reason::RuntimeError) => self.is_open(),
+            Some(Reason::Bounded) => self.is_open() && method != Method::Random,
+            Some(_) => self.is_open() && method == Method::Explicit,
+        };
+        if is_better {
+            self.result = Some(new);
+        }
+    }
+
+    /// Returns the result. If a limit was reached, it lists how far each engine came.
+    fn finish(self) -> Decided {
+        let Some(mut decided) = self.result else {
+            unreachable!("the first turn gives every property a result")
+        };
+        if matches!(reason(&decided), Some(Reason::StateLimit | Reason::MemoryLimit | Reason::TimeLimit))
+            && self.attempts.len() > 1
+            && let Ok(result) = &mut decided
+        {
+            result.engines = self.attempts;
+        }
+        decided
+    }
+}
+
+/// Returns one result for each property of `group`. `run` runs one engine on some of them. Verdicts go to `report`
+/// before the next turn begins.
 pub(super) fn decide(
     model: &dyn Model,
     group: &[PropertyId],
     options: &Options<'_>,
-    run: impl Fn(&'static str, &Options<'_>, &[PropertyId]) -> Result<Vec<Decided>, Failure>,
+    report: Report<'_>,
+    run: impl Fn(Method, &Options<'_>, &[PropertyId]) -> Result<Vec<Decided>, Failure>,
 ) -> Result<Vec<Decided>, Failure> {
-    let is_about_faults = |id| property(model, id).is_ok_and(|own| own.inclusion == Inclusion::IfViolated);
-    let mut results: Vec<Option<Decided>> = group.iter().map(|_| None).collect();
+    let mut table = &TURNS[..];
+    let mut tasks = Vec::new();
+    for &id in group {
+        let property = property(model, id)?;
+        if property.kind == Kind::Equivalence {
+            table = &COMPARISON_TURNS;
+        }
+        let is_about_faults = property.inclusion == Inclusion::IfViolated;
+        tasks.push(Task { id, is_about_faults, result: None, attempts: Vec::new(), elapsed: Duration::ZERO });
+    }
     // Whether a symbolic engine supports one of the open properties, or has not been tried yet.
     let mut is_supported = true;
-    // For each property, the latest turn of each engine.
-    let mut attempts: Vec<Vec<EngineRun>> = vec![Vec::new(); group.len()];
-    let begin = Instant::now();
-    let is_comparison =
-        group.iter().any(|id| property(model, *id).is_ok_and(|own| own.kind == Kind::Equivalence));
-    for &turn in if is_comparison { &COMPARISON_TURNS[..] } else { &TURNS } {
-        let is_open = |at: usize| {
-            (results[at].as_ref())
-                .is_none_or(|own| matches!(reason(own), Some(Reason::StateLimit | Reason::MemoryLimit)))
-        };
-        if !(0..group.len()).any(is_open) {
-            break;
+    take_turns::<_, _, Failure>(table, |turn| {
+        if !is_supported && turn.work.is_some() {
+            return Ok(ControlFlow::Continue(()));
         }
         // Every engine must get the chance to report a runtime error.
-        let positions =
-            (0..group.len()).filter(|at| is_open(*at) || is_about_faults(group[*at])).collect_vec();
-        let (engine, options) = match turn {
-            Turn::Explicit(Some(_)) | Turn::Limited(..) if !is_supported => continue,
-            Turn::Explicit(states) => {
-                let max_states = states.map(|states| states_per_turn(states, model.agents()));
-                (EXPLICIT, Options { max_states, ..*options })
-            }
-            Turn::Limited(engine, work) => {
-                let least = if engine == "bdd" { WORK_PER_AGENT * model.agents() as u64 } else { 0 };
-                (engine, Options { max_work: Some(work.max(least)), ..*options })
-            }
-        };
-        let earlier = begin.elapsed();
-        let found = run(engine, &options, &positions.iter().map(|at| group[*at]).collect_vec())?;
-        let found = positions.into_iter().map(|at| (at, is_open(at))).zip(found).collect_vec();
-        if engine == "bdd" {
-            let mut open =
-                found.iter().filter(|((_, is_open), _)| *is_open).filter_map(|(_, new)| reason(new));
-            is_supported = open.any(|reason| reason != Reason::Unsupported);
+        let mut due = tasks.iter_mut().filter(|task| task.is_open() || task.is_about_faults).collect_vec();
+        let ids = due.iter().map(|task| task.id).collect_vec();
+        let found = run(turn.method, &turn.options(options, model.agents()), &ids)?;
+        if turn.method == Method::Diagrams {
+            let open = due.iter().zip(&found).filter(|(task, _)| task.is_open());
+            is_supported =
+                open.filter_map(|(_, new)| reason(new)).any(|reason| reason != Reason::Unsupported);
         }
-        for ((at, is_open), mut new) in found {
-            for run in new.iter().flat_map(|result| &result.engines) {
-                let is_late = matches!(reason(&new), Some(Reason::TimeLimit | Reason::Interrupted));
-                if !is_late && reason(&new) != Some(Reason::Unsupported) {
-                    attempts[at].retain(|earlier| earlier.engine != run.engine);
-                    attempts[at].push(run.clone());
-                }
-            }
-            let is_final = match reason(&new) {
-                None => is_open || results[at].as_ref().and_then(reason).is_some(),
-                Some(Reason::RuntimeError) => is_open,
-                Some(Reason::Bounded) => is_open && engine != "random",
-                Some(_) => is_open && engine == EXPLICIT,
-            };
-            if is_final {
-                new.iter_mut().for_each(|result| result.elapsed += earlier);
-                results[at] = Some(new);
+        for (task, new) in due.iter_mut().zip(found) {
+            task.update(turn.method, new);
+        }
+        if !due.iter().any(|task| task.is_open()) {
+            return Ok(ControlFlow::Break(()));
+        }
+        for task in due {
+            if let Some(decided @ Ok(result)) = &task.result
+                && reason(decided).is_none()
+            {
+                report(task.id, result.clone());
             }
         }
-    }
-    let finish = |(mut decided, attempts): (Decided, Vec<EngineRun>)| {
-        let is_limited =
-            matches!(reason(&decided), Some(Reason::StateLimit | Reason::MemoryLimit | Reason::TimeLimit));
-        if let Ok(result) = &mut decided
-            && is_limited
-            && attempts.len() > 1
-        {
-            result.engines = attempts;
-        }
-        decided
-    };
-    Ok(results.into_iter().flatten().zip_eq(attempts).map(finish).collect())
+        Ok(ControlFlow::Continue(()))
+    })?;
+    Ok(tasks.into_iter().map(Task::finish).collect())
 }

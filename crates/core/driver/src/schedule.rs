@@ -1,0 +1,95 @@
+//! The scheduler: methods take turns in the order of a table, each with a limit on its work.
+//!
+//! The limits count work and not time, so the same input always gives the same result. The tables are next to their
+//! methods: in `check::strategy` for one finite system, in `paramcheck_dispatch::counting` for `explore`, and in
+//! `paramcheck_rewriting_check::verdict::order` for all sizes.
+
+use std::ops::ControlFlow;
+
+use paramcheck_interface::{Options, states_per_turn};
+
+/// One row of a table.
+#[derive(Clone, Copy, Debug)]
+pub struct Turn<M> {
+    /// The method.
+    pub method: M,
+    /// The limit, in the method's unit of work. Without one, the method's own limits apply.
+    pub work: Option<u64>,
+}
+
+impl<M> Turn<M> {
+    /// Creates a turn with a limit.
+    pub const fn limited(method: M, work: u64) -> Self {
+        Turn { method, work: Some(work) }
+    }
+
+    /// Creates a turn in which the method runs up to its own limits.
+    pub const fn full(method: M) -> Self {
+        Turn { method, work: None }
+    }
+}
+
+/// Calls `take` on the turns of `table`, until it breaks with a result or the table ends.
+///
+/// # Errors
+/// The first error of `take`.
+pub fn take_turns<M: Copy, T, E>(
+    table: &[Turn<M>],
+    mut take: impl FnMut(Turn<M>) -> Result<ControlFlow<T>, E>,
+) -> Result<Option<T>, E> {
+    for &turn in table {
+        if let ControlFlow::Break(result) = take(turn)? {
+            return Ok(Some(result));
+        }
+    }
+    Ok(None)
+}
+
+/// A built-in engine for one finite system.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Method {
+    /// Explicit search. Its unit of work is a state of a small system.
+    Explicit,
+    /// Random runs.
+    Random,
+    /// Binary decision diagrams.
+    Diagrams,
+    /// IC3.
+    Ic3,
+    /// Compositional minimization.
+    Compositional,
+}
+
+impl Method {
+    /// Returns the value of `--engine`.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Method::Explicit => "explicit",
+            Method::Random => "random",
+            Method::Diagrams => "bdd",
+            Method::Ic3 => "ic3",
+            Method::Compositional => "compositional",
+        }
+    }
+}
+
+/// The least work that diagrams get for each agent. Even a diagram of linear size needs this much.
+const WORK_PER_AGENT: u64 = 4_000;
+
+impl Turn<Method> {
+    /// Returns `options` with the limit of this turn, for a system with this many `agents`.
+    pub fn options<'a>(self, options: &Options<'a>, agents: usize) -> Options<'a> {
+        let Some(work) = self.work else { return *options };
+        match self.method {
+            Method::Explicit => {
+                Options { max_states: Some(states_per_turn(work as usize, agents)), ..*options }
+            }
+            Method::Diagrams => {
+                Options { max_work: Some(work.max(WORK_PER_AGENT * agents as u64)), ..*options }
+            }
+            Method::Random | Method::Ic3 | Method::Compositional => {
+                Options { max_work: Some(work), ..*options }
+            }
+        }
+    }
+}
