@@ -10,6 +10,7 @@ mod limits;
 mod meaning;
 mod metamorphic;
 mod product;
+mod schedule;
 mod shapes;
 mod symmetry;
 mod temporal;

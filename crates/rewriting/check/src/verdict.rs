@@ -21,6 +21,7 @@ pub mod instance;
 pub mod live;
 mod mona_program;
 pub(crate) mod nearest;
+pub(crate) mod order;
 mod potential_counterexamples;
 pub mod protocol;
 mod recheck;

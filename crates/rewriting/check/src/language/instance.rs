@@ -18,7 +18,9 @@ use std::sync::OnceLock;
 
 pub(super) use crosscheck::{CROSSCHECK_STATES, crosscheck, describe};
 pub(super) use emit::{FORMATS, emit, not_safety};
-pub(super) use explore::{REDUCTIONS, reduction, search_limits, symmetry_detail, unexplored, withdraw};
+pub(super) use explore::{
+    REDUCTIONS, reduction, search_limits, symmetry_detail, unexplored, unreduced_limits, withdraw,
+};
 pub(super) use grow::grow;
 pub(super) use list::list;
 pub(super) use marking::Target;

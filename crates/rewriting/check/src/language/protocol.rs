@@ -16,6 +16,7 @@ mod product;
 mod programs;
 mod semantics;
 mod temporal;
+mod turns;
 mod vacuity;
 
 use std::sync::Arc;
@@ -389,8 +390,7 @@ impl Family for ProtocolModel {
         {
             return liveness::explain(self, proved, (certificate, &evidence.explanation), shown, budget);
         }
-        let remarks = Evidence::of(result)
-            .map_or_else(|| check::explain(result), |evidence| evidence.explanation.clone());
+        let remarks = Evidence::of(result).map_or_else(Vec::new, |evidence| evidence.explanation.clone());
         let drawn =
             Evidence::of(result).and_then(|evidence| evidence.induction.clone()).filter(|_| with_pictures);
         let pictures = drawn.map(|svg| Picture::new("induction", induction::TITLE, Ok::<_, TooLarge>(svg)));

@@ -325,7 +325,15 @@ pub(crate) fn with_lemmas(
     budget: &Budget,
 ) -> Result<Option<Certificate>, Bug> {
     let choice = InvariantChoice { clauses: false, ..choice.clone() };
-    let budget = &budget.with_work(MAX_WORK);
+    budget.bounded(MAX_WORK, |budget| strengthen(system, error, choice, budget))
+}
+
+fn strengthen(
+    system: &System,
+    error: &NamedError,
+    choice: InvariantChoice,
+    budget: &Budget,
+) -> Result<Option<Certificate>, Bug> {
     let mut own =
         Strengthened { system: system.clone(), error: error.clone(), lemmas: Vec::new(), choice, budget };
     let mut open = conjectures(system, budget);

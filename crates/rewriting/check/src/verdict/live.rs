@@ -33,6 +33,7 @@ use super::recheck::accepted;
 use super::rewriting::{engine_budget, not_proved, smallest};
 use super::vacuity::entered;
 use super::{Explored, InvariantChoice, Status, Tuning, clauses};
+use crate::verdict::order::{scaled, work_limit};
 
 /// The number of markings visited before the engine runs.
 const FIRST_STATES: usize = 300;
@@ -41,6 +42,9 @@ const SIDE_STATES: usize = 3_000;
 /// The maximum number of joins per proof attempt, at the last fairness level and below it.
 const MAX_EFFORT: u64 = 20_000_000;
 const MAX_EFFORT_BELOW: u64 = 300_000;
+/// The default work limit of a proof under one fairness level, with all its lemmas, in budget checks.
+const MAX_WORK: u64 = 200_000;
+
 /// The work limit of the vacuity check, in budget checks.
 const MAX_VACUITY_WORK: u64 = 5_000;
 
@@ -255,6 +259,9 @@ impl Query<'_> {
                 };
                 ((stop != Stop::Work).then(|| stop.into()), None)
             }
+            LivenessOutcome::Open { limit, stopped: Some(Stop::Work) } if options.is_bounded => {
+                (Some(work_limit()), limit)
+            }
             LivenessOutcome::Open { limit, stopped } => (stopped.map(Unknown::from), limit),
         };
         options.budget.progress.enter(Phase::Exploring);
@@ -293,7 +300,9 @@ impl Query<'_> {
             violation,
             granted: fairness,
         };
-        run_engine(&claim, is_last, &self.options.invariants, &mut is_real, &budget)
+        budget.bounded(self.options.work(scaled(MAX_WORK, self.system)), |budget| {
+            run_engine(&claim, is_last, &self.options.invariants, &mut is_real, budget)
+        })
     }
 
     /// The engine's budget, which reserves most of the time for the last fairness level.

@@ -16,8 +16,10 @@ use paramcheck_explicit::system::{Goal, Halt, Packed};
 use paramcheck_interface::{Bug, Reason, Unknown};
 use paramcheck_rewriting_engine::ground::{error_condition, is_final};
 use paramcheck_rewriting_engine::nets::system::search::Reduction;
+use paramcheck_rewriting_engine::nets::system::search::is_worth_reducing;
 use paramcheck_rewriting_engine::nets::system::symmetry::Family;
 use paramcheck_rewriting_engine::system::symmetry::Quotient;
+use paramcheck_rewriting_engine::system::symmetry::families_of;
 use paramcheck_rewriting_engine::system::{NoSystem, ProtocolSystem};
 use paramcheck_rewriting_variables::instance::{Instance, NotBuilt, State};
 use paramcheck_rewriting_variables::model::{Expr, NONE, SortId};
@@ -196,6 +198,12 @@ pub fn search(
         is_partially_reduced: quotient.as_ref().is_some_and(Quotient::is_partial),
         families: quotient.map_or_else(Vec::new, |quotient| quotient.families),
     }
+}
+
+/// Whether symmetry reduction is likely to speed up [`search`].
+pub fn symmetry_pays(instance: &Instance<'_>, system: &ProtocolSystem, violations: &[&Violation]) -> bool {
+    let errors = violations.iter().filter_map(|violation| violation.condition()).collect_vec();
+    families_of(instance, system, &errors).is_ok_and(|families| is_worth_reducing(&families))
 }
 
 /// Whether `state` violates a safety property, according to the reference semantics.

@@ -3,16 +3,17 @@
 //! An engine searches for a proof. Its certificate is checked by the crate `certificate`, its potential
 //! counterexample is explored, and every trace goes through [`recheck`](fn@recheck).
 
+use std::ops::ControlFlow;
+
+use paramcheck_driver::schedule::take_turns;
 use paramcheck_equivalence::Error;
 use paramcheck_interface::{Bug, Reason, Unknown};
 use paramcheck_rewriting_certificate::check::{self};
 use paramcheck_rewriting_certificate::data::Certificate;
-use paramcheck_rewriting_clauses::Depth;
 use paramcheck_rewriting_instance::enumerate::smallest_tree;
 use paramcheck_rewriting_invariants::direct::Direct;
 use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_invariants::outcome::{BoundedExplorer, MonaFailure, Outcome, Unfinished};
-use paramcheck_rewriting_invariants::strategy::SHALLOW_STATES;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
@@ -24,6 +25,7 @@ use super::recheck::{accepted, recheck};
 use super::shared::Decider;
 use super::vacuity::vacuous;
 use super::{EngineChoice, PotentialCounterexample, Proved, Reach, Status, Tuning, Unresolved, Verdict};
+use crate::verdict::order::{SYSTEM_TURNS, SystemMethod, scaled, work_limit};
 
 #[cfg(test)]
 mod tests;
@@ -45,10 +47,19 @@ impl Decider<'_> {
     /// # Errors
     /// See [`decide`].
     pub fn decide(&self, error: &NamedError, options: &Tuning) -> Result<Verdict, Bug> {
+        let mut verdict = self.decide_derived(error, options)?;
+        if let Status::Proved(proved) = &mut verdict.status {
+            proved.vacuous = vacuous(self, error, verdict.smallest.size(), &options.budget)?;
+        }
+        Ok(verdict)
+    }
+
+    /// Like [`Decider::decide`] for a system that the user has not written, so that vacuity is of no interest.
+    pub(crate) fn decide_derived(&self, error: &NamedError, options: &Tuning) -> Result<Verdict, Bug> {
         let system = self.system;
         let smallest = smallest(self.system)?;
         let query = Query { shared: self, system, error, options };
-        let (mut status, queries) = match &options.engine {
+        let (status, queries) = match &options.engine {
             EngineChoice::Direct => (query.direct()?, Vec::new()),
             EngineChoice::Mona(setup) => query.mona(&paramcheck_rewriting_wsks::mona::Means {
                 worker: setup.worker.clone(),
@@ -59,9 +70,6 @@ impl Decider<'_> {
                 query.mona(&super::mona_program::ProgramSolver { program, budget: &options.budget })?
             }
         };
-        if let Status::Proved(proved) = &mut status {
-            proved.vacuous = vacuous(self, error, smallest.size(), &options.budget)?;
-        }
         Ok(Verdict { error: error.clone(), status, allowed: options.invariants.clone(), smallest, queries })
     }
 }
@@ -121,43 +129,35 @@ impl Query<'_, '_> {
         let is_known_safe = |tree: &_| self.shared.is_known_safe(tree, error, &options.budget);
         explorer.is_known_safe = &is_known_safe;
         let budget = engine_budget(&options.budget, Instant::now());
-        let outcome = match self.shared.engine(&budget) {
-            Ok(engine) => engine.decide(error, &options.invariants, &mut explorer, &budget),
-            Err(stop) => Outcome::Stopped {
-                reason: stop.into(),
-                potential_counterexample: None,
-                tried: Vec::new(),
-                dropped: Vec::new(),
-            },
-        };
-        let is_open = match &outcome {
-            // Clauses are about a few components, so they do not exclude a state that needs many.
-            Outcome::PotentialCounterexample { tree, .. } => tree.size() <= MAX_CANDIDATE,
-            outcome => matches!(outcome, Outcome::Unsettled { .. }),
-        };
-        let mut tries_clauses = is_open
-            && options.invariants.clauses
-            && explorer.reached.is_none()
-            && !explorer.finds(SHALLOW_STATES);
-        let is_quickly_proved = tries_clauses && explorer.proves(Depth::Quick);
-        tries_clauses &= !is_quickly_proved;
-        if tries_clauses
-            && let Some(certificate) = with_lemmas(system, error, &options.invariants, &budget)?
-            && let Ok(Some(certificate)) = self.certify(certificate)?
-        {
+        let mut outcome = Outcome::Unsettled { dropped: Vec::new() };
+        let accepted = take_turns::<_, _, Bug>(&SYSTEM_TURNS, |turn| {
+            let work = turn.work.unwrap_or(u64::MAX);
+            let mut accepted = None;
+            match turn.method {
+                SystemMethod::Sets => {
+                    outcome = budget.bounded(options.work(scaled(work, system)), |budget| {
+                        self.by_sets(&mut explorer, budget)
+                    });
+                }
+                SystemMethod::Network => accepted = self.by_network(&budget)?,
+                _ if !options.invariants.clauses || !suits_clauses(&outcome) => {}
+                SystemMethod::Instances => _ = explorer.finds(work as usize),
+                SystemMethod::Clauses(depth) => _ = explorer.proves(depth),
+                SystemMethod::SetsWithLemmas => {
+                    if let Some(certificate) = with_lemmas(system, error, &options.invariants, &budget)? {
+                        accepted = self.certify(certificate)?.ok().flatten();
+                    }
+                }
+            }
+            let is_over = accepted.is_some()
+                || matches!(outcome, Outcome::Proved { .. })
+                || explorer.reached.is_some()
+                || !matches!(explorer.by_clauses, Ok(None))
+                || options.budget.check().is_err();
+            Ok(if is_over { ControlFlow::Break(accepted) } else { ControlFlow::Continue(()) })
+        })?;
+        if let Some(certificate) = accepted.flatten() {
             return Ok(Status::Proved(Proved::by_sets(certificate)));
-        }
-        // The search for a network invariant is brief, so it precedes the long search for clauses.
-        let is_decided =
-            is_quickly_proved || explorer.reached.is_some() || matches!(outcome, Outcome::Proved { .. });
-        if !is_decided
-            && matches!(explorer.by_clauses, Ok(None))
-            && let Some(certificate) = self.by_network(&budget)?
-        {
-            return Ok(Status::Proved(Proved::by_sets(certificate)));
-        }
-        if tries_clauses {
-            explorer.proves(Depth::Full);
         }
         if let Some(proof) = std::mem::replace(&mut explorer.by_clauses, Ok(None))? {
             let clauses = Some(Box::new(proof));
@@ -170,6 +170,19 @@ impl Query<'_, '_> {
             }));
         }
         self.settle(outcome, explorer, |certificate| self.certify(*certificate))
+    }
+
+    /// Runs the direct engine. Its certificate has not been checked.
+    fn by_sets(&self, explorer: &mut Explorer<'_>, budget: &Budget) -> Outcome<Box<Certificate>> {
+        match self.shared.engine(budget) {
+            Ok(engine) => engine.decide(self.error, &self.options.invariants, explorer, budget),
+            Err(stop) => Outcome::Stopped {
+                reason: stop.into(),
+                potential_counterexample: None,
+                tried: Vec::new(),
+                dropped: Vec::new(),
+            },
+        }
     }
 
     /// Returns the accepted certificate of a network invariant, if one is allowed and found.
@@ -246,10 +259,13 @@ impl Query<'_, '_> {
                     .map(|found| potential_counterexample(&explorer, found))
                     .transpose()?
                     .and_then(Result::ok);
-                let has_time =
-                    matches!(reason, Unfinished::Stopped(Stop::Time)) && options.budget.check().is_ok();
+                let has_time = matches!(reason, Unfinished::Stopped(Stop::Time | Stop::Work))
+                    && options.budget.check().is_ok();
                 let mut unknown =
                     Unresolved { potential_counterexample: found, tried, dropped, ..unfinished(reason) };
+                if has_time && options.is_bounded && unknown.why.reason == Reason::WorkLimit {
+                    unknown.why = work_limit();
+                }
                 if has_time && explorer.reached.is_none() {
                     options.budget.progress.enter(Phase::Exploring);
                     unknown.explored = explorer.sweep(options.max_size, options.sweep_states()).0;
@@ -300,6 +316,17 @@ impl Query<'_, '_> {
             unknown.others = self.further_potential_counterexamples(&found, unknown, explorer);
         }
         unknown.potential_counterexample = Some(found);
+    }
+}
+
+/// Whether clauses may prove a property for which the direct engine has this outcome.
+fn suits_clauses<P>(outcome: &Outcome<P>) -> bool {
+    match outcome {
+        // Clauses are about a few components, so they do not exclude a state that needs many.
+        Outcome::PotentialCounterexample { tree, .. } => tree.size() <= MAX_CANDIDATE,
+        Outcome::Unsettled { .. } => true,
+        Outcome::Stopped { reason, .. } => matches!(reason, Unfinished::Stopped(Stop::Work)),
+        Outcome::Proved { .. } | Outcome::Unsupported(_) => false,
     }
 }
 

@@ -62,6 +62,8 @@ pub struct Tuning {
     pub invariants: InvariantChoice,
     /// Whether a network invariant is sought if the sets leave a safety property open.
     pub network: bool,
+    /// Whether the default limits on the work of proofs apply.
+    pub is_bounded: bool,
     /// The maximum number of states visited in the instance of a potential counterexample.
     pub max_states: usize,
     /// The maximum number of states visited in the smallest instances, and for each further potential
@@ -84,10 +86,16 @@ impl Tuning {
         Ok(Tuning {
             invariants: options.invariants.map(parse_invariants).transpose()?.unwrap_or_default(),
             network: options.invariants.is_none_or(names_network),
+            is_bounded: options.invariants.is_none(),
             max_states: options.max_states.unwrap_or(MAX_STATES),
             threads: options.threads,
             ..Tuning::default()
         })
+    }
+
+    /// Returns the work limit of a proof, given its default.
+    pub(crate) fn work(&self, default: u64) -> u64 {
+        if self.is_bounded { default } else { u64::MAX }
     }
 
     pub(crate) fn sweep_states(&self) -> usize {
@@ -101,6 +109,7 @@ impl Default for Tuning {
             engine: EngineChoice::default(),
             invariants: InvariantChoice::default(),
             network: false,
+            is_bounded: false,
             max_states: MAX_STATES,
             sweep_states: None,
             max_size: None,

@@ -366,7 +366,10 @@ impl TransitionSystem for Quotient<'_> {
 }
 
 /// Finds the families whose exchanges preserve the steps of an instance, and `conditions`.
-fn families_of(
+///
+/// # Errors
+/// The system's budget is exhausted.
+pub fn families_of(
     instance: &Instance<'_>,
     system: &ProtocolSystem,
     conditions: &[&Expr],

@@ -14,6 +14,7 @@ use paramcheck_interface::{
 };
 use paramcheck_rewriting_engine::nets::system::Reach;
 use paramcheck_rewriting_engine::nets::system::fair::{Outcome, StateSpace};
+use paramcheck_rewriting_engine::nets::system::search::symmetry_pays;
 use paramcheck_rewriting_engine::nets::system::search::{Until, explore_net, find_marking};
 use paramcheck_rewriting_engine::nets::system::trace::replay;
 use paramcheck_rewriting_instance::structure::Signature;
@@ -25,6 +26,7 @@ use paramcheck_text::limits::{
     Budget, Phase, {self},
 };
 
+use super::explore::unreduced_limits;
 use super::explore::{limit, reduction, search_limits, stop_or_state_limit, undecided, withdraw};
 use super::select::Selected;
 use super::{Instance, InstanceModel, Target, missing_component, starvation};
@@ -47,6 +49,8 @@ struct Task<'a> {
     /// The number of instances in which the property holds, and their total number of states.
     instances: usize,
     states: usize,
+    /// Whether symmetric states were counted once in some instance.
+    is_reduced: bool,
     /// The reason for the first inconclusive result in an instance.
     inconclusive: Option<Unknown>,
     remarks: Vec<String>,
@@ -124,6 +128,7 @@ impl<'a> Engine<'a> {
             weaker,
             instances: 0,
             states: 0,
+            is_reduced: false,
             inconclusive: None,
             remarks,
             result: None,
@@ -179,13 +184,30 @@ impl<'a> Engine<'a> {
         let formulas: Vec<_> = open.iter().map(|(error, _)| &error.formula).collect();
         let limits = search_limits(&self.options, instance, budget);
         let wanted = reduction(&self.options);
-        let mut found = explore_net(&core.system, net, &formulas, wanted, &limits, Until::Reached);
-        // The shared search stopped at a state in which one condition could not be evaluated. Repeat it for
-        // the others.
-        if found.end == End::Undecided {
-            found = explore_net(&core.system, net, &formulas, wanted, &limits, Until::Exhausted);
+        let search = |reduction, limits| {
+            let found = explore_net(&core.system, net, &formulas, reduction, limits, Until::Reached);
+            if found.end != End::Undecided {
+                return found;
+            }
+            // The shared search stopped at a state in which one condition could not be evaluated. Repeat it for
+            // the others.
+            explore_net(&core.system, net, &formulas, reduction, limits, Until::Exhausted)
+        };
+        let brief = unreduced_limits(&self.options, &limits);
+        let mut found = search(wanted, brief.as_ref().unwrap_or(&limits));
+        if brief.is_some() && found.end == End::StateLimit {
+            let mut reduction = wanted;
+            reduction.symmetry = symmetry_pays(&core.system, net, &formulas, budget);
+            let first = std::mem::replace(&mut found, search(reduction, &limits));
+            // The second search may be stopped before it finds these counterexamples again.
+            for (first, second) in first.errors.into_iter().zip(&mut found.errors) {
+                if first.trace.is_some() {
+                    *second = first;
+                }
+            }
         }
         for (position, ((error, task), reach)) in open.into_iter().zip(&found.errors).enumerate() {
+            task.is_reduced |= found.reduction.symmetry;
             if wanted.stubborn && !wanted.sound_for(&[&error.formula]).stubborn {
                 remark(task, "stubborn sets were not used: they preserve only deadlocks");
             }
@@ -336,12 +358,15 @@ impl<'a> Engine<'a> {
         if let Some(inconclusive) = task.inconclusive.take() {
             return Ok(self.build_result(&task, self.model.scope(), inconclusive.into()));
         }
-        let method = match (task.instances, task.states) {
+        let mut method = match (task.instances, task.states) {
             (0, _) => return Err(Bug::new("no instance of the selected sizes was enumerated")),
             (_, 0) => "exhaustive search".to_owned(),
             (1, states) => plural(states, "state"),
             (instances, states) => format!("{}, {}", plural(instances, "instance"), plural(states, "state")),
         };
+        if task.is_reduced {
+            method += " up to symmetry";
+        }
         budget.progress.record(&task.property.name, limits::Outcome::Proved);
         Ok(self.build_result(&task, self.model.scope(), Proof::new(method, CheckedBy::None).into()))
     }

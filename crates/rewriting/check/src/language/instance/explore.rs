@@ -147,6 +147,19 @@ pub(in crate::language) fn reduction(options: &Options<'_>) -> Reduction {
     }
 }
 
+/// The number of states up to which a check uses no symmetry by default, so that it reports their exact number.
+const UNREDUCED_STATES: usize = 10_000;
+
+/// The limits of the unreduced search with which a check begins, if it may then switch to symmetry reduction.
+pub(in crate::language) fn unreduced_limits<'a>(
+    options: &Options<'_>,
+    limits: &Limits<'a>,
+) -> Option<Limits<'a>> {
+    let may_switch =
+        options.reduction.is_none() && options.cluster.is_none() && limits.max_states > UNREDUCED_STATES;
+    may_switch.then_some(Limits { max_states: UNREDUCED_STATES, ..*limits })
+}
+
 /// Notifies the other processes of the cluster that this process will not join their next search.
 pub(in crate::language) fn withdraw(options: &Options<'_>, limit: &Unknown, budget: &Budget) {
     if let (Some(cluster), Some(stop)) = (options.cluster, limit.reason.stop()) {

@@ -1,10 +1,10 @@
 //! Checks a protocol by searching its instances in order of size.
 //!
 //! One pass serves all properties, and ends when all are decided. For selected instances, the pass is exhaustive. For
-//! all sizes, a short pass comes first. The clause engine gets the properties that remain open, the product those
-//! that it leaves, and a long pass those that are still not proved.
+//! all sizes, passes [take turns](super::turns) with the provers.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use itertools::Itertools;
 use paramcheck_dispatch::concrete::relevant_scope;
@@ -28,25 +28,23 @@ use paramcheck_text::source::Span;
 
 use super::certificate::Evidence;
 use super::explore::Prepared;
-use super::product::{
-    Prover, {self},
-};
+use super::product::Prover;
 use super::semantics::Reference;
 use super::temporal::Temporal;
 use super::vacuity::Vacuity;
-use super::{Goal, ProtocolModel, clauses};
+use super::{Goal, ProtocolModel};
 use crate::language::checker::only_on_instances;
+use crate::language::instance::unreduced_limits;
 use crate::language::instance::{Instance, MAX_SIZE, Selected, reduction, search_limits, withdraw};
-use crate::language::{sizes, words};
+use crate::language::sizes;
 use crate::verdict::Status as Found;
+use crate::verdict::order::ProtocolMethod;
 use crate::verdict::protocol::walk::Walk;
+use crate::verdict::protocol::{Searched, symmetry_pays};
 use crate::verdict::protocol::{Violation, search};
 
 /// The default number of states that the search for counterexamples visits, over all sizes.
 pub(super) const SWEEP_STATES: usize = 300_000;
-
-/// The number of states that the search visits before the prover runs.
-const SHORT_SWEEP_STATES: usize = 3_000;
 
 /// The number of states that preparing an instance counts as, in addition to one per command and slot.
 const INSTANCE_COST: usize = 100;
@@ -72,6 +70,7 @@ pub(super) struct Sweep<'a> {
 }
 
 /// The progress on one property.
+#[derive(Clone)]
 pub(super) struct Task<'a> {
     pub(super) property: &'a Property,
     pub(super) goal: &'a Goal,
@@ -83,6 +82,12 @@ pub(super) struct Task<'a> {
     pub(super) attempt: Option<Attempt>,
     /// The picture of a counterexample to induction, in SVG.
     pub(super) induction: Option<String>,
+    /// The provers that have run to their end on the property.
+    pub(super) tried: Vec<ProtocolMethod>,
+    /// Whether the work on the product ran out, perhaps before linear invariants were tried.
+    pub(super) may_be_linear: bool,
+    /// The time of the turns in which the property was undecided.
+    pub(super) elapsed: Duration,
 }
 
 /// The outcome of a search for a proof for all sizes.
@@ -98,7 +103,17 @@ pub(super) enum Attempt {
 
 impl<'a> Task<'a> {
     pub(super) fn new(property: &'a Property, goal: &'a Goal) -> Self {
-        Task { property, goal, result: None, limit: None, attempt: None, induction: None }
+        Task {
+            property,
+            goal,
+            result: None,
+            limit: None,
+            attempt: None,
+            induction: None,
+            tried: Vec::new(),
+            may_be_linear: false,
+            elapsed: Duration::ZERO,
+        }
     }
 
     /// Records a reason why no proof was found.
@@ -136,8 +151,29 @@ pub(super) struct Totals {
     pub(super) was_enabled: IndexVec<ActionId, bool>,
 }
 
+impl Totals {
+    /// Returns the totals before the first pass.
+    pub(super) fn new(model: &ProtocolModel) -> Self {
+        Totals { was_enabled: model.protocol.actions.iter().map(|_| false).collect(), ..Totals::default() }
+    }
+
+    /// Resets the counts for another pass, and keeps what is known about the model.
+    pub(super) fn restarted(self) -> Self {
+        Totals { instances: 0, states: 0, cost: 0, branching: 0, ..self }
+    }
+}
+
 impl Checker for Sweep<'_> {
     fn decide(&mut self, properties: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
+        self.decide_and_report(properties, budget, &mut |_, _| {})
+    }
+
+    fn decide_and_report(
+        &mut self,
+        properties: &[PropertyId],
+        budget: &Budget,
+        report: &mut dyn FnMut(PropertyId, CheckResult),
+    ) -> Result<Vec<Decided>, Failure> {
         let model = self.model;
         let system = &*self.model.core.system;
         let smallest = usize::try_from(smallest_size(system)).unwrap_or(MAX_SIZE).min(MAX_SIZE);
@@ -149,7 +185,11 @@ impl Checker for Sweep<'_> {
 
         let mut tasks: Vec<_> = properties.iter().map(|&id| self.task(id)).try_collect()?;
         let totals = match allowance {
-            Some(allowance) => self.search_and_prove(&selected, allowance, &mut tasks, budget)?,
+            Some(allowance) => {
+                self.search_and_prove(&selected, allowance, &mut tasks, budget, &mut |position, result| {
+                    report(properties[position], result)
+                })?
+            }
             None => self.pass(&selected, None, &mut tasks, budget)?,
         };
         let is_typed = |task: &Task<'_>| self.is_typed(task);
@@ -165,137 +205,98 @@ impl Checker for Sweep<'_> {
             true => self.never_enabled(&totals, covered.is_none_or(|size| size > smallest)),
             false => Vec::new(),
         };
-        let conclude = |mut task: Task<'_>| {
-            match (task.result.take(), &task.attempt) {
-                (Some(Ok(_)), Some(Attempt::Proved(_))) => {
-                    return Err(Bug::new(format!(
-                        "`{}` has a proof and a counterexample",
-                        task.property.name
-                    )));
+        if tasks.iter().any(|task| matches!(task.attempt, Some(Attempt::Proved(_)))) {
+            warnings.splice(0..0, totals.vacuity.warning(model));
+        }
+        let mut results = Vec::new();
+        for task in &mut tasks {
+            // A run that ends at a runtime error is no counterexample, so the property may hold vacuously.
+            if is_exhaustive && task.is_open() && totals.has_fault && matches!(task.goal, Goal::Temporal(_)) {
+                task.limit = Some((Unknown::runtime_error(), *selected.sizes().start()));
+            }
+            if is_exhaustive && task.is_open() && totals.has_initial_state {
+                let reason =
+                    "the model has finitely many instances and all their reachable states were visited";
+                task.attempt =
+                    Some(Attempt::Proved(Box::new(self.proved(task, exhaustive(&totals), reason))));
+            }
+            let mut decided = self.verdict(task, &totals, budget).unwrap_or_else(|| {
+                let mut result = self.unknown(task, &selected, &totals.vacuity, allowance.is_some());
+                if is_vacuous {
+                    result.warnings.extend(totals.vacuity.warning(model));
+                } else if let Some(Attempt::Failed { remarks, details }) = task.attempt.take() {
+                    result.remarks.extend(remarks);
+                    result.details.extend(details);
                 }
-                (Some(result), _) => return result,
-                (None, _) => {}
+                result.remarks.extend(self.unused_reductions(task.goal));
+                let evidence = Evidence { induction: task.induction.take(), ..Evidence::default() };
+                Ok(CheckResult { evidence: Some(Arc::new(evidence)), elapsed: task.elapsed, ..result })
+            });
+            // Some results may have been reported already, so all carry the warnings. The driver prints each once.
+            if let Ok(result) = &mut decided {
+                result.warnings.retain(|warning| !warnings.contains(warning));
+                result.warnings.extend_from_slice(&warnings);
             }
-            let mut result = match &task.limit {
-                None if is_exhaustive && totals.has_initial_state => {
-                    self.result(&task, exhaustive(&totals).into())
-                }
-                _ if is_typed(&task) && totals.has_initial_state => {
-                    self.result(&task, Proof::new("by the types", CheckedBy::None).into())
-                }
-                _ => match task.attempt.clone() {
-                    Some(Attempt::Proved(result)) if !is_vacuous => *result,
-                    attempt => {
-                        let mut unknown =
-                            self.unknown(&task, &selected, &totals.vacuity, allowance.is_some());
-                        if let Some(Attempt::Failed { remarks, details }) = attempt
-                            && !is_vacuous
-                        {
-                            unknown.remarks.extend(remarks);
-                            unknown.details.extend(details);
-                        }
-                        let evidence = Evidence { induction: task.induction.take(), ..Evidence::default() };
-                        CheckResult { evidence: Some(Arc::new(evidence)), ..unknown }
-                    }
-                },
-            };
-            if let Status::Proved { .. } = result.status {
-                budget.progress.record(&task.property.name, Outcome::Proved);
-                result.remarks.extend(
-                    totals
-                        .has_fault
-                        .then(|| "runs end at a runtime error; see the property `fault`".to_owned()),
-                );
-            }
-            if is_vacuous || matches!(result.status, Status::Proved { .. }) {
-                result.warnings.extend(totals.vacuity.warning(model));
-            }
-            result.warnings.append(&mut warnings);
-            Ok(result)
-        };
-        let remarks = tasks.iter().map(|task| self.unused_reductions(task.goal)).collect_vec();
-        let mut results = tasks.into_iter().map(conclude).collect_vec();
-        for (result, remarks) in results.iter_mut().zip(remarks) {
-            if let Ok(result) = result {
-                result.remarks.extend(remarks);
-            }
+            results.push(decided);
         }
         Ok(results)
     }
 }
 
 impl<'a> Sweep<'a> {
+    /// Returns the result of a task, unless it is undecided.
+    pub(super) fn verdict(&self, task: &Task<'_>, totals: &Totals, budget: &Budget) -> Option<Decided> {
+        let name = &task.property.name;
+        let mut result = match (&task.result, &task.attempt) {
+            (Some(Err(bug)), _) => return Some(Err(bug.clone())),
+            (Some(Ok(_)), Some(Attempt::Proved(_))) => {
+                return Some(Err(Bug::new(format!("`{name}` has a proof and a counterexample"))));
+            }
+            (Some(Ok(violated)), _) => violated.clone(),
+            (None, Some(Attempt::Proved(proved))) if totals.has_initial_state || totals.instances == 0 => {
+                (**proved).clone()
+            }
+            (None, _) if self.is_typed(task) && totals.has_initial_state => {
+                let reason = "no step reads through an optional reference \
+                    and every assigned value and every index is in its type";
+                self.proved(task, Proof::new("by the types", CheckedBy::None), reason)
+            }
+            (None, _) => return None,
+        };
+        if let Status::Proved { .. } = result.status {
+            budget.progress.record(name, Outcome::Proved);
+            if totals.has_fault {
+                result.remarks.push("runs end at a runtime error; see the property `fault`".to_owned());
+            }
+            result.warnings.extend(totals.vacuity.warning(self.model));
+        }
+        result.remarks.extend(self.unused_reductions(task.goal));
+        Some(Ok(CheckResult { elapsed: task.elapsed, ..result }))
+    }
+
+    /// Returns the result for a proof without a certificate.
+    fn proved(&self, task: &Task<'_>, proof: Proof, reason: &str) -> CheckResult {
+        let evidence = Evidence { explanation: vec![reason.to_owned()], ..Evidence::default() };
+        CheckResult { evidence: Some(Arc::new(evidence)), ..self.result(task, proof.into()) }
+    }
+
     pub(super) fn task(&self, id: PropertyId) -> Result<Task<'a>, Failure> {
         let (property, goal) = self.model.get(id)?;
         Ok(Task::new(property, goal))
     }
 
     /// Whether the property is `fault`, and holds by the types.
-    fn is_typed(&self, task: &Task<'_>) -> bool {
+    pub(super) fn is_typed(&self, task: &Task<'_>) -> bool {
         matches!(task.goal, Goal::Safety(Violation::Fault)) && !self.model.protocol.can_fault()
     }
 
     /// Whether a search of all sizes has nothing left to do for `task`. It goes on for a proved property while some
     /// action has not been enabled, so that the warning about such actions is reliable.
-    fn is_settled(&self, task: &Task<'_>, totals: &Totals) -> bool {
+    pub(super) fn is_settled(&self, task: &Task<'_>, totals: &Totals) -> bool {
         let is_tested = self.model.dialect.is_imported || totals.was_enabled.iter().all(|was| *was);
         task.result.is_some()
             || self.is_typed(task) && totals.has_initial_state
             || matches!(task.attempt, Some(Attempt::Proved(_))) && is_tested
-    }
-
-    /// Decides the tasks for all sizes. `allowance` limits the states of the long pass.
-    fn search_and_prove(
-        &self,
-        selected: &Selected,
-        allowance: usize,
-        tasks: &mut [Task<'_>],
-        budget: &Budget,
-    ) -> Result<Totals, Failure> {
-        let mut totals = self.pass(selected, Some(allowance.min(SHORT_SWEEP_STATES)), tasks, budget)?;
-        let is_new = |task: &Task<'_>| {
-            task.result.is_none() && matches!(task.goal, Goal::Safety(_)) && !self.is_typed(task)
-        };
-        for task in tasks.iter_mut().filter(|task| is_new(task) && totals.has_initial_state) {
-            self.prover.iter().try_for_each(|prover| prover.count(self, task, budget))?;
-        }
-        let is_left = |task: &Task<'_>| is_new(task) && task.attempt.is_none();
-        if self.prover.as_ref().is_some_and(|prover| prover.uses_clauses) && tasks.iter().any(is_left) {
-            clauses::prove(self, tasks, &is_left, &mut totals, budget)?;
-        }
-        for task in tasks
-            .iter_mut()
-            .filter(|task| task.result.is_none() && !self.is_typed(task) && totals.has_initial_state)
-        {
-            if let (Some(prover), None | Some(Attempt::Failed { .. })) = (&self.prover, &task.attempt) {
-                prover.prove(self, task, budget)?;
-            }
-        }
-        let is_done = |task: &Task<'_>| task.limit.is_none() || self.is_settled(task, &totals);
-        if allowance > SHORT_SWEEP_STATES && budget.check().is_ok() && !tasks.iter().all(is_done) {
-            tasks.iter_mut().for_each(|task| task.limit = None);
-            let known = Totals {
-                was_enabled: totals.was_enabled,
-                has_fault: totals.has_fault,
-                vacuity: totals.vacuity,
-                has_initial_state: totals.has_initial_state,
-                ..Totals::default()
-            };
-            totals = self.pass_from(known, selected, Some(allowance), tasks, budget)?;
-        }
-        for task in tasks.iter_mut().filter(|task| task.result.is_none()) {
-            if let (Goal::Safety(violation), Some(Attempt::Walk(tree, run))) =
-                (task.goal, task.attempt.clone())
-            {
-                let shortest = product::search(self, task, tree.clone(), budget).and_then(|task| task.result);
-                task.result =
-                    shortest.or_else(|| clauses::violated(self.model, task, violation, (tree, run), budget));
-            }
-        }
-        totals.has_fault |= tasks
-            .iter()
-            .any(|task| task.result.is_some() && matches!(task.goal, Goal::Safety(Violation::Fault)));
-        Ok(totals)
     }
 
     /// Searches the `selected` instances until every task is decided. `allowance` limits the states of all instances
@@ -307,12 +308,11 @@ impl<'a> Sweep<'a> {
         tasks: &mut [Task<'_>],
         budget: &Budget,
     ) -> Result<Totals, Failure> {
-        let was_enabled = self.model.protocol.actions.iter().map(|_| false).collect();
-        self.pass_from(Totals { was_enabled, ..Totals::default() }, selected, allowance, tasks, budget)
+        self.pass_from(Totals::new(self.model), selected, allowance, tasks, budget)
     }
 
     /// Like [`Sweep::pass`], with what an earlier search has found.
-    fn pass_from(
+    pub(super) fn pass_from(
         &self,
         mut totals: Totals,
         selected: &Selected,
@@ -385,6 +385,7 @@ impl<'a> Sweep<'a> {
         let size = unfolded.tree.size();
         limits.budget.progress.enter(Phase::Exploring);
         let mut open = Vec::new();
+        let mut is_explored = false;
         for task in tasks.iter_mut().filter(|task| task.is_open()) {
             match task.goal {
                 Goal::Safety(violation) => open.push((violation, task)),
@@ -394,11 +395,17 @@ impl<'a> Sweep<'a> {
                 Goal::Temporal(temporal) => {
                     let scope = unfolded.scope(&self.model.core);
                     self.model.check_temporal(task, temporal, prepared, scope, limits, totals)?;
+                    is_explored |= task.is_open();
                 }
             }
         }
         let violations = open.iter().map(|(violation, _)| *violation).collect_vec();
-        let searched = search(instance, system, &violations, reduction(&self.options), limits);
+        // Symmetry gains little once a temporal property has needed all states.
+        let searched = if self.model.selected.is_some() && !is_explored {
+            self.search_selected(prepared, &violations, limits)
+        } else {
+            search(instance, system, &violations, reduction(&self.options), limits)
+        };
         for ((violation, task), found) in open.into_iter().zip(searched.found) {
             match found {
                 Ok(Found::Proved(())) => {}
@@ -430,6 +437,35 @@ impl<'a> Sweep<'a> {
             }
         }
         Ok(())
+    }
+
+    /// Searches a selected instance. By default, a large one is reduced by symmetry if that pays.
+    fn search_selected(
+        &self,
+        prepared: &Prepared<'_>,
+        violations: &[&Violation],
+        limits: &Limits<'_>,
+    ) -> Searched {
+        let Prepared { instance, system } = prepared;
+        let mut reduction = reduction(&self.options);
+        if let Some(brief) = unreduced_limits(&self.options, limits)
+            && symmetry_pays(instance, system, violations)
+        {
+            let searched = search(instance, system, violations, reduction, &brief);
+            if searched.incomplete.as_ref().is_none_or(|limit| limit.reason != Reason::StateLimit) {
+                return searched;
+            }
+            reduction.symmetry = true;
+            let mut reduced = search(instance, system, violations, reduction, limits);
+            // The second search may be stopped before it finds these counterexamples again.
+            for (first, second) in searched.found.into_iter().zip(&mut reduced.found) {
+                if !matches!(first, Ok(Found::Unknown(_))) {
+                    *second = first;
+                }
+            }
+            return reduced;
+        }
+        search(instance, system, violations, reduction, limits)
     }
 
     /// Returns a remark for each requested reduction that does not apply to the search for `goal`.
@@ -556,17 +592,4 @@ pub(super) fn advise(model: &ProtocolModel, result: &mut CheckResult) {
         let command = ["check", "--size", &format!("1..{size}"), "--property", &result.property.name];
         result.advice.push(Advice { text, command: command.map(str::to_owned).to_vec() });
     }
-}
-
-/// Explains a result that has no certificate.
-pub(super) fn explain(result: &CheckResult) -> Vec<String> {
-    let Status::Proved { proof } = &result.status else { return Vec::new() };
-    let reasons = match proof.method.as_str() {
-        "by the types" => vec![
-            "no step reads through an optional reference",
-            "every assigned value and every index is in its type",
-        ],
-        _ => vec!["the model has finitely many instances", "all their reachable states were visited"],
-    };
-    vec![words::listed(&reasons)]
 }

@@ -33,7 +33,7 @@ pub(super) fn crosscheck(
     options: &Options<'_>,
     budget: &Budget,
 ) -> Crosscheck {
-    let sweep = Sweep { model, options: Options { reduction: None, ..*options }, prover: None };
+    let sweep = Sweep { model, options: Options { reduction: Some("none"), ..*options }, prover: None };
     let id = |result: &CheckResult| model.properties.iter().position(|own| own.name == result.property.name);
     let mut rows: Vec<Row> = results.iter().map(|_| Row::default()).collect();
     let validation = validation(model, results, budget);

@@ -18,6 +18,7 @@ use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_variables::product::{LiveGoal, LiveProduct, NoProduct, Product};
 use paramcheck_rewriting_variables::temporal::Assumption;
 use paramcheck_text::limits::Budget;
+use paramcheck_text::limits::Stop;
 
 use super::ProtocolModel;
 use super::certificate::{Certificate, Evidence};
@@ -27,12 +28,15 @@ use super::temporal::Temporal;
 use crate::language::explain::{height, liveness_argument};
 use crate::language::instance::{Instance, Selected, search_limits};
 use crate::language::{liveness, sizes};
+use crate::verdict::Status;
+use crate::verdict::Tuning;
 use crate::verdict::live::{below, granted, level, prove_claim, strongest};
+use crate::verdict::order::LIFT;
 use crate::verdict::protocol::temporal::check;
-use crate::verdict::{InvariantChoice, Status};
 
-/// The work limit of the proof of one property, in budget checks.
-const MAX_WORK: u64 = 30_000;
+/// The work limit of a proof with all its lemmas, in budget checks: under the granted fairness, and under less.
+const MAX_WORK: u64 = 100_000;
+const MAX_WORK_BELOW: u64 = 30_000;
 
 /// The number of sizes beyond the smallest, and of states, that are searched for a violation under weaker fairness.
 const EXAMPLE_SIZES: usize = 4;
@@ -73,7 +77,7 @@ pub(super) fn prove(
     sweep: &Sweep<'_>,
     task: &mut Task<'_>,
     temporal: &Temporal,
-    invariants: &InvariantChoice,
+    tuning: &Tuning,
     budget: &Budget,
 ) -> Result<(), Bug> {
     let Some(goal) = temporal.goal() else { return Ok(()) };
@@ -92,11 +96,17 @@ pub(super) fn prove(
     let last = granted(choice, &protocol.fairness);
     let is_fair = !product.violation.is_exhaustive;
     let weaker = if is_fair { below(choice, &protocol.fairness) } else { Vec::new() };
+    let mut is_cut = false;
     for assumed in weaker.iter().chain([&last]) {
         let fairness = product.fairness(protocol, assumed);
-        let bounded = budget.with_work(MAX_WORK);
         let claim = claim(&product, task.property, &fairness);
-        let Some(certificate) = prove_claim(&claim, *assumed == last, invariants, &bounded)? else {
+        let work = if *assumed == last { MAX_WORK } else { MAX_WORK_BELOW };
+        let proved = budget.bounded(tuning.work(work), |budget| {
+            let proved = prove_claim(&claim, *assumed == last, &tuning.invariants, budget);
+            is_cut = budget.check() == Err(Stop::Work);
+            proved
+        });
+        let Some(certificate) = proved? else {
             continue;
         };
         let mut result = sweep.result(task, liveness::proof(&certificate).into());
@@ -126,6 +136,7 @@ pub(super) fn prove(
         true => {
             "the proof rule can use only part of the right side of `~>`; try a condition on one component"
         }
+        false if is_cut => &format!("the search for a proof reached its work limit; {LIFT}"),
         false => "no invariant found excludes all runs in which the wait never ends",
     };
     task.fail(Detail::new("liveness", reason));

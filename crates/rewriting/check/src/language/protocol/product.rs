@@ -14,7 +14,7 @@ use paramcheck_rewriting_model::component::{State, Transition};
 use paramcheck_rewriting_model::rule::Atom;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_rewriting_variables::model::{Domain, Variable};
+use paramcheck_rewriting_variables::model::{Arrow, Domain, ExprKind, Variable};
 use paramcheck_rewriting_variables::product::{NoProduct, Product, Variables};
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 use paramcheck_text::index::Idx;
@@ -32,8 +32,9 @@ use crate::language::loaded::{
     Core, {self},
 };
 use crate::language::{checker, formula, safety, words};
+use crate::verdict::order::ProtocolMethod;
 use crate::verdict::protocol::Violation;
-use crate::verdict::{EngineChoice, InvariantChoice, Proved, Status, Tuning, decide, proof_by_counting};
+use crate::verdict::{Decider, EngineChoice, InvariantChoice, Proved, Status, Tuning, proof_by_counting};
 
 /// The work limit of the direct engine for one property, in budget checks.
 const MAX_WORK: u64 = 30_000;
@@ -47,11 +48,15 @@ const COUNTER: RangeInclusive<u8> = 6..=InvariantKind::MAX_BOUND;
 /// The maximum number of joins for that attempt.
 const MAX_COUNTING: u64 = 2_000_000;
 
+/// The invariants of [`Prover::prove_linear`], and its work limit.
+const SMALL_LINEAR: InvariantKind = InvariantKind::Linear(3);
+const MAX_LINEAR_WORK: u64 = 60_000;
+
 /// An engine for all sizes, with its limits.
 pub(super) struct Prover {
     tuning: Tuning,
     /// Whether [`MAX_WORK`] applies. It does not if the user has chosen MONA or the kinds of invariants.
-    is_bounded: bool,
+    pub(super) is_bounded: bool,
     /// Whether the clause engine may be used.
     pub(super) uses_clauses: bool,
 }
@@ -104,6 +109,62 @@ impl Prover {
         Ok(())
     }
 
+    /// Like [`Prover::prove`], but only for a safety property whose product is the model without its variables. Sets of
+    /// states are then much faster than clauses.
+    pub(super) fn prove_by_control(
+        &self,
+        sweep: &Sweep<'_>,
+        task: &mut Task<'_>,
+        budget: &Budget,
+    ) -> Result<(), Bug> {
+        let protocol = &sweep.model.protocol;
+        let is_plain = |arrow: &Arrow| arrow.guard.is_none() && arrow.block.is_none();
+        if let Goal::Safety(Violation::Condition(error)) = task.goal
+            && !error.contains(&|part| matches!(part.kind, ExprKind::Read(_) | ExprKind::Quantified(..)))
+            && protocol.initial.is_empty()
+            && protocol.actions.iter().all(|action| action.arrow.as_ref().is_some_and(is_plain))
+            && protocol.port_transitions.iter().all(|transition| is_plain(&transition.arrow))
+        {
+            self.prove(sweep, task, budget)?;
+            task.tried.push(ProtocolMethod::Product);
+        }
+        Ok(())
+    }
+
+    /// Tries to prove a safety property by linear invariants alone. [`Prover::prove`] tries them last, so its work may
+    /// run out before.
+    pub(super) fn prove_linear(
+        &self,
+        sweep: &Sweep<'_>,
+        task: &mut Task<'_>,
+        budget: &Budget,
+    ) -> Result<(), Bug> {
+        if self.is_bounded
+            && task.may_be_linear
+            && let Goal::Safety(violation) = task.goal
+            && let Ok(Product { system, .. }) = product_for(sweep.model, task.property, violation, budget)
+            && let Status::Proved(proved) =
+                self.decide(&system, InvariantChoice::only([SMALL_LINEAR]), MAX_LINEAR_WORK, budget)?
+        {
+            task.attempt = Some(Attempt::Proved(Box::new(proof(sweep, task, &system, proved))));
+        }
+        Ok(())
+    }
+
+    /// Decides the only error condition of a product. `work` is the default limit.
+    fn decide(
+        &self,
+        product: &System,
+        invariants: InvariantChoice,
+        work: u64,
+        budget: &Budget,
+    ) -> Result<Status, Bug> {
+        budget.bounded(if self.is_bounded { work } else { u64::MAX }, |budget| {
+            let tuning = Tuning { invariants, budget: budget.clone(), ..self.tuning.clone() };
+            Ok(Decider::new(product).decide_derived(&product.errors.as_slice()[0], &tuning)?.status)
+        })
+    }
+
     /// Tries to decide a property, and records the outcome in `task`.
     pub(super) fn prove(&self, sweep: &Sweep<'_>, task: &mut Task<'_>, budget: &Budget) -> Result<(), Bug> {
         budget.progress.enter(Phase::Proving);
@@ -112,7 +173,13 @@ impl Prover {
             Goal::Temporal(temporal) => {
                 let invariants =
                     InvariantChoice { clauses: self.uses_clauses, ..self.tuning.invariants.clone() };
-                return super::liveness::prove(sweep, task, temporal, &invariants, budget);
+                return super::liveness::prove(
+                    sweep,
+                    task,
+                    temporal,
+                    &Tuning { invariants, ..self.tuning.clone() },
+                    budget,
+                );
             }
         };
         // After the clause engine, its reason is the one that helps.
@@ -125,9 +192,7 @@ impl Prover {
                 return Ok(());
             }
         };
-        let bounded = if self.is_bounded { budget.with_work(MAX_WORK) } else { budget.clone() };
-        let tuning = Tuning { budget: bounded, ..self.tuning.clone() };
-        let status = decide(&product.system, &product.system.errors.as_slice()[0], &tuning)?.status;
+        let status = self.decide(&product.system, self.tuning.invariants.clone(), MAX_WORK, budget)?;
         let remark = match status {
             Status::Proved(proved) => {
                 task.attempt = Some(Attempt::Proved(Box::new(proof(sweep, task, &product.system, proved))));
@@ -156,6 +221,7 @@ impl Prover {
                 "no trap or mutex over the values of the variables implies the property".to_owned()
             }
             Status::Unknown(unresolved) if unresolved.why.reason == Reason::WorkLimit => {
+                task.may_be_linear = true;
                 "the search for traps and mutexes reached its work limit; `--invariants trap,mutex` lifts it"
                     .to_owned()
             }

@@ -44,7 +44,7 @@ impl TreeEngine for Starts<'_> {
         let invariants = InvariantChoice { clauses: false, ..Default::default() };
         let budget = self.budget.with_work(MAX_WORK);
         let tuning = Tuning { invariants, max_states: 1_000, budget, ..Tuning::default() };
-        let verdict = self.decider.decide(&self.skeleton.error(theory, cube), &tuning);
+        let verdict = self.decider.decide_derived(&self.skeleton.error(theory, cube), &tuning);
         self.budget.check()?;
         Ok(match verdict.map(|verdict| verdict.status) {
             Ok(Status::Proved(Proved { certificate: Some(certificate), .. })) => {
@@ -113,7 +113,10 @@ pub fn search(
     let union = Proof { clauses: all(|proof| &proof.clauses), starts: all(|proof| &proof.starts), splits };
     let shared = write(&outcomes.theory, &union, &starts.certificates);
     // The proofs of a search that has reached a limit still get a short time for their check.
-    let budget = if budget.check().is_ok() { budget.clone() } else { budget.for_evidence() };
+    let budget = match budget.check() {
+        Ok(()) | Err(Stop::Work) => budget.with_work(u64::MAX),
+        Err(_) => budget.for_evidence(),
+    };
     budget.progress.enter(Phase::Certifying);
     let invariant =
         proofs.clone().flatten().next().map(|_| Invariant::check(&translation.theory, &shared, &budget));

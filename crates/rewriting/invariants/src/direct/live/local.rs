@@ -19,6 +19,9 @@ use super::query::{LOOKUPS_PER_JOIN, Query};
 use crate::intern::Numbered;
 use crate::outcome::Halt;
 
+/// The number of new results of [`Slots::add`] that count as one budget check.
+const SUMS_PER_CHECK: usize = 16;
+
 define_index! {
     /// An interned [`Slot`].
     pub(super) struct SlotId;
@@ -145,6 +148,10 @@ impl Slots {
     pub(super) fn add(&mut self, query: &Query<'_>, id: SlotId, demand: DemandId) -> SlotId {
         if let Some(&known) = self.added.get(&(id, demand)) {
             return known;
+        }
+        // One join can create any number of sums, and all are stored. `Query::spend` notices an exhausted budget.
+        if self.added.len().is_multiple_of(SUMS_PER_CHECK) {
+            let _ = query.problem.budget.check();
         }
         let mut slot = self.get(id).clone();
         match self.demands.get(demand.index() as u32) {
