@@ -63,9 +63,9 @@ fn rejection(text: &str, certificate: &ClauseCertificate) -> Option<String> {
 
 /// Asserts that no proof has a counterexample in a small instance, and that every counterexample replays. Returns the
 /// numbers of proofs by clauses and of counterexamples.
-fn compare(text: &str, work: u64) -> [usize; 2] {
+fn compare(text: &str) -> [usize; 2] {
     let Some(mut model) = try_load(&source(text)).model else { return [0, 0] };
-    let results = prove(&mut *model, &Budget::unlimited().with_work(work));
+    let results = prove(&mut *model, &Budget::unlimited().with_work(2_000));
     let proved = results.iter().filter(|result| result.verdict() == Verdict::Proved).collect_vec();
     let is_by_clauses = |result: &&&CheckResult| result.details.iter().any(|detail| detail.key == "clauses");
     for size in (1..=4).filter(|_| !proved.is_empty()) {
@@ -76,7 +76,7 @@ fn compare(text: &str, work: u64) -> [usize; 2] {
                 .unique()
                 .collect_vec();
             let options = Options { max_states: Some(3_000), ..Options::default() };
-            check_with_defaults(&*instances, &properties, &options, &Budget::unlimited().with_work(work))
+            check_with_defaults(&*instances, &properties, &options, &Budget::unlimited().with_work(2_000))
         });
         for violated in explored.iter().flatten().filter(|result| result.verdict() == Verdict::Violated) {
             assert!(
@@ -95,8 +95,10 @@ fn compare_random(fragment: Fragment, seeds: impl Iterator<Item = u64>) {
     let mut traces = 0;
     for seed in seeds {
         let (text, _) = random::protocol(seed, fragment);
+        // Proofs of liveness have their own test.
+        let text = text.lines().filter(|line| !line.starts_with("live ")).join("\n");
         let _context = Context(seed, &text);
-        let [proved, violated] = compare(&text, if fragment == Fragment::Whole { 500 } else { 2_000 });
+        let [proved, violated] = compare(&text);
         (proofs, traces) = (proofs + proved, traces + violated);
     }
     assert_enough!(proofs >= 30 && traces >= 30, "{proofs} proofs, {traces} traces");
@@ -150,7 +152,7 @@ fn no_proof_for_a_mutated_case_has_a_counterexample() {
     let mut proofs = 0;
     for text in every(47, 1, correct.flat_map(|case| mutations(&case.source.text))) {
         let _context = Context(0, &text);
-        proofs += compare(&text, 2_000)[0];
+        proofs += compare(&text)[0];
     }
     assert_enough!(proofs >= 10, "{proofs} proofs");
 }

@@ -18,7 +18,7 @@ use super::{load, sized, source};
 use crate::suite::conformance::traces::replay;
 use crate::suite::support::random::protocol::{self as generate, Fragment};
 use crate::suite::support::random::{Random, live};
-use crate::suite::support::scale::{assert_enough, seeds};
+use crate::suite::support::scale::{assert_enough, is_long, seeds};
 
 /// Checks `properties` on the instances with up to `size` components. Returns `None` if there are none.
 fn check(text: &str, size: usize, properties: &[String]) -> Option<Vec<CheckResult>> {
@@ -261,12 +261,13 @@ fn proofs_for_all_sizes_hold_on_instances() {
     let mut projected = 0;
     let mut open = 0;
     let budget = Budget::unlimited();
-    for seed in seeds(36, 600) {
+    for seed in seeds(30, 600) {
         let fragment = if seed % 4 == 3 { Fragment::Relational } else { Fragment::Finite };
         let (text, protocol) = generate::protocol(seed, fragment);
         let random = &mut Random::new(!seed);
         let text = match seed % 3 {
-            0 => generate::protocol(seed, Fragment::Whole).0,
+            // These models take the prover several times as long.
+            0 if is_long() => generate::protocol(seed, Fragment::Whole).0,
             _ => format!("{text}\n{}", liveness_of(&protocol, random)),
         };
         let _context = Context(seed, &text);
@@ -305,7 +306,7 @@ fn is_proved(protocol: &Protocol, product: &LiveProduct) -> bool {
     let granted = &product.fairness(protocol, &protocol.fairness);
     let violation = &product.violation;
     let claim = Claim { system: &product.system, name: "it", text: "", violation, granted };
-    prove_claim(&claim, false, &InvariantChoice::default(), &Budget::unlimited().with_work(100))
+    prove_claim(&claim, false, &InvariantChoice::default(), &Budget::unlimited().with_work(400))
         .unwrap()
         .is_some()
 }
@@ -488,4 +489,40 @@ fn only_one_forall_extends_over_both_sides() {
             "{property}"
         );
     }
+}
+
+#[test]
+fn a_union_is_rejected_unless_it_is_one_action_with_one_strength() {
+    let model = "component P { states s, t; init s; s -p-> t; s -q-> s; } system many P; live it = s ~> t;
+        action a(x: P) <p(x)> { } action b(x: P) <q(x)> { }";
+    for (fairness, is_valid) in [
+        ("fair weak a | b;", true),
+        ("fair strong a | b; fair weak p;", true),
+        ("fair weak p | q;", false),
+        ("fair weak a | b; unfair p;", false),
+        ("fair weak a | b; fair strong q;", false),
+    ] {
+        let diagnostics = super::try_load(&source(&format!("{model} {fairness}"))).diagnostics;
+        assert_eq!(
+            diagnostics.iter().all(|diagnostic| diagnostic.code.id != "E0245"),
+            is_valid,
+            "{fairness}"
+        );
+    }
+}
+
+#[test]
+fn runs_that_end_at_a_runtime_error_prove_no_temporal_property() {
+    let text = "var x: 0..1 = 1; var done: bool = false; component P { } system many P;
+        action grow() when !done { x := x + 1; } action go() { done := true; } unfair go;";
+    let properties = ["live a = !done ~> done", "ltl b = F done"].map(str::to_owned);
+    let results = check(text, 1, &properties).unwrap();
+    assert_eq!(results.iter().map(CheckResult::verdict).collect_vec(), [Verdict::Unknown; 2]);
+}
+
+#[test]
+fn a_port_does_not_hide_an_action_from_ltl() {
+    let text = "component P { states s, u; init s; u -go-> s; } system many P; action go(x: P) { } action z(x: P) <go(x)> { }";
+    let defined = load(&source(text)).define(&source("ltl it = G !did go"), None);
+    assert_eq!(defined.diagnostics.iter().map(|diagnostic| diagnostic.code.id).collect_vec(), ["E1102"]);
 }

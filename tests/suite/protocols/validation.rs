@@ -97,7 +97,7 @@ fn the_embeddings_of_random_systems_are_valid() {
     assert_enough!(translations >= 35, "{translations}");
 }
 
-/// The product of a slightly different model stands in for a faulty translation.
+/// The product of a slightly different model simulates a faulty translation.
 #[test]
 fn each_kind_of_mismatch_is_found() {
     let right = "component P { states a, b, c; init a; var x: bool = any; } system many P;

@@ -276,6 +276,8 @@ fn initial_states_with_a_value_that_is_no_process_are_not_dropped() {
     for init in ["not (@Turn = z)", "X = P || X = Q && @z <> Turn", "X = Q => forall y. @Turn <> y"] {
         check_error(&format!("{DECLARATIONS} init (z) {{ {init} }}"), "E1202", "may differ");
     }
+    let call = "predicate differ (a, b) { a <> b } init (z) { @differ(Turn, z) || X = P }";
+    check_error(&format!("{DECLARATIONS} {call}"), "E1202", "may differ");
     translated(&format!("{DECLARATIONS} init (z) {{ Turn = z => F[z] = True }}"));
 }
 

@@ -287,7 +287,12 @@ impl<'a> Translator<'a> {
             FormulaKind::Arrow(_, sides) => self.hidden_outsider(&sides[1], differs),
             FormulaKind::If(parts) => parts[1..].iter().find_map(|part| self.hidden_outsider(part, differs)),
             FormulaKind::Quantified(_, body) => self.hidden_outsider(body, differs),
-            FormulaKind::Constant(_) | FormulaKind::Call(..) => None,
+            // A predicate may contain such a comparison.
+            FormulaKind::Call(..) => {
+                let is_process = |global: &Global<'_>| matches!(global, Global::Variable(variable) if variable.sort.text == "proc");
+                self.globals.values().any(is_process).then_some(formula.span)
+            }
+            FormulaKind::Constant(_) => None,
         }
     }
 

@@ -24,6 +24,7 @@ use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_instance::unfold::{NotUnfolded, try_unfold};
 use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::live::Strength;
 use paramcheck_rewriting_model::live::fairness::Fairness;
 use paramcheck_rewriting_model::rule::RuleId;
 use paramcheck_rewriting_model::system::System;
@@ -108,7 +109,7 @@ pub struct Properties<'a> {
     pub safety: Vec<Safety<'a>>,
     /// The liveness properties.
     pub liveness: Vec<Projected<'a>>,
-    /// The fairness that is assumed for the protocol.
+    /// The fairness that is granted for the protocol. A proof may assume a lower level, so these are validated too.
     pub fairness: &'a Fairness,
 }
 
@@ -199,6 +200,7 @@ impl<'a> Validator<'a> {
             Some(theory::Property { name, source, image: translation.as_mut()?.goal(source).ok()? })
         });
         let goals = goals.collect_vec();
+        let levels = [Strength::Weak, Strength::Strong].map(|most| properties.fairness.at_most(most));
         let signature = signature(protocol, properties.conditions());
         for tree in &sample::trees(system, self.budget).map_err(NotValidated::Stopped)? {
             let Some(net) = self.unless_too_large(unfold(system, tree, self.budget))? else { continue };
@@ -222,7 +224,10 @@ impl<'a> Validator<'a> {
             for projected in &properties.liveness {
                 let name = format!("the product for `{}`", projected.name);
                 self.record(&name, system, tree, &|budget| {
-                    liveness::compare(projected, properties.fairness, samples, budget)
+                    levels
+                        .iter()
+                        .dedup()
+                        .try_for_each(|level| liveness::compare(projected, level, samples, budget))
                 })?;
             }
         }

@@ -26,7 +26,7 @@ pub(super) fn validate(
         }
     }
     let Coverage { translations, instances, skipped } = validator.coverage;
-    if translations.is_empty() {
+    if translations.is_empty() && skipped == 0 {
         return None;
     }
     let mut text = format!(

@@ -1,7 +1,7 @@
 //! Chooses the instances and the states in which translations are compared with the reference semantics.
 //!
 //! Half of the states come from random runs. The others are arbitrary: a translation must be right in states that
-//! only larger instances reach, and arbitrary states of a small instance stand in for them.
+//! only larger instances reach, and arbitrary states of a small instance represent them.
 
 use std::collections::VecDeque;
 use std::hash::Hash;
