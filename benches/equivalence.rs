@@ -17,7 +17,6 @@ use paramcheck_ccs_model::{Language, load};
 use paramcheck_equivalence::refine::minimize;
 use paramcheck_reference::Lts;
 use paramcheck_reference::bisimulation::Bisimulation;
-use paramcheck_rewriting_network;
 use paramcheck_text::limits::Budget;
 use rustix::time::{ClockId, clock_gettime};
 
@@ -98,8 +97,10 @@ fn token_ring() {
     println!("\n| Token ring | Time to give up |\n| --- | ---: |");
     for name in ["deadlock", "two_tokens"] {
         let error = system.error_named(name).expect("it is declared");
-        let (seconds, found) =
-            fastest(|| (), |()| invariant::search(&system, &error.formula, &Budget::unlimited()));
+        let (seconds, found) = fastest(
+            || (),
+            |()| paramcheck_rewriting_network::search(&system, &error.formula, &Budget::unlimited()),
+        );
         assert_eq!(found, Ok(None));
         println!("| `{name}` | {seconds:.3} s |");
     }

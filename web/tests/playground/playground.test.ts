@@ -87,13 +87,18 @@ function memorySection(module: Buffer): number {
 }
 
 scenario("running out of memory is reported, and the page goes on", async (page) => {
-  // A checker whose memory cannot grow beyond 64 MiB simulates a large model.
+  // A checker whose memory cannot grow beyond 32 MiB simulates a large model.
   const checker = gunzipSync(await readFile(join(ROOT, "target/book/playground/checker.wasm.gz")));
   const pages = (count: number) => Buffer.from([0x80, 0x80 | ((count >> 7) & 0x7f), count >> 14]);
-  pages(1024).copy(checker, checker.indexOf(pages(16384), memorySection(checker)));
+  pages(512).copy(checker, checker.indexOf(pages(16384), memorySection(checker)));
   await page.route("**/checker.wasm.gz", (route) => route.fulfill({ body: checker }));
   await page.goto(`${address}#gallery`);
-  await upload(page, "Open a file", "wide.labs", ENDLESS.replace(/Meet = [^}]*/, "Wide = always sum < 97 "));
+  // The states are large and cheap to check, and the ranges of the values do not decide the property.
+  const wide = ENDLESS.replace("Mixer: 12", "Mixer: 200").replace(
+    /Meet = [^}]*/,
+    "Wide = always exists Mixer a, x of a != 100 ",
+  );
+  await upload(page, "Open a file", "wide.labs", wide);
   await see(page, "main", /memory limit/);
   await page.goto(`${address}#model=ring.rs`);
   await property(page, "two_tokens", "proved").waitFor();

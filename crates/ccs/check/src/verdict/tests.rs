@@ -10,8 +10,6 @@ use paramcheck_emulation::packed::PackedTriples;
 use paramcheck_emulation::triple::{Action, TripleId};
 use paramcheck_explicit::breadth_first::breadth_first;
 use paramcheck_explicit::cluster::Cluster;
-#[cfg(feature = "cluster")]
-use paramcheck_explicit::cluster::simulate;
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::Options;
 use paramcheck_text::index::{Idx, IndexVec};
@@ -143,47 +141,6 @@ fn a_dropped_triple_is_found() {
     }
 }
 
-#[cfg(feature = "cluster")]
-#[test]
-fn a_dropped_state_is_found() {
-    let budget = Budget::unlimited();
-    let system = load(&(scheduler(4) + "check one = always !(did a1 & can a1);"));
-    let structure = encode(&system, &budget).unwrap();
-    let Some(Demand::Never(condition)) = demand_of(&system.checks[0].goal) else { panic!("it is one") };
-    let never: Condition = condition;
-
-    let packed = PackedTriples::new(&structure, Schedule::Any, &budget).unwrap();
-    assert_eq!(packed.packing.words(), 1);
-    let evolution = Evolution::new(&structure);
-    let all = Graph::of(evolution.initial(), |state| evolution.successors(state)).states;
-    let all: Vec<[u64; 1]> = all.iter().map(|state| packed.packing.pack(state, None)).collect();
-    assert_eq!(packed.initial(), [Packed::from_words(&all[0])]);
-    let check = |all: &[&[u64; 1]], never: &[&Condition], threads| {
-        let recheck =
-            |job| Recheck { job, system: &packed, never, steps: Steps::Compared, threads, budget: &budget };
-        let alone = recheck(None).of(all.iter().map(|state| state.words()));
-        let together = simulate(3, 1, |cluster| {
-            let shape = cluster.shape();
-            let job = Some(Job::of(cluster));
-            let own = all.iter().filter(|state| cluster::owner(shape, **state) == shape.process);
-            Recheck { job, ..recheck(None) }.of(own.map(|state| state.words()))
-        });
-        assert_eq!(together, [alone; 3]);
-        alone
-    };
-    for threads in [1, 3] {
-        let all: Vec<&[u64; 1]> = all.iter().collect();
-        assert_eq!(check(&all, &[&never], threads), Ok(()));
-        assert_eq!(check(&all[1..], &[], threads), Err(Fault::Initial));
-        for dropped in 1..all.len() {
-            let part: Vec<&[u64; 1]> = [&all[..dropped], &all[dropped + 1..]].concat();
-            assert_eq!(check(&part, &[], threads), Err(Fault::Open), "{dropped}");
-        }
-        let stuck = Condition::Not(Box::new(Condition::Stuck));
-        assert_eq!(check(&all, &[&stuck], threads), Err(Fault::Bad));
-    }
-}
-
 #[test]
 fn a_wrong_packed_step_is_found() {
     let budget = Budget::unlimited();
@@ -255,49 +212,6 @@ fn a_cycle_beyond_the_state_limit_is_not_found() {
     let text = "A = a.A; system b.b.b.A; check c = eventually terminated;";
     let with = |max_states| decided(text, Setup { max_states, ..Setup::default() }).0;
     assert!(matches!([3, 4].map(with), [Status::Unknown(_), Status::Violated(_)]));
-}
-
-#[cfg(feature = "cluster")]
-const OF_ALL_KINDS: &str =
-    "check order = always !(did a1 & can a1); check deadlock; check none = always !did b3;
-    check some = eventually did a2; check idle = always !(did a2 & can t1);";
-
-#[cfg(feature = "cluster")]
-#[test]
-fn several_processes_decide_as_one_does() {
-    let text = scheduler(5) + OF_ALL_KINDS;
-    for max_lts_states in [10, MAX_LTS_STATES] {
-        let results = |cluster: Option<&dyn Cluster>| {
-            let found = decide(cluster, &text, &Setup { max_lts_states, ..Setup::default() });
-            let alone: Vec<bool> = found.checks.iter().map(|checked| checked.is_alone).collect();
-            assert!(cluster.is_none() || alone == [false, false, false, true, false]);
-            assert_eq!(found.never_offered[4].len(), 1);
-            let verdicts =
-                found.checks.iter().map(|result| result.status.as_ref().unwrap()).zip(&found.never_offered);
-            let Explored { states, transitions, .. } = found.explored;
-            format!("{states} {transitions} {:?}", verdicts.collect::<Vec<_>>())
-        };
-        assert_eq!(simulate(3, 2, |cluster| results(Some(cluster))), vec![results(None); 3]);
-    }
-}
-
-#[cfg(feature = "cluster")]
-#[test]
-fn nothing_is_decided_once_a_process_has_ended() {
-    let text = scheduler(3) + OF_ALL_KINDS;
-    for stop in [Stop::Lost, Stop::Memory] {
-        simulate(2, 1, |cluster| {
-            let setup = Setup::default();
-            match (cluster.shape().process, stop) {
-                (0, _) => {}
-                (_, Stop::Lost) => return,
-                _ => setup.budget.switch.stop(stop),
-            }
-            for Finding { status, .. } in decide(Some(cluster), &text, &setup).checks {
-                assert!(matches!(&status, Ok(Status::Unknown(why)) if *why == stop.into()), "{status:?}");
-            }
-        });
-    }
 }
 
 #[test]

@@ -140,7 +140,7 @@ pub fn snake(graph: &Graph, gap: f64) -> Option<Vec<Point>> {
     for (index, node) in chain.into_iter().enumerate() {
         let row = index / columns;
         let column = index % columns;
-        let column = if row % 2 == 0 { column } else { columns - 1 - column };
+        let column = if row.is_multiple_of(2) { column } else { columns - 1 - column };
         positions[node] = point(step.x * column as f64, step.y * row as f64);
     }
     Some(positions)

@@ -74,7 +74,7 @@ impl Grid {
         if y + 1 < self.side {
             go(1, x, y + 1);
         }
-        if x > 0 && y % 5 == 0 {
+        if x > 0 && y.is_multiple_of(5) {
             go(2, x - 1, y);
         }
         go(3, y, x);

@@ -2,7 +2,15 @@
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use paramcheck_explicit::cluster::{Checkpoints, Parcel, Shape, Stamp};
+use paramcheck_ccs_engine::query::demand_of;
+use paramcheck_emulation::evolution::Evolution;
+use paramcheck_emulation::query::{Condition, Demand};
+use paramcheck_explicit::cluster::{
+    Checkpoints, Job, Parcel, Shape, Stamp, simulate, {self},
+};
+use paramcheck_explicit::system::{Packed, State, TransitionSystem};
+use paramcheck_reference::graph::Graph;
+use paramcheck_text::limits::Stop;
 
 use super::*;
 
@@ -134,4 +142,84 @@ fn a_limit_after_any_round_is_named_by_the_others() {
         found[1].is_ok()
     };
     assert!((1..200).find(is_proved) > Some(20));
+}
+
+#[test]
+fn a_dropped_state_is_found() {
+    let budget = Budget::unlimited();
+    let system = load(&(scheduler(4) + "check one = always !(did a1 & can a1);"));
+    let structure = encode(&system, &budget).unwrap();
+    let Some(Demand::Never(condition)) = demand_of(&system.checks[0].goal) else { panic!("it is one") };
+    let never: Condition = condition;
+
+    let packed = PackedTriples::new(&structure, Schedule::Any, &budget).unwrap();
+    assert_eq!(packed.packing.words(), 1);
+    let evolution = Evolution::new(&structure);
+    let all = Graph::of(evolution.initial(), |state| evolution.successors(state)).states;
+    let all: Vec<[u64; 1]> = all.iter().map(|state| packed.packing.pack(state, None)).collect();
+    assert_eq!(packed.initial(), [Packed::from_words(&all[0])]);
+    let check = |all: &[&[u64; 1]], never: &[&Condition], threads| {
+        let recheck =
+            |job| Recheck { job, system: &packed, never, steps: Steps::Compared, threads, budget: &budget };
+        let alone = recheck(None).of(all.iter().map(|state| state.words()));
+        let together = simulate(3, 1, |cluster| {
+            let shape = cluster.shape();
+            let job = Some(Job::of(cluster));
+            let own = all.iter().filter(|state| cluster::owner(shape, **state) == shape.process);
+            Recheck { job, ..recheck(None) }.of(own.map(|state| state.words()))
+        });
+        assert_eq!(together, [alone; 3]);
+        alone
+    };
+    for threads in [1, 3] {
+        let all: Vec<&[u64; 1]> = all.iter().collect();
+        assert_eq!(check(&all, &[&never], threads), Ok(()));
+        assert_eq!(check(&all[1..], &[], threads), Err(Fault::Initial));
+        for dropped in 1..all.len() {
+            let part: Vec<&[u64; 1]> = [&all[..dropped], &all[dropped + 1..]].concat();
+            assert_eq!(check(&part, &[], threads), Err(Fault::Open), "{dropped}");
+        }
+        let stuck = Condition::Not(Box::new(Condition::Stuck));
+        assert_eq!(check(&all, &[&stuck], threads), Err(Fault::Bad));
+    }
+}
+
+const OF_ALL_KINDS: &str =
+    "check order = always !(did a1 & can a1); check deadlock; check none = always !did b3;
+    check some = eventually did a2; check idle = always !(did a2 & can t1);";
+
+#[test]
+fn several_processes_decide_as_one_does() {
+    let text = scheduler(5) + OF_ALL_KINDS;
+    for max_lts_states in [10, MAX_LTS_STATES] {
+        let results = |cluster: Option<&dyn Cluster>| {
+            let found = decide(cluster, &text, &Setup { max_lts_states, ..Setup::default() });
+            let alone: Vec<bool> = found.checks.iter().map(|checked| checked.is_alone).collect();
+            assert!(cluster.is_none() || alone == [false, false, false, true, false]);
+            assert_eq!(found.never_offered[4].len(), 1);
+            let verdicts =
+                found.checks.iter().map(|result| result.status.as_ref().unwrap()).zip(&found.never_offered);
+            let Explored { states, transitions, .. } = found.explored;
+            format!("{states} {transitions} {:?}", verdicts.collect::<Vec<_>>())
+        };
+        assert_eq!(simulate(3, 2, |cluster| results(Some(cluster))), vec![results(None); 3]);
+    }
+}
+
+#[test]
+fn nothing_is_decided_once_a_process_has_ended() {
+    let text = scheduler(3) + OF_ALL_KINDS;
+    for stop in [Stop::Lost, Stop::Memory] {
+        simulate(2, 1, |cluster| {
+            let setup = Setup::default();
+            match (cluster.shape().process, stop) {
+                (0, _) => {}
+                (_, Stop::Lost) => return,
+                _ => setup.budget.switch.stop(stop),
+            }
+            for Finding { status, .. } in decide(Some(cluster), &text, &setup).checks {
+                assert!(matches!(&status, Ok(Status::Unknown(why)) if *why == stop.into()), "{status:?}");
+            }
+        });
+    }
 }
