@@ -6,7 +6,7 @@ use std::sync::Arc;
 use clap::Args;
 use itertools::Itertools;
 use paramcheck_driver::text;
-use paramcheck_interface::{Bug, CheckResult, Crosscheck, Kind, Reason, Status, Verdict};
+use paramcheck_interface::{Bug, CheckResult, Crosscheck, Kind, Reason, SizeCount, Status, Verdict};
 use paramcheck_text::printable;
 
 use super::command::{Command, Run};
@@ -99,6 +99,17 @@ impl Arguments {
         }
         if let Some(unknown) = &found.incomplete {
             session.print_result(&format!("incomplete  {}\n", printable::escape(&unknown.text)))?;
+        }
+        let is_empty = |size: &SizeCount| size.states.as_deref() == Some("0");
+        if let Some(size) = found.sizes.iter().find(|size| is_empty(size) && size.instances != "0") {
+            session.print_result(&format!(
+                "vacuous     no instance of size {} has an initial state\n",
+                size.size
+            ))?;
+        }
+        if found.incomplete.is_none() && found.sizes.iter().all(is_empty) {
+            session.raise(Exit::Unknown);
+            session.print_result("incomplete  no state was explored; raise --max-size\n")?;
         }
         if results.len() != found.comparisons.len() {
             return Err(Bug::new("crosscheck did not compare every result").into());

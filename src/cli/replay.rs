@@ -88,7 +88,9 @@ fn judge(Replayed { trace, truth }: &Replayed) -> (Acceptance, String) {
         false => format!("`{}` ({})", property.name, property.formula),
     };
     let bound = trace.max_steps.map(|steps| format!(" on runs of at most {}", text::plural(steps, "step")));
-    let name = name + &bound.unwrap_or_default();
+    // The trace overrides the fairness that the model declares.
+    let fairness = trace.settings.fairness.map(|fairness| format!(" with --fairness {}", fairness.name()));
+    let name = name + &bound.unwrap_or_default() + &fairness.unwrap_or_default();
     match truth {
         Truth::Violated => (Acceptance::Accepted, format!("{run}, and a counterexample to {name}")),
         Truth::NotViolated(reason) => {

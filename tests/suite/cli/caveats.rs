@@ -6,7 +6,7 @@ use super::{Run, run, run_with};
 
 /// Runs a call that starts with the name of a regression case.
 fn check(call: &str) -> Run {
-    run(&format!("tests/cases/found/{call}").split(' ').collect::<Vec<_>>())
+    run(&format!("tests/cases/caveats/{call}").split(' ').collect::<Vec<_>>())
 }
 
 fn first_result(run: &Run) -> Value {
@@ -97,7 +97,7 @@ fn a_search_without_initial_states_is_neither_an_error_nor_evidence() {
 #[ignore = "exhausts the work limit for representatives"]
 fn slow_a_partial_symmetry_reduction_says_so() {
     let explore = |size| {
-        let model = "tests/cases/found/symmetric-pairs.rws";
+        let model = "tests/cases/caveats/symmetric-pairs.rws";
         run(&["explore", model, "--size", size, "--reduction", "symmetry", "--json"]).output_of(0)
     };
     assert_contains(&explore("6"), "\"symmetry\"");

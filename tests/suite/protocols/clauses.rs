@@ -116,7 +116,7 @@ fn no_proof_in_the_relational_fragment_has_a_counterexample() {
 
 #[test]
 fn no_proof_in_the_whole_language_has_a_counterexample() {
-    compare_random(Fragment::Whole, seeds(30, 500));
+    compare_random(Fragment::Whole, seeds(90, 2_000));
 }
 
 /// Returns the texts that differ from `text` in one line: it is missing, or it has one other operator or constant.

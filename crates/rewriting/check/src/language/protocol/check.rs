@@ -61,6 +61,9 @@ const MAX_RULES: usize = 200;
 /// The key of the detail that gives the largest size without a counterexample.
 const EXPLORED_UP_TO: &str = "explored-up-to";
 
+/// The remark on a result of a model that has a runtime error.
+const RUNS_END: &str = "runs end at a runtime error; see the property `fault`";
+
 /// The checker of a protocol.
 pub(super) struct Sweep<'a> {
     pub(super) model: &'a ProtocolModel,
@@ -229,6 +232,9 @@ impl Checker for Sweep<'_> {
                     result.details.extend(details);
                 }
                 result.remarks.extend(self.unused_reductions(task.goal));
+                if totals.has_fault && matches!(task.goal, Goal::Temporal(_)) {
+                    result.remarks.push(RUNS_END.to_owned());
+                }
                 let evidence = Evidence { induction: task.induction.take(), ..Evidence::default() };
                 Ok(CheckResult { evidence: Some(Arc::new(evidence)), elapsed: task.elapsed, ..result })
             });
@@ -266,7 +272,7 @@ impl<'a> Sweep<'a> {
         if let Status::Proved { .. } = result.status {
             budget.progress.record(name, Outcome::Proved);
             if totals.has_fault {
-                result.remarks.push("runs end at a runtime error; see the property `fault`".to_owned());
+                result.remarks.push(RUNS_END.to_owned());
             }
             result.warnings.extend(totals.vacuity.warning(self.model));
         }

@@ -74,11 +74,14 @@ pub(super) fn crosscheck(
                     Verdict::Unknown
                 }
                 (None, Some(_)) => Verdict::Unknown,
+                (None, None) if totals.has_fault && matches!(task.goal, Goal::Temporal(_)) => {
+                    Verdict::Unknown
+                }
                 (None, None) => Verdict::Proved,
             };
             row.seen.holds_up_to +=
                 usize::from(verdict == Verdict::Proved && row.seen.holds_up_to + 1 == size);
-            row.by_size.push((totals.instances > 0).then_some(verdict));
+            row.by_size.push(totals.has_initial_state.then_some(verdict));
         }
     }
     crosscheck.comparisons =

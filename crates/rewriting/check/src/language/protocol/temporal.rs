@@ -1,5 +1,6 @@
 //! Liveness and LTL properties of the instances of a protocol.
 
+use paramcheck_driver::text::plural;
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{CheckResult, Decided, End, Failure, Fairness, Kind, Scope, Trace};
 use paramcheck_rewriting_model::live::NamedLiveness;
@@ -103,6 +104,7 @@ impl ProtocolModel {
                     let remarks = is_per_action
                         .then(|| explain_cycle(&interpreter, &lasso, obligation.component, &assumption).ok())
                         .flatten();
+                    let fault = fault_remark(&interpreter, temporal, &lasso);
                     let result = violated(
                         &mut Reference::new(self, interpreter),
                         task,
@@ -112,7 +114,7 @@ impl ProtocolModel {
                         scope,
                     );
                     task.result = Some(result.map(|mut result| {
-                        result.remarks.extend(remarks.into_iter().flatten());
+                        result.remarks.extend(remarks.into_iter().flatten().chain(fault));
                         result
                     }));
                 }
@@ -122,6 +124,21 @@ impl ProtocolModel {
         }
         Ok(())
     }
+}
+
+/// Points out the first state of a counterexample in which an atom of an LTL property has a runtime error.
+fn fault_remark(interpreter: &Interpreter<'_>, temporal: &Temporal, lasso: &Lasso) -> Option<String> {
+    let Temporal::Ltl(ltl) = temporal else { return None };
+    let conditions = ltl.conditions();
+    lasso.run.states().enumerate().find_map(|(steps, state)| {
+        let fault =
+            conditions.iter().find_map(|condition| interpreter.holds(condition, state).ok()?.err())?;
+        Some(format!(
+            "after {}, an atom of the property causes a runtime error: {}",
+            plural(steps, "step"),
+            fault.problem
+        ))
+    })
 }
 
 fn violated(
