@@ -10,7 +10,7 @@
 //! must agree with it.
 //!
 //! [`backend`] describes how to run other verifiers, and [`replay`] confirms their counterexamples. This
-//! crate starts no process and issues no verdict (see the crate `verdict`).
+//! crate starts no process and issues no verdict (see the crate `check`).
 
 pub mod backend;
 pub mod dot;

@@ -1,4 +1,4 @@
-//! Structures without data as transition systems for the crate `explore`.
+//! Structures without data as transition systems for the crate `explicit`.
 //!
 //! [`PackedTriples`] stores each counter in a bit field; under round-robin, one more field holds the turn. The number
 //! of an action is that of its triple. A safety property is a [`goal`](PackedTriples::goal) of breadth-first search.

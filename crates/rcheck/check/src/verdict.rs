@@ -1,6 +1,6 @@
 //! Verdicts about R-CHECK systems, with rechecked evidence.
 //!
-//! The crate `rcheck-engine` computes the steps, and the crate `explore` searches. A counterexample is replayed on
+//! The crate `rcheck-engine` computes the steps, and the crate `explicit` searches. A counterexample is replayed on
 //! the reference semantics, and the property is evaluated on it by its definition. A proof is repeated on the
 //! reference semantics if there are few states. Nothing is proved if a runtime error is reachable. The one exception is
 //! the overflow of an `int` that grows without bound: a proof that does not depend on it states that assumption.

@@ -1,8 +1,8 @@
-//! R-CHECK on packed states, for the searches of the crate `explore`.
+//! R-CHECK on packed states, for the searches of the crate `explicit`.
 //!
 //! An [`Engine`] is a compiled system, and its [`Space`] is a transition system. A [`Property`] is an LTOL
 //! formula whose atoms are state conditions, labels and observations. A space and a property together form a
-//! labeled system, [`Checked`]. A [`Reducer`] searches up to symmetry. The crate `verdict` checks all results
+//! labeled system, [`Checked`]. A [`Reducer`] searches up to symmetry. The crate `check` checks all results
 //! against the reference semantics in `paramcheck_rcheck_model::semantics`.
 //!
 //! There are three kinds of output: [`triples`] prints the structure automata, [`program`] translates a

@@ -1,4 +1,4 @@
-//! Instances of protocols, prepared for the searches of the crate `explore`.
+//! Instances of protocols, prepared for the searches of the crate `explicit`.
 //!
 //! [`ground`] expands the parameters, quantifiers and references of an instance into guarded commands over the
 //! expressions of the crate `emulation`, with one variable per slot. [`system`] runs these commands on packed states.
@@ -6,7 +6,7 @@
 //! [`triples`] encodes them for other verifiers.
 //! An instance without variables has a faster encoding as a Petri net: see [`nets`] and [`export`].
 //!
-//! Nothing here is trusted: the crate `verdict` replays every counterexample on the reference semantics.
+//! Nothing here is trusted: the crate `check` replays every counterexample on the reference semantics.
 
 pub mod export;
 pub mod ground;

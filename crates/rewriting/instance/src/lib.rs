@@ -6,7 +6,7 @@
 //! instances of each size. [`marking`] evaluates error formulas in markings. A
 //! [`quantified_interaction`] uses `all` or `some`, and its transitions are its [`choices`]. [`structure`]
 //! defines the relations between components that error formulas can use. Reachability is left to
-//! the crate `nets`.
+//! the crate `engine`.
 
 pub mod action;
 pub mod census;

@@ -1,7 +1,7 @@
 //! The results of an engine, and its interface to bounded exploration.
 //!
 //! An engine searches for an error marking that satisfies every invariant. If there is none, the property is
-//! proved. Otherwise a smallest such marking is a *potential counterexample*, and crate `verdict` checks
+//! proved. Otherwise a smallest such marking is a *potential counterexample*, and crate `check` checks
 //! whether it is reachable. Two engines share this module and the [strategy](crate::strategy):
 //!
 //! - [`direct`](crate::direct): tree automata over rewriting trees, with a certificate for every proof;

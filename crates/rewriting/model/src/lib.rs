@@ -6,7 +6,7 @@
 //! This crate also defines LTL properties of an instance ([`property`]), and rewriting trees ([`tree`]),
 //! which describe how an instance is derived. The source text is not used after lowering.
 //!
-//! Instances and their state spaces are in the crate `nets`, invariants in `invariants`, and verdicts in
+//! Instances and their state spaces are in the crate `engine`, invariants in `invariants`, and verdicts in
 //! `verdict`. The language follows Bozga and Iosif, *Specification and Safety Verification of Parametric
 //! Hierarchical Distributed Systems*, FACS 2021, section 2, and is described in `docs/reference/language.md`.
 //!

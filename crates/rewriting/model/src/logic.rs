@@ -1,7 +1,7 @@
 //! Transition systems in first-order logic. One [`theory::Theory`] describes all instances of a model.
 //!
-//! The crate `protocol` translates a model to a theory. The crate `clauses` searches for an inductive invariant of the
-//! theory, and the crate `certificate` checks it. This crate has only the data that they exchange, and its meaning:
+//! The crate `variables` translates a model to a theory. The crate `clauses` searches for an inductive invariant of the
+//! theory, and the crate `certificate` checks it. This module has only the data that they exchange, and its meaning:
 //!
 //! - [`formula`]: guards, error conditions and updates;
 //! - [`theory`]: the sorts, the fields and the steps;

@@ -3,7 +3,7 @@
 //!
 //! At every node of a rewriting tree, a region is a union of whole atoms. [`Region::covers`] selects the
 //! atoms of the interaction's own rule, and [`Region::beyond`] describes how the region extends above that
-//! node. The participants in a concrete instance are computed in the crate `nets`.
+//! node. The participants in a concrete instance are computed in the crate `engine`.
 //!
 //! Lowering establishes these invariants:
 //! - An interaction has at most [`MAX_PICKED`] `some` participants.

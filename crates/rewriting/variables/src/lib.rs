@@ -3,7 +3,7 @@
 //! The crate `model` parses the text. [`lower`] checks names and types, and builds a [`model::Protocol`].
 //! An [`instance::Instance`] lays out the variables and relations of one rewriting tree, and [`semantics`]
 //! interprets its steps. That interpreter is the definition of the language: it replays every counterexample, and
-//! shares no code with the crate `protocol-engine`, which searches.
+//! shares no code with the crate `engine`, which searches.
 //!
 //! The language is described in `docs/reference/variables.md`.
 

@@ -1,4 +1,4 @@
-//! The state spaces of instances, searched by the crate `explore`.
+//! The state spaces of instances, searched by the crate `explicit`.
 //!
 //! [`petri`] turns a net into a transition system, with its reductions: `redundant` transitions, `stubborn` sets and
 //! [`symmetry`]. [`goal`] turns error conditions into goals. [`search`] puts these together for one instance.

@@ -1,6 +1,6 @@
 //! Symmetry reduction: the quotient of an instance under the exchanges of interchangeable components.
 //!
-//! The crate `nets` finds the [`Family`]s whose exchanges preserve the interactions, the links and the relations that
+//! The crate `engine` finds the [`Family`]s whose exchanges preserve the interactions, the links and the relations that
 //! are tested. Steps and properties cannot distinguish components in any other way. An exchange moves the slots of
 //! its components and the array elements that they index, renames references, and renumbers opaque values. It need not
 //! preserve the initial states.

@@ -1,7 +1,7 @@
 //! Reduces invariants, definitions and constants to plain error conditions, in models without variables.
 //!
 //! Such a model stays a [`System`](crate::system::System), so all engines apply to it. A model that cannot be
-//! reduced is a *protocol*, and is lowered by the crate `protocol`.
+//! reduced is a *protocol*, and is lowered by the crate `variables`.
 
 use itertools::Itertools;
 use rustc_hash::FxHashSet;

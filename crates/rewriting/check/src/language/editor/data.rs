@@ -1,6 +1,6 @@
 //! Indexes variables, types, definitions, actions and their expressions.
 //!
-//! Names are resolved as in the crate `protocol`, but the model may be incomplete or invalid. The recursion is
+//! Names are resolved as in the crate `variables`, but the model may be incomplete or invalid. The recursion is
 //! safe because the parser limits the depth of expressions and blocks.
 
 use paramcheck_interface::editor::SymbolKind;
