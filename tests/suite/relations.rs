@@ -217,6 +217,6 @@ fn a_note_reports_that_order_prevents_symmetry() {
         let model = "tests/cases/structure/cluster-leaders.rs";
         super::cli::run(&[model, "--size", "4", "--reduction", "symmetry", "--error", error]).output
     };
-    assert!(notes("across").contains("symmetry"), "{}", notes("across"));
-    assert!(!notes("rivals").contains("symmetry"), "{}", notes("rivals"));
+    assert!(notes("across").contains("symmetry was not used"), "{}", notes("across"));
+    assert!(!notes("rivals").contains("symmetry was not used"), "{}", notes("rivals"));
 }

@@ -200,6 +200,11 @@ proptest! {
 /// Texts that would overflow a stack or take quadratic time if the parser were careless.
 #[test]
 fn large_monotonous_texts_are_read() {
+    // The program parses on its main thread. Unoptimized, the deepest nesting takes half of that stack.
+    std::thread::Builder::new().stack_size(8 << 20).spawn(read_large_texts).unwrap().join().unwrap();
+}
+
+fn read_large_texts() {
     let patterns = [
         "(",
         "((a",
