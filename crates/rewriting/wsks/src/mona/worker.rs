@@ -16,8 +16,8 @@ use super::run::{Failure, run};
 /// The stack size of the worker thread, in bytes. MONA recurses on BDDs and on sets of states.
 const STACK: usize = 1 << 29;
 
-/// The memory that a child needs besides the automata, in bytes: its code, the request and buffers.
-const BASE: u64 = 64 << 20;
+/// The memory that a child needs besides the automata and its code, in bytes: libraries, the request and buffers.
+const BASE: u64 = 32 << 20;
 
 /// Serves one request from `input` on `output`. `end` must end the process at once: it is called from
 /// another thread when `input` closes.
@@ -45,7 +45,9 @@ pub fn serve(
         end();
     });
     if let Some(memory) = request.memory {
-        let limit = Some(memory.saturating_add(BASE).saturating_add(STACK as u64));
+        // The code counts as address space, and is several times larger in a debug build.
+        let code = std::env::current_exe().and_then(std::fs::metadata).map_or(BASE, |file| file.len());
+        let limit = Some(memory.saturating_add(code + BASE + STACK as u64));
         let _ = setrlimit(Resource::As, Rlimit { current: limit, maximum: limit });
     }
     let work = std::thread::Builder::new().stack_size(STACK).spawn(move || work(&request, &mut output));
