@@ -116,7 +116,7 @@ fn main() {
     }
     for (name, sizes) in [
         ("examples/philosophers/alt-philo-sym.rws", &["6", "10", "14", "18"][..]),
-        ("tests/cases/table1/token-ring.rs", &["4", "8", "16", "32"]),
+        ("tests/cases/rewriting/table1/token-ring.rws", &["4", "8", "16", "32"]),
         ("examples/stars/star.rws", &["4", "8", "12"]),
     ] {
         for size in sizes {

@@ -6,7 +6,7 @@ use crate::measure;
 
 /// Prints the median time of each property in a folder of `tests/cases`.
 pub fn queries(folder: &str) {
-    let folder = measure::root().join("tests/cases").join(folder);
+    let folder = measure::root().join("tests/cases/rewriting").join(folder);
     let expected = measure::expected(&folder);
     println!("{:<34} {:<10} {:>10} {:>9} {:>5}", "model", "error", "median ms", "peak KiB", "exit");
     let mut times = Vec::new();

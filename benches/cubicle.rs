@@ -1,7 +1,7 @@
 //! Cubicle's examples, for all sizes: `cargo bench -p paramcheck-bench --bench cubicle`, after `cargo build --release`.
 //!
 //! Our times are the minimum CPU time of the whole process over several runs, including the check of the certificate.
-//! Cubicle's are those recorded in `tests/cases/cubicle/expected.json`, on another day: the best of the options tried.
+//! Cubicle's are those recorded in `tests/cases/rewriting/cubicle/expected.json`, on another day: the best of the options tried.
 
 #![allow(clippy::expect_used, clippy::print_stdout, reason = "a benchmark is a standalone program")]
 
@@ -14,7 +14,7 @@ use serde_json::{Map, Value};
 fn main() {
     let folder = std::env::temp_dir().join(format!("paramcheck-cubicle-{}", std::process::id()));
     fs::create_dir_all(&folder).expect("a folder for temporary files");
-    let cases = root().join("tests/cases/cubicle");
+    let cases = root().join("tests/cases/rewriting/cubicle");
     let text = fs::read_to_string(cases.join("expected.json")).expect("the expected results");
     let models: Map<String, Value> = serde_json::from_str(&text).expect("they are JSON");
     println!("| File | Verdict | Seconds | MiB | Cubicle: seconds |\n| --- | --- | --: | --: | --: |");

@@ -13,13 +13,17 @@ use paramcheck_rewriting_model::lower::load;
 
 fn engine(criterion: &mut Criterion) {
     let models = [
-        ("token-ring", include_str!("../tests/cases/table1/token-ring.rs"), "critical"),
-        ("alt-philo-generic", include_str!("../tests/cases/table1/alt-philo-generic.rs"), "forbidden"),
-        ("tree3-wave", include_str!("../tests/cases/more/tree3-wave.rs"), "deadlock"),
-        ("coffee-can", include_str!("../tests/cases/classic/coffee-can.rs"), "wrong"),
+        ("token-ring", include_str!("../tests/cases/rewriting/table1/token-ring.rws"), "critical"),
+        (
+            "alt-philo-generic",
+            include_str!("../tests/cases/rewriting/table1/alt-philo-generic.rws"),
+            "forbidden",
+        ),
+        ("tree3-wave", include_str!("../tests/cases/rewriting/topologies/tree3-wave.rws"), "deadlock"),
+        ("coffee-can", include_str!("../tests/cases/rewriting/classic/coffee-can.rws"), "wrong"),
         (
             "dining-cryptographers",
-            include_str!("../tests/cases/classic/dining-cryptographers.rs"),
+            include_str!("../tests/cases/rewriting/classic/dining-cryptographers.rws"),
             "forbidden",
         ),
     ];

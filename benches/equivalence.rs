@@ -20,7 +20,7 @@ use paramcheck_reference::bisimulation::Bisimulation;
 use paramcheck_text::limits::Budget;
 use rustix::time::{ClockId, clock_gettime};
 
-#[path = "../tests/suite/equivalence/models.rs"]
+#[path = "../crates/ccs/check/tests/suite/equivalence/models.rs"]
 mod models;
 
 /// Returns the least CPU time of three runs in seconds, and a result.

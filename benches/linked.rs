@@ -21,7 +21,7 @@ const RUNS: usize = 7;
 fn main() {
     let setup = MonaSetup { worker: Worker { program: measure::program() }, memory: None };
     let engines = [EngineChoice::Direct, EngineChoice::Mona(setup)];
-    let cases = measure::root().join("tests/cases/table1");
+    let cases = measure::root().join("tests/cases/rewriting/table1");
     let expected = measure::expected(&cases);
     println!("| model | error | direct ms | MONA ms | ratio |\n| --- | --- | ---: | ---: | ---: |");
     for (model, errors) in &expected {

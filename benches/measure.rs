@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use paramcheck::SourceFile;
-use paramcheck::cli::expected::{Case, FILE_NAME, read};
+use paramcheck_expected::{Case, FILE_NAME, read};
 
 /// One run of the program.
 #[derive(Clone, Copy, Debug)]

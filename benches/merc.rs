@@ -1,6 +1,6 @@
 //! A differential test of the equivalences against MERC. It is here because only the benchmarks build MERC.
 
-#[path = "../tests/suite/equivalence/graphs.rs"]
+#[path = "../crates/engines/equivalence/tests/suite/graphs.rs"]
 mod graphs;
 
 use graphs::{are_related, pair, relations};

@@ -49,7 +49,7 @@ fn main() {
 }
 
 fn table1(folder: &Path) {
-    let cases = measure::root().join("tests/cases/table1");
+    let cases = measure::root().join("tests/cases/rewriting/table1");
     let expected = measure::expected(&cases);
     println!("| model | error | verdict | direct ms | trap + mutex ms | ratio | same kinds ms | ratio |");
     println!("| --- | --- | --- | ---: | ---: | ---: | ---: | ---: |");
@@ -59,7 +59,7 @@ fn table1(folder: &Path) {
         for error in errors {
             let measured = compare(folder, &text, error);
             let result = if measured.is_proved { "proved" } else { "violated" };
-            println!("| {} | {error} | {result} {}", model.trim_end_matches(".rs"), columns(&measured));
+            println!("| {} | {error} | {result} {}", model.trim_end_matches(".rws"), columns(&measured));
             all.push(measured);
         }
     }

@@ -3,7 +3,7 @@
 //! The first table compares exhaustive checks with Rumur (Debian packages `rumur` and `gcc`; skipped if missing), on
 //! the hand-written Murphi models in `benches/peers`. Both tools check the invariants and deadlock on one thread,
 //! without symmetry reduction, and can report a trace. The state counts must agree. Rumur's compilation is not
-//! counted. The second table gives the time to find the violations in `tests/cases/data`, for all sizes. The
+//! counted. The second table gives the time to find the violations in `tests/cases/rewriting/variables`, for all sizes. The
 //! third shows that an unused type costs at most a factor of 2 and 50 ms.
 //!
 //! Times are the minimum CPU time of the whole process over several runs. Memory is the peak resident size. It
@@ -18,7 +18,7 @@ use std::process::Command;
 use paramcheck_bench::measure::{Run, measured, program, root};
 use serde_json::{Map, Value};
 
-const CASES: &str = "tests/cases/data";
+const CASES: &str = "tests/cases/rewriting/variables";
 
 fn main() {
     let folder = std::env::temp_dir().join(format!("paramcheck-protocols-{}", std::process::id()));

@@ -44,7 +44,7 @@ fn participants(n: usize) -> String {
 }
 
 fn main() {
-    cases::queries("collectives");
+    cases::queries("quantified");
     cases::queries("../../examples/classic");
     cases::queries("table1");
     let doubled = || (1..=8).map(|power| 1 << power);

@@ -29,7 +29,7 @@ use paramcheck_rewriting_wsks::simplify::{Effort, pays, simplify};
 use paramcheck_text::limits::Budget;
 
 #[allow(dead_code, reason = "tests use the rest of it")]
-#[path = "../tests/suite/support/flow.rs"]
+#[path = "../crates/rewriting/check/tests/suite/support/flow.rs"]
 mod flow;
 
 use flow::Flow;
@@ -74,13 +74,13 @@ fn task(name: String, system: &System, error: &str, kinds: &[InvariantKind]) -> 
 }
 
 fn table1(kinds: &[InvariantKind]) -> Vec<Task> {
-    let folder = cases("tests/cases/table1");
+    let folder = cases("tests/cases/rewriting/table1");
     let expected = measure::expected(&folder);
     let mut tasks = Vec::new();
     for (model, errors) in &expected {
         let system = system(&fs::read_to_string(folder.join(model)).expect("a model"));
         for error in errors {
-            let name = format!("{} {error}", model.trim_end_matches(".rs"));
+            let name = format!("{} {error}", model.trim_end_matches(".rws"));
             tasks.push(task(name, &system, error, kinds));
         }
     }
@@ -104,7 +104,7 @@ fn growth(kinds: &[InvariantKind]) -> Vec<Task> {
 fn paper() -> Vec<Task> {
     let mut tasks = Vec::new();
     for model in ["token-ring", "star", "tree-back-root"] {
-        let text = fs::read_to_string(cases("tests/cases/table1").join(format!("{model}.rs")));
+        let text = fs::read_to_string(cases("tests/cases/rewriting/table1").join(format!("{model}.rws")));
         let system = system(&text.expect("a model"));
         let normalized = normalize(&system);
         for what in ["trap", "mutex", "deadlock"] {
@@ -150,7 +150,7 @@ fn written() -> Vec<Task> {
         ("tree-linked-leaves", ["c", "tc", "Leaf"]),
     ];
     for (model, [a, b, t]) in names {
-        let text = fs::read_to_string(cases("tests/cases/table1").join(format!("{model}.rs")));
+        let text = fs::read_to_string(cases("tests/cases/rewriting/table1").join(format!("{model}.rws")));
         let text = text.expect("a model");
         for (number, formula) in WRITTEN.iter().enumerate() {
             let words = formula.split(' ').map(|word| word.replace('A', a).replace('B', b).replace('T', t));

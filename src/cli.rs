@@ -21,7 +21,6 @@ mod draw;
 mod emit;
 mod error;
 mod exit;
-pub mod expected;
 mod explain;
 mod explore;
 mod files;

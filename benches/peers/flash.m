@@ -1,4 +1,4 @@
--- tests/cases/data/flash.rws with three nodes, in Murphi, without the invariant that does not hold.
+-- tests/cases/rewriting/variables/flash.rws with three nodes, in Murphi, without the invariant that does not hold.
 
 const
   NODES: 3;

@@ -1,4 +1,4 @@
--- tests/cases/data/german.rws with four caches, in Murphi.
+-- tests/cases/rewriting/variables/german.rws with four caches, in Murphi.
 --
 -- No reachable state holds more than two distinct data values, so two suffice. To count states up to renaming, the
 -- rule "store" keeps `latest` at 0 by exchanging the two. `none` is the undefined value.

@@ -13,6 +13,7 @@ use clap::{Args, ValueHint};
 use itertools::Itertools;
 use paramcheck_driver::text::{self, plural};
 use paramcheck_driver::{self as driver, Request};
+use paramcheck_expected::{self as expected, Case, DIAGNOSTICS, Expectation, FILE_NAME, Outcome};
 use paramcheck_files::Mode;
 use paramcheck_interface::{
     Bug, CheckResult, Failure, Inclusion, Info, Model, Options, Property, PropertyId, StateSpace,
@@ -31,7 +32,6 @@ use super::command::{Command, Run};
 use super::document::{Checked, Difference};
 use super::error::Error;
 use super::exit::Exit;
-use super::expected::{self, Case, DIAGNOSTICS, Expectation, FILE_NAME, Outcome};
 use super::options::{Limits, Presentation};
 use super::outputs::Format;
 use super::session::Session;

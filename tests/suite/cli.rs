@@ -23,11 +23,14 @@ mod limits;
 mod live;
 mod long_names;
 mod mistakes;
+mod mona_program;
 #[cfg(target_os = "linux")]
 mod outputs;
+mod persistence;
 mod precedence;
 mod processes;
 mod program;
+mod protocol_limits;
 mod rcheck;
 mod rcheck_dialect;
 #[cfg(target_os = "linux")]

@@ -5,33 +5,32 @@
 
 mod commands;
 mod outputs;
-pub(super) mod traces;
+mod pictures;
+mod quotes;
+mod symbolic;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use itertools::Itertools;
-use paramcheck::cli::expected::{Expectation, Outcome};
-use paramcheck::cli::test::{
-    Findings, {self},
-};
+use paramcheck::cli::test;
+use paramcheck::cli::test::Findings;
 use paramcheck::languages::ALL;
 use paramcheck::{Budget, CheckResult, Diagnostic, Fairness, Model, Property, Settings, SourceFile};
+use paramcheck_expected::{Expectation, Outcome};
+use paramcheck_test_support::corpus::Entry;
+use paramcheck_test_support::{corpus, scale, traces};
 use serde_json::Value;
-
-use super::support::corpus::{
-    Entry, {self},
-};
-use super::support::scale;
 
 /// The valid entries at or below the folder `top` that are in one language.
 fn entries_in(top: &str, language: &str) -> Vec<Entry> {
     let all = corpus::folders(top).into_iter().flat_map(|folder| corpus::entries(&folder));
-    all.filter(|entry| entry.language.info().name == language && !entry.is_rejected()).collect()
+    all.filter(|entry| entry.language(ALL).info().name == language && !entry.is_rejected()).collect()
 }
 
 fn load(entry: &Entry, source: &Arc<SourceFile>, settings: &Settings) -> Box<dyn Model> {
-    let loaded = paramcheck::load(ALL, entry.language, Arc::clone(source), settings, &Budget::unlimited());
+    let loaded =
+        paramcheck::load(ALL, entry.language(ALL), Arc::clone(source), settings, &Budget::unlimited());
     loaded.model.unwrap_or_else(|| panic!("{}: {:?}", entry.name(), loaded.diagnostics))
 }
 
@@ -92,7 +91,7 @@ fn conforms(entry: &Entry) {
     assert_eq!(names, listed.iter().map(|result| &result.property).collect_vec(), "{name}");
     for (result, expectation) in found.into_iter().zip(listed) {
         compare_result(&format!("{name}: {}", expectation.property), result, expectation);
-        result.trace().into_iter().for_each(|trace| traces::examine(&entry.source, trace));
+        result.trace().into_iter().for_each(|trace| traces::examine(ALL, &entry.source, trace));
     }
     if scale::is_long() && case.position == 0 && !entry.is_slow() {
         let one_per_verdict = results.iter().unique_by(|result| result.verdict().name());
@@ -128,23 +127,25 @@ groups! {
     example_processes: "examples/", ["ccs", "chor"];
     example_labs: "examples/", ["labs"];
     example_rcheck: "examples/", ["rcheck"];
-    topologies: "tests/cases/", ["table1", "more", "classic"];
-    quantified_interactions: "tests/cases/", ["collectives"];
-    structure: "tests/cases/", ["structure"];
-    liveness: "tests/cases/", ["liveness"];
-    fairness: "tests/cases/", ["fairness"];
-    far: "tests/cases/", ["far"];
-    processes: "tests/cases/", ["emulation"];
+    topologies: "tests/cases/rewriting/", ["table1", "topologies", "classic"];
+    quantified_interactions: "tests/cases/rewriting/", ["quantified"];
+    structure: "tests/cases/rewriting/", ["structure"];
+    liveness: "tests/cases/rewriting/", ["liveness"];
+    fairness: "tests/cases/rewriting/", ["fairness"];
+    deep_counterexamples: "tests/cases/rewriting/", ["deep-counterexamples"];
+    processes: "tests/cases/ccs/", ["models"];
     labs_examples: "tests/cases/labs", ["", "/examples"];
     labs_points: "tests/cases/labs/", ["points"];
     rcheck: "tests/cases/rcheck/", ["models", "upstream"];
-    bad: "tests/cases/", ["bad", "collectives/bad", "structure/bad", "liveness/bad", "fairness/bad", "emulation/bad", "labs/bad", "rcheck/bad"];
+    bad_in_other_languages: "tests/cases/", ["ccs/bad", "labs/bad", "rcheck/bad"];
+    bad: "tests/cases/rewriting/", ["bad", "quantified/bad", "structure/bad", "liveness/bad", "fairness/bad"];
 }
 
 #[test]
 fn every_model_is_listed_and_every_folder_is_tested() {
     let folders = [corpus::folders("examples"), corpus::folders("tests/cases")].concat();
     assert!(folders.len() >= FOLDERS.len());
+    itertools::assert_equal(ALL.iter().flat_map(|language| language.info().extensions), &corpus::EXTENSIONS);
     for folder in folders {
         let expectations = corpus::expectations(&folder);
         assert_eq!(FOLDERS.contains(&&*folder), !expectations.cases.is_empty(), "{folder}");
@@ -163,7 +164,7 @@ fn formatting_is_idempotent_and_keeps_the_properties(language: &str) {
     for entry in &entries {
         let settings = &entry.case.configuration.settings;
         let format = |source: &SourceFile| {
-            Arc::new(SourceFile::new(&source.name, entry.language.format(source, settings).unwrap()))
+            Arc::new(SourceFile::new(&source.name, entry.language(ALL).format(source, settings).unwrap()))
         };
         let once = format(&entry.source);
         pretty_assertions::assert_eq!(format(&once), once);

@@ -1,12 +1,12 @@
 //! Cubicle's examples through the command line, compared with their independent results in `expected.json`.
 
 use itertools::Itertools;
+use paramcheck_test_support::{corpus, scale};
 use serde_json::Value;
 
 use super::cli::{file, folder, run};
-use super::support::{corpus, scale};
 
-const FOLDER: &str = "tests/cases/cubicle";
+const FOLDER: &str = "tests/cases/rewriting/cubicle";
 
 /// Returns the path of each example with its expected verdict.
 fn examples() -> Vec<(String, String)> {

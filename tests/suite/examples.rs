@@ -11,8 +11,7 @@ use paramcheck_rewriting_model::lower::lower;
 use paramcheck_rewriting_model::syntax::parse;
 use paramcheck_rewriting_model::syntax::print::format;
 use paramcheck_rewriting_model::system::System;
-
-use super::support::corpus;
+use paramcheck_test_support::corpus;
 
 /// The maximum length of a line, in characters.
 const MAX_COLUMNS: usize = 80;

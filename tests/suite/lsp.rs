@@ -15,10 +15,9 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use client::Editor;
+use paramcheck_test_support::process::Watched;
+use paramcheck_test_support::scale;
 use serde_json::Value;
-
-use super::support::scale;
-use crate::suite::support::process::Watched;
 
 /// The ring of the README.
 const RING: &str = "examples/ring.rs";
@@ -98,8 +97,8 @@ fn diagnostics_are_those_of_the_command_line() {
     let folders = [
         "examples/labs",
         "examples/rcheck",
-        "tests/cases/bad",
-        "tests/cases/emulation/bad",
+        "tests/cases/rewriting/bad",
+        "tests/cases/ccs/bad",
         "tests/cases/labs",
     ];
     let mut paths: Vec<String> = folders.iter().flat_map(|folder| files(folder, &EXTENSIONS)).collect();

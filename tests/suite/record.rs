@@ -11,11 +11,11 @@ use std::path::Path;
 use std::{env, fs, thread};
 
 use itertools::Itertools;
+use paramcheck_test_support::corpus;
+use paramcheck_test_support::process::Watched;
 use serde_json::Value;
 
 use super::cli::command;
-use super::support::corpus;
-use crate::suite::support::process::Watched;
 
 const RECORD: &str = "tests/cases/record.txt";
 /// The calls that take more than a few hundredths of a second.

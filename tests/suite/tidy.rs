@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use paramcheck_test_support::root;
 use toml_edit::DocumentMut;
 
 fn sources(folder: &Path, found: &mut Vec<PathBuf>) {
@@ -17,11 +18,11 @@ fn sources(folder: &Path, found: &mut Vec<PathBuf>) {
     }
 }
 
-/// Every Rust file of the project (models in `examples` and `tests/cases` are not Rust), and its text.
+/// Every Rust file of the project (`examples/ring.rs` is a model), and its text.
 fn files() -> Vec<(String, String)> {
     let root = root();
     let mut found = Vec::new();
-    for folder in ["src", "crates", "mona/src", "benches", "tests/suite"] {
+    for folder in ["src", "crates", "mona/src", "benches", "tests"] {
         sources(&root.join(folder), &mut found);
     }
     found.sort();
@@ -45,8 +46,11 @@ fn files_have_module_docs() {
 fn tests_start_processes_with_a_deadline() {
     let calls = ["spawn", "output", "status"].map(|method| format!(".{method}()"));
     for (name, text) in files() {
-        if name.contains("tests") && !name.ends_with("support/process.rs") {
-            assert!(!calls.iter().any(|call| text.contains(call)), "{name}: use `support::process::Watched`");
+        if name.contains("tests") && !name.ends_with("support/src/process.rs") {
+            assert!(
+                !calls.iter().any(|call| text.contains(call)),
+                "{name}: use `paramcheck_test_support::process::Watched`"
+            );
         }
     }
 }
@@ -67,43 +71,62 @@ fn nothing_is_imported_wholesale() {
     assert!(globs.is_empty(), "{globs:#?}");
 }
 
-/// The folders of the workspace crates that each crate depends on, apart from its tests.
-fn dependencies() -> BTreeMap<String, Vec<String>> {
+/// The crates of the workspace that each crate lists in a section of its manifest. A crate is named by its folder,
+/// without `crates/`.
+fn dependencies(section: &str) -> BTreeMap<String, Vec<String>> {
     let read = |folder: &str| -> DocumentMut {
         fs::read_to_string(root().join(folder).join("Cargo.toml")).unwrap().parse().unwrap()
     };
     let workspace = read(".");
     let known = workspace["workspace"]["dependencies"].as_table().unwrap();
-    let folder_of =
-        |name: &str| Some(known.get(name)?.get("path")?.as_str()?.strip_prefix("crates/")?.to_owned());
+    let folder_of = |name: &str| known.get(name)?.get("path")?.as_str().filter(|path| *path != "mona");
+    let shorten = |folder: &str| folder.trim_start_matches("crates/").to_owned();
     let mut all = BTreeMap::new();
     for folder in known.iter().filter_map(|(name, _)| folder_of(name)) {
-        let manifest = read(&format!("crates/{folder}"));
-        let names = manifest["dependencies"].as_table().unwrap().iter();
-        all.insert(folder, names.filter_map(|(name, _)| folder_of(name)).collect());
+        let manifest = read(folder);
+        let names = manifest.get(section).into_iter().flat_map(|it| it.as_table().unwrap());
+        all.insert(shorten(folder), names.filter_map(|(name, _)| folder_of(name)).map(shorten).collect());
     }
+    assert!(all.len() > 30);
     all
 }
 
-/// The three rules of `docs/internals/architecture.md`.
+fn group(folder: &str) -> &str {
+    folder.split('/').next().unwrap()
+}
+
+/// Whether a crate is neither an engine nor a prover.
+fn is_trusted(folder: &str) -> bool {
+    let names = ["/model", "/variables", "/instance", "/certificate", "/cubicle"];
+    group(folder) == "core" || names.iter().any(|name| folder.ends_with(name))
+}
+
 #[test]
 fn dependencies_follow_the_architecture() {
-    let group = |folder: &str| folder.split('/').next().unwrap().to_owned();
-    let is_trusted = |folder: &str| {
-        folder.starts_with("core/")
-            || ["/model", "/variables", "/instance", "/certificate", "/cubicle"]
-                .iter()
-                .any(|name| folder.ends_with(name))
-    };
-    let all = dependencies();
-    assert!(all.len() > 30);
-    for (user, used) in all {
+    for (user, used) in dependencies("dependencies") {
         for used in used {
-            let is_language = !["core", "engines", "io"].contains(&group(&used).as_str());
             assert!(group(&user) != "core" || group(&used) == "core", "{user} depends on {used}");
-            assert!(!is_language || group(&user) == group(&used), "{user} depends on the language {used}");
             assert!(!is_trusted(&user) || is_trusted(&used), "{user} depends on the engine {used}");
         }
+    }
+}
+
+/// Only the root, and the crates of a language itself, depend on a language or on the root.
+#[test]
+fn building_or_testing_one_language_compiles_no_other() {
+    let all = ["dependencies", "dev-dependencies"].into_iter().flat_map(dependencies);
+    for (user, used) in all.filter(|(user, _)| user != ".") {
+        for used in used {
+            let is_shared = ["core", "engines", "io", "tests"].contains(&group(&used));
+            assert!(is_shared || group(&user) == group(&used), "{user} depends on the language {used}");
+        }
+    }
+}
+
+#[test]
+fn the_root_has_no_engine_as_a_dev_dependency() {
+    for used in &dependencies("dev-dependencies")["."] {
+        assert!(is_trusted(used) || used == "tests/support", "move the tests that need {used} to a crate");
     }
 }
 
@@ -174,8 +197,4 @@ fn links_between_documents_lead_somewhere() {
     }
     assert!(links > 100, "{links}");
     assert!(broken.is_empty(), "{broken:#?}");
-}
-
-fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR"))
 }

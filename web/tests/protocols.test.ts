@@ -63,14 +63,14 @@ scenario("the variables of a protocol follow its runs", async (page) => {
 
 scenario("a Cubicle file can be simulated, and a report shows the variables of a run", async (page) => {
   await page.goto(server.address);
-  await upload(page, "Open a file", "mutex.cub", read("tests/cases/cubicle/mutex.cub"));
+  await upload(page, "Open a file", "mutex.cub", read("tests/cases/rewriting/cubicle/mutex.cub"));
   await see(page, ".of-architecture .value");
   await show(page, "Simulate");
   await press(page, "Random walk");
   await see(page, ".of-architecture .is-changed");
 
   const report = join(SCRATCH, "mcs.html");
-  run("report", ...LONG_TIME_LIMIT, "tests/cases/data/mcs-no-wait.rws", "--output", report);
+  run("report", ...LONG_TIME_LIMIT, "tests/cases/rewriting/variables/mcs-no-wait.rws", "--output", report);
   await page.goto(pathToFileURL(report).href);
   await see(page, ".evidence .of-chart");
   await slider(page, "Step").press("End");

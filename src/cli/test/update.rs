@@ -1,10 +1,9 @@
 //! Edits an `expected.toml` in place, preserving comments, order and other entries.
 
+use paramcheck_expected::{Case, Outcome};
 use paramcheck_interface::Bug;
 use paramcheck_text::line::keep_endings;
 use toml_edit::{Array, DocumentMut, InlineTable, Item, TableLike, Value, table};
-
-use crate::cli::expected::{Case, Outcome};
 
 /// The header of a new file.
 const HEADER: &str =

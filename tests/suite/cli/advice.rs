@@ -7,7 +7,7 @@ use itertools::Itertools;
 use super::json::document;
 use super::{THIEF, command, file, finish, folder, run};
 
-const FOLDED: &str = "tests/cases/open/folded.rs";
+const FOLDED: &str = "tests/cases/rewriting/lemmas/folded.rws";
 
 /// Runs each command that a call suggests. Returns the first two words of each suggestion.
 fn follow(name: &str, model: &str, options: &[&str]) -> Vec<String> {

@@ -6,11 +6,12 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
+use paramcheck_test_support::process::{Process, Watched};
+use paramcheck_test_support::scale::{count, is_long};
+use paramcheck_test_support::tools::Scratch;
+
 use super::json::document_of;
 use super::{Run, redact};
-use crate::suite::support::process::{Process, Watched};
-use crate::suite::support::scale::{count, is_long};
-use crate::suite::support::tools::Scratch;
 
 const TWO_PHASE: &str = "examples/ccs/2pc.ccs";
 const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rws";

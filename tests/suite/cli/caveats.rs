@@ -4,9 +4,9 @@ use serde_json::Value;
 
 use super::{Run, run, run_with};
 
-/// Runs a call that starts with the name of a regression case.
+/// Runs a call that starts with the path of a case.
 fn check(call: &str) -> Run {
-    run(&format!("tests/cases/caveats/{call}").split(' ').collect::<Vec<_>>())
+    run(&format!("tests/cases/{call}").split(' ').collect::<Vec<_>>())
 }
 
 fn first_result(run: &Run) -> Value {
@@ -21,22 +21,22 @@ fn assert_contains(text: &str, part: &str) {
 #[test]
 #[ignore = "runs Z3"]
 fn a_conditional_proof_states_its_assumption_and_falls_with_it() {
-    let line = check("int-doubles.rcp --engine z3 -q").output_of(0);
+    let line = check("rcheck/caveats/int-doubles.rcp --engine z3 -q").output_of(0);
     assert_contains(&line, "assuming that no `int` overflows");
-    let alone = first_result(&check("int-doubles.rcp --engine z3 --json"));
+    let alone = first_result(&check("rcheck/caveats/int-doubles.rcp --engine z3 --json"));
     assert_eq!(alone["scope"]["assumption"], "no-overflow");
-    let both = check("int-doubles.rcp --engine explicit,z3").output_of(1);
+    let both = check("rcheck/caveats/int-doubles.rcp --engine explicit,z3").output_of(1);
     assert!(!both.contains("proved") && !both.contains("assuming"), "{both}");
 }
 
 #[test]
 fn every_engine_reports_undefined_values() {
     for engine in ["explicit", "bdd", "ic3", "explicit,ic3"] {
-        let proof = check(&format!("undefined-quantifier.labs --engine {engine} -q"));
+        let proof = check(&format!("labs/caveats/undefined-quantifier.labs --engine {engine} -q"));
         assert_eq!((proof.code, proof.errors.matches("warning[W0705]").count()), (0, 1), "{proof:?}");
     }
     for engine in ["explicit", "bdd", "ic3", "random", "explicit --simulate 1 --max-steps 2"] {
-        let output = check(&format!("undefined-count.labs --engine {engine}")).output_of(1);
+        let output = check(&format!("labs/caveats/undefined-count.labs --engine {engine}")).output_of(1);
         assert_contains(&output, "the count is undefined in the initial state, where `x` of A 1");
     }
 }
@@ -75,29 +75,32 @@ fn only_an_undefined_condition_gets_a_note() {
 #[test]
 fn a_proof_warns_about_the_smallest_instance_without_an_initial_state() {
     for options in ["--max-states 500", "--size 1..4", "--size 1..4 --engine bdd"] {
-        let run = check(&format!("init-allows-2.rws -p crowded {options}"));
+        let run = check(&format!("rewriting/caveats/init-allows-2.rws -p crowded {options}"));
         assert_eq!(run.code, 0, "{run:?}");
         assert_contains(&run.errors, "an instance with 3 Node has no initial state");
     }
-    assert!(!check("init-allows-2.rws -p crowded --size 1..2").errors.contains("W1106"));
+    assert!(!check("rewriting/caveats/init-allows-2.rws -p crowded --size 1..2").errors.contains("W1106"));
 }
 
 #[test]
 fn a_search_without_initial_states_is_neither_an_error_nor_evidence() {
-    for call in ["init-needs-25.rws -p bad", "init-needs-10.rws -p outage", "init-needs-10.rws -p none=false"]
-    {
+    for call in [
+        "rewriting/caveats/init-needs-25.rws -p bad",
+        "rewriting/caveats/init-needs-10.rws -p outage",
+        "rewriting/caveats/init-needs-10.rws -p none=false",
+    ] {
         let run = check(&format!("{call} --max-states 400 --invariants trap -q"));
         assert_eq!(run.code, 3, "{run:?}");
         assert_contains(&run.output, "has an initial state");
     }
-    assert_eq!(check("init-needs-25.rws -p bad --size 25").code, 1);
+    assert_eq!(check("rewriting/caveats/init-needs-25.rws -p bad --size 25").code, 1);
 }
 
 #[test]
 #[ignore = "exhausts the work limit for representatives"]
 fn slow_a_partial_symmetry_reduction_says_so() {
     let explore = |size| {
-        let model = "tests/cases/caveats/symmetric-pairs.rws";
+        let model = "tests/cases/rewriting/caveats/symmetric-pairs.rws";
         run(&["explore", model, "--size", size, "--reduction", "symmetry", "--json"]).output_of(0)
     };
     assert_contains(&explore("6"), "\"symmetry\"");

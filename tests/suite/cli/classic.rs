@@ -1,10 +1,11 @@
 //! The table of classic systems, which lists the invariants that prove each property.
 
 use itertools::Itertools;
+use paramcheck_test_support::scale;
 use serde_json::Value;
 
 use super::{file, folder, run, run_with};
-use crate::suite::support::{self, scale};
+use crate::suite::support;
 
 /// Builds the table row of a model from its results.
 fn row(model: &str) -> String {
@@ -36,7 +37,7 @@ fn row(model: &str) -> String {
 #[test]
 fn the_table_lists_the_invariants_of_each_proof() {
     let models =
-        ["classic", "collectives"].into_iter().flat_map(support::expected).map(|entry| entry.0).dedup();
+        ["classic", "quantified"].into_iter().flat_map(support::expected).map(|entry| entry.0).dedup();
     let rows =
         include_str!("../../../examples/classic/README.md").lines().filter(|line| line.starts_with("| ["));
     for (model, shown) in scale::every(5, 1, models.zip_eq(rows)) {

@@ -14,9 +14,10 @@ use std::net::Ipv4Addr;
 use std::process::Command;
 use std::sync::atomic::{AtomicU16, Ordering};
 
+use paramcheck_test_support::process::{Process, Watched};
+
 use super::program::checked;
 use super::{Run, command, output};
-use crate::suite::support::process::{Process, Watched};
 
 /// A hosts file whose addresses no other test has.
 struct Hosts {

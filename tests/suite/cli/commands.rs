@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::process::Stdio;
 
+use paramcheck_test_support::process::Watched;
+
 use super::{MUX, command, folder, run};
-use crate::suite::support::process::Watched;
 
 const EMIT: [&str; 4] = ["emit", MUX, "--as", "formula"];
 

@@ -1,36 +1,14 @@
 //! Engine selection.
 
-/// If MONA is built in, a trivially true formula needs no child process.
-#[test]
-fn the_library_reports_that_mona_is_missing() {
-    use paramcheck_rewriting_invariants::outcome::MonaFailure;
-    use paramcheck_rewriting_wsks::formula::Store;
-    use paramcheck_rewriting_wsks::mona::{IS_BUILT, Means, Query, Worker, decide};
-    use paramcheck_text::limits::Budget;
-
-    let mut store = Store::new();
-    let formula = store.truth();
-    let worker = Worker { program: "/nonexistent".into() };
-    let means = Means { worker, budget: Budget::unlimited(), memory: None };
-    let result = decide(&Query { store: &store, formula, successors: 1 }, &means);
-    if IS_BUILT {
-        assert!(result.is_ok());
-    } else {
-        let failure = result.unwrap_err();
-        assert_eq!(failure.what, MonaFailure::NotBuilt);
-        let words = "this build does not include MONA; run mona/vendor, then build with --features mona";
-        assert_eq!(failure.to_string(), words);
-    }
-}
-
 /// A build without the feature runs the standalone program.
 #[cfg(all(unix, not(feature = "mona")))]
 mod without_mona {
+    use paramcheck_test_support::process::Watched;
+
     use super::super::backends::{fake, left_in, run_with_tools};
     use super::super::json::document;
     use super::super::{MUX, command, run_with};
     use crate::suite::support::large_ring;
-    use crate::suite::support::process::Watched;
 
     const CALL: [&str; 6] = ["examples/ring.rs", "--error", "deadlock", "--engine", "mona", "--json"];
 
@@ -87,10 +65,12 @@ mod without_mona {
 
 #[cfg(feature = "mona")]
 mod with_mona {
+    use paramcheck_test_support::process::{Process, Watched};
+    use paramcheck_test_support::scale;
+
     use super::super::json::document;
     use super::super::{HERMAN, THIEF, command, file, folder, run, run_with};
-    use crate::suite::support::process::{Process, Watched};
-    use crate::suite::support::{large_ring as large, scale};
+    use crate::suite::support::large_ring as large;
 
     const ASK: [&str; 7] = ["-", "--engine", "mona", "--error", "two", "--invariants", "trap,mutex"];
 

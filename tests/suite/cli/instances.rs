@@ -1,10 +1,10 @@
 //! Commands on instances of rewriting systems under limits, signals and hostile input. Their ordinary output is in
 //! `tests/transcripts/instances*.md`.
 
+use paramcheck_test_support::process::Watched;
 use serde_json::Value;
 
 use super::{HERMAN, command, run, run_with, with_enough_time};
-use crate::suite::support::process::Watched;
 
 const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rws";
 const GENERIC: &str = "examples/rings/token-ring-generic.rws";
@@ -146,4 +146,14 @@ fn an_architecture_has_a_row_per_quantified_interaction() {
         rows.iter().filter_map(|&row| Some(x(row, "all noflag")? < x(row, port)?)).collect()
     };
     assert_eq!([is_left_of("up"), is_left_of("enter")], [[true; 2], [false; 2]]);
+}
+
+#[test]
+fn a_note_reports_that_order_prevents_symmetry() {
+    let notes = |error| {
+        let model = "tests/cases/rewriting/structure/cluster-leaders.rws";
+        run(&[model, "--size", "4", "--reduction", "symmetry", "--error", error]).output
+    };
+    assert!(notes("across").contains("symmetry was not used"), "{}", notes("across"));
+    assert!(!notes("rivals").contains("symmetry was not used"), "{}", notes("rivals"));
 }

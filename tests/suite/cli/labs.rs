@@ -2,10 +2,10 @@
 
 use std::fs;
 
+use paramcheck_test_support::{corpus, scale};
 use serde_json::Value;
 
 use super::{file, folder, run, run_with};
-use crate::suite::support::{corpus, scale};
 
 /// The results of a call that exits with `code`.
 #[track_caller]

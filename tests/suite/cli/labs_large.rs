@@ -1,7 +1,8 @@
 //! Large LAbS systems give a verdict or reach a limit, within bounded memory.
 
+use paramcheck_test_support::scale;
+
 use super::{file, folder, run, run_with};
-use crate::suite::support::scale;
 
 const LEADER: &str = "tests/cases/labs/examples/leader.labs";
 

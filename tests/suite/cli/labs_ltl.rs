@@ -102,7 +102,7 @@ fn formatting_keeps_meaning_and_comments() {
 
 #[test]
 fn ten_strong_fairness_assumptions_need_no_large_automaton() {
-    let path = "tests/cases/found-3/outside-streett.labs";
+    let path = "tests/cases/labs/searches/streett.labs";
     assert_eq!(run(&["check", path]).code, 0);
     let text = std::fs::read_to_string(path).unwrap().replace("& ((G F at = 6) -> G F at = 7)", "");
     assert_eq!(run(&["check", &file(&folder("labs-streett"), "gap.labs", text)]).code, 1);

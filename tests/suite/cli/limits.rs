@@ -1,12 +1,13 @@
 //! Runs that are stopped by the time limit, the memory limit or Ctrl-C.
 
+#[cfg(target_os = "linux")]
+use paramcheck_test_support::process::{Process, Watched};
+#[cfg(target_os = "linux")]
+use paramcheck_test_support::scale;
+
 use super::{THIEF, run};
 #[cfg(target_os = "linux")]
 use super::{file, folder};
-#[cfg(target_os = "linux")]
-use crate::suite::support::process::{Process, Watched};
-#[cfg(target_os = "linux")]
-use crate::suite::support::scale;
 
 /// Runs the program to completion. Returns the exit code, both outputs and the peak resident memory in KiB.
 #[cfg(target_os = "linux")]
@@ -85,17 +86,21 @@ fn assert_obeys_time_limit(model: &str, rest: &[&str], result: i32) {
 #[test]
 fn time_runs_out_in_every_phase() {
     let cases = [
-        ("limit-count.rs", "many", 1),
-        ("wide-interaction-260.rs", "deadlock", 1),
-        ("wide-new-10000.rs", "deadlock", 1),
-        ("wide-clique-100.rs", "deadlock", 0),
+        ("limit-count.rws", "many", 1),
+        ("wide-interaction-260.rws", "deadlock", 1),
+        ("wide-new-10000.rws", "deadlock", 1),
+        ("wide-clique-100.rws", "deadlock", 0),
     ];
     for (model, error, result) in cases {
-        assert_obeys_time_limit(&format!("tests/cases/found/{model}"), &["--error", error], result);
+        assert_obeys_time_limit(
+            &format!("tests/cases/rewriting/limits/{model}"),
+            &["--error", error],
+            result,
+        );
     }
     // The time runs out while symmetry reduction canonicalizes the many large successors of one state.
     if scale::is_long() {
-        let model = "tests/cases/found/limit-count.rs";
+        let model = "tests/cases/rewriting/limits/limit-count.rws";
         let (code, output, _) = ends(&["-q", model, "--error", "many", "--time-limit", "3"]);
         assert!(code == 3 && output.contains("time limit was reached") || code == 1, "{code}: {output}");
     }
@@ -193,9 +198,15 @@ fn each_property_has_a_share_of_the_time() {
 #[test]
 fn a_hard_property_does_not_starve_the_others_of_its_group() {
     let calls = [
-        ["tests/cases/data/mcs.rws", "--size=14", "--engine=ic3", "-pcritical", "-peasy = false"],
         [
-            "tests/cases/found-3/outside-counter.rcp",
+            "tests/cases/rewriting/variables/mcs.rws",
+            "--size=14",
+            "--engine=ic3",
+            "-pcritical",
+            "-peasy = false",
+        ],
+        [
+            "tests/cases/rcheck/searches/counter.rcp",
             "--threads=1",
             "--engine=explicit",
             "-p2",
@@ -249,7 +260,8 @@ fn memory_runs_out() {
 #[cfg(target_os = "linux")]
 #[test]
 fn memory_runs_out_with_large_instances() {
-    let call = ["-q", "tests/cases/found/limit-count.rs", "--error", "many", "--memory-limit", "60"];
+    let call =
+        ["-q", "tests/cases/rewriting/limits/limit-count.rws", "--error", "many", "--memory-limit", "60"];
     let (code, output, peak) = ends(&call);
     assert_eq!(code, 3, "{output}");
     assert!(output.contains("memory limit was reached"), "{output}");
@@ -260,7 +272,7 @@ fn memory_runs_out_with_large_instances() {
 #[cfg(target_os = "linux")]
 #[test]
 fn sigterm_is_obeyed_with_large_instances() {
-    let call = ["-q", "tests/cases/found/limit-count.rs", "--error", "many"];
+    let call = ["-q", "tests/cases/rewriting/limits/limit-count.rws", "--error", "many"];
     let mut child = super::command(&call).spawn_watched().unwrap();
     wait_until_busy(&child);
     let pid = child.id().to_string();

@@ -1,17 +1,18 @@
 //! Explanations of liveness proofs. `tests/transcripts/liveness.md` has the output.
 
-use super::run;
-use crate::suite::support::tools::Scratch;
+use paramcheck_test_support::tools::Scratch;
 
-const CASES: &str = "tests/cases/liveness";
+use super::run;
+
+const CASES: &str = "tests/cases/rewriting/liveness";
 
 #[test]
 fn the_explanations_of_some_proofs_take_at_most_15_lines() {
     let asked = [
-        ("token-ring.rs", "served"),
-        ("resource-allocator.rs", "served"),
-        ("binary-counter.rs", "ends"),
-        ("philosophers-asym.rs", "eats"),
+        ("token-ring.rws", "served"),
+        ("resource-allocator.rws", "served"),
+        ("binary-counter.rws", "ends"),
+        ("philosophers-asym.rws", "eats"),
         ("../fairness/rwlock.rws", "writerServed"),
         ("../fairness/dijkstra.rws", "deadlockFree"),
     ];

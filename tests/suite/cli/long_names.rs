@@ -1,9 +1,9 @@
 //! Every command prints its complete output, even for extremely long names and terms.
 
 use itertools::{Itertools, iproduct};
+use paramcheck_test_support::scale;
 
 use super::{file, folder, run, run_with};
-use crate::suite::support::scale;
 
 /// A length above the maximum width of `format!`.
 const LENGTH: usize = 70_000;

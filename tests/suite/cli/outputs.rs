@@ -1,15 +1,16 @@
 //! No command overwrites an input, and no output gets the extension of another format.
 
 use std::collections::BTreeMap;
-use std::fs::{self, File};
+use std::fs;
+use std::fs::File;
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
+use paramcheck_test_support::scale;
 use pretty_assertions::assert_eq;
 
 use super::{RING, Run, command, file, finish, folder};
-use crate::suite::support::scale;
 
 /// Every command and option that writes: the call (`OUT` is the output), its inputs, and a valid extension.
 /// After ` <<< ` comes a command for `step`.
@@ -48,8 +49,8 @@ fn inputs(name: &str) -> PathBuf {
     fs::create_dir(folder.join("d")).unwrap();
     file(&folder, "ring.rs", RING);
     file(&folder, "d/README.md", "## Mine\n");
-    file(&folder, "d/served.rs", include_str!("../../cases/found-3/attack-served.rs"));
-    file(&folder, "m.labs", include_str!("../../cases/found-3/attack-overwritten.labs"));
+    file(&folder, "d/served.rs", include_str!("../../cases/rewriting/commands/served.rws"));
+    file(&folder, "m.labs", include_str!("../../cases/labs/commands/overwritten.labs"));
     file(&folder, "m.ccs", "system a.0; check e = always !did a;");
     file(
         &folder,

@@ -6,11 +6,11 @@ use std::path::Path;
 use itertools::Itertools;
 use paramcheck_ccs_model::Language::Ccs;
 use paramcheck_ccs_model::format::format;
+use paramcheck_test_support::scale::fixed_and_fresh_seeds;
+use paramcheck_test_support::tools::{Session, output, program};
 use paramcheck_text::random::Random;
 
 use super::{Run, file, folder, run};
-use crate::suite::support::scale::fixed_and_fresh_seeds;
-use crate::suite::support::tools::{Session, output, program};
 
 const ATOMS: [&str; 3] = ["a", "b", "c"];
 
@@ -299,7 +299,7 @@ fn formulas_with_the_fewest_parentheses_agree_with_spin() {
 
 #[test]
 fn a_prefix_operator_does_not_reach_over_an_implication() {
-    let call = ["check", "tests/cases/found-3/outside-ltl-prefix.ccs", "--deny", "warnings", "--json"];
+    let call = ["check", "tests/cases/ccs/syntax/ltl-prefix.ccs", "--deny", "warnings", "--json"];
     let printed = run(&call).output_of(1);
     assert!(printed.contains("ltl (G F did ask) -> G F did reply"), "{printed}");
 }

@@ -1,10 +1,10 @@
 //! Processes on the command line: limits, and the texts of `emit`. See also `tests/transcripts/processes.md`.
 
+use paramcheck_test_support::process::Watched;
 use serde_json::Value;
 
 use super::json::document_of;
 use super::{run, run_with};
-use crate::suite::support::process::Watched;
 
 const STOCK: &str = "examples/chor/stock.chor";
 const TWO_PHASE: &str = "examples/ccs/2pc.ccs";
@@ -88,7 +88,7 @@ fn triples_are_those_of_the_figures() {
             run_with(&arguments("triples-dot"), text).output_of(0)
         );
     }
-    let open = "tests/cases/emulation/2pc-open.ccs";
+    let open = "tests/cases/ccs/models/2pc-open.ccs";
     insta::assert_snapshot!("figure-3", run(&["emit", open, "--as", "triples"]).output_of(0));
     insta::assert_snapshot!("figure-3-dot", run(&["emit", open, "--as", "triples-dot"]).output_of(0));
     // Agents have no restrictions of their own, so some of their triples are never enabled. These are gray.

@@ -3,20 +3,21 @@
 #[path = "schema.rs"]
 pub(crate) mod schema;
 
-use crate::suite::support::process::Watched;
 use std::ffi::OsStr;
 use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+use paramcheck_test_support::process::Watched;
+
 /// Traps prove `deadlock`; `lost` needs both traps and mutexes. The model has a warning about a state that is
 /// never entered.
-pub(crate) const THIEF: &str = "tests/cases/classic/loose-mutex-thief.rs";
+pub(crate) const THIEF: &str = "tests/cases/rewriting/classic/loose-mutex-thief.rws";
 /// A model in which `deadlock`, `critical` and `lost` are proved.
-pub(crate) const MUX: &str = "tests/cases/classic/mux-array.rs";
+pub(crate) const MUX: &str = "tests/cases/rewriting/classic/mux-array.rws";
 /// A model in which `one` is violated with two components.
-pub(crate) const HERMAN: &str = "tests/cases/classic/herman-ring.rs";
+pub(crate) const HERMAN: &str = "tests/cases/rewriting/classic/herman-ring.rws";
 
 /// The output and exit code of a run of the program.
 #[derive(Debug)]

@@ -42,7 +42,7 @@ fn verdicts(path: &str, options: &[&str]) -> (String, String) {
 
 #[test]
 fn boolean_and_integer_are_types() {
-    let path = "tests/cases/found-3/outside-type-names.rcp";
+    let path = "tests/cases/rcheck/syntax/type-names.rcp";
     assert_eq!(verdicts(path, &[]), ("p".to_owned(), String::new()));
     let folder = folder("rcheck-aliases");
     let agent =

@@ -4,11 +4,11 @@ use std::fs;
 use std::io::Read;
 
 use itertools::Itertools;
+use paramcheck_test_support::process::Watched;
 use pretty_assertions::assert_eq;
 
 use super::serve::ENDLESS;
 use super::{RING, command, file, folder, run};
-use crate::suite::support::process::Watched;
 
 #[test]
 fn file_names_are_escaped() {
@@ -22,7 +22,7 @@ fn file_names_are_escaped() {
 #[test]
 fn a_site_has_a_page_for_each_model_even_a_broken_one() {
     let folder = folder("report-site");
-    file(&folder, "good.rs", include_str!("../../cases/found-3/attack-served.rs"));
+    file(&folder, "good.rs", include_str!("../../cases/rewriting/commands/served.rws"));
     file(&folder, "broken.rs", "component {");
     let site = folder.join("site");
     let run = run(&["report", folder.to_str().unwrap(), "--output", site.to_str().unwrap()]);

@@ -9,12 +9,12 @@ use std::net::TcpStream;
 use std::process::Stdio;
 use std::time::Duration;
 
+use paramcheck_test_support::process::{Process, Watched};
 use paramcheck_web_server::{Handler, Server};
 use pretty_assertions::assert_eq;
 use serde_json::{Value, json};
 
 use super::{RING, command, file, folder, run};
-use crate::suite::support::process::{Process, Watched};
 
 /// A model with too many states to visit, and 12^4 sums to evaluate in each.
 pub(super) const ENDLESS: &str = "system { environment = sum: 0  spawn = A: 12 }
@@ -276,7 +276,7 @@ fn slow_bodies_time_out() {
 #[test]
 #[cfg(target_os = "linux")]
 fn unfinished_requests_do_not_lock_out_the_page() {
-    let served = Served::start(&["tests/cases/found-3/attack-served.rs"]);
+    let served = Served::start(&["tests/cases/rewriting/commands/served.rws"]);
     for start in ["GET / HTTP/1.1\r\nHost", &served.head("Content-Length: 9")] {
         let mut flood = Vec::new();
         for _ in 0..5 {
@@ -293,7 +293,7 @@ fn unfinished_requests_do_not_lock_out_the_page() {
 #[test]
 #[cfg(target_os = "linux")]
 fn unfinished_bodies_hold_bounded_memory() {
-    let served = Served::start(&["tests/cases/found-3/attack-served.rs"]);
+    let served = Served::start(&["tests/cases/rewriting/commands/served.rws"]);
     let spaces = " ".repeat(15 << 20);
     let starts = [
         served.head("Content-Length: 16000000") + &spaces,

@@ -6,14 +6,14 @@ use std::path::Path;
 use std::process::{Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
 
+use paramcheck_test_support::process::{Process, Watched};
+use paramcheck_test_support::scale;
 use paramcheck_text::random::Random;
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::{MUX, command, file, folder};
-use crate::suite::support::process::{Process, Watched};
-use crate::suite::support::scale;
 
-const UNTIDY: &str = include_str!("../../cases/found/temp-left.rs");
+const UNTIDY: &str = include_str!("../../cases/rewriting/commands/temp-left.rws");
 
 /// Every termination signal, alone and in pairs as session managers send them.
 const SIGNALS: [&[&str]; 5] = [&["-TERM"], &["-INT"], &["-HUP"], &["-TERM", "-HUP"], &["-INT", "-INT"]];

@@ -9,25 +9,21 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use itertools::iproduct;
+use paramcheck_test_support::process::{Process, Watched};
+use paramcheck_test_support::{corpus, root, scale};
 use pretty_assertions::assert_eq;
 use serde_json::Value;
 
 use super::{HERMAN, MUX, command, file, folder, run, schema, with_enough_time};
-use crate::suite::support::process::{Process, Watched};
-use crate::suite::support::scale;
 
 /// Inputs that take minutes or gigabytes in some phase of some command.
 fn hostile_inputs() -> Vec<PathBuf> {
-    let cases = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases");
-    let is_hostile = |path: &PathBuf| {
-        let name = path.file_name().unwrap().to_str().unwrap();
-        name.starts_with("attack-") || name.starts_with("hostile-")
-    };
-    let found = fs::read_dir(cases.join("found-3")).unwrap().map(|entry| entry.unwrap().path());
-    let mut inputs: Vec<PathBuf> = found.filter(is_hostile).collect();
+    let mut inputs = Vec::new();
+    for language in ["labs", "rcheck", "rewriting"] {
+        let folder = format!("tests/cases/{language}/limits");
+        inputs.extend(corpus::models(&folder).iter().map(|name| root().join(&folder).join(name)));
+    }
     assert!(inputs.len() >= 20);
-    inputs.sort();
-    inputs.extend(["limit-count.rs", "wide-new-10000.rs"].map(|name| cases.join("found").join(name)));
     inputs
 }
 

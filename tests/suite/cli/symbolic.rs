@@ -2,12 +2,10 @@
 
 use std::fs;
 
+use paramcheck_test_support::tools;
 use serde_json::Value;
 
-use super::super::support::tools;
 use super::{file, folder, run};
-
-const FOUND: &str = "tests/cases/found-3";
 
 /// The workloads whose results take at most a second or two without optimization.
 const QUICK: [&str; 6] = [
@@ -57,11 +55,11 @@ fn slow_workloads_have_exact_results() {
 #[test]
 fn initial_states_are_solved() {
     for (name, options, steps) in [("pinned-start", &[][..], 3), ("many-starts", &["--max-steps", "1"], 1)] {
-        let document = json(&[&[&*format!("{FOUND}/outside-{name}.labs")], options].concat());
+        let document = json(&[&[&*format!("tests/cases/labs/searches/{name}.labs")], options].concat());
         assert_eq!(document["results"][0]["trace"]["steps"].as_array().map(Vec::len), Some(steps), "{name}");
     }
     let simulate = |model: &str| run(&[model, "--simulate", "10", "--max-steps", "20"]).output;
-    assert!(simulate(&format!("{FOUND}/outside-simulate-centre.labs")).contains("held in 10 of 10 runs"));
+    assert!(simulate("tests/cases/labs/searches/simulate-centre.labs").contains("held in 10 of 10 runs"));
     // Rejection sampling would need a million attempts for each pair.
     let tied = "system { spawn = A: 3 }
         agent A { interface = x: 0..1000; y: 0..1000 Behavior = Skip }
@@ -132,7 +130,7 @@ fn properties_count_agents() {
 
 #[test]
 fn a_property_that_is_settled_early_is_proved_for_an_unbounded_int() {
-    let model = format!("{FOUND}/outside-counter.rcp");
+    let model = "tests/cases/rcheck/searches/counter.rcp".to_owned();
     assert!(run(&[&*model, "-p", "1", "-q"]).output_of(0).contains("assuming that no `int` overflows"));
     let doubling = fs::read_to_string(&model).unwrap().replace("total + 1", "total + total + 3");
     let output = run(&[&*file(&folder("doubling"), "doubling.rcp", doubling), "-p", "1"]).output;
@@ -142,7 +140,7 @@ fn a_property_that_is_settled_early_is_proved_for_an_unbounded_int() {
 #[test]
 #[ignore = "runs Z3"]
 fn z3_decides_invariants_of_an_unbounded_int() {
-    let model = format!("{FOUND}/outside-counter.rcp");
+    let model = "tests/cases/rcheck/searches/counter.rcp".to_owned();
     let code = |property| run(&[&*model, "-p", property, "--engine", "z3"]).code;
     // The only run of the last one has no cycle, so a search for a lasso would prove it.
     assert_eq!(["2", "G m-total < 5", "F m-total < 0"].map(code), [0, 1, 3]);

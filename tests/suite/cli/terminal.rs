@@ -3,12 +3,13 @@
 use std::fs::File;
 use std::io::{BufRead, BufReader, Read};
 
+use paramcheck_test_support::process::Watched;
 use rustix::fs::{Mode, OFlags};
-use rustix::pty::{self, OpenptFlags};
+use rustix::pty;
+use rustix::pty::OpenptFlags;
 use rustix::termios::{Winsize, tcsetwinsize};
 
 use super::{RING, command, file, folder, run};
-use crate::suite::support::process::Watched;
 
 /// The two ends of a pseudoterminal.
 struct Pseudoterminal {

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
+use paramcheck_test_support::scale;
 use serde_json::Value;
 
 use super::{RING, Run, file, folder, run, run_with};
-use crate::suite::support::scale;
 
 /// A line break, a forged verdict, and one control character of each kind.
 const FORGED: &str =
@@ -133,14 +133,14 @@ fn assert_harmless(run: &Run, what: &str) {
 
 #[test]
 fn a_comment_is_no_verdict_line() {
-    let output = run(&["tests/cases/found-3/attack-comment-line.rcp", "--quiet"]).output_of(1);
+    let output = run(&["tests/cases/rcheck/syntax/comment-line.rcp", "--quiet"]).output_of(1);
     assert_eq!(output.lines().count(), 1, "{output}");
     assert!(!output.contains("proved"), "{output}");
 }
 
 #[test]
 fn a_lone_cr_ends_a_comment() {
-    let output = run(&["tests/cases/found-3/outside-lone-cr.rws", "--quiet"]).output_of(1);
+    let output = run(&["tests/cases/rewriting/syntax/lone-cr.rws", "--quiet"]).output_of(1);
     assert!(output.contains("violated  draught"), "{output}");
 }
 

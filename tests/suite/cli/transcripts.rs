@@ -18,9 +18,10 @@ use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+use paramcheck_test_support::process::Watched;
+use paramcheck_test_support::scale;
+
 use super::folder;
-use crate::suite::support::process::Watched;
-use crate::suite::support::scale;
 
 const TRANSCRIPTS: &str = "tests/transcripts";
 
@@ -29,7 +30,7 @@ const SLOW: &[&str] = &[
     "odometer.rws --error 'far",
     "ghost.rws --why",
     "raymond.rws --why -p not_one_token",
-    "dijkstra3.rs --what limit",
+    "dijkstra3.rws --what limit",
     "system (a.0) ^ 2000",
 ];
 

@@ -6,9 +6,10 @@ use std::process::{Command, Stdio};
 use std::sync::mpsc::{Receiver, channel};
 use std::time::Duration;
 
+use paramcheck_test_support::process::{Process, Watched};
+
 use super::limits::press;
 use super::{MUX, RING, command, file, folder, run};
-use crate::suite::support::process::{Process, Watched};
 
 /// A timeout that only a failing test reaches.
 const PATIENCE: Duration = Duration::from_secs(120);

@@ -6,11 +6,11 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+use paramcheck_test_support::process::Watched;
 use serde_json::{Value, json};
 
 use crate::suite::cli::{folder, schema};
 use crate::suite::lsp::client::Editor;
-use crate::suite::support::process::Watched;
 
 /// A program, and a scratch folder with one model.
 struct Desk {
@@ -141,7 +141,7 @@ fn rcheck() {
 
 #[test]
 fn cubicle() {
-    every_command_works(program(), "tests/cases/found/lock-race.cub", &["--size", "2"]);
+    every_command_works(program(), "tests/cases/rewriting/commands/lock-race.cub", &["--size", "2"]);
 }
 
 #[test]

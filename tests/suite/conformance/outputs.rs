@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use paramcheck::languages::ALL;
 use paramcheck::{Budget, CheckResult, Failure, Options, Request, Selection};
 use paramcheck_interface::{About, Info, Needs};
+use paramcheck_test_support::corpus::Entry;
 
 use super::{entries_in, load, run};
-use crate::suite::support::corpus::Entry;
 
 /// The time after which [`try_all`] gives up on one output. Some list all states.
 const MAX_TIME: Duration = Duration::from_secs(2);
@@ -33,7 +34,7 @@ fn is_produced(
     Output { name, is_picture }: Output,
     budget: &Budget,
 ) -> bool {
-    let info = entry.language.info();
+    let info = entry.language(ALL).info();
     let configuration = &entry.case.configuration;
     let outputs = if is_picture { info.pictures } else { info.formats };
     let needs = outputs.iter().find(|output| output.name == name).unwrap().needs;
@@ -65,7 +66,7 @@ fn is_produced(
 
 /// Tries every output on one result.
 pub(super) fn try_all(entry: &Entry, result: &CheckResult) {
-    for output in declared(entry.language.info()) {
+    for output in declared(entry.language(ALL).info()) {
         is_produced(entry, result, output, &Budget::for_duration(MAX_TIME));
     }
 }
@@ -73,7 +74,7 @@ pub(super) fn try_all(entry: &Entry, result: &CheckResult) {
 /// Checks that each output of a language is produced for some example.
 pub(super) fn each_is_produced(language: &str) {
     let examples = entries_in("examples", language);
-    let mut missing = declared(examples[0].language.info());
+    let mut missing = declared(examples[0].language(ALL).info());
     // This picture shows an unknown liveness property, which no example has; `tests/transcripts` draws one.
     missing.remove(&Output { name: "limit", is_picture: true });
     for entry in &examples {

@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Write};
 use std::path::Path;
 use std::process::{ChildStdin, Command, Stdio};
-use std::sync::mpsc::{self, Receiver};
+use std::sync::mpsc;
+use std::sync::mpsc::Receiver;
 use std::thread;
 use std::time::Duration;
 
-use crate::suite::support::process::{Process, Watched};
+use paramcheck_test_support::process::{Process, Watched};
 use serde_json::{Value, json};
 
 /// The timeout for an expected message, far longer than any operation takes.

@@ -135,7 +135,7 @@ fn renaming_rejects_clashes() {
 #[test]
 fn every_name_of_every_case_can_be_renamed() {
     let language = paramcheck::languages::ALL.iter().find(|one| one.info().name == "rewriting").unwrap();
-    let mut paths = files("tests/cases/data", &["rws"]);
+    let mut paths = files("tests/cases/rewriting/variables", &["rws"]);
     paths.retain(|path| !path.contains("/bad/"));
     assert!(paths.len() >= 46, "{paths:?}");
     for path in paths {

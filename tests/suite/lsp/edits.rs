@@ -1,10 +1,10 @@
 //! Documents while they are being typed.
 
+use paramcheck_test_support::scale;
 use serde_json::{Value, json};
 
 use super::client::{Editor, edited, place};
 use super::{RING, shown, text};
-use crate::suite::support::scale;
 
 /// A change that replaces a piece of text.
 fn key(text: &str, offset: usize, removed: &str, typed: &str) -> Value {
@@ -64,7 +64,7 @@ fn whole_models_are_deleted_and_typed_again() {
         // CRLF line endings, and names with characters that take two UTF-16 units.
         ("odd.rws", text(RING).replace('\n', "\r\n").replace("busy", "bu\u{1d530}y")),
         ("ring.rws", text(RING)),
-        ("bad.rws", text("tests/cases/bad/bad-arity.rs")),
+        ("bad.rws", text("tests/cases/rewriting/bad/bad-arity.rws")),
         ("2pc.ccs", text("examples/ccs/2pc.ccs")),
         ("news.chor", text("examples/chor/news.chor")),
         ("tuple.labs", text("tests/cases/labs/points/tuple.labs")),

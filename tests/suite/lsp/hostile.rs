@@ -1,11 +1,11 @@
 //! Documents that exhaust time or memory: the server survives them, and no child process survives the server.
 
+use paramcheck_test_support::process::Watched;
+use paramcheck_test_support::scale;
 use serde_json::{Value, json};
 
 use super::client::Editor;
 use super::text;
-use crate::suite::support::process::Watched;
-use crate::suite::support::scale;
 
 fn titles(editor: &mut Editor, name: &str) -> Vec<String> {
     editor.lenses(name).iter().map(|lens| lens["command"]["title"].as_str().unwrap().to_owned()).collect()
@@ -15,8 +15,13 @@ fn titles(editor: &mut Editor, name: &str) -> Vec<String> {
 fn every_property_of_a_hostile_model_gets_a_result() {
     let seconds = if scale::is_long() { "1" } else { "0.1" };
     let mut editor = Editor::start(&["--time-limit", seconds, "--memory-limit", "100"]);
-    for name in ["nested-calls.labs", "choices.labs", "many-starts.rcp", "doubling.rs"] {
-        let diagnostics = editor.open(name, &text(&format!("tests/cases/found-3/attack-{name}")));
+    for (language, name) in [
+        ("labs", "nested-calls.labs"),
+        ("labs", "choices.labs"),
+        ("rcheck", "many-starts.rcp"),
+        ("rewriting", "doubling.rws"),
+    ] {
+        let diagnostics = editor.open(name, &text(&format!("tests/cases/{language}/limits/{name}")));
         let titles = titles(&mut editor, name);
         assert!(!titles.is_empty() || diagnostics.iter().any(|one| one["severity"] == 1), "{name}");
         for title in titles {

@@ -1,10 +1,10 @@
 //! The protocol itself: message order, malformed messages, positions and exit codes.
 
+use paramcheck_test_support::scale;
 use serde_json::{Value, json};
 
 use super::client::{Editor, place, uri};
 use super::{RING, text};
-use crate::suite::support::scale;
 
 #[test]
 fn the_order_of_messages_matters() {

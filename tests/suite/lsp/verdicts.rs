@@ -33,7 +33,7 @@ fn titles_and_traces() {
     for path in [
         RING,
         "examples/philosophers/alt-philo-sym.rws",
-        "tests/cases/classic/herman-ring.rs",
+        "tests/cases/rewriting/classic/herman-ring.rws",
         "examples/ccs/2pc-unrestricted.ccs",
         "examples/chor/stock.chor",
         "internal.rws",

@@ -98,7 +98,7 @@ fn a_runtime_error_is_reported_with_its_run() {
 
 #[test]
 fn an_unknown_liveness_property_shows_its_limit() {
-    let shown = evidence(&read("tests/cases/liveness/dijkstra3.rs"), "moves");
+    let shown = evidence(&read("tests/cases/rewriting/liveness/dijkstra3.rws"), "moves");
     let picture = &shown["explanation"]["pictures"][0];
     assert!(picture["kind"] == "limit" && picture["svg"].is_string(), "{shown}");
 }

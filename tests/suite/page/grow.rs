@@ -92,8 +92,8 @@ fn wrong_and_huge_trees_are_rejected() {
 
 #[test]
 fn shapes_offer_their_generated_rules() {
-    for name in ["data/shapes-ring.rws", "data/tree-msi.rws", "cubicle/mutex.cub"] {
-        let model = read(&format!("tests/cases/{name}"));
+    for name in ["variables/shapes-ring.rws", "variables/tree-msi.rws", "cubicle/mutex.cub"] {
+        let model = read(&format!("tests/cases/rewriting/{name}"));
         let mut result = grow(&model, Growth::default()).unwrap();
         let smallest = result.size;
         for round in 0..7 {

@@ -1,10 +1,10 @@
 //! Huge or unusual requests get a response or a rejection.
 
 use paramcheck::page::ModelText;
+use paramcheck_test_support::scale;
 use serde_json::json;
 
 use super::calls::{OF_EACH, call, evidence, example, list};
-use crate::suite::support::scale;
 
 #[test]
 fn thousands_of_mistakes_give_some_diagnostics() {

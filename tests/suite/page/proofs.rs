@@ -7,7 +7,7 @@ use paramcheck_rewriting_instance::unfold::unfold;
 use serde_json::{Value, json};
 
 use super::calls::{call, each, evidence, example, list};
-use crate::suite::support::{reaches, system};
+use crate::suite::support::{plain, system};
 
 #[test]
 fn invariants_keep_their_order_and_hold_in_every_size() {
@@ -37,7 +37,7 @@ fn invariants_keep_their_order_and_hold_in_every_size() {
                     });
                     states.filter(|state| places.contains(&json!(state))).count() != 1
                 };
-                assert!(!reaches(&net, 10_000, breaks), "{path}: {places:?}");
+                plain::explore(&net, 10_000, |marking| assert!(!breaks(marking), "{path}: {places:?}"));
                 checked += 1;
             }
         }

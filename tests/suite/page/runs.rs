@@ -7,14 +7,14 @@ use std::sync::Mutex;
 use itertools::Itertools;
 use paramcheck::languages::ALL;
 use paramcheck::page::{
-    CheckRequest, InstanceChoice, ModelText, RandomSteps, Run, StepRequest, StepResponse, StreamEvent, {self},
+    CheckRequest, InstanceChoice, ModelText, RandomSteps, Run, StepRequest, StepResponse, StreamEvent,
 };
-use paramcheck::{Budget, Schedule, Trace};
+use paramcheck::{Budget, Schedule, Trace, page};
 use paramcheck_interface::{End, Picture};
+use paramcheck_test_support::scale;
 use serde_json::json;
 
 use super::calls::{call, read};
-use crate::suite::support::scale;
 
 /// Operands in operands, a definition that is called twice, and values to choose.
 const OPERANDS: &str = "system { spawn = A: 2 }
@@ -136,7 +136,10 @@ fn counterexamples_fit_their_pictures_and_open_in_the_simulator() {
     let mut quantified_interactions = 0;
     let mut models = examples(&["ccs", "chor", "labs", "rcheck"]);
     models.push(read("examples/philosophers/alt-philo-sym.rws"));
-    models.extend(["tests/cases/liveness/root-lock.rs", "tests/cases/collectives/msi-no-kill.rs"].map(read));
+    models.extend(
+        ["tests/cases/rewriting/liveness/root-lock.rws", "tests/cases/rewriting/quantified/msi-no-kill.rws"]
+            .map(read),
+    );
     for model in models {
         for run in violations(&model) {
             assert_fits(&model.name, &run);
@@ -235,13 +238,13 @@ fn hostile_requests_are_rejected() {
 fn runs_of_protocols_fit_their_pictures() {
     let mut references = 0;
     for name in [
-        "data/mcs.rws",
-        "data/german.rws",
-        "data/shapes-star.rws",
-        "data/fifo-ports.rws",
+        "variables/mcs.rws",
+        "variables/german.rws",
+        "variables/shapes-star.rws",
+        "variables/fifo-ports.rws",
         "cubicle/germanish.cub",
     ] {
-        let model = read(&format!("tests/cases/{name}"));
+        let model = read(&format!("tests/cases/rewriting/{name}"));
         let run = step(&StepRequest { instance: of_size(3), ..random(&model, 20) }).run.unwrap();
         assert!(
             run.pictures.iter().all(|picture| picture.svg.is_some()) && !run.trace.steps.is_empty(),
@@ -260,12 +263,13 @@ fn runs_of_protocols_fit_their_pictures() {
 
 #[test]
 fn the_steps_of_a_shape_point_to_its_line() {
-    let run = step(&random(&read("tests/cases/data/shapes-ring.rws"), 1)).run.unwrap();
+    let run = step(&random(&read("tests/cases/rewriting/variables/shapes-ring.rws"), 1)).run.unwrap();
     assert_eq!(run.frames[1].line, Some(11));
 }
 
 #[test]
 fn constants_are_optional_parameters() {
-    let about = call("model", json!({ "model": read("tests/cases/data/semaphore.rws") })).unwrap();
+    let about =
+        call("model", json!({ "model": read("tests/cases/rewriting/variables/semaphore.rws") })).unwrap();
     assert_eq!((&about["parameters"], &about["constants"]), (&json!([]), &json!({ "PERMITS": 3 })));
 }

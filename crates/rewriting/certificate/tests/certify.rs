@@ -5,11 +5,7 @@
 use std::path::PathBuf;
 use std::process::Command;
 
-use process::Watched;
-
-#[allow(dead_code, reason = "shared with the integration tests")]
-#[path = "../../../../tests/suite/support/process.rs"]
-mod process;
+use paramcheck_test_support::process::Watched;
 
 const MODEL: &str = "component Node { states idle, busy; init idle; busy -out-> idle; idle -in-> busy; }
     Ring() <- new x, y . <out(y) in(x)> (Chain(x, y));

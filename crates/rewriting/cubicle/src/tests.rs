@@ -19,7 +19,7 @@ const DECLARATIONS: &str = "type t = P | Q  type data  var X : t  var Y : t  var
 
 /// Returns the names and texts of Cubicle's examples.
 fn examples() -> Vec<(String, String)> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../tests/cases/cubicle");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../tests/cases/rewriting/cubicle");
     let paths = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).sorted();
     let paths = paths.filter(|path| path.extension().is_some_and(|extension| extension == EXTENSION));
     let all = paths.map(|path| (path.display().to_string(), fs::read_to_string(path).unwrap())).collect_vec();

@@ -48,5 +48,5 @@ pub mod tracks;
 #[cfg(test)]
 extern crate self as paramcheck_rewriting_wsks;
 #[cfg(test)]
-#[path = "../../../../tests/suite/support/evaluate.rs"]
+#[path = "../../check/tests/suite/support/evaluate.rs"]
 mod evaluate;

@@ -4,11 +4,11 @@ mod prefixes;
 mod random;
 
 use itertools::Itertools;
+use paramcheck_test_support::scale;
 use serde_json::{Value, json};
 
 use super::{decided_alone, together};
 use crate::suite::cli::{Run, file, folder, run};
-use crate::suite::support::scale;
 
 /// One of the 40 states causes a runtime error, so only one process encounters it.
 const FAULTY_LABS: &str = "system { spawn = A: 1 }

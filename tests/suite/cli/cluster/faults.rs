@@ -7,12 +7,12 @@ use std::path::{Path, PathBuf};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
+use paramcheck_test_support::process::Process;
+use paramcheck_test_support::scale;
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::super::{Run, file, folder, run};
 use super::{Hosts, together, wait};
-use crate::suite::support::process::Process;
-use crate::suite::support::scale;
 
 /// Nine levels, and a deadlock in the last.
 const SMALL: [&str; 6] =

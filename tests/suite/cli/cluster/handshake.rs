@@ -4,10 +4,11 @@ use std::io::Write;
 use std::net::TcpStream;
 use std::process::{Command, Stdio};
 
+use paramcheck_test_support::process::Watched;
+
 use super::super::{RING, file, folder, run};
 use super::faults::{assert_reports, until};
 use super::{Hosts, together, wait};
-use crate::suite::support::process::Watched;
 
 const CALL: [&str; 4] = ["explore", "examples/ring.rs", "--size", "4"];
 

@@ -6,15 +6,15 @@ use std::time::Duration;
 use itertools::iproduct;
 use paramcheck_dispatch::Status;
 use paramcheck_distributed::{Dataflow, Identity, Meeting};
-use paramcheck_explicit::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
 use paramcheck_interface::{Bug, Options, Reason, Unknown};
 use paramcheck_labs_check::verdict as labs;
 use paramcheck_rcheck_check::verdict as rcheck;
 use paramcheck_temporal::system::Fairness;
+use paramcheck_test_support::scale;
+use paramcheck_text::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::{Hosts, checked, wait};
-use crate::suite::support::scale;
 
 /// This violation takes several searches: one up to symmetry, then one for a shortest counterexample.
 const LABS: &str = "system { spawn = A: 2 }

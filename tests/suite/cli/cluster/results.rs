@@ -4,12 +4,13 @@
 use std::path::Path;
 
 use itertools::{Itertools, iproduct};
+use paramcheck_test_support::scale;
 use serde_json::Value;
 
 use super::super::{Run, file, folder, run};
 use super::{decided_alone, together};
-use crate::suite::processes::random::Generator;
-use crate::suite::support::{random, scale};
+use crate::suite::support::random;
+use crate::suite::support::random_ccs::Generator;
 
 const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rws";
 
@@ -90,7 +91,7 @@ fn examples_of_processes_and_choreographies() {
     assert!(is_shared(&["check", "examples/ccs/peterson.ccs", "--fairness", "weak"]));
     let in_turn = |model: &str| is_shared(&["check", model, "--schedule", "round-robin"]);
     assert!(sample.iter().filter(|model| in_turn(model)).count() >= least);
-    assert!(in_turn("tests/cases/found/round-robin-once.ccs"));
+    assert!(in_turn("tests/cases/ccs/searches/round-robin-once.ccs"));
 }
 
 #[test]
@@ -139,7 +140,7 @@ fn one_instance_with_reductions_and_markings() {
     }
     let size = scale::count(12, 20).to_string();
     assert!(is_shared(&["check", PHILOSOPHERS, "--size", &size, "--error", "deadlock"]));
-    let call = ["check", "tests/cases/open/pipe.rs", "--tree", "Main.1(Buf.1(Buf.2))"];
+    let call = ["check", "tests/cases/rewriting/lemmas/pipe.rws", "--tree", "Main.1(Buf.1(Buf.2))"];
     for marking in scale::every(2, 1, ["Prod#1=off, Cell#2=item, Cons#1=done", "Cell#2=item"]) {
         assert!(is_shared(&[&call[..], &["--marking", marking]].concat()));
     }

@@ -1,10 +1,10 @@
 //! Under `--max-states`, workers reach every verdict that one machine reaches, and never contradict an
 //! unlimited run.
 
+use paramcheck_test_support::scale;
 use serde_json::Value;
 
 use crate::suite::cli::{file, folder, run};
-use crate::suite::support::scale;
 
 /// Each model has wide levels and one violation halfway through the search.
 const MODELS: [(&str, &str); 5] = [

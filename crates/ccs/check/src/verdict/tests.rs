@@ -241,7 +241,7 @@ fn length(status: Status<Proof, Execution, Unknown>) -> Option<usize> {
 /// Round-robin may reach few states even if the unscheduled system has too many.
 #[test]
 fn turns_are_taken_while_exploring() {
-    let text = include_str!("../../../../../tests/cases/found/round-robin-once.ccs");
+    let text = include_str!("../../../../../tests/cases/ccs/searches/round-robin-once.ccs");
     let with = |text: &str, max_states, max_lts_states| {
         let schedule = Schedule::RoundRobin;
         decided(text, Setup { max_states, max_lts_states, schedule, ..Setup::default() })

@@ -1,4 +1,4 @@
-//! Tests of the cost of packing triples, and of its budget. `tests/suite/processes/triples.rs` compares the
+//! Tests of the cost of packing triples, and of its budget. `crates/ccs/check/tests/suite/processes/triples.rs` compares the
 //! result with the reference semantics.
 
 use std::time::Duration;

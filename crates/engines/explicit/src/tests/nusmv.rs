@@ -9,12 +9,12 @@ use std::process::{Command, Stdio};
 
 use paramcheck_temporal::formula::{Atom, Binary, Formula, Modality, Unary};
 use paramcheck_temporal::letter::holds;
+use paramcheck_test_support::process::Watched;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::random::Random;
 
 use super::explicit::{Graph, Node};
 use super::formulas::{ATOMS, formula, seeds};
-use super::process::Watched;
 use super::tiny::Tiny;
 use crate::labeled::Strength;
 use crate::ltl::ltl;

@@ -8,10 +8,10 @@ use paramcheck_labs_model::model::{Modality, Property, System};
 use paramcheck_labs_model::number::Width;
 use paramcheck_labs_model::semantics::step::{Fairness, Rules, Schedule, Semantics};
 use paramcheck_labs_model::{Parameters, load};
+use paramcheck_test_support::scale::{assert_enough, count, seeds};
 use paramcheck_text::limits::Budget;
 
-use crate::labs_systems as random;
-use crate::scale::{assert_enough, count, seeds};
+use crate::suite::support::random;
 
 fn rules(seed: u64) -> Rules {
     let mut chance = random::Chance::new(seed ^ 0xaaaa);

@@ -9,7 +9,7 @@ use paramcheck_rcheck_model::parser::Options as Reading;
 use paramcheck_temporal::system::Fairness;
 use paramcheck_text::limits::Budget;
 
-use crate::rcheck_systems as random;
+use crate::suite::support::random;
 
 fn system(text: &str, as_rcheck: bool) -> Option<System> {
     load(text, Reading { as_rcheck }).system

@@ -1,4 +1,4 @@
-//! Tests of unfolding on a system built by hand; more, on texts, in `tests/suite/instance.rs`.
+//! Tests of unfolding on a system built by hand; more, on texts, in `crates/rewriting/check/tests/suite/instance.rs`.
 
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::tree::TreeNode;

@@ -1,4 +1,4 @@
-//! Unit tests of the engine's parts; the engine as a whole is tested in `tests/suite/agree.rs`.
+//! Unit tests of the engine's parts; the engine as a whole is tested in `crates/rewriting/check/tests/suite/agree.rs`.
 
 use paramcheck_rewriting_engine::nets::system::search;
 use paramcheck_rewriting_instance::enumerate::trees;

@@ -1,19 +1,20 @@
 //! LAbS with `--max-steps` or LTL safety properties: a cluster gives the same results as a single process.
 
 use paramcheck_dispatch::{Proof, Status};
-use paramcheck_explicit::cluster::{Cluster, simulate};
 use paramcheck_interface::{Options, Reason};
 use paramcheck_labs_check::verdict::{Goal, count, decide};
 use paramcheck_labs_model::model::{Property, System};
 use paramcheck_labs_model::semantics::run::Ending;
 use paramcheck_labs_model::semantics::step::Rules;
+use paramcheck_test_support::scale::{every, seeds};
+use paramcheck_test_support::simulate;
+use paramcheck_text::cluster::Cluster;
 use paramcheck_text::limits::Budget;
 use serde_json::Value;
 
 use super::random::Failing;
 use super::{FAULTY_LABS, assert_same, essence, examples, together};
 use crate::suite::cli::{file, folder, run};
-use crate::suite::support::scale::{every, seeds};
 
 /// All runs end after eight steps.
 const COUNTERS: &str = "system { spawn = A: 2 }
@@ -142,7 +143,7 @@ fn a_violation_takes_precedence_over_an_equally_near_fault() {
 
 /// A random system with additional LTL safety properties.
 fn with_ltl(seed: u64) -> String {
-    let text = crate::suite::labs::random::system(seed);
+    let text = crate::suite::support::random_labs::system(seed);
     let own = text.split_once("check {").unwrap().1.trim_end().trim_end_matches('}');
     let atoms: Vec<&str> = own.lines().filter_map(|line| line.trim().splitn(4, ' ').nth(3)).collect();
     let [p, q, r, ..] = atoms[..] else { panic!("{own}") };

@@ -5,19 +5,18 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use paramcheck_dispatch::Status;
 use paramcheck_distributed::Dataflow;
-use paramcheck_explicit::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
 use paramcheck_interface::Options;
 use paramcheck_labs_check::verdict as labs;
-use paramcheck_labs_engine::engine::Counts;
 use paramcheck_labs_model::model::{Modality, Property};
 use paramcheck_labs_model::semantics::step::Rules;
 use paramcheck_rcheck_check::verdict as rcheck;
 use paramcheck_temporal::system::Fairness;
+use paramcheck_test_support::scale::seeds;
+use paramcheck_text::cluster::{Checkpoints, Cluster, Parcel, Shape, Stamp};
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::{ALIKE_RCHECK, FAULTY_LABS, FAULTY_RCHECK, UNDEFINED_RCHECK};
-use crate::suite::emulation::rcheck::random::Systems;
-use crate::suite::support::scale::seeds;
+use crate::suite::support::random_rcheck::Systems;
 
 const MAX_STATES: usize = 2_000;
 /// Replaces the length of a run that ends in a deadlock.
@@ -46,8 +45,7 @@ fn labs_results(cluster: Option<&dyn Cluster>, text: &str) -> Results {
     });
     let labs::Explored { counts, incomplete } = count()?;
     // Of two different runtime errors, either may be named.
-    let counts =
-        counts.filter(|_| incomplete.is_none()).map(|it| (Counts { fault: None, ..it }, it.fault.is_some()));
+    let counts = counts.filter(|_| incomplete.is_none()).map(|mut it| (it.fault.take().is_some(), it));
     let fault = found.fault.map(|faulty| faulty.run.labels.len());
     Some((counts.map(|counts| format!("{counts:?} {fault:?}")).unwrap_or_default(), results.collect()))
 }
@@ -100,7 +98,7 @@ fn assert_same(text: impl Fn(u64) -> String, results: fn(Option<&dyn Cluster>, &
 
 #[test]
 fn systems_of_labs_have_the_same_results() {
-    assert_same(crate::suite::labs::random::system, labs_results);
+    assert_same(crate::suite::support::random_labs::system, labs_results);
 }
 
 #[test]

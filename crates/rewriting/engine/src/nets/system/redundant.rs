@@ -14,7 +14,7 @@
 //! quantified interaction nor any transition after one is ever skipped, and the third rule needs a net
 //! without quantified interactions.
 //!
-//! `tests/suite/explore.rs` checks that exploration finds the same markings at the same distances as the
+//! `crates/rewriting/check/tests/suite/explore.rs` checks that exploration finds the same markings at the same distances as the
 //! reference implementation.
 
 use paramcheck_explicit::system::Action;

@@ -1,0 +1,195 @@
+//! Compares Spin and NuSMV with the interpreter on processes and choreographies, encoded as triples. The
+//! reference semantics replays their counterexamples.
+
+use std::path::PathBuf;
+
+use paramcheck_ccs_engine::encode;
+use paramcheck_ccs_engine::query::query_of_check;
+use paramcheck_ccs_model::Language::{Ccs, Chor};
+use paramcheck_ccs_model::model::{Check, Goal, System};
+use paramcheck_ccs_model::semantics::check::{Outcome, RunStep, decide, retrace};
+use paramcheck_ccs_model::semantics::explore::{explore_with, with_interpreter};
+use paramcheck_ccs_model::{Language, load};
+use paramcheck_emulation::Structure;
+use paramcheck_emulation::backend::{Backend, CheckResult, nusmv, spin, z3};
+use paramcheck_emulation::program::Program;
+use paramcheck_emulation::replay::replay;
+use paramcheck_reference::Schedule;
+use paramcheck_test_support::dialogue::{holds, said};
+use paramcheck_test_support::root;
+use paramcheck_test_support::scale::{count, every, fixed_and_fresh_seeds, is_sampled};
+use paramcheck_text::limits::Budget;
+
+use crate::suite::processes::random::Generator;
+use crate::suite::support::{BARREN, barren};
+
+const SCHEDULES: [Schedule; 4] =
+    [Schedule::Any, Schedule::RoundRobin, Schedule::WeaklyFair, Schedule::StronglyFair];
+
+/// Compares a back end with the interpreter under each schedule that is relevant to a property. Returns the
+/// number of comparisons.
+fn compare(backend: &dyn Backend, name: &str, system: &System, schedules: &[Schedule]) -> usize {
+    let budget = Budget::unlimited();
+    let structure = encode(system, &budget).unwrap();
+    let mut count = 0;
+    with_interpreter(system, &budget, |interpreter| {
+        let space = explore_with(interpreter, system, 20_000, &budget);
+        assert_eq!(space.lts.incomplete, None, "{name}");
+        // LTL properties are not passed to external verifiers.
+        for check in system.checks.iter().filter(|check| query_of_check(check).is_some()) {
+            for &schedule in schedules {
+                let is_fair = matches!(schedule, Schedule::WeaklyFair | Schedule::StronglyFair);
+                if is_fair && !matches!(check.goal, Goal::Eventually(_)) {
+                    continue;
+                }
+                let context = format!("{backend:?}, {name}, {}, {}", check.name, schedule.words());
+                let holds = decide(&space, &check.goal, schedule, &budget).unwrap() == Outcome::Holds;
+                let run = ask(backend, (name, &structure, check, schedule), space.lts.states(), &context);
+                assert_eq!(run.is_none(), holds, "{context}");
+                if let Some((steps, loop_start)) = run {
+                    let found = retrace(interpreter, &check.goal, schedule, &steps, loop_start);
+                    assert!(found.is_ok(), "{context}: {found:?}\n{steps:?} {loop_start:?}");
+                }
+                count += 1;
+            }
+        }
+    })
+    .unwrap();
+    count
+}
+
+/// Returns the counterexample of a back end, if any, after replaying it on the structure.
+fn ask(
+    backend: &dyn Backend,
+    (name, structure, check, schedule): (&str, &Structure, &Check, Schedule),
+    states: usize,
+    context: &str,
+) -> Option<(Vec<RunStep>, Option<usize>)> {
+    let query = query_of_check(check).unwrap();
+    let program = Program { model: name, structure, query: &query, schedule };
+    let (result, outputs) = said(backend, &program);
+    match result {
+        CheckResult::Proved => {
+            // In this case, Spin's states correspond one to one to ours.
+            let is_plain = schedule == Schedule::Any
+                && check.goal == Goal::NoDeadlock
+                && structure.silent().next().is_none();
+            if is_plain && backend.about().name == "spin" {
+                let stored = format!("{states} states, stored");
+                assert!(outputs[2].stdout.contains(&stored), "{context}: {stored}\n{}", outputs[2].stdout);
+            }
+            None
+        }
+        CheckResult::Violated(Some(run)) => {
+            let run = replay(&program, &run, &Budget::unlimited())
+                .unwrap_or_else(|mismatch| panic!("{context}: {mismatch}\n{run:?}"));
+            let step = |id: &_| {
+                let triple = &structure.triples[*id];
+                RunStep { label: triple.label().unwrap(), agents: triple.agents.clone() }
+            };
+            Some((run.steps.iter().map(step).collect(), run.loop_start))
+        }
+        other => panic!("{context}: {other:?}\n{outputs:#?}"),
+    }
+}
+
+fn schedules_of(backend: &dyn Backend) -> &'static [Schedule] {
+    if backend.about().name == "spin" { &SCHEDULES[..2] } else { &SCHEDULES }
+}
+
+/// Compares a back end with the interpreter on the processes and choreographies of the corpus.
+fn check_corpus(backend: &dyn Backend) {
+    let root = root();
+    let folders = ["tests/cases/ccs/models", "examples/ccs", "examples/chor"];
+    let entries = folders.iter().flat_map(|folder| std::fs::read_dir(root.join(folder)).unwrap());
+    let mut paths: Vec<PathBuf> = entries.map(|entry| entry.unwrap().path()).collect();
+    paths.sort();
+    let mut count = 0;
+    for path in every(1, 2, paths) {
+        let extension = path.extension().and_then(|extension| extension.to_str());
+        let Some(language) = extension.and_then(Language::of_extension) else { continue };
+        let name = path.file_name().unwrap().to_str().unwrap();
+        if is_sampled(name, 8) {
+            let system = load(&std::fs::read_to_string(&path).unwrap(), language).system.unwrap();
+            count += compare(backend, name, &system, schedules_of(backend));
+        }
+    }
+    assert!(count > 5, "{count}");
+}
+
+#[test]
+#[ignore = "runs Spin"]
+fn spin_agrees() {
+    check_corpus(&spin::Spin);
+}
+
+#[test]
+#[ignore = "runs NuSMV"]
+fn nusmv_agrees() {
+    check_corpus(&nusmv::NuSmv);
+}
+
+#[test]
+#[ignore = "runs NuSMV and Z3"]
+fn each_fairness_level_proves_more_than_the_one_below() {
+    // The second agent is always enabled in the first system, and in every other state in the second.
+    let cases = [
+        ("A = tick.A; system A | done.0;", [false, true, true]),
+        ("A = tick.(tock.A + 'go.A); system (A | go.done.0) \\ {go};", [false, false, true]),
+    ];
+    let backends: [&dyn Backend; 2] = [&nusmv::NuSmv, &z3::Z3];
+    for (text, expected) in cases {
+        let system = load(&format!("{text} check ends = eventually did done;"), Ccs).system.unwrap();
+        let structure = encode(&system, &Budget::unlimited()).unwrap();
+        let query = query_of_check(&system.checks[0]).unwrap();
+        for backend in backends {
+            let found = [Schedule::Any, Schedule::WeaklyFair, Schedule::StronglyFair]
+                .map(|schedule| holds(backend, "fairness", &structure, &query, schedule));
+            assert_eq!(found, expected, "{backend:?}: {text}");
+        }
+    }
+}
+
+/// Systems in which no agent can take any step, under any schedule.
+#[test]
+#[ignore = "runs Spin and NuSMV"]
+fn all_agree_where_nothing_can_happen() {
+    let backends: [&dyn Backend; 2] = [&spin::Spin, &nusmv::NuSmv];
+    for text in BARREN.into_iter().step_by(count(3, 1) as usize) {
+        let system = load(&barren(text), Ccs).system.unwrap();
+        for backend in backends {
+            compare(backend, text, &system, schedules_of(backend));
+        }
+    }
+}
+
+/// Small random systems, most with parallel composition inside an agent.
+#[test]
+#[ignore = "runs Spin and NuSMV"]
+fn all_agree_on_random_systems() {
+    let backends: [&dyn Backend; 2] = [&spin::Spin, &nusmv::NuSmv];
+    let mut count = 0;
+    for seed in fixed_and_fresh_seeds(4, 10) {
+        let mut random = Generator::new(seed);
+        let (text, language, action) = match seed % 3 {
+            2 => (format!("system {}; a@x;\n", random.choreography(3)), Chor, "a"),
+            _ => (random.file(), Ccs, "'b"),
+        };
+        let checks = format!(
+            "check one = eventually (did {action} | can {action} | terminated);\n\
+             check two = always (!did {action} | can tau);\n\
+             check deadlock;\n"
+        );
+        let Some(system) = load(&(text + &checks), language).system else { continue };
+        let small = with_interpreter(&system, &Budget::unlimited(), |interpreter| {
+            explore_with(interpreter, &system, 300, &Budget::unlimited()).lts.incomplete.is_none()
+        });
+        if small != Ok(true) {
+            continue;
+        }
+        for backend in backends {
+            count += compare(backend, &format!("seed {seed}"), &system, schedules_of(backend));
+        }
+    }
+    assert!(count > 20, "{count}");
+}

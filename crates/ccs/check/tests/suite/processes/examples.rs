@@ -1,0 +1,49 @@
+//! The reference semantics gives the expected results for the processes under `examples/`.
+
+use std::path::Path;
+
+use paramcheck_ccs_check::verdict::schedule;
+use paramcheck_ccs_model::format::format;
+use paramcheck_ccs_model::load;
+use paramcheck_test_support::corpus;
+use paramcheck_test_support::corpus::Entry;
+
+use super::{language_of, verdict};
+
+fn check_folder(name: &str) {
+    let entries = corpus::entries(&format!("examples/{name}"));
+    assert!(entries.len() >= 8);
+    for Entry { source, case, .. } in entries {
+        let file = &case.file;
+        let text = source.text.as_str();
+        let path = Path::new(file);
+        let loaded = load(text, language_of(path));
+        assert!(loaded.diagnostics.is_empty(), "{file}: {:#?}", loaded.diagnostics);
+        let system = loaded.system.unwrap();
+        // The reference checker decides no comparisons. The conformance suite covers them.
+        let is_comparison = |name: &String| system.comparisons.iter().any(|own| own.name == *name);
+        for result in case.results.iter().filter(|result| !is_comparison(&result.property)) {
+            let check = system.checks.iter().find(|check| check.name == result.property).unwrap();
+            let found = match verdict(&system, check, schedule(&case.configuration.settings)).0 {
+                "holds" => "proved",
+                other => other,
+            };
+            assert_eq!(found, result.outcome.verdict.name(), "{file}: {}", check.name);
+        }
+        // The example can be formatted without losing comments.
+        let formatted = format(text, language_of(path)).unwrap();
+        let comments = |text: &str| text.lines().filter(|line| line.trim_start().starts_with("//")).count();
+        assert!(comments(text) > 0, "{file}: without a comment");
+        assert_eq!(comments(&formatted), comments(text));
+    }
+}
+
+#[test]
+fn processes_have_the_right_results() {
+    check_folder("ccs");
+}
+
+#[test]
+fn choreographies_have_the_right_results() {
+    check_folder("chor");
+}

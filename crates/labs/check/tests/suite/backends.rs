@@ -1,0 +1,194 @@
+//! Compares external verifiers with our engine on LAbS. A counterexample is accepted only if the reference
+//! semantics replays it.
+
+use std::time::Duration;
+
+use paramcheck_dispatch::Status;
+use paramcheck_emulation::backend::{Backend, CheckResult, Unknown, esbmc, nusmv, spin, z3};
+use paramcheck_emulation::program::Program;
+use paramcheck_interface::{Options, Reason};
+use paramcheck_labs_check::verdict::verifiers::{Replies, Translation};
+use paramcheck_labs_check::verdict::{Goal, decide};
+use paramcheck_labs_model::model::{Modality, Property, System};
+use paramcheck_labs_model::semantics::step::Rules;
+use paramcheck_labs_model::{Parameters, load};
+use paramcheck_test_support::dialogue::{Function, said_within};
+use paramcheck_test_support::scale::is_sampled;
+use paramcheck_test_support::tools::Limits;
+use paramcheck_text::limits::Budget;
+use paramcheck_text::source::SourceFile;
+
+use crate::suite::labs::known::{each_run, holds, rules, stores};
+
+/// A back end and the limits under which it runs.
+struct Tool {
+    backend: &'static dyn Backend,
+    limits: Limits,
+    /// Programs in which the range of a variable is wider than this are skipped.
+    max_range: u64,
+}
+
+impl Tool {
+    /// A back end that is expected to decide every property.
+    fn complete(backend: &'static dyn Backend) -> Tool {
+        Tool { backend, limits: Limits::default(), max_range: u64::MAX }
+    }
+
+    /// A back end that may give up: it gets one second per call.
+    fn incomplete(backend: &'static dyn Backend) -> Tool {
+        Tool {
+            limits: Limits { time: Duration::from_secs(1), ..Limits::default() },
+            ..Tool::complete(backend)
+        }
+    }
+
+    fn result(&self, program: &Program<'_>) -> CheckResult {
+        if program.structure.variables.iter().any(|one| one.greatest.abs_diff(one.least) > self.max_range) {
+            return CheckResult::Unknown(Unknown::Rejected("a range is too wide".to_owned()));
+        }
+        said_within(self.backend, program, self.limits).0
+    }
+
+    fn ask(
+        &self,
+        system: &System,
+        properties: &[Property],
+        rules: Rules,
+        max_steps: Option<usize>,
+    ) -> Replies {
+        let backend = Function(&|program, _| self.result(program));
+        let translation = Translation { source: &SourceFile::new("model", ""), system, rules, max_steps };
+        translation
+            .run_verifier(
+                &backend.verifier(),
+                &Vec::from_iter(properties.iter().map(Into::into)),
+                &Budget::unlimited(),
+            )
+            .unwrap()
+    }
+}
+
+/// The number of results per verdict.
+#[derive(Debug, Default)]
+struct Count {
+    proved: usize,
+    violated: usize,
+    none: usize,
+}
+
+/// Compares the verdicts of a back end on the properties of a system with the expected ones.
+fn compare(
+    (what, system, properties): (&str, &System, &[Property]),
+    tool: &Tool,
+    rules: Rules,
+    steps: Option<usize>,
+    expected: impl Fn(&Property) -> Option<bool>,
+    count: &mut Count,
+) {
+    for (property, result) in properties.iter().zip(tool.ask(system, properties, rules, steps).properties) {
+        let what = format!("{:?} on {what}, {}, {rules:?}, {steps:?}", tool.backend, property.name);
+        match (result.status.as_ref().unwrap(), expected(property)) {
+            (Status::Violated(_), Some(false)) => count.violated += 1,
+            (Status::Proved(_), Some(true)) => count.proved += 1,
+            (Status::Unknown(why), _) if why.reason == Reason::EngineFailed => panic!("{what}: {}", why.text),
+            // Bounded runs are never proved.
+            (Status::Unknown(why), Some(holds)) if why.reason == Reason::Bounded => {
+                assert!(holds, "{what}: not found");
+                count.proved += 1;
+            }
+            (Status::Unknown(_), _) => count.none += 1,
+            (status, expected) => panic!("{what}: {status:?}, expected {expected:?}"),
+        }
+    }
+}
+
+/// Compares a tool with the known verdicts on a sample of the models that have at most `most_stores` states.
+fn known(tool: &Tool, most_stores: u64, one_in: u64) -> Count {
+    let mut count = Count::default();
+    for folder in ["points", "examples"] {
+        each_run(folder, |what, system, run| {
+            if stores(run) > most_stores || !is_sampled(what, one_in) {
+                return;
+            }
+            let expected = |property: &Property| holds(run, &property.name);
+            let asked: Vec<Property> =
+                system.properties.iter().filter(|one| expected(one).is_some()).cloned().collect();
+            compare((what, system, &asked), tool, rules(run)[0], None, expected, &mut count);
+        });
+    }
+    count
+}
+
+#[test]
+#[ignore = "runs Spin"]
+fn spin_agrees() {
+    let count = known(&Tool::complete(&spin::Spin), 1_000, 6);
+    assert!(count.proved > 2 && count.violated > 2, "{count:?}");
+}
+
+#[test]
+#[ignore = "runs NuSMV"]
+fn nusmv_agrees() {
+    // NuSMV enumerates the values of each variable.
+    let count = known(&Tool { max_range: 1_000, ..Tool::incomplete(&nusmv::NuSmv) }, 100, 6);
+    assert!(count.proved > 2 && count.violated > 2, "{count:?}");
+}
+
+#[test]
+#[ignore = "runs Z3"]
+fn z3_agrees() {
+    let count = known(&Tool::incomplete(&z3::Z3), 12, 1);
+    assert!(count.proved > 10 && count.violated > 10, "{count:?}");
+}
+
+/// Compares bounded runs with our engine's verdicts.
+#[test]
+#[ignore = "runs ESBMC"]
+fn esbmc_agrees_on_bounded_runs() {
+    const STEPS: usize = 2;
+    let tool = Tool::incomplete(&esbmc::Esbmc);
+    let mut count = Count::default();
+    for folder in ["points", "examples"] {
+        each_run(folder, |what, system, run| {
+            if stores(run) > 12 || !is_sampled(what, 3) {
+                return;
+            }
+            let is_bounded =
+                |one: &&Property| !matches!(one.modality, Modality::Fairly | Modality::FairlyInfinite);
+            let asked: Vec<Property> = system.properties.iter().filter(is_bounded).cloned().collect();
+            let rules = rules(run)[0];
+            let options = Options { max_steps: Some(STEPS), ..Options::default() };
+            let goals: Vec<Goal<'_>> = asked.iter().map(Goal::Property).collect();
+            let own = decide(system, &goals, rules, &options, &Budget::unlimited()).unwrap();
+            let expected = |property: &Property| {
+                let position = asked.iter().position(|other| other.name == property.name)?;
+                match own.results[position].status.as_ref().unwrap() {
+                    Status::Violated(_) => Some(false),
+                    Status::Proved(_) => Some(true),
+                    Status::Unknown(_) if own.fault.is_none() => Some(true),
+                    Status::Unknown(_) => None,
+                }
+            };
+            compare((what, system, &asked), &tool, rules, Some(STEPS), expected, &mut count);
+        });
+    }
+    assert!(count.proved > 2 && count.violated > 2, "{count:?}");
+}
+
+/// A runtime error is found and replayed, and prevents the proof of any property.
+#[test]
+#[ignore = "runs Spin and NuSMV"]
+fn faults_are_found() {
+    let text = "system { environment = a[2]: 0  spawn = A: 2 }
+        agent A { interface = i: 0  Behavior = a[i] <-- 1; (i < 5 -> i <- i + 1); Behavior }
+        check { P = always forall A x, i of x < 9 }";
+    let system = load(text, &Parameters::new()).system.unwrap();
+    let backends: [&'static dyn Backend; 2] = [&spin::Spin, &nusmv::NuSmv];
+    for backend in backends {
+        let tool = Tool::complete(backend);
+        let replies = tool.ask(&system, &system.properties, Rules::default(), None);
+        let Some(found) = replies.fault.violation() else { panic!("{replies:?}") };
+        assert_eq!(found.fault.to_string(), "array index out of range");
+        assert!(matches!(replies.properties[0].status, Ok(Status::Unknown(_))));
+    }
+}

@@ -1,0 +1,6 @@
+//! The language under test, and its random systems.
+
+pub(super) mod random;
+
+/// The languages under test.
+pub(super) static ALL: &[&dyn paramcheck_interface::Language] = &[&paramcheck_labs_check::Labs];

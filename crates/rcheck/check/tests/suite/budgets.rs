@@ -1,0 +1,90 @@
+//! Budget checks inside the library, on inputs that once overran their limits.
+//!
+//! Budgets count work here, not seconds. `cli/limits.rs` tests the options.
+
+use paramcheck_dispatch::Status;
+use paramcheck_driver::{Plan, check_all, select};
+use paramcheck_explicit::system::{Halt, State as _, TransitionSystem as _};
+use paramcheck_interface::{Options, Settings};
+use paramcheck_rcheck_check::verdict::{Goal, count, decide};
+use paramcheck_rcheck_engine::{Engine, NoStart};
+use paramcheck_rcheck_model::semantics::initial::{initial_states, is_initial};
+use paramcheck_rcheck_model::semantics::step;
+use paramcheck_rcheck_model::semantics::step::{MAX_FEW_VALUES, step_by, steps_within};
+use paramcheck_test_support::{corpus, load};
+use paramcheck_text::limits::{Budget, Stop};
+
+use crate::suite::support::ALL;
+
+fn rcheck(name: &str) -> paramcheck_rcheck_model::model::System {
+    paramcheck_rcheck_model::load(&text(name), Default::default()).system.unwrap()
+}
+
+#[test]
+fn initial_states_of_rcheck_are_listed_within_the_limits() {
+    for name in ["many-starts.rcp", "parity-init.rcp", "range.rcp"] {
+        let system = rcheck(name);
+        let stopped = Stop::Work.into();
+        assert_eq!(
+            Engine::new(&system, None, &Budget::unlimited().with_work(3)).err(),
+            Some(NoStart::Stopped(Stop::Work)),
+            "{name}"
+        );
+        let specs = (0..system.specs.len()).map(|position| Goal::Spec(position, Default::default()));
+        let goals: Vec<_> = specs.chain([Goal::Deadlock]).collect();
+        for outcome in
+            decide(&system, &goals, &Options::default(), &Budget::unlimited().with_work(3)).unwrap()
+        {
+            assert!(matches!(outcome.status, Ok(Status::Unknown(reason)) if reason == stopped), "{name}");
+        }
+        assert_eq!(
+            count(&system, &Options::default(), &Budget::unlimited().with_work(3)).unwrap().incomplete,
+            Some(stopped),
+            "{name}"
+        );
+    }
+    let system = rcheck("many-starts.rcp");
+    assert_eq!(
+        Engine::new(&system, Some(1 << 20), &Budget::unlimited()).err(),
+        Some(NoStart::Stopped(Stop::Memory))
+    );
+    let mut last = initial_states(&system, &Budget::unlimited()).unwrap().get(809_999).unwrap();
+    assert_eq!(last.locals, [[0, 29]; 4]);
+    assert!(is_initial(&system, &last));
+    for other in [[1, 29], [0, 30]] {
+        last.locals[2] = other.to_vec();
+        assert!(!is_initial(&system, &last));
+    }
+}
+
+#[test]
+fn a_message_with_many_receivers_stops_when_the_budget_ends() {
+    let system = rcheck("receivers.rcp");
+    let engine = Engine::new(&system, None, &Budget::unlimited().with_work(3)).unwrap();
+    let initial = engine.initial().next().unwrap();
+    let mut scratch = Default::default();
+    let mut halt = |budget: Budget| engine.space(&budget).count(&initial, &mut scratch).halt;
+    assert_eq!(halt(Budget::unlimited().with_work(3)), Some(Halt::Stopped(Stop::Work)));
+    assert_eq!(halt(Budget::for_duration(std::time::Duration::ZERO)), Some(Halt::Stopped(Stop::Time)));
+    // A single step can be replayed, although there are too many steps to list.
+    let state = engine.unpack(initial.words());
+    assert_eq!(steps_within(&system, &state, MAX_FEW_VALUES), Err(step::Halt::TooMany));
+    let mut executed: Vec<_> = system.instances.indices().map(|id| (id, 1)).collect();
+    executed[0].1 = 0;
+    assert_eq!(step_by(&system, &state, &executed).unwrap().unwrap().message.receivers.len(), 16);
+    executed.pop();
+    assert_eq!(step_by(&system, &state, &executed), Ok(None));
+}
+
+#[test]
+fn too_many_initial_states_are_one_failure_for_all_properties() {
+    let mut model = load(ALL, "a.rcp", &text("parity-init.rcp"), &Settings::default());
+    let properties = select(&mut *model, &[]).properties;
+    let failure =
+        check_all(&*model, &properties, &Plan::default(), &Options::default(), &Budget::unlimited());
+    assert!(failure.unwrap_err().to_string().contains("too many initial states"));
+}
+
+fn text(name: &str) -> String {
+    corpus::read(&format!("tests/cases/rcheck/limits/{name}")).text
+}

@@ -1,0 +1,131 @@
+//! NuSMV on the translation of R-CHECK, compared with our own verdicts.
+
+use std::fs;
+use std::path::PathBuf;
+
+use itertools::Itertools;
+use paramcheck_dispatch::Status;
+use paramcheck_interface::Options as Settings;
+use paramcheck_rcheck_check::verdict::{Goal, decide};
+use paramcheck_rcheck_engine::smv::{NotWritten, smv};
+use paramcheck_rcheck_model::load;
+use paramcheck_rcheck_model::model::System;
+use paramcheck_rcheck_model::parser::Options;
+use paramcheck_rcheck_model::semantics::check::{CheckResult, Fairness, check};
+use paramcheck_rcheck_model::semantics::explore::explore;
+use paramcheck_test_support::root;
+use paramcheck_test_support::scale::{every, fixed_and_fresh_seeds, is_sampled};
+use paramcheck_test_support::tools::Session;
+use paramcheck_text::limits::Budget;
+
+use crate::suite::support::random;
+
+fn folder() -> PathBuf {
+    root().join("tests/cases/rcheck")
+}
+
+fn system(text: &str) -> System {
+    load(text, Options::default()).system.expect("it has a meaning")
+}
+
+/// NuSMV's verdicts: first whether every step stays within the ranges, then one for each of `count` properties.
+fn results(name: &str, text: &str, count: usize) -> Vec<bool> {
+    let mut session = Session::new();
+    session.write("system.smv", text);
+    let output = session.output("NuSMV", &["-dcx", "-dynamic", "system.smv"]);
+    let verdicts = |begin: &str| -> Vec<bool> {
+        let lines = output.lines().filter(|line| line.starts_with(begin));
+        lines.map(|line| line.trim_end().ends_with("is true")).collect()
+    };
+    let all = [verdicts("-- invariant"), verdicts("-- specification")].concat();
+    assert_eq!(all.len(), count + 1, "{name}: {output}");
+    all
+}
+
+#[test]
+#[ignore = "runs NuSMV"]
+fn nusmv_agrees_on_the_corpus() {
+    let entries =
+        ["models", "upstream"].into_iter().flat_map(|part| fs::read_dir(folder().join(part)).unwrap());
+    let mut checked = 0;
+    for path in entries.map(|entry| entry.unwrap().path()).sorted() {
+        let file = path.file_name().unwrap().to_str().unwrap();
+        if !file.ends_with(".rcp") {
+            continue;
+        }
+        let system = system(&fs::read_to_string(&path).unwrap());
+        for (number, spec) in every(1, 2, system.specs.iter().enumerate()) {
+            let what = format!("{file}, {}", spec.name());
+            if !is_sampled(&what, 5) {
+                continue;
+            }
+            let goal = Goal::Spec(number, paramcheck_temporal::system::Fairness::None);
+            let own = decide(&system, &[goal], &Settings::default(), &Budget::unlimited()).unwrap();
+            let holds = match own[0].status.as_ref().unwrap() {
+                Status::Proved(_) => true,
+                Status::Violated(_) => false,
+                Status::Unknown(_) => panic!("{what}: unknown"),
+            };
+            let written = smv(&system, &[number]).unwrap_or_else(|why| panic!("{what}: {why}"));
+            assert_eq!(results(&what, &written, 1), [true, holds], "{what}");
+            checked += 1;
+        }
+    }
+    assert!(checked > 10, "{checked}");
+}
+
+#[test]
+#[ignore = "runs NuSMV"]
+fn nusmv_agrees_with_the_reference_on_random_systems() {
+    let mut verdicts = [0, 0];
+    let mut disabled = 0;
+    for seed in fixed_and_fresh_seeds(12, 12) {
+        let text = random::Systems::sensitive(seed);
+        let mut leaves_range = false;
+        for as_rcheck in [false, true] {
+            let system = load(&text, Options { as_rcheck }).system.unwrap();
+            let Ok(space) = explore(&system, 100, &Budget::unlimited()) else { continue };
+            if let Some((_, fault)) = &space.fault {
+                leaves_range = fault.is_out_of_range;
+                assert!(!(as_rcheck && leaves_range), "seed {seed}: {text}");
+                continue;
+            }
+            // One property per run, since NuSMV prints its results in an order of its own.
+            for (number, spec) in system.specs.iter().enumerate() {
+                let written = match smv(&system, &[number]) {
+                    Err(NotWritten::Division) => break,
+                    written => written.unwrap(),
+                };
+                let holds = check(&system, &space, spec, Fairness::None) == CheckResult::Holds;
+                let what = format!("seed {seed}, as_rcheck = {as_rcheck}, {}: {text}", spec.name());
+                assert_eq!(results(&what, &written, 1), [true, holds], "{what}");
+                verdicts[usize::from(holds)] += 1;
+                disabled += usize::from(leaves_range);
+            }
+        }
+    }
+    assert!(verdicts[0] > 10 && verdicts[1] > 10 && disabled > 0, "{verdicts:?}, {disabled}");
+}
+
+#[test]
+#[ignore = "runs NuSMV"]
+fn nusmv_sees_that_a_step_leaves_a_range() {
+    let text = fs::read_to_string(folder().join("bad/range.rcp")).unwrap();
+    let system = system(&text);
+    assert!(!results("range", &smv(&system, &[]).unwrap(), 0)[0]);
+}
+
+#[test]
+fn features_that_nusmv_lacks_are_rejected() {
+    let text = |local: &str, guard: &str| {
+        format!(
+            "message-structure: N : 0..9\nagent A\n  local: x : {local}, y : 0..3\n  init: x = 1 & y = 1\n  repeat: ( go: {{{guard}}} *! (true)()[] )\n\
+             system = A(a, true)\nSPEC G a-x = 1;"
+        )
+    };
+    let rejected = |local, guard| smv(&system(&text(local, guard)), &[0]).unwrap_err();
+    assert_eq!(rejected("int", "true"), NotWritten::Unbounded("a.x".to_owned()));
+    assert_eq!(rejected("0..3", "x / y = 1"), NotWritten::Division);
+    assert_eq!(rejected("0..3", "x + 2000000 > y"), NotWritten::Number);
+    assert!(smv(&system(&text("0..3", "y / 2 = 0 & x = 1")), &[0]).is_ok());
+}

@@ -1,0 +1,94 @@
+//! The reference semantics of R-CHECK gives the counts and verdicts of the corpus.
+
+use paramcheck_expected::Expectation;
+use paramcheck_rcheck_model::format::format_to_today;
+use paramcheck_rcheck_model::load;
+use paramcheck_rcheck_model::model::{Spec, System};
+use paramcheck_rcheck_model::parser::Options;
+use paramcheck_rcheck_model::semantics::check::{CheckResult, Fairness, check};
+use paramcheck_rcheck_model::semantics::explore::{Space, explore};
+use paramcheck_rcheck_model::semantics::property::value;
+use paramcheck_rcheck_model::vocabulary::Syntax;
+use paramcheck_test_support::corpus;
+use paramcheck_test_support::corpus::Entry;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::limits::Budget;
+
+fn explored(system: &System) -> Space {
+    explore(system, 100_000, &Budget::unlimited()).expect("small enough")
+}
+
+/// The verdict on a specification. A counterexample is replayed.
+fn verdict(what: &str, system: &System, space: &Space, spec: &Spec, fairness: Fairness) -> &'static str {
+    match check(system, space, spec, fairness) {
+        CheckResult::Holds => "proved",
+        CheckResult::Violated(lasso) => {
+            let run = space.follow(&lasso).unwrap_or_else(|| panic!("{what}: {lasso:?}"));
+            assert_eq!(value(system, spec, &run), Ok(Some(false)), "{what}: {lasso:?}");
+            "violated"
+        }
+        other => panic!("{what}: {other:?}"),
+    }
+}
+
+/// Compares an entry with the reference semantics, and returns the number of its specifications.
+fn compare(entry: &Entry) -> usize {
+    let name = entry.name();
+    let case = &entry.case;
+    let settings = &case.configuration.settings;
+    let notes = &case.configuration.notes;
+    let system = load(&entry.source.text, Options { as_rcheck: settings.flag("as-rcheck") }).system.unwrap();
+    if let Some(syntax) = notes["syntax"].as_str() {
+        assert_eq!(system.syntax == Syntax::Article, syntax == "article", "{name}");
+    }
+    let space = explored(&system);
+    let expected = |property: &str| case.results.iter().find(|result| result.property == property);
+    assert_eq!(space.fault, None, "{name}");
+    let counts = [space.initial, space.states.len(), space.transitions(), space.deadlocks().len()];
+    for (key, found) in ["initial", "states", "transitions", "deadlocks"].into_iter().zip(counts) {
+        assert_eq!(found as u64, corpus::count(case, key).unwrap_or(found as u64), "{name}: {key}");
+    }
+    let fairness = match settings.fairness.unwrap_or_default() {
+        paramcheck_interface::Fairness::None => Fairness::None,
+        paramcheck_interface::Fairness::Weak => Fairness::Weak,
+        paramcheck_interface::Fairness::Strong => Fairness::Strong,
+    };
+    for (position, spec) in system.specs.iter().enumerate() {
+        let Expectation { property, outcome, notes, .. } =
+            expected(&format!("SPEC {}", position + 1)).unwrap();
+        let what = format!("{name}: {property}");
+        assert!(notes["text"].is_null() || notes["text"] == spec.text, "{what}: {}", spec.text);
+        assert_eq!(verdict(&what, &system, &space, spec, fairness), outcome.verdict.name(), "{what}");
+    }
+    system.specs.len()
+}
+
+#[test]
+fn the_corpus_has_the_expected_results() {
+    let verdicts = ["models", "upstream", "bad"].map(|folder| {
+        let entries = corpus::entries(&format!("tests/cases/rcheck/{folder}"));
+        // The tests of the crate cover the runtime error in `range.rcp`.
+        entries
+            .iter()
+            .filter(|entry| !entry.is_rejected() && entry.case.file != "range.rcp")
+            .map(compare)
+            .sum::<usize>()
+    });
+    assert_eq!(verdicts, [118 + 118 + 108, 3 * 17, 4]);
+}
+
+#[test]
+fn conversion_preserves_semantics() {
+    let text = include_str!("../../../../../tests/cases/rcheck/models/allocation-seed.rcp");
+    let today = format_to_today(text, Options::default()).unwrap();
+    let [before, after] = [text, today.as_str()].map(|text| load(text, Options::default()));
+    assert!(!after.diagnostics.iter().any(Diagnostic::is_error), "{today}\n{:#?}", after.diagnostics);
+    let [before, after] = [before, after].map(|loaded| loaded.system.unwrap());
+    let spaces = [&before, &after].map(explored);
+    assert_eq!(spaces[0].states.as_slice(), spaces[1].states.as_slice());
+    assert_eq!(spaces[0].transitions, spaces[1].transitions);
+    for (one, other) in before.specs.iter().zip(&after.specs) {
+        assert_eq!(one.formula, other.formula, "{}", one.text);
+    }
+    assert_eq!(after.specs.len(), 5);
+}

@@ -1,0 +1,132 @@
+//! Compares the direct engine with its reference implementation and with exhaustive exploration, on random
+//! systems.
+//!
+//! [`support::scale`] sets the number of systems. A failure prints the seed and the system.
+
+use paramcheck_explicit::breadth_first::End;
+use paramcheck_rewriting_check::verdict::{InvariantChoice, Status};
+use paramcheck_rewriting_engine::nets::sweep::Sweep;
+use paramcheck_rewriting_invariants::direct::{Direct, Outcome};
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_test_support::scale::{assert_enough, seeds};
+use paramcheck_text::limits::Budget;
+
+use super::support;
+use super::support::{NoExplorer, naive, random};
+
+fn choices() -> Vec<Vec<InvariantKind>> {
+    use InvariantKind as Kind;
+    let single = Kind::all_up_to(2).into_iter().map(|kind| vec![kind]);
+    single.chain([vec![Kind::TRAP, Kind::MUTEX], Kind::all_up_to(2)]).collect()
+}
+
+/// The verdicts agree, as do the sizes of potential counterexamples. The seed selects the kinds of
+/// invariants.
+#[test]
+fn engine_agrees_with_its_naive_reference() {
+    let choices = choices();
+    let mut compared = 0;
+    for seed in seeds(30, 400) {
+        let Some((text, system)) = random::system(seed) else { continue };
+        let errors = support::errors(&system);
+        let kinds = &choices[seed as usize % choices.len()];
+        let formulas = errors.iter().map(|error| &error.formula);
+        let reference = naive::decide_all(&system, formulas, kinds, &naive::DeadSet::new());
+        for (error, naive) in errors.iter().zip(reference) {
+            if naive == naive::NaiveResult::TooBig {
+                continue;
+            }
+            let invariants = InvariantChoice::only(kinds.iter().copied());
+            let direct =
+                Direct::new(&system).decide(error, &invariants, &mut NoExplorer, &Budget::unlimited());
+            let direct = match direct {
+                Outcome::Proved { .. } => naive::NaiveResult::Proved,
+                Outcome::PotentialCounterexample { tree, .. } => {
+                    naive::NaiveResult::Fails { size: tree.size() }
+                }
+                other => panic!("seed {seed}: {other:?}\n{text}"),
+            };
+            assert_eq!(direct, naive, "seed {seed}, {} with {kinds:?}\n{text}", error.name);
+            compared += 1;
+        }
+    }
+    assert_enough!(compared > 30, "{compared} compared");
+}
+
+/// With dead interactions dropped, the engine proves exactly the same errors as the reference implementation.
+#[test]
+fn dead_interactions_agree_with_the_naive_reference() {
+    let mut compared = 0;
+    for seed in seeds(40, 300) {
+        let Some((text, system)) = random::system(seed) else { continue };
+        // Using all kinds together is slow, and one kind can hide a bug in another.
+        let kinds = if seed % 8 == 0 {
+            InvariantKind::all_up_to(2)
+        } else {
+            vec![InvariantKind::TRAP, InvariantKind::MUTEX]
+        };
+        let invariants =
+            InvariantChoice { dead_interactions: true, ..InvariantChoice::only(kinds.iter().copied()) };
+        let Some(dead) = naive::dead_interactions(&system, &kinds) else { continue };
+        for error in support::errors(&system) {
+            let naive = naive::decide(&system, &error.formula, &kinds, &dead);
+            let direct =
+                Direct::new(&system).decide(&error, &invariants, &mut NoExplorer, &Budget::unlimited());
+            let proved = matches!(direct, Outcome::Proved { .. });
+            if naive != naive::NaiveResult::TooBig {
+                assert_eq!(
+                    proved,
+                    naive == naive::NaiveResult::Proved,
+                    "seed {seed}, {}\n{text}",
+                    error.name
+                );
+                compared += 1;
+            }
+        }
+    }
+    assert_enough!(compared > 30, "{compared} compared");
+}
+
+/// No small instance reaches an error that was proved unreachable. `decide` itself rechecks certificates and
+/// replays traces, and reports a failure as an internal bug.
+#[test]
+fn verdicts_survive_exploration() {
+    let mut proved = 0;
+    let mut violated = 0;
+    for seed in seeds(50, 500) {
+        let Some((text, system)) = random::system(seed) else { continue };
+        for error in support::errors(&system) {
+            let case = format!("seed {seed}, {}\n{text}", error.name);
+            let Some(status) = support::decide_briefly(&system, &error, &InvariantChoice::default(), &case)
+            else {
+                continue;
+            };
+            let mut sweep = Sweep::search(&system, &error.formula, 1..=5, 5_000);
+            let found = sweep.find(&Budget::unlimited());
+            match status {
+                Status::Proved(_) => {
+                    proved += 1;
+                    assert_ne!(
+                        sweep.end(),
+                        Some(End::Reached),
+                        "seed {seed}, {}: proved, but reached\n{text}",
+                        error.name
+                    );
+                }
+                Status::Violated(reached) => {
+                    violated += 1;
+                    if let Some(other) = found {
+                        assert_eq!(
+                            reached.tree.size(),
+                            other.tree.size(),
+                            "seed {seed}, {}: not the smallest\n{text}",
+                            error.name
+                        );
+                    }
+                }
+                Status::Unknown(_) => {}
+            }
+        }
+    }
+    assert_enough!(proved > 50 && violated > 50, "{proved} proved and {violated} violated");
+}

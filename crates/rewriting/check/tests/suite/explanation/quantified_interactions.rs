@@ -1,0 +1,49 @@
+//! Explanations of proofs with quantified interactions are true in every reachable marking, and exclude the
+//! errors.
+
+use paramcheck_rewriting_check::verdict::InvariantChoice;
+use paramcheck_rewriting_explanation::explain;
+use paramcheck_rewriting_invariants::direct::{Direct, Outcome};
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_test_support::scale::{assert_enough, every, seeds};
+use paramcheck_text::limits::Budget;
+
+use super::assert_true;
+use crate::suite::support;
+use crate::suite::support::{NoExplorer, random};
+
+/// Explains and checks the proofs of a system that need no lemmas. Returns the number of invariants that were
+/// evaluated.
+fn evaluated(system: &System, what: &str) -> usize {
+    let choice = InvariantChoice::only([InvariantKind::TRAP, InvariantKind::MUTEX, InvariantKind::Parity]);
+    let proofs = support::errors(system).into_iter().filter_map(|error| {
+        let budget = Budget::unlimited().with_work(3_000);
+        let Outcome::Proved { evidence, .. } =
+            Direct::new(system).decide(&error, &choice, &mut NoExplorer, &budget)
+        else {
+            return None;
+        };
+        let explained = explain(system, &error, &evidence, &Budget::unlimited()).expect(what);
+        assert_eq!(explained.explanation.reason.open, 0, "{}: {what}", error.name);
+        Some(assert_true(system, &explained, what))
+    });
+    proofs.sum()
+}
+
+#[test]
+fn invariants_of_classic_systems_hold() {
+    for name in
+        every(3, 1, ["bakery", "mesi", "named-borrowed", "clusters", "parity-flip", "herd", "tree-wave"])
+    {
+        assert!(evaluated(&support::case(&format!("quantified/{name}.rws")), name) > 0, "{name}");
+    }
+}
+
+#[test]
+fn invariants_of_random_systems_hold() {
+    // Few systems have a proof that needs invariants. That of seed 11 does.
+    let systems = seeds(8, 60).chain([11]).map(random::quantified_interaction::system);
+    let sets: usize = systems.map(|(text, system)| evaluated(&system, &text)).sum();
+    assert_enough!(sets > 10, "{sets} sets");
+}

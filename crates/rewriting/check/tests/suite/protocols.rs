@@ -1,0 +1,74 @@
+//! Protocols, that is, rewriting systems with variables. The models with known results are in `tests/cases/rewriting/variables`.
+
+mod clauses;
+mod diagnostics;
+mod differential;
+mod export;
+mod generator;
+mod known;
+mod meaning;
+mod metamorphic;
+mod product;
+mod schedule;
+mod shapes;
+mod symmetry;
+mod temporal;
+mod validation;
+
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+use paramcheck_driver::check_with_defaults;
+use paramcheck_interface::{CheckResult, Failure, Model, Options, Selection, Settings, StateSpace};
+use paramcheck_rewriting_instance::enumerate::trees;
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_text::limits::Budget;
+use paramcheck_text::source::SourceFile;
+
+use crate::suite::support::ALL;
+
+fn source(text: &str) -> Arc<SourceFile> {
+    Arc::new(SourceFile::new("model.rws", text))
+}
+
+fn try_load(source: &Arc<SourceFile>) -> paramcheck_interface::Loaded {
+    let language = paramcheck_driver::language_of(ALL, &source.name, None).unwrap();
+    paramcheck_driver::load(ALL, language, Arc::clone(source), &Settings::default(), &Budget::unlimited())
+}
+
+/// The model for all sizes of a valid text.
+fn load(source: &Arc<SourceFile>) -> Box<dyn Model> {
+    let loaded = try_load(source);
+    loaded.model.unwrap_or_else(|| panic!("{}: {:#?}\n{}", source.name, loaded.diagnostics, source.text))
+}
+
+/// The model of the instances with these sizes.
+fn sized(model: &dyn Model, sizes: RangeInclusive<usize>) -> Result<Box<dyn Model>, Failure> {
+    model.family().unwrap().select(&Selection::Sizes(sizes), None, &Budget::unlimited())
+}
+
+/// The results for the default properties. `max_states` limits each search.
+fn check(model: &mut dyn Model, max_states: Option<usize>) -> Result<Vec<CheckResult>, Failure> {
+    let properties = paramcheck_driver::select(model, &[]).properties;
+    let options = Options::default();
+    check_with_defaults(model, &properties, &Options { max_states, ..options }, &Budget::unlimited())
+}
+
+/// The number of reachable states, summed over the instances of one size.
+fn count_states(model: &dyn Model, size: usize) -> u64 {
+    let mut count = 0;
+    let options = Options { reduction: Some("none"), ..Options::default() };
+    let add = &mut |space: StateSpace| {
+        assert_eq!(space.incomplete, None);
+        count += space.states.parse::<u64>().unwrap();
+    };
+    sized(model, size..=size).unwrap().explore(&options, &Budget::unlimited(), add).unwrap();
+    count
+}
+
+/// The instances of one size.
+fn nets(system: &System, size: usize) -> impl Iterator<Item = Net> {
+    trees(system, size).map(|tree| unfold(system, &tree))
+}

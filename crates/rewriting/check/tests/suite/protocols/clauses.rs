@@ -1,0 +1,439 @@
+//! Proofs by clauses: the cases get their verdicts, no proof contradicts an instance, and no forgery is accepted.
+
+use itertools::Itertools;
+use paramcheck_driver::check_with_defaults;
+use paramcheck_interface::{
+    About, Certified, CheckResult, Failure, Model, Options, PropertyId, Selection, Verdict,
+};
+use paramcheck_rewriting_certificate::data::clauses::{Cases, ClauseCertificate};
+use paramcheck_test_support::corpus;
+use paramcheck_test_support::scale::{assert_enough, every, is_sampled, seeds};
+use paramcheck_test_support::tools::Session;
+use paramcheck_test_support::traces::replay;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+use paramcheck_text::source::SourceFile;
+
+use super::differential::Context;
+use super::known::cases;
+use super::{load, sized, source, try_load};
+use crate::suite::support::ALL;
+use crate::suite::support::random::protocol as random;
+use crate::suite::support::random::protocol::Fragment;
+
+/// Checks the default properties for all sizes. The search of instances stops at once, so that the engines also get
+/// the properties that are violated. Returns nothing for an invalid model.
+fn prove(model: &mut dyn Model, budget: &Budget) -> Vec<CheckResult> {
+    let properties = paramcheck_driver::select(model, &[]).properties;
+    let options = Options::default();
+    match check_with_defaults(model, &properties, &Options { max_states: Some(1), ..options }, budget) {
+        Err(Failure::Input(_) | Failure::Stopped(_)) => Vec::new(),
+        results => results.unwrap(),
+    }
+}
+
+fn case(name: &str) -> String {
+    corpus::read(&format!("tests/cases/rewriting/variables/{name}.rws")).text
+}
+
+/// The properties whose names begin with `prefix`.
+fn named(model: &dyn Model, prefix: &str) -> Vec<PropertyId> {
+    model
+        .properties()
+        .iter()
+        .positions(|property| property.name.starts_with(prefix))
+        .map(PropertyId::new)
+        .collect()
+}
+
+fn result(model: &dyn Model, property: &str) -> CheckResult {
+    let options = Options { max_states: Some(1), ..Options::default() };
+    check_with_defaults(model, &named(model, property), &options, &Budget::unlimited()).unwrap().remove(0)
+}
+
+fn certificate(text: &str, property: &str) -> ClauseCertificate {
+    let model = load(&source(text));
+    let result = result(&*model, property);
+    serde_json::from_str(&model.family().unwrap().certificate(&result).unwrap()).unwrap()
+}
+
+/// Returns the reason why a certificate is rejected, if it is.
+fn rejection(text: &str, certificate: &ClauseCertificate) -> Option<String> {
+    let file = SourceFile::new("proof.json", serde_json::to_string(certificate).unwrap());
+    match load(&source(text)).family().unwrap().certify(&file, &Budget::unlimited()).unwrap() {
+        Certified::Accepted(_) => None,
+        Certified::Rejected(reason) => Some(reason),
+    }
+}
+
+/// Asserts that no proof has a counterexample in a small instance, and that every counterexample replays. Returns the
+/// numbers of proofs by clauses and of counterexamples.
+fn compare(text: &str) -> [usize; 2] {
+    let Some(mut model) = try_load(&source(text)).model else { return [0, 0] };
+    let results = prove(&mut *model, &Budget::unlimited().with_work(2_000));
+    let proved = results.iter().filter(|result| result.verdict() == Verdict::Proved).collect_vec();
+    let is_by_clauses = |result: &&&CheckResult| result.details.iter().any(|detail| detail.key == "clauses");
+    for size in (1..=4).filter(|_| !proved.is_empty()) {
+        let explored = sized(&*model, size..=size).and_then(|instances| {
+            let properties = proved
+                .iter()
+                .flat_map(|result| named(&*instances, &result.property.name))
+                .unique()
+                .collect_vec();
+            let options = Options { max_states: Some(3_000), ..Options::default() };
+            check_with_defaults(&*instances, &properties, &options, &Budget::unlimited().with_work(2_000))
+        });
+        for violated in explored.iter().flatten().filter(|result| result.verdict() == Verdict::Violated) {
+            assert!(
+                proved.iter().all(|result| result.property != violated.property),
+                "{} at size {size}",
+                violated.property.name
+            );
+        }
+    }
+    let traces = results.iter().filter_map(CheckResult::trace).map(|trace| replay(ALL, &source(text), trace));
+    [proved.iter().filter(is_by_clauses).count(), traces.count()]
+}
+
+fn compare_random(fragment: Fragment, seeds: impl Iterator<Item = u64>) {
+    let mut proofs = 0;
+    let mut traces = 0;
+    for seed in seeds {
+        let (text, _) = random::protocol(seed, fragment);
+        // Proofs of liveness have their own test.
+        let text = text.lines().filter(|line| !line.starts_with("live ")).join("\n");
+        let _context = Context(seed, &text);
+        let [proved, violated] = compare(&text);
+        (proofs, traces) = (proofs + proved, traces + violated);
+    }
+    assert_enough!(proofs >= 30 && traces >= 30, "{proofs} proofs, {traces} traces");
+}
+
+#[test]
+fn no_proof_in_the_finite_fragment_has_a_counterexample() {
+    compare_random(Fragment::Finite, seeds(60, 7_000));
+}
+
+#[test]
+fn no_proof_in_the_relational_fragment_has_a_counterexample() {
+    compare_random(Fragment::Relational, seeds(100, 3_000));
+}
+
+#[test]
+fn no_proof_in_the_whole_language_has_a_counterexample() {
+    compare_random(Fragment::Whole, seeds(90, 2_000));
+}
+
+/// Returns the texts that differ from `text` in one line: it is missing, or it has one other operator or constant.
+fn mutations(text: &str) -> Vec<String> {
+    let lines = text.lines().collect_vec();
+    let edits = [
+        ("==", "!="),
+        ("!=", "=="),
+        (" & ", " | "),
+        ("true", "false"),
+        ("false", "true"),
+        ("forall", "exists"),
+        ("!", ""),
+    ];
+    let own = lines
+        .iter()
+        .enumerate()
+        .filter(|(_, line)| !line.trim().is_empty() && !line.trim().starts_with("//"));
+    let changed = own.flat_map(|(number, line)| {
+        let edited =
+            edits.iter().filter(|(old, _)| line.contains(old)).map(|(old, new)| line.replacen(old, new, 1));
+        edited.chain([String::new()]).map(move |line| (number, line))
+    });
+    changed
+        .map(|(number, line)| [&lines[..number], &[line.as_str()], &lines[number + 1..]].concat().join("\n"))
+        .collect()
+}
+
+#[test]
+fn no_proof_for_a_mutated_case_has_a_counterexample() {
+    let correct =
+        cases().into_iter().filter(|case| case.properties.values().any(|it| it["verdict"] == "proved"));
+    let mut proofs = 0;
+    for text in every(47, 1, correct.flat_map(|case| mutations(&case.source.text))) {
+        let _context = Context(0, &text);
+        proofs += compare(&text)[0];
+    }
+    assert_enough!(proofs >= 10, "{proofs} proofs");
+}
+
+#[test]
+fn the_cases_have_their_proofs() {
+    let mut beyond = Vec::new();
+    for case in
+        cases().into_iter().filter(|case| case.properties.values().any(|it| it["verdict"] == "proved"))
+    {
+        let mut model = load(&case.source);
+        for result in prove(&mut *model, &Budget::unlimited()) {
+            let (name, Some(expected)) = (&result.property.name, case.properties.get(&result.property.name))
+            else {
+                continue;
+            };
+            let verdict = result.verdict().name();
+            let name = format!("{}: {name}", case.source.name);
+            assert!(expected["verdict"] == verdict || expected["or"] == verdict, "{name} is {verdict}");
+            beyond.extend((!expected["or"].is_null()).then(|| format!("{name} is {verdict}")));
+        }
+    }
+    insta::assert_snapshot!("properties_that_may_be_unknown", beyond.join("\n"));
+}
+
+/// The properties whose proofs the other tests use: one for each feature of the engine.
+const PROOFS: [(&str, &str); 9] = [
+    ("german", "fresh"),
+    ("german", "deadlock"),
+    ("futex", "deadlock"),
+    ("credits", "balance"),
+    ("bakery", "critical"),
+    ("shapes-star", "three"),
+    ("szymanski-flags", "critical"),
+    ("tree-msi", "coherent"),
+    ("tree-maximum", "bound"),
+];
+
+#[test]
+fn the_printed_invariants_can_be_pasted_and_are_proved() {
+    for (name, property) in PROOFS.into_iter().filter(|(name, _)| *name == "german" || is_sampled(name, 2)) {
+        let model = load(&source(&case(name)));
+        let result = result(&*model, property);
+        let why = model
+            .family()
+            .unwrap()
+            .explain(&result, &Selection::Typical, false, &Budget::unlimited())
+            .unwrap();
+        let text = format!("{}\n{}", case(name), why.remarks.join("\n"));
+        let _context = Context(0, &text);
+        let model = load(&source(&text));
+        let pasted = named(&*model, "why");
+        let options = Options { max_states: Some(2_000), ..Options::default() };
+        let results = check_with_defaults(&*model, &pasted, &options, &Budget::unlimited()).unwrap();
+        assert!(
+            !results.is_empty() && results.iter().all(|result| result.verdict() == Verdict::Proved),
+            "{results:#?}"
+        );
+    }
+}
+
+#[test]
+fn a_certificate_is_rejected_for_a_model_with_a_planted_bug() {
+    for (name, bug, property) in [
+        ("german", "german-hasty", "coherent"),
+        ("bakery", "bakery-no-choosing", "critical"),
+        ("futex", "futex-lost-wakeup", "deadlock"),
+        ("semaphore", "semaphore-twice", "crowd"),
+        ("tree-msi", "tree-msi-no-recall", "inclusive"),
+        ("abp", "abp-overtaking", "intact"),
+    ] {
+        let certificate = certificate(&case(name), property);
+        assert_eq!(rejection(&case(name), &certificate), None, "{name}");
+        assert!(rejection(&case(bug), &certificate).is_some(), "{bug}");
+    }
+}
+
+#[test]
+fn every_part_of_a_certificate_is_needed() {
+    for (name, property) in [
+        ("futex", "deadlock"),
+        ("ewd840", "deadlock"),
+        ("szymanski-flags", "critical"),
+        ("credits", "balance"),
+    ] {
+        let text = case(name);
+        let mut forgeries = Vec::new();
+        let original = certificate(&text, property);
+        let mut forge = |edit: &dyn Fn(&mut ClauseCertificate)| {
+            let mut forged = original.clone();
+            edit(&mut forged);
+            forgeries.extend((forged != original).then_some(forged));
+        };
+        forge(&|it| it.clauses.clear());
+        forge(&|it| it.start.clear());
+        forge(&|it| it.splits.clear());
+        forge(&|it| it.splits.retain(|split| matches!(split.by, Cases::Values(_))));
+        forge(&|it| it.witnesses.iter_mut().for_each(|witness| witness.cubes.clear()));
+        forge(&|it| it.start.iter_mut().for_each(|start| start.cube.literals.clear()));
+        forge(&|it| it.splits.iter_mut().for_each(|split| split.cube.literals.clear()));
+        forge(&|it| it.kind.push('x'));
+        for position in 0..original.clauses.len() {
+            // No literal can go, because a sample would then be in the cube.
+            forge(&|it| drop(it.clauses[position].literals.pop()));
+            forge(&|it| drop(it.clauses[position].elements.pop()));
+        }
+        forgeries.iter().for_each(|forged| assert!(rejection(&text, forged).is_some(), "{name}: {forged:?}"));
+    }
+}
+
+#[test]
+fn forged_certificates_are_rejected_for_their_reason() {
+    let text = "var owner: P? = none; component P { var on, first: bool = false; } link next(x, y);
+        system line P[first = true], many P by next; action go(p: P) when forall q in P: !q.on { p.on := true; owner := p; }
+        error some = exists p in P: p.on;";
+    let witness =
+        r#"{"name": "W", "anchors": [], "cubes": [{"elements": ["P"], "literals": [["P.on(0)", "true"]]}]}"#;
+    let disabled =
+        r#"{"cube": {"elements": ["P"], "literals": []}, "by": {"disabled": {"step": 0, "arguments": [0]}}}"#;
+    for (literals, splits, reason) in [
+        (r#"["P.on(0)", "true"]"#, "", "`go` may violate clause 0"),
+        (r#"["P.on(0)", "false"]"#, "", "may be false in an initial state"),
+        // This holds in the smallest instance, but it needs a proof by the tree engine.
+        (r#"["next(0, 1)", "false"], ["left of(0, 1)", "true"]"#, "", "may be false in an initial state"),
+        (r#"["W()", "true"]"#, "", "only say that a witness variable is false"),
+        (r#"["P.on(2)", "true"]"#, "", "fitting arguments"),
+        (r#"["next(0, 0)", "true"]"#, "", "fitting arguments"),
+        (r##"["owner()", "#2"]"##, "", "is not a value"),
+        (r#"["P.on(0)", "maybe"]"#, "", "unknown value"),
+        (r#"["P.on(0)"]"#, "", "do not exclude the error"),
+        (r#"["P.on(0)"]"#, disabled, "the error is not a deadlock"),
+    ] {
+        let json = format!(
+            r#"{{"format": "paramcheck-certificate", "version": 2, "kind": "clauses", "error": "some", "formula": "",
+            "witnesses": [{witness}], "clauses": [{{"elements": ["P", "P"], "literals": [{literals}]}}], "start": [], "splits": [{splits}]}}"#
+        );
+        let found = rejection(text, &serde_json::from_str(&json).unwrap());
+        assert!(found.as_ref().is_some_and(|found| found.contains(reason)), "{literals}: {found:?}");
+    }
+}
+
+/// Every sampled instance has the property that all nodes but the last are near the first.
+#[test]
+fn a_fact_about_small_instances_is_not_taken_for_granted() {
+    let rules = (0..9)
+        .map(|level| format!("L{level}(x) <- new y . <next(x, y)> (P(x), L{}(y)) | P(x);", level + 1))
+        .join("\n");
+    let text = format!(
+        "component P {{ var far, seen: bool = false; }} link next(x, y);
+        Main() <- new x . (L0(x)); {rules} L9(x) <- P[far = true](x) | new y . <next(x, y)> (P(x), L9(y));
+        action see(p, q: P) when next(p, q) & q.far {{ p.seen := true; }} invariant blind = forall p in P: !p.seen;"
+    );
+    let result = result(&*load(&source(&text)), "blind");
+    assert_eq!(result.verdict(), Verdict::Violated);
+    replay(ALL, &source(&text), result.trace().unwrap());
+}
+
+#[test]
+fn a_large_counter_is_weighed_by_its_value() {
+    let text =
+        |crowd: usize| case("semaphore").replace("= 3;", "= 50;").replace(">= 4", &format!(">= {crowd}"));
+    let results = prove(&mut *load(&source(&text(51))), &Budget::unlimited());
+    assert!(results.len() == 4 && results.iter().all(|own| own.verdict() == Verdict::Proved), "{results:#?}");
+    let twice = text(51).replace("free := free - 1", "free := if free == 7 then 7 else free - 1");
+    for wrong in [text(50), twice] {
+        assert_ne!(result(&*load(&source(&wrong)), "crowd").verdict(), Verdict::Proved);
+    }
+}
+
+#[test]
+fn an_open_invariant_has_a_counterexample_to_induction() {
+    let model = load(&source(&case("quorum-vote")));
+    let results = prove(&mut *load(&source(&case("quorum-vote"))), &Budget::unlimited());
+    let is_open =
+        |result: &&CheckResult| result.details.iter().any(|own| own.key == "counterexample-to-induction");
+    let open = results.iter().find(is_open).unwrap();
+    let why = model.family().unwrap().explain(open, &Selection::Typical, true, &Budget::unlimited()).unwrap();
+    assert!(why.pictures[0].svg.as_ref().is_some_and(|svg| svg.contains("After: the property is violated")));
+}
+
+fn detail(result: &CheckResult, key: &str) -> serde_json::Value {
+    let found = result.details.iter().find(|own| own.key == key);
+    found.unwrap_or_else(|| panic!("{result:#?}")).value.clone()
+}
+
+#[test]
+fn an_invariant_with_exists_has_a_counterexample_to_induction() {
+    let head = "invariant head = tail != none => exists t in Thread: t.state in {inside, detach, await, wake}
+        | t.state == spin & !t.locked;";
+    let found =
+        detail(&result(&*load(&source(&(case("mcs") + head))), "head"), "counterexample-to-induction");
+    assert_eq!(found["step"], "wake -> idle(x)");
+    assert!(found["after"].as_str().unwrap().contains("!((exists y in Thread"), "{found}");
+}
+
+#[test]
+fn an_open_deadlock_names_the_conjunct_that_fails_for_each_step() {
+    let found = detail(&result(&*load(&source(&case("tickets"))), "deadlock"), "potential-deadlock");
+    let needs =
+        found["steps"].as_array().unwrap().iter().map(|step| step["needs"].as_str().unwrap()).collect_vec();
+    assert!(
+        matches!(needs[..], ["x.state == idle", least, "x.state == inside"] if least.contains("x.ticket >"))
+    );
+}
+
+#[test]
+fn a_value_may_have_a_witness() {
+    let model = |kind: &str, value: &str| {
+        format!(
+            "type Id {kind}; component Node {{ var id, best: Id = any; }} link next(x, y); system ring many Node by next;
+            init forall x in Node: x.best == x.id; action tell(x, y: Node) when next(x, y) {{ y.best := {value}; }}
+            invariant real = forall x in Node: exists y in Node: y.id == x.best;"
+        )
+    };
+    for kind in ["", "ordered"] {
+        for (value, verdict) in
+            [("x.best", Verdict::Proved), ("x.id", Verdict::Proved), ("any", Verdict::Violated)]
+        {
+            assert_eq!(
+                result(&*load(&source(&model(kind, value))), "real").verdict(),
+                verdict,
+                "{kind} {value}"
+            );
+        }
+    }
+}
+
+#[test]
+#[ignore = "runs Z3"]
+fn z3_confirms_the_proof_obligations() {
+    let plain = (corpus::read("tests/cases/rewriting/lemmas/twopc.rws").text, "split");
+    for (text, property) in PROOFS.map(|(name, property)| (case(name), property)).into_iter().chain([plain]) {
+        let model = load(&source(&text));
+        let properties = named(&*model, property);
+        let script = model
+            .emit("smt", &About { properties: &properties, ..About::default() }, &Budget::unlimited())
+            .map(|bytes| String::from_utf8(bytes).unwrap())
+            .unwrap();
+        let answers = |script: &str| {
+            let mut session = Session::new();
+            session.write("proof.smt", script);
+            session.output("z3", &["-smt2", "proof.smt"])
+        };
+        assert_eq!(
+            answers(&script),
+            "unsat\n".repeat(script.matches("(check-sat)").count()),
+            "{property} of {text}"
+        );
+        if property == "balance" {
+            let forged =
+                script.replacen("(define-fun invariant () Bool (and", "(define-fun invariant () Bool (or", 1);
+            assert!(answers(&forged).lines().any(|answer| answer == "sat"));
+        }
+    }
+}
+
+/// A case can have more elements than a cube. The definition of a witness variable must not capture any of them.
+#[test]
+fn a_witness_variable_means_the_same_at_every_element() {
+    let forged = serde_json::json!({
+        "format": "paramcheck-certificate", "version": 2, "kind": "clauses", "error": "bad", "formula": "",
+        "witnesses": [{"name": "w", "anchors": ["B"], "cubes": [{"elements": ["B", "B"], "literals": []}]}],
+        "clauses": [{"elements": ["B"], "literals": [["w(0)", "false"]]}],
+        "start": [],
+    });
+    let forged = serde_json::from_value(forged).unwrap();
+    for position in [0, 1, 16] {
+        let types = (0..position).map(|at| format!("component A{at} {{ }}")).join(" ");
+        let parts = (0..position).map(|at| format!("A{at},")).join(" ");
+        let binders = (0..position).map(|at| format!("exists a{at} in A{at}:")).join(" ");
+        let text = format!(
+            "{types} component B {{ var x: bool = false; }} system {parts} B, many B;
+             init forall b in B: exists c in B: b != c;
+             error bad = {binders} exists b in B: !b.x;"
+        );
+        let reason = rejection(&text, &forged).expect(&text);
+        assert!(reason.contains("do not exclude the error"), "{reason}");
+    }
+}

@@ -1,0 +1,81 @@
+//! The errors and warnings about protocols.
+
+use std::sync::Arc;
+
+use itertools::Itertools;
+use paramcheck_driver::codes::explanation;
+use paramcheck_interface::Failure;
+use paramcheck_test_support::corpus;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::render::render;
+use paramcheck_text::source::SourceFile;
+
+use super::{check, try_load};
+use crate::suite::lower::example;
+
+/// The diagnostics of loading a model, followed by those of checking it.
+fn diagnostics(source: &Arc<SourceFile>) -> Vec<Diagnostic> {
+    let loaded = try_load(source);
+    let checked = match loaded.model.map(|mut model| check(&mut *model, Some(2_000))) {
+        None => Vec::new(),
+        Some(Err(Failure::Input(error))) => vec![error],
+        Some(results) => results.unwrap().into_iter().flat_map(|result| result.warnings).collect(),
+    };
+    [loaded.diagnostics, checked].concat()
+}
+
+#[test]
+fn each_bad_model_gets_its_diagnostic() {
+    let folder = "tests/cases/rewriting/variables/bad";
+    let report = corpus::models(folder).into_iter().map(|name| {
+        let source = Arc::new(SourceFile::new(&name, corpus::read(&format!("{folder}/{name}")).text));
+        let all = diagnostics(&source);
+        let errors = all.iter().filter(|it| it.is_error()).unique_by(|it| it.code.id);
+        assert_eq!(errors.count(), usize::from(name.starts_with("bad-")), "{name}");
+        // The models share their declarations, and leave some of the variables unused.
+        let is_unused = |code| {
+            [
+                &paramcheck_rewriting_variables::codes::NEVER_READ,
+                &paramcheck_rewriting_variables::codes::NEVER_ASSIGNED,
+            ]
+            .contains(&code)
+        };
+        all.iter().filter(|it| !is_unused(it.code)).map(|it| render(&source, it) + "\n\n").join("")
+    });
+    insta::assert_snapshot!("bad_protocols", report.collect::<String>());
+}
+
+#[test]
+fn the_link_next_is_not_confused_with_the_document_order() {
+    let found = |formula: &str| {
+        let text = format!(
+            "component P {{ var on: bool = any; }} link next(x, y); system ring many P by next;
+            error e = (exists p in P: p.on) & wsks {{ ex1 x, y: {formula} }};"
+        );
+        try_load(&Arc::new(SourceFile::new("model.rws", text)))
+            .diagnostics
+            .iter()
+            .map(|it| it.message.clone())
+            .join("")
+    };
+    assert_eq!(found("x next+ y"), "");
+    assert!(found("x next y").contains("is the document order"));
+    assert!(
+        found("next(x, y)").contains("a link cannot be tested") && found("next+(x, y)").contains("infix")
+    );
+}
+
+#[test]
+fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
+    let mut wrong = Vec::new();
+    for code in paramcheck_rewriting_variables::codes::ALL {
+        for (heading, expected) in [("Wrong:", &[code.id][..]), ("Right:", &[])] {
+            let name = if code.id.starts_with("E12") { "model.cub" } else { "model.rws" };
+            let found = diagnostics(&Arc::new(SourceFile::new(name, example(explanation(code), heading))));
+            let is_relevant = |it: &&Diagnostic| it.is_error() || !found.iter().any(Diagnostic::is_error);
+            let found = found.iter().filter(is_relevant).map(|diagnostic| diagnostic.code.id).collect_vec();
+            wrong.extend((found != expected).then(|| format!("{} {heading} {found:?}", code.id)));
+        }
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}

@@ -1,0 +1,343 @@
+//! The export of instances: the interpreter of triples agrees with the engine, and so do other verifiers.
+
+use std::collections::{HashMap, HashSet};
+use std::ops::ControlFlow;
+
+use itertools::Itertools;
+use paramcheck_emulation::backend::{Backend, esbmc, nusmv, spin, z3};
+use paramcheck_emulation::evolution::{Evolution, State};
+use paramcheck_emulation::query::{Demand, Moment};
+use paramcheck_explicit::result::Limits;
+use paramcheck_explicit::system::{Packed, TransitionSystem};
+use paramcheck_interface::{About, Model, Options, Selection, Verdict};
+use paramcheck_rewriting_check::verdict::Status;
+use paramcheck_rewriting_check::verdict::protocol::foreign::{query, run_verifier};
+use paramcheck_rewriting_check::verdict::protocol::{Violation, search};
+use paramcheck_rewriting_engine::ground::error_condition;
+use paramcheck_rewriting_engine::nets::system::search::Reduction;
+use paramcheck_rewriting_engine::system::ProtocolSystem;
+use paramcheck_rewriting_engine::triples::Triples;
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_variables::instance::{Instance, signature};
+use paramcheck_rewriting_variables::model::{Expr, ExprKind, Protocol};
+use paramcheck_rewriting_variables::semantics::Interpreter;
+use paramcheck_test_support::dialogue::{Function, ask};
+use paramcheck_test_support::scale::{assert_enough, count, is_sampled, seeds};
+use paramcheck_test_support::{corpus, root};
+use paramcheck_text::limits::Budget;
+use paramcheck_text::source::Span;
+
+use super::known::{Case, cases};
+use super::{check, count_states, load, nets, sized, source};
+use crate::suite::formats;
+use crate::suite::support::random::protocol as random;
+use crate::suite::support::random::protocol::Fragment;
+
+/// The maximum number of initial states of an instance that is compared.
+const MAX_INITIAL: usize = 500;
+
+/// An instance with its engine and its safety properties: `deadlock`, `fault`, and the declared ones.
+struct Subject<'a> {
+    instance: Instance<'a>,
+    system: ProtocolSystem,
+    violations: Vec<Violation>,
+}
+
+impl<'a> Subject<'a> {
+    /// Returns `None` if there are too many initial states, or an `init` condition has a fault.
+    fn new(protocol: &'a Protocol, net: &'a Net) -> Option<Self> {
+        let budget = Budget::unlimited();
+        let errors = protocol.properties.iter().map(|it| &it.error);
+        let instance = Instance::new(protocol, net, &signature(protocol, errors.clone()), &budget).unwrap();
+        let system = ProtocolSystem::new(&instance, MAX_INITIAL, &budget).ok()?;
+        let deadlock = Violation::Condition(Expr::condition(ExprKind::Deadlock, Span::default()));
+        let declared = errors.cloned().map(Violation::Condition);
+        let violations = [deadlock, Violation::Fault].into_iter().chain(declared).collect();
+        Some(Subject { instance, system, violations })
+    }
+
+    /// Compares the initial states, and then the steps and the properties in at most `limit` states. Returns the
+    /// number of these states, or `None` if the instance has too many choices.
+    fn compare_triples(&self, name: &str, limit: usize) -> Option<usize> {
+        let Subject { instance, system, violations } = self;
+        let budget = Budget::unlimited();
+        let triples = Triples::new(instance, &system.commands, &budget).ok()?;
+        triples.check_enumerable().ok()?;
+        let structure = &triples.structure;
+        let interpreter = Interpreter::new(instance, &budget);
+        let evolution = Evolution::new(structure);
+        let translate = |violation| match query(instance, &triples, "", violation, &budget).unwrap().demand {
+            Demand::Never(condition) => match violation {
+                Violation::Fault => (condition, None),
+                Violation::Condition(error) => {
+                    (condition, Some(error_condition(instance, error, &budget).unwrap()))
+                }
+            },
+            other => panic!("{other:?}"),
+        };
+        let conditions = violations.iter().map(translate).collect_vec();
+        // Each state of the engine has one representative. Returns that state, and enqueues new representatives.
+        let mut representatives: HashMap<Packed, State> = HashMap::new();
+        let mut visit = |state: State, queue: &mut Vec<(Packed, State)>| {
+            assert!(structure.invariants.iter().all(|it| structure.value(it, &state) == Some(1)), "{name}");
+            let packed =
+                system.pack(&interpreter.canonical(&state.values.iter().copied().collect())).unwrap();
+            match representatives.insert(packed.clone(), state.clone()) {
+                Some(known) => assert_eq!(known, state, "{name}"),
+                None => queue.push((packed.clone(), state)),
+            }
+            packed
+        };
+        let mut queue = Vec::new();
+        let mut visited = 0;
+        let initial: HashSet<_> = evolution.initial().into_iter().map(|it| visit(it, &mut queue)).collect();
+        assert_eq!(initial, system.initial().into_iter().collect(), "{name}");
+        while let Some((packed, state)) = queue.get(visited).cloned().filter(|_| visited < limit) {
+            let steps = evolution.successors(&state).into_iter();
+            let found: HashSet<_> =
+                steps.map(|(id, next)| (triples.commands[id], visit(next, &mut queue))).collect();
+            let mut expected = HashSet::new();
+            let expanded = system.successors(&packed, None, &mut Default::default(), &mut |action, next| {
+                expected.insert((action as usize, next));
+                ControlFlow::Continue(())
+            });
+            assert_eq!(found, expected, "{state:?} of {name}");
+            let moment =
+                Moment { state: &state, last: None, can: &|_| false, is_stuck: &|| found.is_empty() };
+            let truths =
+                conditions.iter().map(|(condition, _)| condition.holds(structure, &moment)).collect_vec();
+            let in_engine = conditions.iter().map(|(_, error)| match error {
+                Some(error) => system.goal(error).holds(&packed, expanded).unwrap(),
+                None => expanded.halt.is_some(),
+            });
+            assert_eq!(truths, in_engine.collect_vec(), "{state:?} of {name}");
+            assert_eq!(
+                found.is_empty() && !structure.is_terminated(&state),
+                truths[0],
+                "{state:?} of {name}"
+            );
+            visited += 1;
+        }
+        Some(visited)
+    }
+
+    /// Asserts that `backend` agrees with the engine on the properties whose verdict `is_wanted`. A violation counts
+    /// only if the reference semantics follows its counterexample. Returns the number of properties.
+    fn compare_backend(&self, name: &str, backend: &dyn Backend, is_wanted: fn(bool) -> bool) -> usize {
+        let Subject { instance, system, violations } = self;
+        let budget = Budget::unlimited();
+        let searched = search(
+            instance,
+            system,
+            &violations.iter().collect_vec(),
+            Reduction::default(),
+            &Limits::new(&budget),
+        );
+        let verdicts = searched.found.into_iter().map(|found| matches!(found.unwrap(), Status::Proved(())));
+        let wanted = violations.iter().zip(verdicts).filter(|(_, holds)| is_wanted(*holds)).collect_vec();
+        let recorded = Function(&|program, _| ask(backend, program));
+        for (violation, holds) in &wanted {
+            let found = run_verifier(&recorded.verifier(), instance, system, "checked", violation, &budget);
+            assert_eq!(
+                (found.is_proved(), found.violation().is_some()),
+                (*holds, !holds),
+                "{name}: {:?}",
+                found.status
+            );
+        }
+        wanted.len()
+    }
+}
+
+/// The smallest size above 1 at which a case has all its violations and, if possible, at least ten states.
+fn interesting_size(case: &Case) -> usize {
+    let violated = case.properties.values().filter_map(|expected| expected["smallest_size"].as_u64());
+    let least = violated.fold(2, u64::max) as usize;
+    let sizes = || case.states.iter().filter(|(size, _)| **size >= least);
+    sizes().find(|(_, states)| **states >= 10).or(sizes().next()).map_or(least, |(size, _)| *size)
+}
+
+/// Calls `each` with the instances of a case that have the [`interesting_size`].
+fn each_subject(case: &Case, mut each: impl FnMut(&Subject<'_>)) {
+    let protocol = paramcheck_rewriting_variables::lower::load(&case.source.text).protocol.unwrap();
+    for net in nets(&protocol.architecture, interesting_size(case)) {
+        each(&Subject::new(&protocol, &net).unwrap());
+    }
+}
+
+fn emit(model: &dyn Model, format: &str) -> String {
+    String::from_utf8(model.emit(format, &About::default(), &Budget::unlimited()).unwrap()).unwrap()
+}
+
+#[test]
+fn the_triples_agree_with_the_engine_on_the_cases() {
+    let mut states = 0;
+    for case in cases() {
+        let limit = count(300, 20_000) as usize;
+        each_subject(&case, |subject| states += subject.compare_triples(&case.source.name, limit).unwrap());
+    }
+    assert!(states > 4_000, "{states}");
+}
+
+#[test]
+fn the_triples_agree_with_the_engine_on_random_protocols() {
+    let mut compared = 0;
+    let mut with_sorts = 0;
+    let mut states = 0;
+    let seeds = seeds(50, 1_000);
+    for seed in seeds.clone() {
+        let (text, protocol) = random::protocol(seed, Fragment::Relational);
+        let Some(net) = nets(&protocol.architecture, 2 + seed as usize % 2).last() else { continue };
+        let Some(subject) = Subject::new(&protocol, &net) else { continue };
+        let Some(count) = subject.compare_triples(&format!("seed {seed}:\n{text}"), 60) else { continue };
+        let has_sort = protocol.variables.iter().any(|variable| variable.ty.sort().is_some());
+        (compared, with_sorts, states) = (compared + 1, with_sorts + usize::from(has_sort), states + count);
+    }
+    let is_enough = compared * 2 > seeds.count() && with_sorts * 10 > compared && states > 10 * compared;
+    assert_enough!(is_enough, "{compared} instances, {with_sorts} with sorts, {states} states");
+}
+
+/// A numbering with too few values would lose the steps that choose two values between adjacent ones.
+#[test]
+fn a_step_can_choose_several_new_values() {
+    let text = "type Key ordered; type Data; component P { var low, high: Key = any; var data: Data = any; }
+        action split(p: P, a, b: Key) when p.low < a & a < b & b < p.high { p.low := a; p.high := b; }
+        action below(p: P, a, b: Key) when a < b & b < p.low { p.low := a; p.high := b; }
+        action above(p: P, a, b: Key) when p.high < a & a < b { p.low := a; p.high := b; }
+        action draw(p: P, c, d: Data) when c != d & (forall q in P: q.data != c & q.data != d) { p.data := d; }
+        system many P;";
+    let protocol = paramcheck_rewriting_variables::lower::load(text).protocol.unwrap();
+    let net = nets(&protocol.architecture, 2).next().unwrap();
+    // There are 75 weak orders of four keys, and two partitions of the data.
+    assert_eq!(Subject::new(&protocol, &net).unwrap().compare_triples(text, usize::MAX), Some(150));
+}
+
+#[test]
+fn a_transition_system_has_all_initial_states() {
+    let model =
+        sized(&*load(&corpus::read("tests/cases/rewriting/variables/sorting-line.rws").into()), 2..=2)
+            .unwrap();
+    let expected = "des (0, 4, 4)\n(0, \"tau\", 1)\n(0, \"tau\", 2)\n(0, \"tau\", 3)\n(3, \"swap(Cell#1, Cell#2)\", 2)\n";
+    assert_eq!(emit(&*model, "lts"), expected);
+}
+
+#[test]
+fn exports_that_would_be_wrong_or_huge_are_rejected() {
+    let wide = "var a: 0..100000 = 0; action up(p: P) { a := 100000; } error e = a * a > 1;";
+    let cases = [
+        ("promela", wide, "32 bits"),
+        ("smv", "var a: bool = true; init !a; action f(p: P) { a := !a; }", "has an initial state"),
+        ("chc", "var a: 0..999 = 0; action f(x, y, z: 0..999) { a := x; }", "too many choices"),
+        ("lts", "var a[0..29]: bool = any; action f(p: P) { a[0] := true; }", "too many combinations"),
+    ];
+    for (format, items, expected) in cases {
+        let model = load(&source(&format!("component P {{ }} {items} system many P;")));
+        let failure = model.emit(format, &About::default(), &Budget::unlimited()).unwrap_err();
+        assert!(failure.to_string().contains(expected), "{items}: {failure}");
+    }
+}
+
+#[test]
+fn the_rules_of_a_shape_have_the_same_states() {
+    for case in cases() {
+        let name = &case.source.name;
+        let text = emit(&*load(&case.source), "rws");
+        // `system Name;` is not a shape: it selects the root of a model's own rules.
+        let has_shape = text.lines().any(|line| line.starts_with("system ") && line.matches(' ').count() > 1);
+        assert_eq!(has_shape, name.ends_with("shapes-star.rws"), "{text}");
+        assert!(text.starts_with(case.source.text.lines().next().unwrap()), "{text}");
+        let (size, states) = case.states.iter().take(3).rfind(|(_, states)| **states < 2_000).unwrap();
+        assert_eq!(count_states(&*load(&source(&text)), *size), *states, "{text}");
+    }
+}
+
+#[test]
+#[ignore = "loads the whole corpus three times"]
+fn slow_every_export_as_rws_loads() {
+    let mut exported = 0;
+    for folder in ["examples", "tests/cases"].into_iter().flat_map(corpus::folders) {
+        for name in corpus::models(&folder) {
+            if [".rws", ".rs", ".cub"].iter().any(|extension| name.ends_with(extension))
+                // Some cases are deliberately not UTF-8.
+                && let Ok(text) = std::fs::read_to_string(root().join(format!("{folder}/{name}")))
+                && let Some(model) = super::try_load(&paramcheck_text::source::SourceFile::new(&name, text).into()).model
+            {
+                load(&source(&emit(&*model, "rws")));
+                exported += 1;
+            }
+        }
+    }
+    assert!(exported > 100, "{exported}");
+}
+
+/// Runs the exported programs of each case, with all its safety properties.
+#[test]
+#[ignore = "runs Spin and NuSMV"]
+fn spin_and_nusmv_agree_on_the_cases() {
+    let mut checked = 0;
+    let mut counted = 0;
+    for case in cases().into_iter().filter(|case| is_sampled(&case.source.name, 3)) {
+        let name = &case.source.name;
+        let budget = Budget::unlimited();
+        let selection = Selection::Numbered { size: interesting_size(&case), number: 1 };
+        let mut model = load(&case.source).family().unwrap().select(&selection, None, &budget).unwrap();
+        let results = check(&mut *model, None).unwrap();
+        let is_violated = |property: &str| {
+            results.iter().any(|it| it.property.name == property && it.verdict() == Verdict::Violated)
+        };
+        let assert_verdicts = |found: &[(String, bool)]| {
+            let expected = found.iter().map(|(name, _)| (name.clone(), is_violated(name))).collect_vec();
+            assert_eq!(found, expected, "{name}");
+            let is_found = |listed: &String| found.iter().any(|(name, _)| name == listed);
+            assert!(case.properties.keys().all(|listed| listed == "deadlock" || is_found(listed)), "{name}");
+        };
+        let mut states = 0;
+        let options = Options { reduction: Some("none"), ..Options::default() };
+        model.explore(&options, &budget, &mut |space| states = space.states.parse().unwrap()).unwrap();
+
+        let text = emit(&*model, "promela");
+        let found = formats::spin::run(&text);
+        assert_verdicts(&found.violated);
+        assert_eq!(found.deadlocks > 0, is_violated("deadlock"), "{name}");
+        // There are intermediate states while initial values are chosen, and before a renumbering.
+        if !text.contains("byte phase") {
+            assert_eq!(found.states, states, "{name}");
+            counted += 1;
+        }
+        let (found, violated) = formats::nusmv::run(&emit(&*model, "smv"));
+        assert_verdicts(&violated);
+        assert!(
+            if text.contains("renumbering") { found > states } else { found == states },
+            "{name}: {found}"
+        );
+        checked += 1;
+    }
+    assert!(checked >= 10 && counted >= 4, "{checked}, {counted}");
+}
+
+#[test]
+#[ignore = "runs Spin"]
+fn the_counterexamples_of_spin_are_runs_of_the_cases() {
+    let mut count = 0;
+    for case in cases().into_iter().filter(|case| is_sampled(&case.source.name, 3)) {
+        each_subject(&case, |it| count += it.compare_backend(&case.source.name, &spin::Spin, |holds| !holds));
+    }
+    assert!(count >= 4, "{count}");
+}
+
+/// The model has a fault, a deadlock, several initial states and an ordered type.
+#[test]
+#[ignore = "runs Spin, NuSMV, Z3 and ESBMC"]
+fn all_back_ends_agree() {
+    let text = "type Key ordered; var key, top: Key = any; var steps: 0..2 = 0; init key < top;
+        component P { states on, off; init on; on -> off when steps == 1; }
+        action raise(p: P, k: Key) when p.state == on & key < k & k < top { key := k; steps := steps + 1; }
+        invariant below = key < top; error twice = steps == 2; error stuck = deadlock & steps == 2;
+        system many P;";
+    let protocol = paramcheck_rewriting_variables::lower::load(text).protocol.unwrap();
+    let net = nets(&protocol.architecture, 1).next().unwrap();
+    let subject = Subject::new(&protocol, &net).unwrap();
+    for backend in [&spin::Spin as &dyn Backend, &nusmv::NuSmv, &z3::Z3, &esbmc::Esbmc] {
+        assert_eq!(subject.compare_backend(backend.about().name, backend, |_| true), 5);
+    }
+}

@@ -1,0 +1,214 @@
+//! The generator of random protocols produces every kind of syntax node, and exceeds the limits of the translations.
+
+use std::collections::BTreeSet;
+
+use itertools::Itertools;
+use paramcheck_rewriting_model::syntax::ast::data::{
+    Arithmetic, Behavior, Block, Expression, Kind, Operator, Quantifier, SafetyKind, StatementKind, Topology,
+    Type, TypeBody,
+};
+use paramcheck_rewriting_model::syntax::ast::live::{Form, States, Transitions};
+use paramcheck_rewriting_model::syntax::ast::structure::{Position, Relation};
+use paramcheck_rewriting_model::syntax::ast::{
+    ComponentItem, ErrorExpression, Item, Region, StateSet, WsksFormula,
+};
+use paramcheck_rewriting_model::syntax::parser::parse;
+use paramcheck_rewriting_variables::product::Goal;
+use paramcheck_rewriting_variables::theory::Translation;
+use paramcheck_text::limits::Budget;
+
+use crate::suite::support::random::protocol::{Fragment, protocol};
+
+trait Node {
+    fn kind(&self) -> &'static str;
+}
+
+/// Lists the kinds of nodes. The matches are exhaustive, so a new kind does not compile until it is listed.
+macro_rules! kinds {
+    ($($node:ident: $($kind:ident)*;)*) => {
+        const KINDS: &[&str] = &[$($(concat!(stringify!($node), "::", stringify!($kind)),)*)*];
+        $(impl Node for $node {
+            fn kind(&self) -> &'static str {
+                match self { $($node::$kind { .. } => concat!(stringify!($node), "::", stringify!($kind)),)* }
+            }
+        })*
+    };
+}
+
+kinds! {
+    Item: Component Rule Link Error Critical Liveness Response Fairness System Shape Constant Definition Type
+        Variables Action Initial Safety;
+    ComponentItem: States Init Final Transition Guard Variables;
+    StateSet: All Names;
+    ErrorExpression: Deadlock Name Count Wsks Arrangement Not And Or;
+    Form: Terminates Response ResponseBySome AlwaysEach AlwaysSome LeadsToSome EventuallySome PossibleEach
+        PossibleSome;
+    States: Named All;
+    Transitions: Others Port AllInternal Internal;
+    Region: In Around;
+    Position: Related Next End;
+    Relation: Side Above Below Within Meets Closure;
+    WsksFormula: Constant Atom Structural Not And Or Implies Iff Quantified;
+    Kind: Number Name Field Index Call Closure Count Formula Parenthesized Not Negative And Or Binary In If
+        Quantified;
+    Operator: Implies Iff Compare Related Arithmetic;
+    Arithmetic: Add Subtract Multiply Modulo;
+    Quantifier: Forall Exists;
+    Type: Named Range Enumeration;
+    TypeBody: Opaque Ordered Alias;
+    StatementKind: Assign Let If For;
+    SafetyKind: Error Invariant;
+    Topology: Clique Line Ring Star Tree;
+}
+
+/// The kinds of nodes that have occurred.
+#[derive(Default)]
+struct Seen(BTreeSet<&'static str>);
+
+impl Seen {
+    fn note(&mut self, node: &impl Node) {
+        self.0.insert(node.kind());
+    }
+
+    fn item(&mut self, item: &Item) {
+        self.note(item);
+        match item {
+            Item::Component(component) => {
+                for item in &component.items {
+                    self.note(item);
+                    if let ComponentItem::Transition(transition) = item {
+                        self.note(&transition.from);
+                        self.behavior(&transition.behavior);
+                    }
+                }
+            }
+            Item::Rule(rule) => {
+                let interactions = rule.bodies.iter().flat_map(|body| &body.interactions);
+                interactions
+                    .flat_map(|interaction| &interaction.quantified)
+                    .for_each(|term| self.note(&term.region));
+            }
+
+            Item::Liveness(live) => {
+                self.note(&live.form);
+                live.from.iter().for_each(|states| self.note(states));
+            }
+            Item::Fairness(fairness) => {
+                fairness.items.iter().flat_map(|item| &item.members).for_each(|member| self.note(member))
+            }
+            Item::Shape(shape) => self.note(&shape.topology),
+            Item::Type(definition) => {
+                self.note(&definition.body);
+                if let TypeBody::Alias(ty) = &definition.body {
+                    self.note(ty);
+                }
+            }
+            Item::Variables(variables) => self.note(&variables.domain),
+            Item::Action(action) => self.behavior(&action.behavior),
+            Item::Safety(safety) => {
+                self.note(&safety.kind);
+                self.expression(&safety.body);
+            }
+            _ => {}
+        }
+    }
+
+    fn behavior(&mut self, behavior: &Behavior) {
+        behavior.guard.iter().for_each(|guard| self.expression(guard));
+        behavior.block.iter().for_each(|block| self.block(block));
+    }
+
+    fn block(&mut self, block: &Block) {
+        for statement in &block.statements {
+            self.note(&statement.kind);
+            if let StatementKind::Assign(sides) = &statement.kind {
+                self.expression(&sides[1]);
+            }
+        }
+    }
+
+    fn expression(&mut self, expression: &Expression) {
+        self.note(&expression.kind);
+        match &expression.kind {
+            Kind::Formula(formula) => self.error(formula),
+            Kind::Quantified(quantifier, ..) => self.note(quantifier),
+            Kind::Binary(operator, _) => {
+                self.note(operator);
+                if let Operator::Arithmetic(operator) = operator {
+                    self.note(operator);
+                }
+            }
+            _ => {}
+        }
+        expression.operands().into_iter().for_each(|operand| self.expression(operand));
+    }
+
+    fn error(&mut self, error: &ErrorExpression) {
+        self.note(error);
+        match error {
+            ErrorExpression::Wsks(wsks) => self.formula(&wsks.formula),
+            ErrorExpression::Arrangement(arrangement) => self.note(&arrangement.rest[0].0),
+            _ => {}
+        }
+    }
+
+    fn formula(&mut self, formula: &WsksFormula) {
+        self.note(formula);
+        match formula {
+            WsksFormula::Structural(atom) => self.note(&atom.position),
+            WsksFormula::Not(inner, _) | WsksFormula::Implies(_, inner) | WsksFormula::Iff(_, inner) => {
+                self.formula(inner)
+            }
+            WsksFormula::And(parts) | WsksFormula::Or(parts) => {
+                parts.iter().for_each(|part| self.formula(part))
+            }
+            WsksFormula::Quantified(quantified) => self.formula(&quantified.body),
+            _ => {}
+        }
+    }
+}
+
+#[test]
+fn valid_models_have_every_kind_of_node_and_exceed_every_limit() {
+    let mut seen = Seen::default();
+    let mut reasons = BTreeSet::new();
+    for seed in 0..200 {
+        let (text, protocol) = protocol(seed, Fragment::Whole);
+        parse(&text).model.items.iter().for_each(|item| seen.item(item));
+        match Translation::new(&protocol, &Budget::unlimited()) {
+            Ok(mut translation) => {
+                let declined = protocol
+                    .properties
+                    .iter()
+                    .filter_map(|property| translation.goal(Goal::Condition(&property.error)).err());
+                reasons.extend(declined.map(|reason| reason.to_string()));
+            }
+            Err(reason) => _ = reasons.insert(reason.to_string()),
+        }
+    }
+    // In a model with variables, the parser reads these as expressions.
+    let plain = ["Item::Error".to_owned()]
+        .into_iter()
+        .chain(
+            ["Deadlock", "Name", "Count", "Not", "And", "Or"].map(|kind| format!("ErrorExpression::{kind}")),
+        )
+        .collect_vec();
+    let missing = KINDS
+        .iter()
+        .filter(|kind| !seen.0.contains(*kind) && plain.iter().all(|plain| plain != *kind))
+        .collect_vec();
+    assert!(missing.is_empty(), "never generated: {missing:?}");
+    for limit in [
+        "64 values",
+        "64 states",
+        "4 components",
+        "4 parameters",
+        "8 components",
+        "assignments",
+        "`let`",
+        "too many values",
+        "over sets",
+    ] {
+        assert!(reasons.iter().any(|reason| reason.contains(limit)), "{limit}: {reasons:#?}");
+    }
+}

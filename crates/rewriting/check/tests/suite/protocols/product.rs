@@ -1,0 +1,450 @@
+//! The product of a protocol has the protocol's states and verdicts, and the proofs on it are right.
+
+use std::collections::{BTreeSet, HashSet};
+use std::hash::Hash;
+
+use itertools::Itertools;
+use paramcheck_driver::check_with_defaults;
+use paramcheck_interface::{
+    About, Certified, CheckResult, Extent, Kind, Model, Options, PropertyId, Selection, Verdict,
+};
+use paramcheck_rewriting_instance::marking::ErrorCheck;
+use paramcheck_rewriting_instance::net::{Marking, Net};
+use paramcheck_rewriting_instance::unfold::unfold_within;
+use paramcheck_rewriting_model::error::ErrorFormula;
+use paramcheck_rewriting_model::rule::Rule;
+use paramcheck_rewriting_variables::instance::{Instance, signature};
+use paramcheck_rewriting_variables::model::{Expr, ExprKind, Protocol};
+use paramcheck_rewriting_variables::product::{Goal, NoProduct, Product, Variables};
+use paramcheck_rewriting_variables::semantics::Interpreter;
+use paramcheck_test_support::corpus;
+use paramcheck_test_support::scale::{assert_enough, count, seeds};
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+use paramcheck_text::source::{SourceFile, Span};
+use serde_json::{Map, Value};
+
+use super::differential::Context;
+use super::{load, nets, source};
+use crate::suite::support::random::protocol as random;
+use crate::suite::support::random::protocol::Fragment;
+
+/// The maximum number of states of a random instance that is compared.
+const MAX_STATES: usize = 150;
+
+static DEADLOCK: std::sync::LazyLock<Expr> =
+    std::sync::LazyLock::new(|| Expr::condition(ExprKind::Deadlock, Span::default()));
+
+/// All safety properties, in the order of the model's.
+fn goals(protocol: &Protocol) -> Vec<(&str, Goal<'_>)> {
+    let declared = protocol.properties.iter().map(|it| (it.name.as_str(), Goal::Condition(&it.error)));
+    [("deadlock", Goal::Condition(&DEADLOCK)), ("fault", Goal::Fault)].into_iter().chain(declared).collect()
+}
+
+fn product(protocol: &Protocol, goal: (&str, Goal<'_>), variables: Variables) -> Result<Product, NoProduct> {
+    Product::new(protocol, &[goal], variables, &Budget::unlimited())
+}
+
+/// The states that are reachable from `initial`, unless there are more than `limit`.
+fn closure<S: Clone + Eq + Hash>(
+    initial: Vec<S>,
+    limit: usize,
+    next: impl Fn(&S) -> Vec<S>,
+) -> Option<HashSet<S>> {
+    let mut seen = HashSet::new();
+    let mut open = initial;
+    while let Some(state) = open.pop() {
+        if seen.insert(state.clone()) {
+            (seen.len() <= limit).then(|| open.extend(next(&state)))?;
+        }
+    }
+    Some(seen)
+}
+
+/// The number of states of an instance, and the number of those that violate a property.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Tally {
+    states: usize,
+    errors: usize,
+}
+
+/// Explores the instance of the product that corresponds to `architecture`, unless it is too large.
+fn explore(product: &Product, architecture: &Net, limit: usize) -> Option<Tally> {
+    let system = &product.system;
+    let tree = Product::lift(&product.system, architecture.tree());
+    let net = unfold_within(system, &tree, 20 * limit)?;
+    let atoms = tree.nodes.iter().map(|node| &system.rules[node.rule]).flat_map(Rule::instance_atoms);
+    let initial = atoms.map(|atom| atom.initial.iter().copied()).multi_cartesian_product();
+    let initial = initial.take(limit + 1).map(Marking::from_iter).collect();
+    let markings =
+        closure(initial, limit, |marking| net.steps(marking).map(|step| step.after(marking)).collect())?;
+    let count = |formula: &ErrorFormula| {
+        let check = ErrorCheck::new(system, &net, formula);
+        markings.iter().filter(|marking| check.holds(&net, marking).unwrap()).count()
+    };
+    Some(Tally { states: count(&product.started), errors: count(&system.errors.as_slice()[0].formula) })
+}
+
+/// Explores an instance with the reference interpreter, for each of [`goals`], unless it is too large.
+fn interpret(protocol: &Protocol, net: &Net) -> Option<Vec<Tally>> {
+    let budget = Budget::unlimited();
+    let signature = signature(protocol, protocol.properties.iter().map(|it| &it.error));
+    let instance = Instance::new(protocol, net, &signature, &budget).unwrap();
+    let interpreter = Interpreter::new(&instance, &budget);
+    let mut initial = Vec::new();
+    let add = &mut |state| {
+        initial.push(interpreter.canonical(&state));
+        initial.len() <= MAX_STATES
+    };
+    interpreter.initial_states(&interpreter.partial(), add).ok()?;
+    let steps = |state: &_| {
+        let state = interpreter.spread(state);
+        interpreter.steps(&state, &interpreter.known(&state)).unwrap()
+    };
+    let next = |state: &_| {
+        steps(state).iter().flat_map(|step| &step.target).map(|it| interpreter.canonical(it)).collect()
+    };
+    let states = closure((initial.len() <= MAX_STATES).then_some(initial)?, MAX_STATES, next)?;
+    let tally = |(_, goal)| {
+        let violates = |state: &&_| match goal {
+            Goal::Fault => steps(state).iter().any(|step| step.target.is_err()),
+            Goal::Condition(error) => {
+                interpreter.holds(error, &interpreter.spread(state)).unwrap() != Ok(false)
+            }
+        };
+        Tally { states: states.len(), errors: states.iter().filter(violates).count() }
+    };
+    Some(goals(protocol).into_iter().map(tally).collect())
+}
+
+fn has_sorts(protocol: &Protocol) -> bool {
+    protocol.variables.iter().any(|variable| variable.ty.sort().is_some())
+}
+
+/// The numbers of comparisons of each kind.
+#[derive(Debug, Default)]
+struct Counts {
+    /// The products with all variables, whose states and errors were counted.
+    counted: usize,
+    /// The verdicts of exact products.
+    violated: usize,
+    safe: usize,
+    inexact: usize,
+    without_product: usize,
+}
+
+/// Compares the products of a protocol with the interpreter, in these instances.
+fn compare(protocol: &Protocol, instances: &[Net], counts: &mut Counts) {
+    let expected = instances.iter().filter_map(|net| Some((net, interpret(protocol, net)?))).collect_vec();
+    for (position, goal) in goals(protocol).into_iter().enumerate().filter(|_| !expected.is_empty()) {
+        for variables in [Variables::All, Variables::Cone] {
+            let Ok(product) = product(protocol, goal, variables) else {
+                counts.without_product += 1;
+                continue;
+            };
+            for (net, tallies) in &expected {
+                let Some(found) = explore(&product, net, 4 * MAX_STATES) else { continue };
+                let expected = tallies[position];
+                let size = net.components().len();
+                let context =
+                    format!("{} with {variables:?} at size {size}: {found:?}, not {expected:?}", goal.0);
+                assert!(found.errors > 0 || expected.errors == 0, "{context}");
+                assert!(!product.is_exact || (found.errors > 0) == (expected.errors > 0), "{context}");
+                if variables == Variables::All && !has_sorts(protocol) {
+                    assert!(found.states == expected.states && found.errors >= expected.errors, "{context}");
+                    assert!(!product.is_exact || found == expected, "{context}");
+                    counts.counted += 1;
+                }
+                match (product.is_exact, expected.errors) {
+                    (false, _) => counts.inexact += 1,
+                    (true, 0) => counts.safe += 1,
+                    (true, _) => counts.violated += 1,
+                }
+            }
+        }
+    }
+}
+
+fn compare_random(fragment: Fragment, seeds: impl Iterator<Item = u64>) -> Counts {
+    let mut counts = Counts::default();
+    for seed in seeds {
+        let (text, protocol) = random::protocol(seed, fragment);
+        let _context = Context(seed, &text);
+        let instances = (1..=4).filter_map(|size| {
+            let mut all = nets(&protocol.architecture, size).collect_vec();
+            (!all.is_empty()).then(|| all.swap_remove(seed as usize % all.len()))
+        });
+        compare(&protocol, &instances.collect_vec(), &mut counts);
+    }
+    counts
+}
+
+#[test]
+fn products_of_random_protocols_agree_with_the_interpreter() {
+    let counts = compare_random(Fragment::Finite, seeds(60, 3_000));
+    let Counts { counted, violated, safe, inexact, .. } = counts;
+    assert_enough!(counted >= 100 && violated >= 100 && safe >= 100 && inexact >= 1, "{counts:?}");
+}
+
+#[test]
+fn a_relational_protocol_has_no_product_or_a_right_one() {
+    let counts = compare_random(Fragment::Relational, seeds(100, 3_000));
+    assert_enough!(counts.without_product >= 100 && counts.violated + counts.safe >= 20, "{counts:?}");
+}
+
+/// Constructs that random protocols have rarely or never.
+#[test]
+fn products_of_special_constructs_agree_with_the_interpreter() {
+    let process = "component P { states a, b; init a; var x: 0..2 = 0; var d: D? = none; b -> a; }";
+    for rest in [
+        // A broadcast that no component can take is disabled, unless there is no other component.
+        "action go(p: P) when forall q in other P: false { p.state := b; } error e = #b >= 1;",
+        "var r: P = any; var s: P? = any; init r != s & r.x == 0; \
+         action go(p: P) when p != r { for q in P { q.x := r.x + 1; } s.x := 0; r := any; } error e = r == s;",
+        "var seen[P, bool]: bool = false; action go(p: P) when !seen[p, p.x == 0] { seen[p, true] := true; p.x := 1; } \
+         invariant e = exists p in P: !seen[p, true];",
+        "var n: 0..3 = 0; action go(p: P) when p.state == a { p.state := b; n := n + 1; } \
+         error e = n + 1 < #b + #b; error f = 3 <= #a + n & !deadlock; error g = wsks { all1 p: p in b }; \
+         error h = n == 1 & !wsks { ex1 p: p notin b }; error i = wsks { all2 X: b sub X => X = P }; \
+         error j = wsks { ex2 X: a sub X & X != a };",
+        "action go(p, q: P) when q left of p & forall o in P: o right of p => o.x == q.x { q.x := 1; p.state := b; } \
+         error e = exists p, q in P: p left of q & p.state == b & q.x == 1;",
+        "var m, l: D = any; init m == l; action put(p: P, v: D) when p.d == none { p.d := v; l := v; } \
+         action back(p: P) when p.d != none { m := p.d; p.d := none; } \
+         invariant e = (forall p in P: p.d == none) => m == l; invariant f = forall p in P: p.d == none | p.d == l; \
+         error g = exists p in P: p.d != none & p.d != m & p.d != l & m != l;",
+    ] {
+        let process =
+            if rest.contains(": D") { process.to_owned() } else { process.replace("var d: D? = none;", "") };
+        let text = format!("type D; {process} system many P; {rest}");
+        let _context = Context(0, &text);
+        let lowered = paramcheck_rewriting_variables::lower::load(&text);
+        let protocol = lowered.protocol.unwrap_or_else(|| panic!("{:#?}", lowered.diagnostics));
+        let mut counts = Counts::default();
+        compare(
+            &protocol,
+            &(1..=3).flat_map(|size| nets(&protocol.architecture, size)).collect_vec(),
+            &mut counts,
+        );
+        assert!(
+            counts.without_product == 0 && counts.violated + counts.inexact > 0 && counts.safe > 0,
+            "{counts:?}"
+        );
+    }
+}
+
+/// The protocols of `tests/cases/rewriting/variables`, each with its name and its expected results.
+fn cases() -> Vec<(String, Protocol, Value)> {
+    let all: Map<String, Value> =
+        serde_json::from_str(&corpus::read("tests/cases/rewriting/variables/expected.json").text).unwrap();
+    let case = |(name, expected): (String, Value)| {
+        let text = corpus::read(&format!("tests/cases/rewriting/variables/{name}")).text;
+        (name, paramcheck_rewriting_variables::lower::load(&text).protocol.unwrap(), expected)
+    };
+    all.into_iter().map(case).collect()
+}
+
+#[test]
+fn products_of_the_cases_have_the_expected_states_and_verdicts() {
+    let limit = count(1_500, 30_000);
+    let mut too_large = BTreeSet::new();
+    for (name, protocol, expected) in cases() {
+        let states = expected["states"]
+            .as_object()
+            .unwrap()
+            .iter()
+            .map(|(size, it)| (size.parse().unwrap(), it.as_u64().unwrap()));
+        let states: Vec<(usize, u64)> = states.filter(|(_, states)| *states <= limit).collect();
+        let whole = product(&protocol, ("fault", Goal::Fault), Variables::All);
+        let is_relational = matches!(whole, Err(NoProduct::Unsupported(_)));
+        assert_eq!(is_relational, expected["fragment"] == "relational", "{name}: {:?}", whole.err());
+        let total = |product: &Product, size| {
+            let tallies = nets(&protocol.architecture, size)
+                .map(|net| explore(product, &net, 100 * limit as usize).unwrap());
+            tallies.fold(Tally { states: 0, errors: 0 }, |sum, it| Tally {
+                states: sum.states + it.states,
+                errors: sum.errors + it.errors,
+            })
+        };
+        for &(size, states) in states.iter().filter(|_| !has_sorts(&protocol)) {
+            assert!(
+                whole.as_ref().map_or(true, |whole| total(whole, size).states as u64 == states),
+                "{name}, size {size}"
+            );
+        }
+        for goal in goals(&protocol)
+            .into_iter()
+            .filter(|(property, _)| !is_relational && !expected[property].is_null())
+        {
+            let product = match product(&protocol, goal, Variables::Cone) {
+                Err(NoProduct::TooLarge(_)) => {
+                    too_large.insert(format!("{name} {}", goal.0));
+                    continue;
+                }
+                other => other.unwrap(),
+            };
+            let smallest =
+                expected[goal.0]["smallest_size"].as_u64().map_or(usize::MAX, |size| size as usize);
+            for &(size, _) in
+                states.iter().filter(|(size, _)| *size == smallest || (*size < smallest && product.is_exact))
+            {
+                assert_eq!(
+                    total(&product, size).errors > 0,
+                    size == smallest,
+                    "{name}: {}, size {size}",
+                    goal.0
+                );
+            }
+        }
+    }
+    assert_eq!(too_large.iter().join(", "), "german-hasty.rws fresh, german.rws fresh");
+}
+
+/// Checks a property for all sizes, after a search of at most `max_states`. Choosing invariants turns off the clauses.
+fn check_one(model: &dyn Model, name: &str, max_states: usize) -> Option<CheckResult> {
+    let id = PropertyId::new(model.properties().iter().position(|it| it.name == name)?);
+    let options =
+        Options { max_states: Some(max_states), invariants: Some("trap,mutex"), ..Options::default() };
+    match check_with_defaults(model, &[id], &options, &Budget::unlimited().with_work(10_000)) {
+        Err(paramcheck_interface::Failure::Input(_) | paramcheck_interface::Failure::Stopped(_)) => None,
+        results => results.unwrap().pop(),
+    }
+}
+
+fn certify(model: &dyn Model, certificate: &str) -> Certified {
+    model
+        .family()
+        .unwrap()
+        .certify(&SourceFile::new("proof.json", certificate), &Budget::unlimited())
+        .unwrap()
+}
+
+/// The search stops after the first instance, so that the engine also gets the properties that are violated.
+#[test]
+fn the_cases_have_these_proofs_and_no_wrong_ones() {
+    let mut proved = Vec::new();
+    for (name, protocol, expected) in cases() {
+        let model =
+            load(&std::sync::Arc::new(corpus::read(&format!("tests/cases/rewriting/variables/{name}"))));
+        for (property, _) in
+            goals(&protocol).into_iter().filter(|(property, _)| !expected[property].is_null())
+        {
+            let Some(result) = check_one(&*model, property, 100) else { continue };
+            let wrong =
+                if expected[property]["verdict"] == "violated" { Verdict::Proved } else { Verdict::Violated };
+            assert_ne!(result.verdict(), wrong, "{name}: {property}");
+            if let Some(certificate) = model.family().unwrap().certificate(&result) {
+                assert!(
+                    matches!(certify(&*model, &certificate), Certified::Accepted(_)),
+                    "{name}: {property}"
+                );
+                proved.push(format!("{name} {property}"));
+            }
+        }
+    }
+    insta::assert_snapshot!(proved.join("\n"));
+}
+
+#[test]
+fn no_proof_for_a_random_protocol_has_a_counterexample() {
+    let mut proofs = 0;
+    for seed in seeds(12, 200) {
+        let (text, protocol) = random::protocol(seed, Fragment::Finite);
+        let _context = Context(seed, &text);
+        let model = load(&source(&text));
+        let instances = (1..=4).flat_map(|size| nets(&protocol.architecture, size).take(3));
+        let tallies = instances.filter_map(|net| interpret(&protocol, &net)).collect_vec();
+        for (position, (name, _)) in goals(&protocol).into_iter().enumerate() {
+            if let Some(result) = check_one(&*model, name, 100).filter(|it| it.verdict() == Verdict::Proved) {
+                assert!(tallies.iter().all(|tallies| tallies[position].errors == 0), "{name}");
+                proofs += usize::from(model.family().unwrap().certificate(&result).is_some());
+            }
+        }
+    }
+    assert_enough!(proofs >= 4, "{proofs} proofs");
+}
+
+const LOCK: &str = "var taken: bool = false;
+    component P { states idle, inside; init idle; var log: 0..1 = any;
+      idle -> inside when !taken { taken := true; }  inside -> idle { taken := false; } }
+    system many P;";
+
+const MUTEX: &str = "mutex = forall p, q in P: p.state == inside & q.state == inside => p == q";
+
+#[test]
+fn a_certificate_holds_for_its_model_and_property_only() {
+    let mut model = load(&source(LOCK));
+    model.define(&SourceFile::new("property", MUTEX), Some(Kind::Invariant)).property.unwrap();
+    let result = check_one(&*model, "mutex", 100).unwrap();
+    let certificate = model.family().unwrap().certificate(&result).unwrap();
+    let is_accepted = |text: &str, certificate: &str| {
+        matches!(certify(&*load(&source(text)), certificate), Certified::Accepted(_))
+    };
+    assert!(
+        is_accepted(LOCK, &certificate) && is_accepted(&format!("{LOCK} invariant {MUTEX};"), &certificate)
+    );
+    assert!(!is_accepted(&LOCK.replace("when !taken", ""), &certificate));
+    assert!(!is_accepted(&format!("{LOCK} error mutex = taken;"), &certificate));
+    assert!(certificate.contains("p == q") && !is_accepted(LOCK, &certificate.replace("p == q", "p != q")));
+
+    let why =
+        model.family().unwrap().explain(&result, &Selection::Typical, false, &Budget::unlimited()).unwrap();
+    assert!(
+        why.invariants.is_empty() && why.remarks[0].ends_with("2 states of P and 2 states of Shared"),
+        "{why:?}"
+    );
+}
+
+#[test]
+fn an_error_of_the_product_gets_a_trace_of_the_protocol() {
+    let text = "var n: 0..4 = 0; component P { states a, b; init a; a -> b when n < 4 { n := n + 1; } }
+        system many P; error full = n == 4;";
+    let result = check_one(&*load(&source(text)), "full", 100).unwrap();
+    assert!(matches!(result.scope.extent, Extent::Instance { size: 4, .. }), "{result:?}");
+    assert_eq!(result.trace().unwrap().steps.len(), 4);
+}
+
+#[test]
+fn an_unknown_verdict_names_the_construct_or_the_size() {
+    for (variables, guard, reason) in [
+        ("var r: P? = none;", "p.r == none", "the variable `r` holds a reference per component"),
+        ("var s[P]: bool = false;", "!p.s[p]", "the variable `s` relates two components"),
+        (
+            "var v: bool = false;",
+            "forall q in P: exists r in P: q.v == r.v",
+            "the step `go` has nested quantifiers or loops",
+        ),
+        (
+            "var v[0..200]: bool = false;",
+            "!p.v[0]",
+            "the product of the variables has too many states for `P`",
+        ),
+    ] {
+        let text = format!(
+            "component P {{ states a; init a; {variables} }} system many P; action go(p: P) when {guard};"
+        );
+        let result = check_one(&*load(&source(&text)), "deadlock", 100).unwrap();
+        assert!(
+            result.details.iter().any(|it| it.text == format!("not tried, because {reason}")),
+            "{result:?}"
+        );
+    }
+}
+
+#[test]
+fn exports_go_through_the_product() {
+    let model = load(&source(LOCK));
+    let emit = |format| {
+        String::from_utf8(model.emit(format, &About::default(), &Budget::unlimited()).unwrap()).unwrap()
+    };
+    let pnml = emit("pnml");
+    let document = roxmltree::Document::parse(&pnml).unwrap();
+    let count = |tag| document.descendants().filter(|node| node.has_tag_name(tag)).count();
+    // Each of the five components has four states, and one in which it chooses the initial value of `log`.
+    assert_eq!((count("place"), count("initialMarking")), (5 * 5 + 2, 5 + 1));
+    assert!(
+        emit("dot").contains("inside,log=1")
+            && emit("mona").contains("ws1s")
+            && emit("formula").contains("deadlock")
+    );
+}

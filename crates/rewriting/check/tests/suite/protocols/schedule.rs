@@ -1,0 +1,129 @@
+//! The order of methods, the time at which verdicts are reported, and the default reductions.
+
+use std::sync::Arc;
+
+use itertools::Itertools;
+use paramcheck_driver::{CheckEvent, Plan, check_with_defaults};
+use paramcheck_interface::{CheckResult, Options, Reason, Status, Verdict};
+use paramcheck_test_support::corpus;
+use paramcheck_text::limits::{Budget, Stop};
+
+use super::{check, load, sized, source, try_load};
+
+fn method(result: &CheckResult) -> &str {
+    let Status::Proved { proof } = &result.status else { panic!("{result:?}") };
+    &proof.method
+}
+
+/// Interrupts the check of a model at the verdict for `trigger`. Returns the results in the order of their reports.
+fn interrupted_after(text: &str, trigger: &str) -> Vec<CheckResult> {
+    let mut model = load(&source(text));
+    let properties = paramcheck_driver::select(&mut *model, &[]).properties;
+    let budget = Budget::unlimited();
+    let mut results = Vec::new();
+    let events = &mut |event: CheckEvent<'_>| {
+        if let CheckEvent::Verdict(_, result) = event {
+            results.push(result.clone());
+            if result.property.name == trigger {
+                budget.switch.stop(Stop::Interrupted);
+            }
+        }
+    };
+    paramcheck_driver::check(&*model, &properties, &Plan::default(), &Options::default(), &budget, events)
+        .unwrap();
+    assert_eq!(results.len(), properties.len());
+    results
+}
+
+#[test]
+fn a_proof_is_reported_before_the_next_method_begins() {
+    let text = "var held: bool = false; system many P; fair strong *;
+        component P { states wait, inside; init wait;
+            wait -> inside when !held { held := true; } inside -> wait { held := false; } }
+        live served = wait ~> inside; invariant mutex = #inside <= 1;";
+    let results = interrupted_after(text, "mutex");
+    let verdict = |name| results.iter().find(|result| result.property.name == name).unwrap().verdict();
+    assert_eq!(["mutex", "served"].map(verdict), [Verdict::Proved, Verdict::Unknown]);
+}
+
+#[test]
+#[ignore = "it uses up the work of a first attempt"]
+fn slow_an_easy_property_overtakes_a_hard_one() {
+    let text = corpus::read("tests/cases/rewriting/liveness/fifo.rws").text
+        + "live easy = possible some Sender.none;";
+    let results = interrupted_after(&text, "easy");
+    let position = |name| results.iter().position(|result| result.property.name == name).unwrap();
+    assert!(position("easy") < position("order"));
+}
+
+#[test]
+fn a_large_symmetric_instance_is_reduced_by_default() {
+    for guard in ["", "when true"] {
+        let text = format!("component P {{ states a, b; init a; final b; a -> b {guard}; }} system many P;");
+        let model = load(&source(&text));
+        let small = check(&mut *sized(&*model, 5..=5).unwrap(), None).unwrap();
+        assert_eq!(method(&small[0]), "32 states");
+        let mut large = sized(&*model, 16..=16).unwrap();
+        assert_eq!(method(&check(&mut *large, None).unwrap()[0]), "17 states up to symmetry");
+        let options = Options { reduction: Some("none"), max_states: Some(11_000), ..Options::default() };
+        let properties = paramcheck_driver::select(&mut *large, &[]).properties;
+        let unreduced = check_with_defaults(&*large, &properties, &options, &Budget::unlimited()).unwrap();
+        assert!(
+            matches!(&unreduced[0].status, Status::Unknown { unknown } if unknown.reason == Reason::StateLimit)
+        );
+    }
+}
+
+fn assert_unused_type_changes_nothing(path: &str) {
+    let outcomes = |text: &str| {
+        let mut model = try_load(&source(text)).model?;
+        let results = check(&mut *model, Some(2_000)).ok()?;
+        let family = model.family().unwrap();
+        Some(results.iter().map(|result| (result.status.clone(), family.certificate(result))).collect_vec())
+    };
+    let text = corpus::read(path).text;
+    assert_eq!(outcomes(&format!("{text}\ntype Unused = 0..1;")), outcomes(&text), "{path}");
+}
+
+#[test]
+fn an_unused_type_changes_no_result_but_must_be_valid() {
+    assert_unused_type_changes_nothing("examples/rings/railway.rws");
+    assert_unused_type_changes_nothing("examples/trees/raymond.rws");
+    let text = corpus::read("examples/rings/railway.rws").text + "type Unused = 0..Undefined;";
+    assert!(try_load(&source(&text)).model.is_none());
+}
+
+#[test]
+fn sets_of_states_come_first_if_no_step_uses_variables() {
+    let text = corpus::read("examples/rings/railway.rws").text + "var unused: bool = false;";
+    for result in check(&mut *load(&source(&text)), Some(2_000)).unwrap() {
+        assert!(!method(&result).contains("clause"), "{}", result.property.name);
+    }
+}
+
+#[test]
+#[ignore = "it uses up the default work"]
+fn slow_a_hard_liveness_proof_ends_at_its_work_limit() {
+    let mut model = load(&Arc::new(corpus::read("tests/workloads/refcount.rws")));
+    let results = check(&mut *model, Some(2_000)).unwrap();
+    let (hard, easy) = results.split_last().unwrap();
+    assert!(easy.iter().all(|result| result.verdict() == Verdict::Proved));
+    assert!(hard.details.iter().any(|detail| detail.text.contains("--invariants")), "{hard:?}");
+}
+
+#[test]
+#[ignore = "it checks all examples twice"]
+fn slow_an_unused_type_changes_no_result_of_an_example() {
+    let models = corpus::folders("examples").into_iter().flat_map(|folder| corpus::entries(&folder));
+    for path in models.map(|entry| entry.source.name.clone()).unique().filter(|path| path.ends_with(".rws")) {
+        assert_unused_type_changes_nothing(&path);
+    }
+}
+
+#[test]
+#[ignore = "it uses up the work of the other methods"]
+fn slow_linear_invariants_get_a_turn_of_their_own() {
+    let mut model = load(&Arc::new(corpus::read("tests/workloads/majority.rws")));
+    let results = check(&mut *model, Some(2_000)).unwrap();
+    assert_eq!(method(results.last().unwrap()), "linear:3 invariant");
+}

@@ -1,0 +1,534 @@
+//! Liveness and LTL of protocols: against systems without variables, the fairness of actions, and proofs for all sizes
+//! against instances.
+
+use itertools::Itertools;
+use paramcheck_driver::{Request, check_with_defaults};
+use paramcheck_interface::{Certified, CheckResult, Options, Verdict};
+use paramcheck_rewriting_certificate::check::live::Claim;
+use paramcheck_rewriting_check::verdict::InvariantChoice;
+use paramcheck_rewriting_check::verdict::live::prove_claim;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_variables::model::{Protocol, Type};
+use paramcheck_rewriting_variables::product::{LiveGoal, LiveProduct};
+use paramcheck_test_support::scale::{assert_enough, is_long, seeds};
+use paramcheck_test_support::traces::replay;
+use paramcheck_text::limits::Budget;
+use pretty_assertions::assert_eq;
+
+use super::differential::Context;
+use super::{load, sized, source};
+use crate::suite::support::ALL;
+use crate::suite::support::random::protocol::Fragment;
+use crate::suite::support::random::{Random, live, protocol as generate};
+
+/// Checks `properties` on the instances with up to `size` components. Returns `None` if there are none.
+fn check(text: &str, size: usize, properties: &[String]) -> Option<Vec<CheckResult>> {
+    let mut model = sized(&*load(&source(text)), 1..=size).ok()?;
+    let requests = properties.iter().map(|text| Request { text: text.clone(), kind: None }).collect_vec();
+    let selected = paramcheck_driver::select(&mut *model, &requests);
+    assert!(!selected.has_errors(), "{:?}\n{text}", selected.problems);
+    Some(
+        check_with_defaults(&*model, &selected.properties, &Options::default(), &Budget::unlimited())
+            .unwrap(),
+    )
+}
+
+/// Random fairness declarations, and a property of each form.
+fn declarations(system: &System, random: &mut Random) -> (String, Vec<String>) {
+    let component = random.pick(system.types.as_slice());
+    let mut text = (*random.pick(&[
+        "",
+        "fair weak *;\n",
+        "fair strong *;\n",
+        "fair weak each *;\n",
+        "fair strong each *;\n",
+    ]))
+    .to_owned();
+    for port in system.ports.iter() {
+        if random.chance(30) {
+            text += &format!(
+                "{} {port};\n",
+                random.pick(&["unfair", "fair weak", "fair strong", "fair strong each"])
+            );
+        }
+    }
+    let [a, b] = ["s0", "s1"].map(|state| format!("{}.{state}", component.name));
+    let [a, b] = if random.chance(50) { [a, b] } else { [b, a] };
+    let forms = [
+        "live p0 = terminates".to_owned(),
+        format!("live p1 = {a} ~> {b}"),
+        format!("live p2 = always eventually {a}"),
+        format!("live p3 = eventually some {a}"),
+        format!("live p4 = possible some {a}"),
+        format!("live p5 = possible {a}"),
+        format!("live q = {a} ~> some {b}"),
+        format!("ltl p6 = G (#{a} >= 1 -> F #{b} >= 2)"),
+        format!("ltl p7 = (F G #{a} >= 1) | G F deadlock | X X #{b} == 0"),
+    ];
+    let port = system.ports.iter().next();
+    let steps = port.map(|port| format!("ltl p8 = G (can {port} -> F did {port}) | G [[{port}]] #{a} >= 1"));
+    (text, forms.into_iter().chain(steps).collect())
+}
+
+#[test]
+fn an_unused_variable_changes_no_verdict() {
+    let mut verdicts = Vec::new();
+    for seed in seeds(40, 1_500) {
+        let (text, system) = live::system(seed);
+        let (fairness, properties) = declarations(&system, &mut Random::new(!seed));
+        let plain = format!("{text}\n{fairness}");
+        let padded = format!("{text}\n{fairness}var unused: bool = any;\n");
+        let _context = Context(seed, &padded);
+        let Some(expected) = check(&plain, 3, &properties) else { continue };
+        for (expected, found) in expected.iter().zip_eq(check(&padded, 3, &properties).unwrap()) {
+            assert_eq!(found.verdict(), expected.verdict(), "{}", found.property.formula);
+            found.trace().map(|trace| replay(ALL, &source(&padded), trace));
+            expected.trace().map(|trace| replay(ALL, &source(&plain), trace));
+            verdicts.push(found.verdict());
+        }
+    }
+    let counts = [Verdict::Proved, Verdict::Violated]
+        .map(|wanted| verdicts.iter().filter(|own| **own == wanted).count());
+    assert_enough!(counts.iter().all(|count| *count > 50), "{counts:?}");
+}
+
+#[test]
+fn ltl_has_the_fairness_of_liveness_properties() {
+    let mut verdicts = Vec::new();
+    for seed in seeds(40, 1_500) {
+        let (text, system) = live::system(seed);
+        let (fairness, _) = declarations(&system, &mut Random::new(!seed));
+        let state = format!("{}.s{}", system.types.as_slice()[0].name, seed % 2);
+        let pairs = [
+            "live a = terminates".to_owned(),
+            "ltl b = F [[true]] false".to_owned(),
+            format!("live c = eventually some {state}"),
+            format!("ltl d = F #{state} >= 1"),
+        ];
+        for variable in ["", "var coin: bool = any; init coin;"] {
+            let text = format!("{text}\n{fairness}{variable}");
+            let _context = Context(seed, &text);
+            for (live, ltl) in check(&text, 3, &pairs).iter().flatten().tuples() {
+                assert_eq!(ltl.verdict(), live.verdict(), "{}", ltl.property.formula);
+                ltl.trace().map(|trace| replay(ALL, &source(&text), trace));
+                verdicts.push(ltl.verdict());
+            }
+        }
+    }
+    assert_enough!(
+        verdicts.contains(&Verdict::Proved) && verdicts.contains(&Verdict::Violated),
+        "{verdicts:?}"
+    );
+}
+
+#[test]
+fn a_run_that_has_ended_takes_no_step_and_does_not_resume() {
+    let cases = [
+        ("F P#1.b", Verdict::Violated),
+        ("X P#1.b", Verdict::Violated),
+        ("G (P#1.b -> F P#1.c)", Verdict::Proved),
+        ("G (P#1.c -> F P#1.a)", Verdict::Violated),
+        ("(X P#1.a) -> G P#1.a", Verdict::Proved),
+        ("G (P#1.c -> did on)", Verdict::Proved),
+        ("G (P#1.c -> can back)", Verdict::Proved),
+        ("G (P#1.c -> [[true]] P#1.a)", Verdict::Proved),
+        ("G <<true>> true", Verdict::Violated),
+        ("G !deadlock", Verdict::Proved),
+    ];
+    for (guard, (formula, verdict)) in ["", "when true"].into_iter().cartesian_product(cases) {
+        let text = format!(
+            "component P {{ states a, b, c; init a; a -> b {guard}; b -on-> c; c -back-> a; }}
+            S() <- new p . <on(p) + back(p)> (P(p)); unfair a -> b, back;"
+        );
+        let result = check(&text, 1, &[format!("ltl it = {formula}")]).unwrap().remove(0);
+        assert_eq!(result.verdict(), verdict, "{formula} {guard}");
+        result.trace().map(|trace| replay(ALL, &source(&text), trace));
+    }
+}
+
+#[test]
+fn an_action_is_fair_to_each_choice_of_components_but_not_of_values() {
+    let model = "component P { states idle, done; init idle; var coin: bool = false; }\nsystem many P;\n\
+        action toss(p: P, side: bool) { p.coin := side; }\n";
+    let cases = [
+        ("action end(p: P) when p.state == idle { p.state := done; }", Verdict::Violated),
+        ("action end(p: P) when p.state == idle { p.state := done; } fair weak end;", Verdict::Proved),
+        ("action end(p: P) { p.state := done; } fair weak end;", Verdict::Proved),
+        ("action end(p: P, b: bool) { if b { p.state := done; } } fair strong *;", Verdict::Violated),
+        ("action end(p: P) when !p.coin { p.state := done; } fair strong *;", Verdict::Violated),
+        ("action end(p: P) { p.state := done; } fair strong *; unfair end;", Verdict::Violated),
+    ];
+    for (more, verdict) in cases {
+        let results = check(&format!("{model}{more}"), 2, &["live ends = idle ~> done".to_owned()]).unwrap();
+        assert_eq!(results[0].verdict(), verdict, "{more}");
+    }
+}
+
+#[test]
+fn a_cycle_says_that_values_are_not_chosen_fairly() {
+    let actions = ["action go() when !done { done := any; }", "action go(b: bool) when !done { done := b; }"];
+    for action in actions {
+        let text =
+            format!("component P {{ }} system many P; var done: bool = false; {action} fair strong go;");
+        let results = check(&text, 1, &["live ends = !done ~> done".to_owned()]).unwrap();
+        assert!(format!("{:?}", results[0]).contains("could leave the cycle"), "{text}");
+    }
+}
+
+#[test]
+fn a_cycle_replays_although_its_steps_have_twins() {
+    let component = "component P { states idle, done; init idle; idle -p-> idle;";
+    let twins = [
+        format!("{component} }}\nS() <- new x . <p(x)> (T(x));\nT(x) <- <p(x)> (P(x));"),
+        format!(
+            "{component} idle -> idle when !b; idle -> idle when b == b; }}\nS() <- new x . <p(x)> (P(x));"
+        ),
+    ];
+    for (model, strength) in twins.iter().cartesian_product(["weak", "strong"]) {
+        let text = format!("{model}\nvar b: bool = false;\nfair {strength} *;");
+        let results = check(&text, 1, &["live ends = idle ~> done".to_owned()]).unwrap();
+        replay(ALL, &source(&text), results[0].trace().expect("a counterexample"));
+    }
+}
+
+#[test]
+fn only_strong_fairness_serves_everyone_at_a_lock() {
+    let model = "var held: bool = false;\nsystem many P;\ncomponent P { states idle, wait, inside; init idle;\n\
+        idle -> wait; wait -> inside when !held { held := true; } inside -> idle { held := false; } }\n";
+    for (strength, verdict) in [("weak", Verdict::Violated), ("strong", Verdict::Proved)] {
+        let results =
+            check(&format!("{model}fair {strength} *;"), 3, &["live served = wait ~> inside".to_owned()]);
+        assert_eq!(results.unwrap()[0].verdict(), verdict, "{strength}");
+    }
+}
+
+/// Random fairness declarations and liveness properties for a protocol whose first type has states.
+fn liveness_of(protocol: &Protocol, random: &mut Random) -> String {
+    let system = &protocol.architecture;
+    let mut text = format!("fair {} *;\n", random.pick(&["weak", "strong"]));
+    let actions = protocol
+        .actions
+        .iter()
+        .filter(|action| action.arrow.is_none())
+        .map(|action| &action.name)
+        .collect_vec();
+    match actions[..] {
+        [first, second, ..] if random.chance(30) => {
+            text += &format!("fair {} {first} | {second};\n", random.pick(&["weak", "strong"]))
+        }
+        [.., last] if random.chance(40) => {
+            text += &format!("{} {last};\n", random.pick(&["unfair", "fair weak", "fair strong"]))
+        }
+        _ => {}
+    }
+    for (port, _) in protocol.actions.iter().flat_map(|action| &action.ports).unique_by(|(port, _)| *port) {
+        if random.chance(40) {
+            text += &format!("fair {} each {};\n", random.pick(&["weak", "strong"]), system.ports[*port]);
+        }
+    }
+    let (id, ty) = system.types.enumerate().next().unwrap();
+    let name = &ty.name;
+    let states = ty.states.iter().map(|state| &state.name).collect_vec();
+    let mut atoms = states.iter().map(|state| format!("c.state == {state}")).collect_vec();
+    for variable in protocol.variables.iter().filter(|own| own.indices.is_empty() && own.ty == Type::BOOL) {
+        let read = variable.owner.map_or(Some(""), |owner| (owner == id).then_some("c."));
+        atoms.extend(
+            read.into_iter()
+                .flat_map(|owner| ["", "!"].map(|sign| format!("{sign}{owner}{}", variable.name))),
+        );
+    }
+    let [s, t] = [0, 1].map(|_| format!("{name}.{}", random.pick(&states)));
+    let [a, b, c] = [0, 1, 2].map(|_| random.pick(&atoms).clone());
+    let forms = [
+        "terminates".to_owned(),
+        format!("{s} ~> {t}"),
+        format!("{t} ~> some {s}"),
+        format!("eventually some {t}"),
+        format!("possible {t}"),
+        format!("forall c in {name}: {a} ~> ({b} | {c})"),
+        format!("forall c in {name}: {b} ~> ({a} & {c})"),
+        format!("forall d in {name}: d.state == {} ~> (exists c in {name}: {b})", states[0]),
+        format!("(forall c in {name}: {a}) ~> (exists c in {name}: {c})"),
+        format!("(exists c in {name}: {c}) ~> (forall c in {name}: {b})"),
+    ];
+    text + &forms.iter().enumerate().map(|(number, form)| format!("live l{number} = {form};\n")).join("")
+}
+
+/// The prover runs without the search for counterexamples that usually precedes it. Every other protocol omits some
+/// variables.
+#[test]
+fn proofs_for_all_sizes_hold_on_instances() {
+    let mut whole = 0;
+    let mut projected = 0;
+    let mut open = 0;
+    let budget = Budget::unlimited();
+    for seed in seeds(30, 600) {
+        let fragment = if seed % 4 == 3 { Fragment::Relational } else { Fragment::Finite };
+        let (text, protocol) = generate::protocol(seed, fragment);
+        let random = &mut Random::new(!seed);
+        let text = match seed % 3 {
+            // These models take the prover several times as long.
+            0 if is_long() => generate::protocol(seed, Fragment::Whole).0,
+            _ => format!("{text}\n{}", liveness_of(&protocol, random)),
+        };
+        let _context = Context(seed, &text);
+        let Some(protocol) = paramcheck_rewriting_variables::lower::load(&text).protocol else { continue };
+        let states =
+            protocol.architecture.lives.iter().map(|live| (&live.name, LiveGoal::States(&live.form)));
+        for (name, goal) in
+            states.chain(protocol.responses.iter().map(|own| (&own.name, LiveGoal::Response(own))))
+        {
+            let mut omitted = LiveProduct::omissible(&protocol, goal, &budget).unwrap();
+            omitted.retain(|_| seed % 2 == 1 && random.chance(80));
+            let Ok(product) = LiveProduct::omitting(&protocol, goal, &omitted, &budget.with_work(20)) else {
+                continue;
+            };
+            if !is_proved(&protocol, &product) {
+                open += 1;
+                continue;
+            }
+            *if omitted.is_empty() { &mut whole } else { &mut projected } += 1;
+            let Ok(mut model) = sized(&*load(&source(&text)), 1..=3) else { continue };
+            let selected =
+                paramcheck_driver::select(&mut *model, &[Request { text: name.clone(), kind: None }])
+                    .properties;
+            let options = Options { max_states: Some(2_000), ..Options::default() };
+            for result in check_with_defaults(&*model, &selected, &options, &budget.with_work(1_000))
+                .into_iter()
+                .flatten()
+            {
+                assert_ne!(result.verdict(), Verdict::Violated, "{name}, without {omitted:?}");
+            }
+        }
+    }
+    assert_enough!(whole > 10 && projected > 10 && open > 20, "{whole}, {projected}, {open}");
+}
+
+fn is_proved(protocol: &Protocol, product: &LiveProduct) -> bool {
+    let granted = &product.fairness(protocol, &protocol.fairness);
+    let violation = &product.violation;
+    let claim = Claim { system: &product.system, name: "it", text: "", violation, granted };
+    prove_claim(&claim, false, &InvariantChoice::default(), &Budget::unlimited().with_work(400))
+        .unwrap()
+        .is_some()
+}
+
+/// Each model has a variable `x`, which the product omits. The property is false unless the product proves it.
+#[test]
+fn a_step_is_ready_only_if_it_is_for_all_values_of_an_omitted_variable() {
+    let ports = |transitions| {
+        format!("{transitions} }} S() <- new p . <go(p) + spin(p)> (P(p)) | new p . <go(p)> (P(p), S());")
+    };
+    let actions = |actions| format!("}} system many P; {actions}");
+    let models = [
+        (ports("a -go-> b when x < 2; a -spin-> a;"), false),
+        (ports("a -go-> b when x < 2; a -go-> b when x == 2; a -spin-> a;"), true),
+        (ports("a -go-> b { x := x + 1; } a -spin-> a;"), false),
+        (ports("a -go-> b { if x < 2 { x := x + 1; } } a -spin-> a;"), true),
+        (ports("a -go-> b when x < 2; b -spin-> b;"), false),
+        (actions("action go(p: P) when p.x < 2 { p.state := b; } action spin(p: P) { }"), false),
+        (actions("action go(p: P) when p.x < 2 { p.state := b; }"), false),
+        (
+            "a -go-> b when x < 2; a -go-> a; } system many P; action run(p: P) <go(p)> { } fair strong each go;".to_owned(),
+            false,
+        ),
+        (actions("action go(p: P) when p.x < 2 | p.x > 1 { p.state := b; } action spin(p: P) { }"), true),
+        (actions("action go(p: P) when forall q in P: q.x == p.x { p.state := b; }"), false),
+        (actions("action go(p: P) { if p.x < 2 { p.state := b; } }"), false),
+        (
+            actions(
+                "action low(p: P) when p.x < 2 { p.state := b; } action high(p: P) when p.x == 2 { p.state := b; }
+                 action spin(p: P) { } fair weak low | high;",
+            ),
+            true,
+        ),
+    ];
+    for ((model, holds), strength) in models.iter().cartesian_product(["weak", "strong"]) {
+        let text = format!(
+            "fair {strength} *; live it = a ~> b; component P {{ states a, b; init a; var x: 0..2 = any; {model}"
+        );
+        let protocol = paramcheck_rewriting_variables::lower::load(&text).protocol.expect(&text);
+        let budget = &Budget::unlimited();
+        let goal = LiveGoal::States(&protocol.architecture.lives[0].form);
+        let omitted = LiveProduct::omissible(&protocol, goal, budget).unwrap();
+        let product = LiveProduct::omitting(&protocol, goal, &omitted, budget).unwrap();
+        assert_eq!((omitted.len(), is_proved(&protocol, &product)), (1, *holds), "{text}");
+        assert_eq!(
+            check(&text, 2, &["it".to_owned()]).unwrap()[0].verdict() == Verdict::Proved,
+            *holds,
+            "{text}"
+        );
+    }
+}
+
+fn verdict_for_all_sizes(text: &str, property: &str) -> Verdict {
+    let mut model = load(&source(text));
+    let selected =
+        paramcheck_driver::select(&mut *model, &[Request { text: property.to_owned(), kind: None }])
+            .properties;
+    let options = Options { max_states: Some(2_000), ..Options::default() };
+    check_with_defaults(&*model, &selected, &options, &Budget::unlimited()).unwrap()[0].verdict()
+}
+
+#[test]
+fn large_counters_and_references_do_not_prevent_a_proof() {
+    let text = "var held: bool = false; system many P; fair strong *; live served = wait ~> inside;
+        component P {
+          states idle, wait, inside; init idle; var visits: 0..5000 = 0; var friend: P? = none;
+          idle -> wait with q: P when friend != q { friend := q; }
+          wait -> inside when !held { held := true; if visits < 5000 { visits := visits + 1; } }
+          inside -> idle { held := false; }
+        }";
+    assert_eq!(verdict_for_all_sizes(text, "served"), Verdict::Proved);
+}
+
+#[test]
+fn each_divides_a_port_with_variables() {
+    let systems = [
+        "S() <- new c . <toss(c)> (Coin(c)) | new c . <toss(c)> (Coin(c), S());",
+        "action flip(c: Coin) <toss(c)> { } system many Coin;",
+    ];
+    let assumptions = [
+        ("strong each toss", Verdict::Proved),
+        ("strong each *", Verdict::Proved),
+        ("weak each toss", Verdict::Violated),
+        ("strong toss", Verdict::Violated),
+    ];
+    for (system, (fairness, verdict)) in systems.iter().cartesian_product(assumptions) {
+        let text = format!(
+            "component Coin {{ states up, won; init up; var side: bool = false;
+               up -toss-> up {{ side := !side; }} up -toss-> won when side; }}
+             {system} fair {fairness}; live wins = up ~> won;"
+        );
+        assert_eq!(verdict_for_all_sizes(&text, "wins"), verdict, "{text}");
+        let protocol = paramcheck_rewriting_variables::lower::load(&text).protocol.unwrap();
+        let goal = LiveGoal::States(&protocol.architecture.lives[0].form);
+        let product = LiveProduct::new(&protocol, goal, &Budget::unlimited()).unwrap();
+        assert_eq!(is_proved(&protocol, &product), verdict == Verdict::Proved, "{text}");
+    }
+}
+
+#[test]
+fn bare_names_of_conditions_can_be_the_sides_of_a_response() {
+    let text = "component P { states idle, busy; init idle; idle -> busy { asked := true; } }
+        system many P; var asked, done: bool = false; def over = done & asked;
+        action finish() when asked { done := true; } fair weak *; live ends = asked ~> over;";
+    for property in ["ends", "other = asked ~> done", "often = true ~> done"] {
+        assert_eq!(verdict_for_all_sizes(text, property), Verdict::Proved, "{property}");
+    }
+}
+
+#[test]
+fn conditions_are_proved_for_all_sizes_and_certified() {
+    let text = |fairness: &str| {
+        format!(
+            "var held: bool = false; system many P;
+             component P {{ var wants, inside: bool = false; }}
+             action ask(p: P) when !p.wants {{ p.wants := true; }}
+             action enter(p: P) when p.wants & !held {{ p.inside := true; held := true; }}
+             action leave(p: P) when p.inside {{ p.inside := false; p.wants := false; held := false; }}
+             unfair ask; fair weak leave; fair {fairness} enter;
+             live served = forall p in P: p.wants ~> p.inside;"
+        )
+    };
+    let decide = |fairness| {
+        let mut model = load(&source(&text(fairness)));
+        let selected =
+            paramcheck_driver::select(&mut *model, &[Request { text: "served".to_owned(), kind: None }])
+                .properties;
+        let result = check_with_defaults(&*model, &selected, &Options::default(), &Budget::unlimited())
+            .unwrap()
+            .remove(0);
+        (model, result)
+    };
+    let (strong, proved) = decide("strong");
+    let (weak, violated) = decide("weak");
+    assert_eq!([proved.verdict(), violated.verdict()], [Verdict::Proved, Verdict::Violated]);
+    let certificate = paramcheck_text::source::SourceFile::new(
+        "proof.json",
+        strong.family().unwrap().certificate(&proved).unwrap(),
+    );
+    let accepts = [strong, weak].map(|model| {
+        matches!(
+            model.family().unwrap().certify(&certificate, &Budget::unlimited()).unwrap(),
+            Certified::Accepted(_)
+        )
+    });
+    assert_eq!(accepts, [true, false]);
+}
+
+#[test]
+fn ewd840_detects_termination_for_all_sizes() {
+    let text = include_str!("../../../../../../tests/cases/rewriting/variables/ewd840.rws").to_owned()
+        + "unfair send, rest; live detects = (forall n in Node: !n.active) ~> (exists x in Node: detected(x));";
+    assert_eq!(verdict_for_all_sizes(&text, "detects"), Verdict::Proved);
+}
+
+#[test]
+fn fairness_to_a_step_with_a_fault_excludes_no_run() {
+    for strength in ["weak", "strong"] {
+        let text = format!(
+            "component P {{ states a, b; init a; }} system many P; var k: 0..1 = 1;
+             action overflow() {{ k := k + 1; }} action spin(p: P) {{ }} fair {strength} *;"
+        );
+        assert_eq!(
+            check(&text, 2, &["live ends = a ~> b".to_owned()]).unwrap()[0].verdict(),
+            Verdict::Violated
+        );
+    }
+}
+
+#[test]
+fn only_one_forall_extends_over_both_sides() {
+    let model = "component P { var x: bool = any; } system many P; live it = ";
+    for (property, is_valid) in [
+        ("forall p, q in P: p.x ~> q.x", true),
+        ("forall p in P: (exists q in P: q.x) ~> p.x", true),
+        ("forall p in P: forall q in P: q.x ~> p.x", false),
+        ("exists p in P: p.x ~> true", false),
+        ("forall p in P: (p.x ~> !p.x)", false),
+        ("forall p in P: always eventually p.x", false),
+    ] {
+        assert_eq!(
+            super::try_load(&source(&format!("{model}{property};"))).model.is_some(),
+            is_valid,
+            "{property}"
+        );
+    }
+}
+
+#[test]
+fn a_union_is_rejected_unless_it_is_one_action_with_one_strength() {
+    let model = "component P { states s, t; init s; s -p-> t; s -q-> s; } system many P; live it = s ~> t;
+        action a(x: P) <p(x)> { } action b(x: P) <q(x)> { }";
+    for (fairness, is_valid) in [
+        ("fair weak a | b;", true),
+        ("fair strong a | b; fair weak p;", true),
+        ("fair weak p | q;", false),
+        ("fair weak a | b; unfair p;", false),
+        ("fair weak a | b; fair strong q;", false),
+    ] {
+        let diagnostics = super::try_load(&source(&format!("{model} {fairness}"))).diagnostics;
+        assert_eq!(
+            diagnostics.iter().all(|diagnostic| diagnostic.code.id != "E0245"),
+            is_valid,
+            "{fairness}"
+        );
+    }
+}
+
+#[test]
+fn runs_that_end_at_a_runtime_error_prove_no_temporal_property() {
+    let text = "var x: 0..1 = 1; var done: bool = false; component P { } system many P;
+        action grow() when !done { x := x + 1; } action go() { done := true; } unfair go;";
+    let properties = ["live a = !done ~> done", "ltl b = F done"].map(str::to_owned);
+    let results = check(text, 1, &properties).unwrap();
+    assert_eq!(results.iter().map(CheckResult::verdict).collect_vec(), [Verdict::Unknown; 2]);
+}
+
+#[test]
+fn a_port_does_not_hide_an_action_from_ltl() {
+    let text = "component P { states s, u; init s; u -go-> s; } system many P; action go(x: P) { } action z(x: P) <go(x)> { }";
+    let defined = load(&source(text)).define(&source("ltl it = G !did go"), None);
+    assert_eq!(defined.diagnostics.iter().map(|diagnostic| diagnostic.code.id).collect_vec(), ["E1102"]);
+}

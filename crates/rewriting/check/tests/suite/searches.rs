@@ -1,0 +1,42 @@
+//! The searches on one instance of a rewriting system.
+
+use paramcheck_rewriting_engine::runs::Runs;
+use paramcheck_rewriting_engine::system::ProtocolSystem;
+use paramcheck_rewriting_instance::enumerate::trees;
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_model::live::Strength;
+use paramcheck_rewriting_model::lower::lower_property;
+use paramcheck_rewriting_model::syntax::parser::parse_property;
+use paramcheck_rewriting_variables::plain::Exact;
+use paramcheck_rewriting_variables::temporal::{Assumption, Demand, numbered_atoms};
+use paramcheck_test_support::searches::exercise;
+use paramcheck_text::limits::Budget;
+
+use crate::suite::support::system;
+
+/// Users that compete for a lock. The states `inside` and `taken` need the top bits of their fields.
+const LOCK: &str = "
+    component User { states idle, waiting, inside; init idle;
+                     idle -ask-> waiting; waiting -enter-> inside; inside -leave-> idle; }
+    component Lock { states free, taken; init free; free -acquire-> taken; taken -release-> free; }
+    Main() <- new lock . (Lock(lock), Users(lock));
+    Users(lock) <- new x . <ask(x) + enter(x) acquire(lock) + leave(x) release(lock)> (User(x), Users(lock))
+                 | new x . <ask(x) + enter(x) acquire(lock) + leave(x) release(lock)> (User(x));";
+
+#[test]
+fn an_instance_of_a_rewriting_system_gets_every_search() {
+    let system = system(LOCK);
+    let net = unfold(&system, &trees(&system, 4).next().unwrap());
+    let definition = parse_property("served = G F User#1.inside").0.unwrap();
+    let (property, _) = lower_property(&system, &definition).unwrap();
+    let budget = &Budget::unlimited();
+    let exact = Exact::new(&system);
+    let instance = exact.instance(&net, budget).unwrap();
+    let Demand::Formula(formula) = instance.obligation(&(&property).into()).unwrap().demand else { panic!() };
+    let (_, atoms) = numbered_atoms(&formula);
+    let ground = ProtocolSystem::new(&instance, 1, budget).unwrap();
+    let is_served = |strength| {
+        exercise(&Runs::new(&instance, &ground, &atoms, &Assumption::PerComponent(strength), budget).unwrap())
+    };
+    assert_eq!([Strength::Weak, Strength::Strong].map(is_served), [false, true]);
+}

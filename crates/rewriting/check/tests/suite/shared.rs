@@ -1,0 +1,48 @@
+//! Sharing work between the properties of a system changes no verdict and no certificate.
+
+use paramcheck_rewriting_check::verdict::{Decider, Tuning, decide};
+use paramcheck_rewriting_model::system::System;
+use paramcheck_test_support::scale::every;
+
+use super::support::{case, errors, system};
+
+/// A lock that can be held in six modes, with an error for each pair of user states. The errors with `idle`
+/// are reachable, and those with `lost` are vacuous.
+fn lock() -> System {
+    let ways = ["a", "b", "c", "d", "e", "f"];
+    let moves = ways.map(|way| format!("idle -get_{way}-> {way}; {way} -put_{way}-> idle;")).concat();
+    let uses = ways.map(|way| format!("give(l) get_{way}(u) + take(l) put_{way}(u)")).join(" + ");
+    let states = [&ways[..], &["idle", "lost"]].concat();
+    let mut text = format!(
+        "component Lock {{ states free, held; init free; free -give-> held; held -take-> free; }}
+         component User {{ states {}; init idle; {moves} }}
+         Main() <- new l . (Lock(l), Users(l));
+         Users(l) <- new u . <{uses}> (User(u), Users(l)) | new u . <{uses}> User(u);",
+        states.join(", ")
+    );
+    for (at, one) in states.iter().enumerate() {
+        for other in &states[..at] {
+            text += &format!("error {one}_{other} = #{one} >= 1 & #{other} >= 1;");
+        }
+    }
+    system(&text)
+}
+
+#[test]
+fn results_are_those_of_one_query_alone_in_any_order() {
+    let cases = ["table1/star-ring-generic.rws", "table1/alt-philo-sym.rws", "quantified/szymanski.rws"];
+    for system in every(3, 1, cases).map(case).chain([lock()]) {
+        let errors = errors(&system);
+        let options = Tuning { max_states: 2_000, ..Tuning::default() };
+        let alone: Vec<_> =
+            errors.iter().map(|error| decide(&system, error, &options).unwrap().status).collect();
+        for stride in [1, errors.len() - 1] {
+            let decider = Decider::new(&system);
+            // Repeat enough times to build everything that is computed on demand.
+            for at in (0..errors.len() + 18).map(|turn| turn * stride % errors.len()) {
+                let shared = decider.decide(&errors[at], &options).unwrap().status;
+                assert_eq!(format!("{shared:?}"), format!("{:?}", alone[at]), "{}", errors[at].name);
+            }
+        }
+    }
+}

@@ -1,0 +1,130 @@
+//! Proofs about quantified interactions: known results, a reference implementation that enumerates every
+//! choice, exploration, and forged certificates. [`support::scale`] sets the number of random systems.
+
+mod forged;
+mod reference;
+
+use paramcheck_rewriting_certificate::check::check;
+use paramcheck_rewriting_certificate::data::Certificate;
+use paramcheck_rewriting_check::verdict::{InvariantChoice, Status, Tuning, decide};
+use paramcheck_rewriting_engine::nets::sweep::Sweep;
+use paramcheck_rewriting_invariants::direct::{Direct, Outcome};
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_invariants::summary::Plan;
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_test_support::scale::{assert_enough, seeds};
+use paramcheck_text::limits::Budget;
+
+use super::support;
+use super::support::{NoExplorer, random};
+
+/// The outcome of the direct engine. Asserts that the checker accepts any proof.
+fn outcome(system: &System, error: &NamedError, choice: &InvariantChoice, budget: &Budget) -> Outcome {
+    let outcome = Direct::new(system).decide(error, choice, &mut NoExplorer, budget);
+    if let Outcome::Proved { evidence, .. } = &outcome {
+        assert_eq!(check(system, error, evidence, &Budget::unlimited()), Ok(()), "{}", error.name);
+    }
+    outcome
+}
+
+fn proof(system: &System, error: &str, choice: &InvariantChoice) -> Option<Certificate> {
+    match outcome(system, &system.error_named(error).expect("it is defined"), choice, &Budget::unlimited()) {
+        Outcome::Proved { evidence, .. } => Some(*evidence),
+        _ => None,
+    }
+}
+
+fn is_reached(system: &System, error: &NamedError) -> bool {
+    Sweep::search(system, &error.formula, 1..=5, 5_000).find(&Budget::unlimited()).is_some()
+}
+
+#[test]
+fn traps_and_mutexes_prove_what_they_are_known_to() {
+    let mut compared = 0;
+    for (model, error, entry) in support::expected("quantified") {
+        let system = support::case(&model);
+        for kinds in ["trap", "mutex", "trap+mutex"] {
+            let Some(suffices) = entry.notes["alone"][kinds].as_bool() else { continue };
+            let choice = InvariantChoice::only(kinds.split('+').map(|kind| kind.parse().expect("a kind")));
+            assert_eq!(proof(&system, &error, &choice).is_some(), suffices, "{model} {error} by {kinds}");
+            compared += 1;
+        }
+    }
+    assert!(compared > 250, "{compared}");
+}
+
+/// Summaries are only computed if there is a plan.
+#[test]
+fn models_without_quantified_interactions_pay_for_none() {
+    for (model, has_plan) in
+        [("table1/star.rws", false), ("quantified/mutex-scan.rws", false), ("quantified/mesi.rws", true)]
+    {
+        let system = support::case(model);
+        assert_eq!(Plan::of_steps(&system, &[], &Budget::unlimited()).expect("no limit").is_some(), has_plan);
+    }
+}
+
+/// A model in which a broadcast or a partner would duplicate the token if any component were ever `odd`.
+const NEVER_ODD: &str =
+    "component P { states idle, token, odd; init idle; token -give-> idle; idle -take-> token;
+        guard ring: *; guard hear: idle, token; odd -hear-> token; odd -hear-> idle; }
+    S() <- new x . <give(x) some take + ring(x) QUANTIFIER hear> (P[token](x), More());
+    More() <- new x . <give(x) some take> (P(x), More()) | new x . <give(x) some take> P(x);
+    error two = #token >= 2;";
+
+#[test]
+fn dead_transitions_are_dropped_from_quantified_interactions() {
+    for quantifier in ["all", "some"] {
+        let system = support::system(&NEVER_ODD.replace("QUANTIFIER", quantifier));
+        let sets = InvariantChoice::only([InvariantKind::SIPHON, InvariantKind::MUTEX]);
+        assert_eq!(proof(&system, "two", &sets), None);
+        let mut certificate =
+            proof(&system, "two", &InvariantChoice { dead_interactions: true, ..sets }).expect("a proof");
+        let mut moves = certificate
+            .dropped
+            .iter()
+            .flat_map(|one| one.picked.iter().chain(one.choice.iter().map(|choice| &choice.transition)));
+        assert!(moves.any(|one| (one.from.as_str(), one.to.as_str()) == ("odd", "token")));
+        // The same proof cannot drop a transition that does fire.
+        let last = certificate.dropped.last_mut().expect("there is one");
+        for one in last.picked.iter_mut().chain(last.choice.iter_mut().map(|choice| &mut choice.transition)) {
+            (one.from, one.to) = ("idle".to_owned(), "idle".to_owned());
+        }
+        assert!(check(&system, &system.errors.as_slice()[0], &certificate, &Budget::unlimited()).is_err());
+    }
+}
+
+/// `decide` itself rechecks certificates and replays traces.
+#[test]
+fn verdicts_agree_with_exploration() {
+    let mut proved = 0;
+    let mut violated = 0;
+    let mut unknown = 0;
+    // With seed 1340, a quantified interaction is enabled in a configuration that represents one in which it
+    // is disabled.
+    for seed in seeds(20, 150).chain([1340]) {
+        let (text, system) = random::quantified_interaction::system(seed);
+        for error in support::errors(&system) {
+            let budget = Budget::unlimited().with_work(10_000);
+            let verdict = decide(&system, &error, &Tuning { max_states: 2_000, budget, ..Tuning::default() });
+            match verdict.unwrap_or_else(|bug| panic!("seed {seed}, {}: {bug:?}\n{text}", error.name)).status
+            {
+                Status::Proved(_) => {
+                    assert!(
+                        !is_reached(&system, &error),
+                        "seed {seed}, {}: proved, but reached\n{text}",
+                        error.name
+                    );
+                    proved += 1;
+                }
+                Status::Violated(_) => violated += 1,
+                Status::Unknown(_) => unknown += 1,
+            }
+        }
+    }
+    assert_enough!(
+        proved.min(violated) > 10 + 2 * unknown,
+        "{proved} proved, {violated} violated, {unknown} unknown"
+    );
+}

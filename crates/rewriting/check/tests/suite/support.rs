@@ -1,0 +1,79 @@
+//! Shared test support: the corpus, random systems, and naive reference implementations of the engines.
+
+use paramcheck_rewriting_check::verdict::{InvariantChoice, Status, Tuning, decide};
+use paramcheck_rewriting_engine::nets::system::search::reachable;
+use paramcheck_rewriting_instance::marking::Marking;
+use paramcheck_rewriting_instance::net::Net;
+pub(super) use paramcheck_rewriting_invariants::outcome::NoExplorer;
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_text::limits::{Budget, Stop};
+
+pub(super) mod evaluate;
+pub(super) mod flow;
+pub(super) mod forge;
+pub(super) mod naive;
+pub(super) mod plain;
+pub(super) mod random;
+pub(super) mod repair;
+pub(super) mod standalone;
+pub(super) mod subsets;
+mod systems;
+
+#[cfg(feature = "mona")]
+pub(super) use systems::large_ring;
+pub(super) use systems::{case, cases, errors, expected, read, system};
+
+/// The languages under test.
+pub(super) static ALL: &[&dyn paramcheck_interface::Language] =
+    &[&paramcheck_rewriting_check::Rewriting, &paramcheck_rewriting_check::Cubicle];
+
+/// The number of notes in the corpus on whether a set of invariants suffices alone.
+pub(super) const ALONE: usize = 209;
+
+/// The cases with quantified interactions, followed by random systems with them. Each has a label for
+/// messages.
+pub(super) fn with_quantified_interactions(
+    seeds: std::ops::Range<u64>,
+) -> impl Iterator<Item = (String, System)> {
+    let mut models: Vec<String> = expected("quantified").into_iter().map(|entry| entry.0).collect();
+    models.dedup();
+    models.into_iter().map(|model| (model.clone(), case(&model))).chain(seeds.map(|seed| {
+        let (text, system) = random::quantified_interaction::system(seed);
+        (format!("seed {seed}:\n{text}\n"), system)
+    }))
+}
+
+/// The budget for one property of a random system. It counts work, so a test does the same on every machine.
+pub(super) fn small_budget() -> Budget {
+    Budget::unlimited().with_work(2_000)
+}
+
+/// The verdict on a property of a random system, or `None` if [`small_budget`] does not suffice.
+///
+/// `decide` rechecks certificates and replays traces. If that fails, this panics with `context`.
+pub(super) fn decide_briefly(
+    system: &System,
+    error: &NamedError,
+    invariants: &InvariantChoice,
+    context: &str,
+) -> Option<Status> {
+    let invariants = invariants.clone();
+    let tuning = Tuning { invariants, max_states: 2_000, budget: small_budget(), ..Tuning::default() };
+    match decide(system, error, &tuning).unwrap_or_else(|bug| panic!("{bug:?}: {context}")).status {
+        Status::Unknown(unknown) if unknown.why == Stop::Work.into() => None,
+        status => Some(status),
+    }
+}
+
+/// Whether a system has few enough states for its formulas to be decided quickly.
+pub(super) fn is_small(system: &System) -> bool {
+    system.types.iter().map(|component| component.states.len()).sum::<usize>() <= 8
+}
+
+/// Whether `holds` is true in one of the first `max_states` reachable markings of `net`.
+pub(super) fn reaches(net: &Net, max_states: usize, holds: impl Fn(&Marking) -> bool) -> bool {
+    let mut is_reached = false;
+    reachable(net, max_states, &Budget::unlimited(), |marking| is_reached |= holds(marking));
+    is_reached
+}

@@ -1,0 +1,124 @@
+//! The corpus: the models in `examples/` and `tests/cases/`, each with its cases in `expected.toml`.
+
+use std::fs;
+use std::sync::{Arc, LazyLock};
+
+use itertools::Itertools;
+use paramcheck_expected as expected;
+use paramcheck_expected::{Case, DIAGNOSTICS, Expectations};
+use paramcheck_interface::Language;
+use paramcheck_text::source::SourceFile;
+
+use super::scale;
+use crate::root;
+
+/// The extensions of the models of all languages.
+pub const EXTENSIONS: [&str; 8] = ["rws", "rs", "ccs", "chor", "labs", "rcp", "cub", "aut"];
+
+/// Cases with more recorded states or stores are left to the long run.
+const MAX_SHORT_STATES: u64 = 3_000;
+
+/// A model with its expected results under one configuration.
+pub struct Entry {
+    /// The model's text. Its name is its path from the repository's root.
+    pub source: Arc<SourceFile>,
+    /// The configuration and the results.
+    pub case: Case,
+}
+
+/// The file with this path from the repository's root.
+pub fn read(path: &str) -> SourceFile {
+    let text = fs::read_to_string(root().join(path));
+    SourceFile::new(path, text.unwrap_or_else(|error| panic!("{path}: {error}")))
+}
+
+/// The names of the files and folders in `folder`, in order.
+fn names(folder: &str) -> impl Iterator<Item = String> + use<> {
+    let entries = fs::read_dir(root().join(folder)).into_iter().flatten();
+    entries.map(|entry| entry.unwrap().file_name().into_string().unwrap()).sorted()
+}
+
+/// The names of the models in `folder`, in order.
+pub fn models(folder: &str) -> Vec<String> {
+    names(folder).filter(|name| EXTENSIONS.iter().any(|it| name.ends_with(&format!(".{it}")))).collect()
+}
+
+/// The folders at or below `top` that have models or an `expected.toml`.
+pub fn folders(top: &str) -> Vec<String> {
+    let is_used = names(top).contains(expected::FILE_NAME) || !models(top).is_empty();
+    let below = names(top).flat_map(|name| folders(&format!("{top}/{name}")));
+    is_used.then(|| top.to_owned()).into_iter().chain(below).collect()
+}
+
+/// The contents of the `expected.toml` in a folder such as `examples/rings`.
+pub fn expectations(folder: &str) -> Expectations {
+    let source = read(&format!("{folder}/{}", expected::FILE_NAME));
+    expected::read(&source).unwrap_or_else(|problems| panic!("{}: {problems:#?}", source.name))
+}
+
+/// The entries of a folder, without its subfolders.
+pub fn entries(folder: &str) -> Vec<Entry> {
+    let entry = |case: Case| Entry { source: Arc::new(read(&format!("{folder}/{}", case.file))), case };
+    expectations(folder).cases.into_iter().map(entry).collect()
+}
+
+/// The entries of `examples/` that also belong to a folder of `tests/cases`, by the note `case-of`.
+pub fn examples_of(folder: &str) -> impl Iterator<Item = &'static Entry> {
+    static EXAMPLES: LazyLock<Vec<Entry>> =
+        LazyLock::new(|| folders("examples").iter().flat_map(|folder| entries(folder)).collect());
+    let models = EXAMPLES.chunk_by(|first, second| first.source.name == second.source.name);
+    models.filter(move |cases| cases[0].case.configuration.notes["case-of"] == folder).flatten()
+}
+
+/// A recorded count of a case. Those that `paramcheck test` cannot compare are in the notes.
+pub fn count(case: &Case, key: &str) -> Option<u64> {
+    let compared = case.configuration.facts.get(key).map(|count| count.parse().unwrap());
+    compared.or(case.configuration.notes[key].as_u64())
+}
+
+impl Entry {
+    /// The model's language, which must be one of `languages`.
+    pub fn language<'a>(&self, languages: &[&'a dyn Language]) -> &'a dyn Language {
+        paramcheck_driver::language_of(languages, &self.case.file, None).unwrap()
+    }
+
+    /// The path and the position of the case, for messages.
+    pub fn name(&self) -> String {
+        format!("{} (case {})", self.source.name, self.case.position + 1)
+    }
+
+    /// Whether an error is expected.
+    pub fn is_rejected(&self) -> bool {
+        self.case.configuration.facts.get(DIAGNOSTICS).is_some_and(|codes| codes.contains('E'))
+    }
+
+    /// Whether the entry is marked as slow, or has many states.
+    pub fn is_slow(&self) -> bool {
+        let size = count(&self.case, "stores").or(count(&self.case, "states"));
+        self.case.configuration.notes["slow"] == true || size > Some(MAX_SHORT_STATES)
+    }
+
+    /// Whether this run of the tests includes the entry.
+    pub fn is_included(&self) -> bool {
+        scale::is_long() || !self.is_slow()
+    }
+}
+
+/// The cases of a folder of `tests/cases`, including the examples that belong to it, ordered by file name.
+pub fn cases(folder: &str) -> Vec<Case> {
+    let mut cases = expectations(&format!("tests/cases/{folder}")).cases;
+    cases.extend(examples_of(folder).map(|entry| entry.case.clone()));
+    cases.sort_by(|first, second| first.file.cmp(&second.file));
+    cases
+}
+
+/// The text of a case such as `rewriting/table1/star.rws`, or of the example that stands for it.
+pub fn read_case(name: &str) -> SourceFile {
+    let path = format!("tests/cases/{name}");
+    if root().join(&path).exists() {
+        return read(&path);
+    }
+    let (folder, file) = name.rsplit_once('/').unwrap();
+    let example = examples_of(folder).find(|entry| entry.case.file == file);
+    SourceFile::clone(&example.unwrap_or_else(|| panic!("there is no case {name}")).source)
+}

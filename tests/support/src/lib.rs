@@ -1,0 +1,42 @@
+//! The helpers that all test programs share. This crate depends on no language.
+
+#![allow(clippy::disallowed_methods, clippy::expect_used, clippy::unwrap_used, reason = "this is test code")]
+
+pub mod corpus;
+pub mod dialogue;
+pub mod picture;
+pub mod process;
+pub mod program;
+mod records;
+pub mod scale;
+pub mod searches;
+pub mod symbolic;
+pub mod tools;
+pub mod traces;
+
+use std::path::Path;
+use std::sync::Arc;
+
+#[cfg(feature = "cluster")]
+pub use paramcheck_explicit::cluster::simulate;
+use paramcheck_interface::{Language, Model, Settings};
+use paramcheck_text::limits::Budget;
+use paramcheck_text::source::SourceFile;
+
+/// The root of the repository.
+pub fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2).unwrap()
+}
+
+/// The model of a text, in the language that the extension of `name` indicates.
+pub fn load(languages: &[&dyn Language], name: &str, text: &str, settings: &Settings) -> Box<dyn Model> {
+    let language = paramcheck_driver::language_of(languages, name, None).unwrap();
+    let loaded = paramcheck_driver::load(
+        languages,
+        language,
+        Arc::new(SourceFile::new(name, text)),
+        settings,
+        &Budget::unlimited(),
+    );
+    loaded.model.unwrap_or_else(|| panic!("{name}: {:?}", loaded.diagnostics))
+}
