@@ -32,7 +32,7 @@ fn main() {
     violations(&folder);
     println!("\n| model | s | with an unused type: s |");
     for model in ["examples/rings/railway.rws", "examples/trees/raymond.rws"] {
-        unused_type(&folder, model);
+        unused_declarations(&folder, model);
     }
     fs::remove_dir_all(folder).expect("the folder can be removed");
 }
@@ -99,10 +99,10 @@ fn violations(folder: &Path) {
 }
 
 /// Prints the row that compares the times for a model without and with an unused type.
-fn unused_type(folder: &Path, model: &str) {
+fn unused_declarations(folder: &Path, model: &str) {
     let text = fs::read_to_string(root().join(model)).expect("a model");
     let path = folder.join("padded.rws");
-    let [plain, padded] = ["", "type Unused = 0..1;"].map(|declaration| {
+    let [plain, padded] = ["", "type Unused = 0..1; var unused: Unused = 0;"].map(|declaration| {
         fs::write(&path, format!("{text}{declaration}")).expect("a file");
         measured(folder, Command::new(program()).arg(&path)).0.time.as_secs_f64()
     });

@@ -61,6 +61,12 @@ pub enum Method {
 }
 
 impl Method {
+    /// Parses a value of `--engine`. Returns `None` if it is not a built-in engine.
+    pub fn named(name: &str) -> Option<Method> {
+        let all = [Method::Explicit, Method::Random, Method::Diagrams, Method::Ic3, Method::Compositional];
+        all.into_iter().find(|method| method.name() == name)
+    }
+
     /// Returns the value of `--engine`.
     pub const fn name(self) -> &'static str {
         match self {

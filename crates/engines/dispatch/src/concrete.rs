@@ -1,6 +1,7 @@
 //! Shared code for checking concrete systems and instances, with the built-in search or with another
 //! verifier.
 
+use paramcheck_driver::schedule::Method;
 use paramcheck_driver::text::{grouped, plural};
 use paramcheck_interface::{
     Bug, CheckResult, CheckedBy, Decided, Detail, Failure, Kind, Options, Proof, Property, Scope, Trace,
@@ -9,7 +10,7 @@ use paramcheck_interface::{
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::{SourceFile, Span};
 
-use crate::verifiers::{EXPLICIT, Verifier};
+use crate::verifiers::Verifier;
 use crate::{Finding, Status};
 
 /// Returns the engine for programs with this name, or `None` for explicit search.
@@ -17,7 +18,7 @@ use crate::{Finding, Status};
 /// # Errors
 /// The engine is not available.
 pub fn verifier<'a>(name: &str, options: &Options<'a>) -> Result<Option<Verifier<'a>>, Failure> {
-    (name != EXPLICIT).then(|| Verifier::new(name, options)).transpose()
+    (Method::named(name) != Some(Method::Explicit)).then(|| Verifier::new(name, options)).transpose()
 }
 
 /// Judges the trace of a comparison by its `finding`, since no run of one system refutes it.

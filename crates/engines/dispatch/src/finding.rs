@@ -20,6 +20,18 @@ pub enum Status<P, V, U> {
 }
 
 impl<P, V, U> Status<P, V, U> {
+    /// Converts the counterexample, if there is one.
+    ///
+    /// # Errors
+    /// The error of `convert`.
+    pub fn try_map<W>(self, convert: impl FnOnce(V) -> Result<W, Bug>) -> Result<Status<P, W, U>, Bug> {
+        Ok(match self {
+            Status::Proved(proof) => Status::Proved(proof),
+            Status::Violated(counterexample) => Status::Violated(convert(counterexample)?),
+            Status::Unknown(reason) => Status::Unknown(reason),
+        })
+    }
+
     /// Records a final verdict on `property` in the progress of `budget`; see
     /// [`Progress::record`](paramcheck_text::limits::Progress::record). If verifiers disagree, a replayed
     /// counterexample takes precedence over a proof.
@@ -125,6 +137,22 @@ impl<V> Finding<V> {
     /// A violation without annotations.
     pub fn violated(violation: V) -> Self {
         Finding::new(Ok(Status::Violated(violation)))
+    }
+
+    /// Converts the counterexample, if there is one.
+    pub fn map<W>(self, convert: impl FnOnce(V) -> Result<W, Bug>) -> Finding<W> {
+        Finding {
+            status: self.status.and_then(|status| status.try_map(convert)),
+            assumption: self.assumption,
+            states: self.states,
+            by_symmetry: self.by_symmetry,
+            is_alone: self.is_alone,
+            elapsed: self.elapsed,
+            remarks: self.remarks,
+            details: self.details,
+            warning: self.warning,
+            transcript: self.transcript,
+        }
     }
 
     /// Whether the property is proved.

@@ -2,8 +2,8 @@
 //!
 //! [`decide`] decides a safety property of a rewriting system for all sizes: it runs an engine, then checks
 //! the certificate or explores the potential counterexample. [`live::decide`] does the same for liveness
-//! properties. [`instance`] decides the properties of one instance.
-//! [`crosscheck`] compares verdicts with exploration.
+//! properties. [`protocol`] decides the properties of one instance, and [`net`] is its faster counterpart for the
+//! safety properties of a system without variables. `order` has the order of the methods for all sizes.
 //!
 //! The result is a [`Status`] with its evidence:
 //!
@@ -16,11 +16,10 @@
 
 mod bounded_exploration;
 mod clauses;
-pub mod crosscheck;
-pub mod instance;
 pub mod live;
 mod mona_program;
 pub(crate) mod nearest;
+pub mod net;
 pub(crate) mod order;
 mod potential_counterexamples;
 pub mod protocol;

@@ -23,11 +23,14 @@ use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
 use crate::ground::{ErrorCondition, error_condition};
-use crate::nets::system::runs::MAX_STEPS;
 use crate::system::{ProtocolSystem, Scratch};
 
 /// The additional last word of an ended state. In other states, that word is zero.
 const ENDED: u64 = 1 << 63;
+
+/// The maximum number of choices of quantified interactions that one state may enable. All steps of a state are
+/// stored at once.
+const MAX_STEPS: usize = 1 << 16;
 
 /// The runs of an instance.
 pub struct Runs<'a> {

@@ -47,7 +47,6 @@ mod never;
 mod ownership;
 mod plain;
 mod productive;
-mod property;
 mod quantified_interaction;
 mod resolve;
 mod root;
@@ -66,7 +65,6 @@ pub use error::{lower_error, lower_formula};
 pub use link::{MARKER, link_marker};
 pub use live::lower_live;
 pub use plain::{is_protocol, plain_error};
-pub use property::lower_property;
 pub use shape::expand_shape;
 
 /// The result of lowering a syntax tree.

@@ -83,6 +83,17 @@ pub struct Participant {
     pub port: PortId,
 }
 
+impl Participant {
+    /// Returns the participant that makes a move of an interaction of `net`.
+    pub(crate) fn of(protocol: &Protocol, net: &Net, taken: &Move) -> Self {
+        let ty = &protocol.architecture.types[net.components()[taken.component].component_type];
+        let Some(port) = ty.transitions[taken.transition].port else {
+            unreachable!("an interaction uses only ports")
+        };
+        Participant { component: taken.component, port }
+    }
+}
+
 /// An instance of a protocol.
 #[derive(Debug)]
 pub struct Instance<'a> {
@@ -150,6 +161,18 @@ impl<'a> Instance<'a> {
         signature: &Signature,
         budget: &Budget,
     ) -> Result<Self, NotBuilt> {
+        let mut instance = Instance::unquantified(protocol, net, signature, budget)?;
+        instance.add_quantified(budget)?;
+        Ok(instance)
+    }
+
+    /// Like [`Instance::new`], but without the quantified interactions.
+    pub(crate) fn unquantified(
+        protocol: &'a Protocol,
+        net: &'a Net,
+        signature: &Signature,
+        budget: &Budget,
+    ) -> Result<Self, NotBuilt> {
         let system = &protocol.architecture;
         let mut members: IndexVec<TypeId, Vec<i64>> = system.types.iter().map(|_| Vec::new()).collect();
         net.components().enumerate().for_each(|(id, own)| members[own.component_type].push(reference(id)));
@@ -164,7 +187,7 @@ impl<'a> Instance<'a> {
             tree: Relations::new(system, net, signature),
             closures: protocol.links.iter().map(|_| OnceLock::new()).collect(),
         };
-        let overrides = instance.read_net(budget)?;
+        let overrides = instance.read_net();
         let variables = protocol.variables.indices().into_group_map_by(|id| protocol.variables[*id].owner);
         for owner in [None].into_iter().chain(net.components().indices().map(Some)) {
             budget.check()?;
@@ -182,19 +205,10 @@ impl<'a> Instance<'a> {
     }
 
     /// Sorts the transitions of the net into links, initial values and interactions. Returns the initial values.
-    fn read_net(
-        &mut self,
-        budget: &Budget,
-    ) -> Result<FxHashMap<(ComponentId, VariableId), &'a Initial>, NotBuilt> {
+    fn read_net(&mut self) -> FxHashMap<(ComponentId, VariableId), &'a Initial> {
         let protocol = self.protocol;
         let net = self.net;
-        let participant = |taken: &Move| {
-            let ty = &protocol.architecture.types[net.components()[taken.component].component_type];
-            let port = ty.transitions[taken.transition]
-                .port
-                .unwrap_or_else(|| unreachable!("an interaction uses only ports"));
-            Participant { component: taken.component, port }
-        };
+        let participant = |taken| Participant::of(protocol, net, taken);
         let links: FxHashMap<_, _> =
             protocol.links.enumerate().filter_map(|(id, link)| Some((*link.ports.first()?, id))).collect();
         let markers: FxHashMap<_, _> = protocol.overrides.iter().map(|own| (own.port, &own.values)).collect();
@@ -214,6 +228,12 @@ impl<'a> Instance<'a> {
                 self.interactions.push(Interaction { node: transition.node, written, participants });
             }
         }
+        overrides
+    }
+
+    /// Adds each quantified interaction once for each choice of its participants.
+    fn add_quantified(&mut self, budget: &Budget) -> Result<(), NotBuilt> {
+        let net = self.net;
         let mut count = 0;
         for quantified in net.quantified_interactions() {
             for party in quantified.parties() {
@@ -222,7 +242,8 @@ impl<'a> Instance<'a> {
                 if count > MAX_PARTICIPANTS {
                     return Err(NotBuilt::TooLarge("choices of participants"));
                 }
-                let participants = party.iter().map(|menu| participant(&menu.moves[0])).collect();
+                let participants =
+                    party.iter().map(|menu| Participant::of(self.protocol, net, &menu.moves[0])).collect();
                 self.interactions.push(Interaction {
                     node: quantified.node,
                     written: quantified.interaction,
@@ -230,7 +251,7 @@ impl<'a> Instance<'a> {
                 });
             }
         }
-        Ok(overrides)
+        Ok(())
     }
 
     fn add_slots(

@@ -24,13 +24,14 @@ use expression::Scope;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::lower::{Constants, expand_shape};
 use paramcheck_rewriting_model::syntax::{ast, parse};
+use paramcheck_rewriting_model::system::System;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 pub use temporal::{lower_ltl, lower_response};
 
-use crate::model::{LinkId, Protocol, Safety, SymbolId, Type, VariableId};
+use crate::model::{Domain, LinkId, Protocol, Safety, SymbolId, Type, VariableId};
 use crate::temporal::Response;
 
 /// The name of the built-in property that no step has a runtime error.
@@ -59,6 +60,21 @@ pub(crate) struct Names {
     errors: FxHashMap<String, NamedCondition>,
 }
 
+impl Names {
+    /// Returns the names that the LTL properties of a system without variables can use.
+    pub(crate) fn of_system(system: &System) -> Self {
+        let mut names = Names::default();
+        for (id, ty) in system.types.enumerate() {
+            names.types.insert(ty.name.clone(), Domain::Component(id).into());
+        }
+        // The definitions come last, because an invariant's name denotes its condition as written.
+        for named in system.errors.iter().chain(&system.definitions) {
+            names.errors.insert(named.name.clone(), NamedCondition::Formula(named.formula.clone()));
+        }
+        names
+    }
+}
+
 /// The meaning of a global name.
 #[derive(Clone, Debug)]
 pub(crate) enum Global {
@@ -73,7 +89,7 @@ pub(crate) enum Global {
 enum NamedCondition {
     Expression(ast::data::Safety),
     Counts(ast::ErrorExpression),
-    /// `critical`, or a group of `forbid` patterns.
+    /// `critical`, a group of `forbid` patterns, or any condition of a system without variables.
     Formula(ErrorFormula),
 }
 

@@ -9,10 +9,11 @@ mod errors;
 mod exact;
 mod layout;
 mod rules;
+mod unused;
 
 use std::sync::Arc;
 
-pub use exact::Exact;
+pub use exact::{Exact, expression, formula};
 use indexmap::IndexSet;
 use itertools::Itertools;
 use layout::{Home, Layout};
@@ -23,6 +24,7 @@ use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::source::Span;
 use rules::{Move, Rewritten};
+pub use unused::lower_system;
 
 use crate::model::{
     Action, Arrow, Body, Domain, Expr, ExprKind, Initial, Local, LocalId, Override, Place, PortTransition,

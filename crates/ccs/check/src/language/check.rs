@@ -7,6 +7,7 @@ use paramcheck_ccs_model::show;
 use paramcheck_dispatch::Finding;
 use paramcheck_dispatch::concrete::{relevant_scope, to_result};
 use paramcheck_dispatch::verifiers::Verifier;
+use paramcheck_driver::schedule::Method;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{Checker, Decided, Detail, Extent, Failure, Options, PropertyId, Scope, Settings};
 use paramcheck_text::index::Idx;
@@ -50,7 +51,8 @@ impl Checker for Named<'_> {
                 Requirement::Check(check) => checks.push(check.clone()),
                 // A comparison is alone in its group.
                 Requirement::Comparison(own) => {
-                    let finding = crate::verdict::of_processes(own, &self.name, options, budget);
+                    let finding =
+                        crate::verdict::of_processes(own, Method::named(&self.name), options, budget);
                     let property = &model.properties[id.index()];
                     let scope = Scope::new(Extent::System, &Settings::default());
                     return Ok(vec![to_result(finding, property, scope, budget, |()| {

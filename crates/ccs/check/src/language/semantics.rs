@@ -10,12 +10,11 @@ use paramcheck_ccs_model::model::{Goal, LabelId};
 use paramcheck_ccs_model::semantics::behavior::BehaviorId;
 use paramcheck_ccs_model::semantics::check::{Execution, RunEnd, holds};
 use paramcheck_ccs_model::semantics::explore::{after, take_turn, with_interpreter};
-use paramcheck_ccs_model::semantics::network::{
-    Interpreter, {self},
-};
+use paramcheck_ccs_model::semantics::network;
+use paramcheck_ccs_model::semantics::network::Interpreter;
 use paramcheck_ccs_model::show;
 use paramcheck_dispatch::concrete::truth;
-use paramcheck_dispatch::verifiers::COMPOSITIONAL;
+use paramcheck_driver::schedule::Method;
 use paramcheck_interface::{
     Change, Enabled, End, Event, Form, Halt, Options, Participant, Property, PropertyId, Run, Semantics,
     Start, Step, Trace, Truth, Value, Variable,
@@ -185,9 +184,12 @@ impl Semantics for Rules<'_, '_> {
     ) -> Result<Truth, Halt> {
         match &self.model.requirements[property] {
             Requirement::Check(check) => judge::judge(self, &check.goal, run, budget),
-            Requirement::Comparison(own) => {
-                Ok(truth(crate::verdict::of_processes(own, COMPOSITIONAL, &Options::default(), budget)))
-            }
+            Requirement::Comparison(own) => Ok(truth(crate::verdict::of_processes(
+                own,
+                Some(Method::Compositional),
+                &Options::default(),
+                budget,
+            ))),
         }
     }
 }

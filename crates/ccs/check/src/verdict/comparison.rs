@@ -4,25 +4,25 @@ use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_model::model::{Comparison, System};
 use paramcheck_ccs_model::semantics::explore::explore;
 use paramcheck_dispatch::comparison::{decide, meter, unknown};
-use paramcheck_dispatch::verifiers::{COMPOSITIONAL, EXPLICIT};
 use paramcheck_dispatch::{Finding, Status, not_encoded};
+use paramcheck_driver::schedule::Method;
 use paramcheck_equivalence::compare::finer;
 use paramcheck_equivalence::{Error, Size, compositional};
 use paramcheck_interface::{Options, Reason, Unknown};
 use paramcheck_reference::Incomplete;
 use paramcheck_text::limits::Budget;
 
-/// Compares two processes, whose graphs are built by `engine`.
+/// Compares two processes, whose graphs are built by `engine`. It is absent for another verifier.
 pub fn of_processes(
     comparison: &Comparison,
-    engine: &str,
+    engine: Option<Method>,
     options: &Options<'_>,
     budget: &Budget,
 ) -> Finding<()> {
     let Comparison { sides, texts, relation, .. } = comparison;
     let meter = &mut meter(options.max_states, options.max_work, budget);
     let mut graph = |system: &System| match engine {
-        EXPLICIT => {
+        Some(Method::Explicit) => {
             let lts = explore(system, meter.max_states, budget).lts;
             meter.largest = meter.largest.max(Size::of(&lts));
             match lts.incomplete {
@@ -32,7 +32,7 @@ pub fn of_processes(
                 Some(other) => Err(Ok(super::unknown(other))),
             }
         }
-        COMPOSITIONAL => {
+        Some(Method::Compositional) => {
             let structure = encode(system, budget).map_err(|why| Ok(not_encoded(why)))?;
             compositional::reduce(&structure, finer(relation.equivalence), meter)
                 .map_err(|error| unknown(error, meter))

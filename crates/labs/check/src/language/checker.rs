@@ -1,22 +1,23 @@
 //! The engines for LAbS: exhaustive search, random runs, and other verifiers.
 
 use paramcheck_dispatch::concrete::{fault_position, to_result};
-use paramcheck_dispatch::verifiers::{EXPLICIT, Verifier};
+use paramcheck_dispatch::verifiers::Verifier;
 use paramcheck_dispatch::{Finding, Status};
+use paramcheck_driver::schedule::Method;
 use paramcheck_driver::text::{grouped, plural};
 use paramcheck_interface::{
     Checker, Decided, Detail, Failure, Options, Property, PropertyId, Reason, Unknown,
 };
-use paramcheck_labs_model::model::{
-    Modality, {self},
-};
+use paramcheck_labs_model::model;
+use paramcheck_labs_model::model::Modality;
 use paramcheck_text::limits::Budget;
 use serde_json::json;
 
 use super::trace::Recorder;
 use super::{LabsModel, Meaning, undefined};
+use crate::verdict;
 use crate::verdict::simulate::simulate;
-use crate::verdict::{self as verdict, ClosedSet, FaultyRun, Goal, NoStart, Violation};
+use crate::verdict::{ClosedSet, FaultyRun, Goal, NoStart, Violation};
 
 /// The two-sided 95 % quantile of the normal distribution.
 const QUANTILE: f64 = 1.959_964;
@@ -29,7 +30,7 @@ pub(super) fn new<'a>(
     engine: &str,
     options: &Options<'a>,
 ) -> Result<Box<dyn Checker + 'a>, Failure> {
-    if options.simulate.is_some() && engine != EXPLICIT {
+    if options.simulate.is_some() && Method::named(engine) != Some(Method::Explicit) {
         return Err(Failure::invalid(format!("{engine} does not support --simulate"), "omit --engine"));
     }
     let verifier = paramcheck_dispatch::concrete::verifier(engine, options)?;

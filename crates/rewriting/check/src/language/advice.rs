@@ -5,28 +5,36 @@ use paramcheck_interface::{Advice, CheckResult, Detail, Kind, Options, Property,
 use paramcheck_rewriting_instance::enumerate::nearest_sizes;
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::checker::MONA;
-use super::{Core, Evidence, sizes, words};
+use super::certificate::{Evidence, SystemVerdict};
+use super::model::Core;
+use super::{sizes, words};
 use crate::verdict::live::LivenessUnknown;
 use crate::verdict::nearest::{Nearest, nearest};
-use crate::verdict::{PotentialCounterexample, Reach, Status, Tuning, Unresolved};
+use crate::verdict::{EngineChoice, PotentialCounterexample, Reach, Status, Tuning, Unresolved};
 
 /// The maximum distance between the explored sizes and a suggested larger size.
 const MAX_GAP: usize = 64;
 
 /// Adds advice to an unknown result for all sizes. The most useful advice comes first.
 pub(super) fn advise(core: &Core, result: &mut CheckResult, options: &Options<'_>, budget: &Budget) {
-    let (Some(evidence), Ok(tuning)) = (Evidence::of(result), Tuning::new(options)) else { return };
+    if let Some(size) = Evidence::of(result).and_then(|evidence| evidence.explored_up_to) {
+        let text = format!("check all instances with {}", sizes::up_to(&core.system, size + 1));
+        let command = ["check", "--size", &format!("1..{}", size + 1), "--property", &result.property.name];
+        result.advice.push(Advice { text, command: command.map(str::to_owned).to_vec() });
+    }
+    let (Some(evidence), Ok(tuning)) = (SystemVerdict::of(result), Tuning::new(options)) else { return };
     let advisor = Advisor { system: &core.system, property: &result.property, budget };
     let mut all = Vec::from_iter(result.stop().and_then(after_limit));
     let mut details = Vec::new();
     match evidence {
-        Evidence::Safety(verdict) => {
+        SystemVerdict::Safety(verdict) => {
             let Status::Unknown(unresolved) = &verdict.status else { return };
             if all.is_empty() {
-                let is_by_mona = result.engines.first().is_some_and(|run| run.engine == MONA);
+                let is_by_mona =
+                    Evidence::of(result).is_some_and(|evidence| evidence.engine != EngineChoice::Direct);
                 all.extend(advisor.other_engine(unresolved, is_by_mona));
             }
             if let Some(potential_counterexample) = &unresolved.potential_counterexample {
@@ -43,7 +51,7 @@ pub(super) fn advise(core: &Core, result: &mut CheckResult, options: &Options<'_
                 all.push(advisor.inspect(potential_counterexample));
             }
         }
-        Evidence::Liveness(verdict) => match &verdict.status {
+        SystemVerdict::Liveness(verdict) => match &verdict.status {
             Status::Unknown(unresolved) if all.is_empty() => all = advisor.liveness(unresolved, options),
             _ => {}
         },

@@ -7,22 +7,21 @@ use itertools::Itertools;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{CheckResult, Explanation, Failure, Picture, Selection};
 use paramcheck_picture::TooLarge;
-use paramcheck_rewriting_explanation::live::{
-    LivenessExplanation, {self},
-};
-use paramcheck_rewriting_explanation::{self as explanation, Explained, ShownSet};
+use paramcheck_rewriting_explanation as explanation;
+use paramcheck_rewriting_explanation::live::LivenessExplanation;
+use paramcheck_rewriting_explanation::{Explained, ShownSet, live};
 use paramcheck_rewriting_instance::net::Marking;
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
+use super::certificate::SystemVerdict;
 use super::instance::Instance;
-use super::pictures::{
-    Scene, {self},
-};
-use super::{Evidence, sizes, words};
+use super::pictures::Scene;
+use super::{pictures, sizes, words};
 use crate::verdict::live::{LivenessUnknown, LivenessVerdict};
 use crate::verdict::nearest::nearest;
 use crate::verdict::{InvariantChoice, Proved, Status, Unresolved, Verdict, proof_by};
@@ -49,8 +48,8 @@ pub(super) fn explain(
     let is_chosen = *shown != Selection::Typical;
     let chosen = is_chosen.then(|| Instance::select(system, shown, budget)).transpose()?;
     let explainer = Explainer { system, with_pictures, budget };
-    match Evidence::of(result) {
-        Some(Evidence::Safety(verdict)) => match &verdict.status {
+    match SystemVerdict::of(result) {
+        Some(SystemVerdict::Safety(verdict)) => match &verdict.status {
             Status::Proved(Proved { clauses: Some(proof), .. }) => {
                 Ok(Explanation { remarks: proof.invariant.clone(), ..Explanation::default() })
             }
@@ -59,7 +58,7 @@ pub(super) fn explain(
             Status::Unknown(unresolved) => Ok(explainer.potential_counterexample(verdict, unresolved)),
             Status::Violated(_) => Ok(Explanation::default()),
         },
-        Some(Evidence::Liveness(verdict)) => explainer.liveness(verdict, chosen),
+        Some(SystemVerdict::Liveness(verdict)) => explainer.liveness(verdict, chosen),
         None => Ok(Explanation::default()),
     }
 }
@@ -213,7 +212,7 @@ pub(super) fn explained(system: &System, verdict: &Verdict, budget: &Budget) -> 
         return best;
     }
     for kinds in CLEAR.into_iter().take_while(|kinds| proved.invariants != *kinds) {
-        let Some(other) = proof_by(system, error, (kinds, MAX_EFFORT), budget) else { continue };
+        let Some(other) = proof_by(system, error, kinds, MAX_EFFORT, budget) else { continue };
         let is_new = |kind: &InvariantKind| {
             !proved.invariants.contains(kind)
                 && other.proofs().flat_map(|proof| &proof.sets).any(|set| set.kind == kind.to_string())

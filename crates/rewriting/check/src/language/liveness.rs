@@ -1,195 +1,222 @@
-//! Conversion of a liveness verdict for all sizes to a [`CheckResult`].
+//! Proofs of a protocol's liveness properties for all sizes, which go through its product.
 
-use std::collections::BTreeSet;
+mod result;
 
-use paramcheck_interface::{
-    Bug, CheckResult, CheckedBy, Detail, Extent, Fairness as Level, Proof, Property, Reason, Scope, Settings,
-};
+pub(super) use result::{proof, to_result};
+use std::sync::Arc;
+
+use itertools::Itertools;
+use paramcheck_explicit::result::Limits;
+use paramcheck_interface::{Bug, CheckResult, Detail, Explanation, Failure, Options, Property, Selection};
+use paramcheck_rewriting_certificate::check::Rejection;
+use paramcheck_rewriting_certificate::check::live::{Claim, check_claim};
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
-use paramcheck_rewriting_certificate::data::{Certificate, LemmaProof};
-use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_invariants::direct::live::Limit;
-use paramcheck_rewriting_invariants::strategy::InvariantChoice;
-use paramcheck_rewriting_model::live::{NamedLiveness, Strength, print};
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_explanation::live;
+use paramcheck_rewriting_explanation::live::Translation;
+use paramcheck_rewriting_instance::enumerate::smallest_size;
+use paramcheck_rewriting_instance::term::print_term;
+use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use serde_json::json;
+use paramcheck_rewriting_variables::product::{LiveGoal, LiveProduct, NoProduct, Product};
+use paramcheck_rewriting_variables::temporal::Assumption;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::{Budget, Stop};
 
-use super::instance::{
-    Recorder, {self},
-};
-use super::pictures::Scene;
-use super::safety::{certificate_size, invariants_phrase, kind_names, potential_counterexample};
-use super::{Core, sizes, words};
-use crate::verdict::Status;
-use crate::verdict::live::{LivenessVerdict, MoreFairness, level, strongest};
+use super::certificate::{Certificate, Evidence};
+use super::explain::{height, liveness_argument};
+use super::instance::{Instance, Selected};
+use super::model::RewritingModel;
+use super::product::size;
+use super::search::search_limits;
+use super::sizes;
+use super::sweep::{Attempt, Sweep, Task};
+use super::temporal::Temporal;
+use crate::verdict::live::{below, granted, level, prove_claim, strongest};
+use crate::verdict::order::LIFT;
+use crate::verdict::protocol::temporal::check;
+use crate::verdict::{Status, Tuning};
 
-/// The maximum number of steps that are listed for a potential counterexample.
-const MAX_RECURRING: usize = 12;
+/// The work limit of a proof with all its lemmas, in budget checks: under the granted fairness, and under less.
+const MAX_WORK: u64 = 100_000;
+const MAX_WORK_BELOW: u64 = 30_000;
 
-/// The scope of a result that assumes fairness up to `strength`.
-pub(super) fn scope(core: &Core, live: &NamedLiveness, extent: Extent, strength: Strength) -> Scope {
-    let fairness = (!live.form.is_possibility()).then(|| level(strength));
-    Scope::new(extent, &Settings { fairness, ..core.settings.clone() })
+/// The number of sizes beyond the smallest, and of states, that are searched for a violation under weaker fairness.
+const EXAMPLE_SIZES: usize = 4;
+const EXAMPLE_STATES: usize = 3_000;
+
+/// A proof on a product, apart from its certificate.
+pub(super) struct Proved {
+    product: LiveProduct,
+    /// The fairness that the proof assumes for the product.
+    fairness: Fairness,
+    /// An instance of the protocol that violates the property under weaker fairness.
+    telling: Option<RewritingTree>,
 }
 
-pub(super) fn to_result(
-    core: &Core,
+impl Temporal {
+    /// Returns the property as the goal of a product, unless it is an LTL property.
+    pub(super) fn goal(&self) -> Option<LiveGoal<'_>> {
+        match self {
+            Temporal::Liveness(live) => Some(LiveGoal::States(&live.form)),
+            Temporal::Response(response) => Some(LiveGoal::Response(response)),
+            Temporal::Ltl(_) => None,
+        }
+    }
+}
+
+fn claim<'a>(product: &'a LiveProduct, property: &'a Property, granted: &'a Fairness) -> Claim<'a> {
+    Claim {
+        system: &product.system,
+        name: &property.name,
+        text: &property.formula,
+        violation: &product.violation,
+        granted,
+    }
+}
+
+/// Tries to prove a liveness property with the least fairness, and records the outcome in `task`.
+pub(super) fn prove(
+    sweep: &Sweep<'_>,
+    task: &mut Task<'_>,
+    temporal: &Temporal,
+    tuning: &Tuning,
+    budget: &Budget,
+) -> Result<(), Bug> {
+    let Some(goal) = temporal.goal() else { return Ok(()) };
+    let protocol = &sweep.model.protocol;
+    let choice = sweep.model.core.settings.fairness;
+    let product = match LiveProduct::new(protocol, goal, budget) {
+        Ok(product) => product,
+        Err(NoProduct::Stopped(_)) => return Ok(()),
+        Err(reason) => {
+            task.fail(Detail::new("liveness", format!("no proof was attempted, because {reason}")));
+            return Ok(());
+        }
+    };
+    let omitted = product.omitted.iter().map(|id| format!("`{}`", protocol.variables[*id].name)).join(", ");
+    let omitted = (!omitted.is_empty()).then(|| format!("the values of {omitted} were ignored"));
+    let last = granted(choice, &protocol.fairness);
+    let is_fair = !product.violation.is_exhaustive;
+    let weaker = if is_fair { below(choice, &protocol.fairness) } else { Vec::new() };
+    let mut is_cut = false;
+    for assumed in weaker.iter().chain([&last]) {
+        let fairness = product.fairness(protocol, assumed);
+        let claim = claim(&product, task.property, &fairness);
+        let work = if *assumed == last { MAX_WORK } else { MAX_WORK_BELOW };
+        let proved = budget.bounded(tuning.work(work), |budget| {
+            let proved = prove_claim(&claim, *assumed == last, &tuning.invariants, budget);
+            is_cut = budget.check() == Err(Stop::Work);
+            proved
+        });
+        let Some(certificate) = proved? else {
+            continue;
+        };
+        let mut result = sweep.result(task, proof(&certificate).into());
+        result.scope.settings.fairness = is_fair.then(|| level(strongest(assumed)));
+        let levels = weaker.iter().take_while(|own| *own != assumed);
+        let levels = levels
+            .map(|own| (strongest(own), smallest_violation(sweep.model, temporal, own, budget)))
+            .collect_vec();
+        let mut details = vec![result::size(&certificate), size(&product.system)];
+        details.extend(result::weaker_levels(&sweep.model.core.system, &levels));
+        details.extend(omitted.clone().map(|text| Detail::verbose("projection", text)));
+        let telling = levels.into_iter().rev().find_map(|(_, tree)| tree);
+        let evidence = Evidence {
+            certificate: Some(Certificate::Liveness(certificate)),
+            explanation: Vec::from_iter(omitted),
+            liveness: Some(Proved { product, fairness, telling }),
+            ..Evidence::default()
+        };
+        task.attempt = Some(Attempt::Proved(Box::new(CheckResult {
+            details,
+            evidence: Some(Arc::new(evidence)),
+            ..result
+        })));
+        return Ok(());
+    }
+    let reason = match product.is_partial {
+        true => {
+            "the proof rule can use only part of the right side of `~>`; try a condition on one component"
+        }
+        false if is_cut => &format!("the search for a proof reached its work limit; {LIFT}"),
+        false => "no invariant found excludes all runs in which the wait never ends",
+    };
+    task.fail(Detail::new("liveness", reason));
+    omitted.into_iter().for_each(|text| task.fail(Detail::new("projection", text)));
+    task.fail(size(&product.system));
+    Ok(())
+}
+
+/// Returns the smallest instance that violates a property under `fairness`, if a brief search finds one.
+fn smallest_violation(
+    model: &RewritingModel,
+    temporal: &Temporal,
+    fairness: &Fairness,
+    budget: &Budget,
+) -> Option<RewritingTree> {
+    let system = &model.core.system;
+    let assumption = Assumption::PerAction(fairness.clone());
+    let smallest = usize::try_from(smallest_size(system)).ok()?;
+    let selected = Selected::Sizes(smallest..=smallest + EXAMPLE_SIZES);
+    let mut instances = selected.all(system, model.signature(&model.goals));
+    let mut left = EXAMPLE_STATES;
+    loop {
+        let unfolded = instances.next(budget).ok()??;
+        let limits = Limits { max_states: left, ..search_limits(&Options::default(), &unfolded, budget) };
+        let prepared = model.prepare(&unfolded, &limits).ok()?.ok()?;
+        let obligations = model.obligations(&prepared.instance, temporal).ok()?;
+        let checked = check(&prepared.instance, &prepared.system, &obligations, &assumption, &limits);
+        if let Status::Violated(_) = checked.status.ok()? {
+            return Some(unfolded.tree.clone());
+        }
+        left = left.checked_sub(checked.states + 1)?;
+    }
+}
+
+/// Explains a proof on the product of the instance `shown`, or else of one that shows why fairness is needed.
+pub(super) fn explain(
+    model: &RewritingModel,
+    Proved { product, fairness, telling }: &Proved,
+    certificate: &LivenessCertificate,
+    preface: &[String],
+    shown: &Selection,
+    budget: &Budget,
+) -> Result<Explanation, Failure> {
+    let architecture = &*model.core.system;
+    let system = &product.system;
+    let shared = system.rules[system.predicates[system.root].rules[0]].variables.as_slice()[0].types[0];
+    let translation = Some(&Translation { shared, actions: product.action_names(&model.protocol) });
+    let proved = live::Proved { system, translation, violation: &product.violation, fairness, certificate };
+    let chosen =
+        (*shown != Selection::Typical).then(|| Instance::select(architecture, shown, budget)).transpose()?;
+    let wanted = chosen.as_ref().map(|instance| &instance.tree).or(telling.as_ref());
+    let mut explained =
+        live::explain(proved, wanted.map(|tree| Product::lift(system, tree)).as_ref(), budget)?;
+    // The lifted instance has only one of the initial states, from which no component may have to wait.
+    if !explained.is_representative && chosen.is_none() && telling.is_some() {
+        explained = live::explain(proved, None, budget)?;
+    }
+    let tree = explained.instance.as_ref().map(|tree| Product::project(&model.protocol, tree));
+    let size = tree.as_ref().map(|tree| sizes::of_tree(architecture, tree));
+    let argument = liveness_argument(&explained, size, preface.iter().map(|line| height(line)).sum());
+    Ok(Explanation {
+        instance: tree.as_ref().map(|tree| print_term(architecture, tree)),
+        size: tree.as_ref().map(RewritingTree::size),
+        remarks: [preface, &argument].concat(),
+        ..Explanation::default()
+    })
+}
+
+/// Checks a certificate against a product that is built from the model.
+pub(super) fn certify(
+    model: &RewritingModel,
     property: &Property,
-    verdict: &LivenessVerdict,
-) -> Result<CheckResult, Bug> {
-    let system = &*core.system;
-    let live = &verdict.live;
-    let granted = core.fairness();
-    let new = |extent, fairness, status| {
-        CheckResult::new(property.clone(), scope(core, live, extent, strongest(fairness)), status)
-    };
-    let mut result = match &verdict.status {
-        Status::Proved(proved) => {
-            let mut result = new(Extent::AllSizes, &proved.fairness, proof(&proved.certificate).into());
-            if proved.is_vacuous {
-                result
-                    .remarks
-                    .push("vacuous: no component ever enters a state to the left of `~>`".to_owned());
-            }
-            if let Some(&(strength, None)) = verdict.fairness_levels.last() {
-                let under = under(strength);
-                result.remarks.push(format!(
-                    "the property may also hold {under}; a brief proof attempt was inconclusive"
-                ));
-            }
-            result.details.push(size(&proved.certificate));
-            result
-        }
-        Status::Violated(violated) => {
-            let tree = &violated.tree;
-            let net = &violated.net;
-            let recorder = Recorder { system, settings: &core.settings, tree, net };
-            let trace = recorder.lasso(property, &violated.lasso)?;
-            let mut result = new(instance::extent(system, tree), &granted, trace.into());
-            result.remarks.push(instance::starvation(live, net, &violated.lasso));
-            let cause = recorder.unfair_cause(live, &violated.lasso);
-            let cycle = recorder.explain_cycle(live, &violated.lasso);
-            // `--fairness` affects neither `unfair` steps nor `each`, so "fairness does not help" would mislead.
-            let is_complete = cause.is_none() && !cycle.suggests_each;
-            let more = violated.more.as_ref();
-            let more = more.filter(|more| is_complete || !matches!(more, MoreFairness::DoesNotHelp(_)));
-            result.remarks.extend(cause.into_iter().chain(cycle.remarks));
-            result.remarks.extend(more.map(|more| more_fairness(system, more)));
-            result
-        }
-        Status::Unknown(unresolved) => {
-            let unknown = words::unknown(system, &unresolved.why, unresolved.explored);
-            let mut result = new(Extent::AllSizes, &granted, unknown.into());
-            let is_spurious = unresolved.why.reason == Reason::Inconclusive;
-            result.details.extend(unresolved.limit.iter().map(|found| limit(system, found, is_spurious)));
-            result.details.push(words::explored(unresolved.explored));
-            result
-        }
-    };
-    let is_verbose = matches!(verdict.status, Status::Violated(_));
-    result.details.extend(
-        weaker_levels(system, &verdict.fairness_levels).map(|detail| Detail { is_verbose, ..detail }),
-    );
-    // The scope states only the strongest fairness, which the model may assume for just some actions.
-    if !live.form.is_possibility() && granted != granted.throughout(strongest(&granted)) {
-        let is_verbose = matches!(verdict.status, Status::Proved(_));
-        result
-            .details
-            .push(Detail { is_verbose, ..Detail::new("fairness", print::fairness(system, &granted)) });
-    }
-    result.details.push(words::smallest(system, &verdict.smallest));
-    Ok(result)
-}
-
-/// Returns the proofs of the safety properties that a certificate relies on.
-fn safety_proofs(certificate: &LivenessCertificate) -> impl Iterator<Item = &LemmaProof> {
-    certificate.lemmas.iter().map(|lemma| &lemma.proof).chain(&certificate.ending)
-}
-
-fn by_sets(proof: &LemmaProof) -> Option<&Certificate> {
-    if let LemmaProof::Sets(own) = proof { Some(own) } else { None }
-}
-
-/// Describes the size of a certificate.
-pub(super) fn size(certificate: &LivenessCertificate) -> Detail {
-    certificate_size(
-        safety_proofs(certificate).filter_map(by_sets),
-        certificate.configurations.len(),
-        certificate.sets.len(),
-    )
-}
-
-/// Describes the method of a proof, omitting the reasoning that all liveness proofs share.
-pub(super) fn proof(certificate: &LivenessCertificate) -> Proof {
-    let sets = safety_proofs(certificate)
-        .filter_map(by_sets)
-        .flat_map(|certificate| certificate.proofs())
-        .flat_map(|proof| &proof.sets)
-        .map(|set| set.kind.as_str());
-    let names: BTreeSet<&str> = sets.chain(certificate.sets.iter().map(|set| set.kind.as_str())).collect();
-    let kinds = InvariantChoice::only(names.iter().filter_map(|name| name.parse().ok())).kinds();
-    let has_clauses =
-        safety_proofs(certificate).any(|proof| by_sets(proof).is_none_or(|own| !own.lemmas.is_empty()));
-    let invariants = kind_names(&kinds, has_clauses);
-    let method = invariants_phrase(&invariants).unwrap_or_else(|| "cycle analysis".to_owned());
-    Proof { method, invariants, checked_by: CheckedBy::Certificate }
-}
-
-fn under(strength: Strength) -> String {
-    match level(strength) {
-        Level::None => "without fairness".to_owned(),
-        level => format!("under {} fairness", level.name()),
-    }
-}
-
-/// The fairness levels at which a counterexample was found.
-pub(super) fn weaker_levels(system: &System, levels: &[(Strength, Option<RewritingTree>)]) -> Option<Detail> {
-    let violated = || levels.iter().filter_map(|(strength, tree)| Some((*strength, tree.as_ref()?)));
-    let text =
-        violated().map(|(strength, tree)| format!("{} ({})", under(strength), sizes::of_tree(system, tree)));
-    let text = itertools::join(text, " and ");
-    let value: serde_json::Map<_, _> =
-        violated().map(|(strength, tree)| (level(strength).name().to_owned(), tree.size().into())).collect();
-    (!value.is_empty()).then(|| Detail::new("needs-fairness", format!("violated {text}")).with_value(value))
-}
-
-fn more_fairness(system: &System, more: &MoreFairness) -> String {
-    match more {
-        MoreFairness::MayHelp(strength) => {
-            format!(
-                "stronger fairness may help: the property holds in this instance with `--fairness {}`",
-                level(*strength).name()
-            )
-        }
-        MoreFairness::DoesNotHelp(tree) => {
-            format!(
-                "fairness does not help: the property fails with {}, even under `--fairness strong`",
-                sizes::of_tree(system, tree)
-            )
-        }
-    }
-}
-
-/// Describes a potential counterexample: long-run behavior that no invariant excludes.
-fn limit(system: &System, limit: &Limit, is_spurious: bool) -> Detail {
-    let net = unfold(system, &limit.tree);
-    let starving = limit.waiting.map(|id| &net.components()[id].name);
-    let mut lines = Vec::from_iter(starving.map(|name| format!("{name} starves")));
-    let state = words::marking(system, &net, &limit.marking);
-    lines.push(match limit.recurring.len() {
-        0 => format!("the run ends in {state}"),
-        _ => format!("from {state}, these steps repeat forever, in some order:"),
-    });
-    let steps = &limit.recurring;
-    lines.extend(steps.iter().take(MAX_RECURRING).map(|step| format!("  {step}")));
-    if steps.len() > MAX_RECURRING {
-        lines.push(format!("  and {} more", steps.len() - MAX_RECURRING));
-    }
-    let scene = Scene::new(system, &net, &limit.marking);
-    let mut detail =
-        potential_counterexample(scene, is_spurious.then_some("the property holds in this instance"), &lines);
-    detail.value["starving"] = json!(starving);
-    detail.value["recurring"] = json!(steps);
-    detail
+    goal: LiveGoal<'_>,
+    certificate: &LivenessCertificate,
+    budget: &Budget,
+) -> Result<Result<(), Rejection>, NoProduct> {
+    let product = LiveProduct::new(&model.protocol, goal, budget)?;
+    let fairness =
+        product.fairness(&model.protocol, &granted(model.core.settings.fairness, &model.protocol.fairness));
+    Ok(check_claim(&claim(&product, property, &fairness), certificate, budget))
 }

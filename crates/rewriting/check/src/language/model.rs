@@ -1,68 +1,222 @@
-//! A rewriting system as a model for all sizes. Operations on particular instances are forwarded to
-//! [`instance`].
+//! A loaded rewriting system, for all sizes or for some instances. Every command starts here.
+//!
+//! Every model is a [`Protocol`], which defines its meaning. A model without variables also keeps its system, whose
+//! Petri nets are a faster encoding of the instances, and on which the provers work without a product.
 
-use itertools::Itertools;
+use std::sync::{Arc, OnceLock};
+
+use paramcheck_dispatch::verifiers::engine_names;
+use paramcheck_driver::Walk;
 use paramcheck_interface::{
     About, Certified, CheckResult, Checker, Crosscheck, Defined, Detail, Explanation, Extent, Failure,
-    Family, Grown, Growth, Instances, Kind, Model, Needs, Options, Property, Scope, Selection, StateSpace,
-    Summary, WithSimulator,
+    Family, Grown, Growth, Instances, Kind, Model, Options, Picture, Property, Scope, Selection, Settings,
+    StateSpace, Summary, WithSimulator,
 };
-use paramcheck_rewriting_model::rule::{PredicateId, Rule};
+use paramcheck_picture::TooLarge;
+use paramcheck_rewriting_instance::marking::Marking;
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::structure::Signature;
+use paramcheck_rewriting_model::lower::Constants;
 use paramcheck_rewriting_model::statistics::Statistics;
+use paramcheck_rewriting_model::syntax::ast;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_variables::instance::{Instance, NotBuilt, signature};
+use paramcheck_rewriting_variables::lower::{Lowered, lower};
+use paramcheck_rewriting_variables::model::Protocol;
+use paramcheck_rewriting_variables::plain::{Exact, lower_system};
+use paramcheck_rewriting_variables::semantics::Interpreter;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::input::NO_INSTANCE;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
-use super::checker::{AllSizesChecker, DIRECT, MONA, Results};
-use super::pictures::{
-    PICTURES, {self},
+use super::certificate::{Evidence, SystemVerdict};
+use super::instance::Selected;
+use super::properties::Goal;
+use super::prover::{DIRECT, MONA, Prover, Results};
+use super::semantics::Reference;
+use super::sweep::Sweep;
+use super::title::title;
+use super::{
+    Dialect, advice, certificate, crosscheck, cubicle, emit, explain, explore, foreign, induction, instance,
+    liveness, pictures,
 };
-use super::{Core, advice, certificate, expanded, explain, formula, instance, words};
 
-/// The maximum number of rules for which the title lists the unbounded component types. Finding them takes
-/// quadratic time.
-const MAX_TITLE_RULES: usize = 200;
-
-/// A rewriting system with all its instances.
-pub(super) struct AllSizes {
-    core: Core,
-    results: Results,
+/// A model with its properties. Clones share the rules and the steps.
+#[derive(Clone)]
+pub(super) struct RewritingModel {
+    pub(super) core: Core,
+    pub(super) protocol: Arc<Protocol>,
+    /// The correspondence between the protocol and the nets of `core.system`, if the model has no variables.
+    pub(super) plain: Option<Arc<Exact>>,
+    pub(super) dialect: Dialect,
+    pub(super) properties: Vec<Property>,
+    /// The meaning of each property.
+    pub(super) goals: Vec<Goal>,
+    /// The selected instances; `None` for all sizes.
+    pub(super) selected: Option<Selected>,
+    /// The scope of the results. Describing a range of sizes is expensive.
+    scope: OnceLock<Scope>,
+    pub(super) results: Arc<Results>,
 }
 
-impl AllSizes {
-    pub(super) fn new(core: Core) -> Self {
-        AllSizes { core, results: Results::default() }
+/// The text, the settings and the rules of a model.
+#[derive(Clone, Debug)]
+pub(super) struct Core {
+    pub source: Arc<SourceFile>,
+    /// The architecture of the protocol. Without variables, it is the whole model.
+    pub system: Arc<System>,
+    pub constants: Constants,
+    pub settings: Settings,
+}
+
+impl RewritingModel {
+    /// Lowers a syntax tree. Returns no model if there are errors.
+    pub(super) fn load(
+        source: Arc<SourceFile>,
+        syntax: &ast::Model,
+        constants: Constants,
+        settings: &Settings,
+        dialect: Dialect,
+    ) -> (Option<Self>, Vec<Diagnostic>) {
+        let as_system = if dialect.is_imported { None } else { lower_system(syntax, &constants) };
+        let mut plain = None;
+        let lowered = match as_system {
+            Some(lowered) => {
+                plain = lowered.system.map(|system| Arc::new(Exact::new(&system)));
+                Lowered {
+                    protocol: plain.as_ref().map(|exact| exact.protocol().clone()),
+                    diagnostics: lowered.diagnostics,
+                }
+            }
+            None => lower(syntax, &constants),
+        };
+        let Some(protocol) = lowered.protocol.map(Arc::new) else { return (None, lowered.diagnostics) };
+        let mut model = RewritingModel {
+            core: Core {
+                source,
+                system: protocol.architecture.clone(),
+                constants,
+                settings: settings.clone(),
+            },
+            protocol,
+            plain,
+            dialect,
+            properties: Vec::new(),
+            goals: Vec::new(),
+            selected: None,
+            scope: OnceLock::new(),
+            results: Arc::default(),
+        };
+        model.add_declared(syntax);
+        (Some(model), lowered.diagnostics)
     }
 
-    /// The default instance, for operations that need an instance when the user has selected none.
-    fn typical(&self, budget: &Budget) -> Result<Box<dyn Model>, Failure> {
-        self.select(&Selection::Typical, None, budget)
+    /// The relations of the rewriting tree that the steps and these properties test.
+    pub(super) fn signature<'a>(&'a self, goals: impl IntoIterator<Item = &'a Goal>) -> Signature {
+        signature(&self.protocol, goals.into_iter().flat_map(Goal::conditions))
+    }
+
+    /// Lays out the instance whose architecture is `net`.
+    pub(super) fn instance<'a>(&'a self, net: &'a Net, budget: &Budget) -> Result<Instance<'a>, NotBuilt> {
+        match &self.plain {
+            Some(exact) => exact.instance(net, budget),
+            None => Instance::new(&self.protocol, net, &self.signature(&self.goals), budget),
+        }
+    }
+
+    /// The selected instances, or else a typical one.
+    pub(super) fn selection(&self, budget: &Budget) -> Result<Selected, Failure> {
+        self.selected
+            .clone()
+            .map_or_else(|| Selected::new(&self.core.system, &Selection::Typical, budget), Ok)
+    }
+
+    /// Calls `with` on the most balanced selected instance of the largest size.
+    pub(super) fn with_instance<T>(
+        &self,
+        budget: &Budget,
+        with: impl FnOnce(&Instance<'_>) -> Result<T, Failure>,
+    ) -> Result<T, Failure> {
+        let selected = self.selection(budget)?;
+        let one = selected.one(&self.core.system, budget)?;
+        with(&self.instance(&one.net, budget).map_err(not_built)?)
+    }
+
+    /// The state that the user has selected with `--marking`.
+    pub(super) fn selected_marking(&self) -> Option<&Marking> {
+        let Some(Selected::One(instance)) = &self.selected else { return None };
+        instance.marking.as_ref()
+    }
+
+    pub(super) fn scope(&self) -> Scope {
+        let describe = || match &self.selected {
+            Some(selected) => selected.scope(&self.core),
+            None => Scope::new(Extent::AllSizes, &self.core.settings),
+        };
+        self.scope.get_or_init(describe).clone()
     }
 }
 
-impl Model for AllSizes {
+pub(super) fn not_built(reason: NotBuilt) -> Failure {
+    match reason {
+        NotBuilt::Stopped(stop) => stop.into(),
+        NotBuilt::TooLarge(_) => {
+            Failure::input(&NO_INSTANCE, reason.to_string(), "select a smaller instance")
+        }
+    }
+}
+
+impl Model for RewritingModel {
     fn summary(&self) -> Summary {
         let system = &self.core.system;
-        let title = title(system);
-        let details = vec![Detail::verbose("system", Statistics::of(system).to_string())];
-        Summary { title, scope: Scope::new(Extent::AllSizes, &self.core.settings), details }
+        let title = self.selected.as_ref().map_or_else(|| title(system), |selected| selected.title(system));
+        let statistics = Statistics::of(system);
+        let text = if self.plain.is_some() {
+            statistics.to_string()
+        } else {
+            format!(
+                "{} rules, {} variables, {} actions",
+                statistics.rules,
+                self.protocol.variables.len(),
+                self.protocol.actions.len()
+            )
+        };
+        Summary { title, scope: self.scope(), details: vec![Detail::verbose("system", text)] }
     }
 
     fn properties(&self) -> &[Property] {
-        &self.core.properties
+        &self.properties
     }
 
     fn define(&mut self, text: &SourceFile, kind: Option<Kind>) -> Defined {
-        self.core.define(text, kind)
+        self.add_defined(text, kind)
+    }
+
+    fn agents(&self) -> usize {
+        self.selected.as_ref().map_or(1, |selected| *selected.sizes().end())
     }
 
     fn engines(&self) -> Vec<&'static str> {
+        if self.selected.is_some() {
+            return engine_names();
+        }
         vec![DIRECT, MONA]
     }
 
     fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
-        Ok(Box::new(AllSizesChecker::new(&self.core, &self.results, engine, options)?))
+        if self.selected.is_some() {
+            if options.invariants.is_some() {
+                let message = "--invariants applies to proofs for all sizes, but instances are selected";
+                return Err(Failure::invalid(message, "omit either --invariants or the selection"));
+            }
+            if let Some(verifier) = paramcheck_dispatch::concrete::verifier(engine, options)? {
+                return Ok(Box::new(foreign::Engine { model: self, options: *options, verifier }));
+            }
+        }
+        let prover = self.selected.is_none().then(|| Prover::new(self, engine, options)).transpose()?;
+        Ok(Box::new(Sweep { model: self, options: *options, prover }))
     }
 
     fn explore(
@@ -71,64 +225,76 @@ impl Model for AllSizes {
         budget: &Budget,
         each: &mut dyn FnMut(StateSpace),
     ) -> Result<(), Failure> {
-        self.typical(budget)?.explore(options, budget, each)
+        explore::explore(self, &self.selection(budget)?, options, budget, each)
     }
 
     fn simulate(&self, budget: &Budget, with: WithSimulator<'_>) -> Result<(), Failure> {
-        self.typical(budget)?.simulate(budget, with)
+        self.with_instance(budget, |instance| {
+            let reference = Reference::new(self, Interpreter::new(instance, budget)).with_positions();
+            with(&mut Walk::new(reference, budget)?);
+            Ok(())
+        })
     }
 
     fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<Vec<u8>, Failure> {
-        if formula::FORMATS.iter().any(|output| output.name == format) {
-            return formula::emit(&self.core, format, about).map(Vec::from);
-        } else if format == super::protocol::SMT.name {
-            return formula::obligations(&self.core, about, budget).map(Vec::from);
-        } else if format == expanded::RWS.name {
-            return expanded::emit(&self.core, budget).map(Vec::from);
-        }
-        self.typical(budget)?.emit(format, about, budget)
+        emit::emit(self, format, about, budget)
     }
 
     fn draw(&self, picture: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
-        if PICTURES.iter().any(|output| output.name == picture && output.needs == Needs::Instance) {
-            return self.typical(budget)?.draw(picture, about, budget);
-        }
-        pictures::draw(picture, &self.core.system, None, None, about, budget)
+        pictures::draw(self, picture, about, budget)
     }
 
     fn family(&self) -> Option<&dyn Family> {
-        Some(self)
+        self.selected.is_none().then_some(self)
     }
 }
 
-impl Family for AllSizes {
+impl Family for RewritingModel {
     fn select(
         &self,
         selection: &Selection,
         marking: Option<&str>,
         budget: &Budget,
     ) -> Result<Box<dyn Model>, Failure> {
-        instance::select(&self.core, selection, marking, budget)
-    }
-
-    fn instances(&self, selection: &Selection, limit: usize, budget: &Budget) -> Result<Instances, Failure> {
-        instance::list(&self.core, None, selection, limit, budget)
+        let mut model = RewritingModel { scope: OnceLock::new(), ..self.clone() };
+        let mut selected = Selected::new(&self.core.system, selection, budget)?;
+        if let Some(text) = marking {
+            let mut instance = selected.one(&self.core.system, budget)?.into_owned();
+            instance.marking = Some(model.add_marking(&instance.net, text)?);
+            selected = Selected::One(Box::new(instance));
+        }
+        model.selected = Some(selected);
+        // One pass over the instances decides all properties.
+        for property in &mut model.properties {
+            property.group = 0;
+        }
+        Ok(Box::new(model))
     }
 
     fn sizes(&self, max_size: usize, budget: &Budget) -> Result<Vec<usize>, Failure> {
         instance::sizes(&self.core.system, max_size, budget)
     }
 
+    fn instances(&self, selection: &Selection, limit: usize, budget: &Budget) -> Result<Instances, Failure> {
+        instance::list(&self.core, self.plain.is_none().then_some(&*self.protocol), selection, limit, budget)
+    }
+
     fn grow(&self, partial: &Growth, budget: &Budget) -> Result<Grown, Failure> {
-        instance::grow(&self.core.system, &self.core.source.text, partial, budget)
+        // The rules of an imported model come from the shape in its translation.
+        let text = if self.dialect.is_imported {
+            &cubicle::translation(&self.core.source)?
+        } else {
+            &self.core.source.text
+        };
+        instance::grow(&self.core.system, text, partial, budget)
     }
 
     fn certificate(&self, result: &CheckResult) -> Option<String> {
-        certificate::write(result)
+        Evidence::of(result)?.write()
     }
 
     fn certify(&self, certificate: &SourceFile, budget: &Budget) -> Result<Certified, Failure> {
-        certificate::certify(&self.core, certificate, budget)
+        certificate::certify(self, certificate, budget)
     }
 
     fn advise(&self, result: &mut CheckResult, options: &Options<'_>, budget: &Budget) {
@@ -142,7 +308,19 @@ impl Family for AllSizes {
         with_pictures: bool,
         budget: &Budget,
     ) -> Result<Explanation, Failure> {
-        explain::explain(&self.core.system, result, shown, with_pictures, budget)
+        if SystemVerdict::of(result).is_some() {
+            return explain::explain(&self.core.system, result, shown, with_pictures, budget);
+        }
+        if let Some(evidence @ Evidence { liveness: Some(proved), .. }) = Evidence::of(result)
+            && let Some(certificate::Certificate::Liveness(certificate)) = &evidence.certificate
+        {
+            return liveness::explain(self, proved, certificate, &evidence.explanation, shown, budget);
+        }
+        let remarks = Evidence::of(result).map_or_else(Vec::new, |evidence| evidence.explanation.clone());
+        let drawn =
+            Evidence::of(result).and_then(|evidence| evidence.induction.clone()).filter(|_| with_pictures);
+        let pictures = drawn.map(|svg| Picture::new("induction", induction::TITLE, Ok::<_, TooLarge>(svg)));
+        Ok(Explanation { remarks, pictures: Vec::from_iter(pictures), ..Explanation::default() })
     }
 
     fn crosscheck(
@@ -152,56 +330,6 @@ impl Family for AllSizes {
         options: &Options<'_>,
         budget: &Budget,
     ) -> Crosscheck {
-        instance::crosscheck(&self.core, results, max_size, options, budget)
+        crosscheck::crosscheck(self, results, max_size, options, budget)
     }
-}
-
-/// The name of a system, with the component types that can occur any number of times.
-pub(super) fn title(system: &System) -> String {
-    match unbounded_types(system).as_slice() {
-        [] => system.name().to_owned(),
-        types => format!("{}, any number of {}", system.name(), words::listed(types)),
-    }
-}
-
-/// The names of the component types that can occur any number of times. These are the types that a recursive
-/// rule creates, either directly or through a call next to the recursive call.
-fn unbounded_types(system: &System) -> Vec<&str> {
-    if system.rules.len() > MAX_TITLE_RULES {
-        return Vec::new();
-    }
-    let below = system.predicates.indices().map(|predicate| rules_below(system, predicate)).collect_vec();
-    let mut is_unbounded = vec![false; system.types.len()];
-    for rule in &below[system.root.index()] {
-        let calls = rule.predicate_atoms().map(|call| &below[call.predicate.index()]).collect_vec();
-        let is_recursive = |rules: &&Vec<&Rule>| rules.iter().any(|other| other.head == rule.head);
-        let recursive = calls.iter().positions(is_recursive).collect_vec();
-        if recursive.is_empty() {
-            continue;
-        }
-        let siblings = calls.iter().enumerate().filter(|(position, _)| recursive != [*position]);
-        let repeated = siblings.flat_map(|(_, rules)| rules.iter()).chain([rule]);
-        for atom in repeated.flat_map(|rule| rule.instance_atoms()) {
-            is_unbounded[atom.component.index()] = true;
-        }
-    }
-    let types = system.types.iter().zip(is_unbounded);
-    types.filter(|(_, is_unbounded)| *is_unbounded).map(|(definition, _)| definition.name.as_str()).collect()
-}
-
-/// The rules that may occur in a tree whose root rewrites `start`.
-fn rules_below(system: &System, start: PredicateId) -> Vec<&Rule> {
-    let mut is_seen = vec![false; system.predicates.len()];
-    let mut rules = Vec::new();
-    let mut pending = vec![start];
-    while let Some(predicate) = pending.pop() {
-        if std::mem::replace(&mut is_seen[predicate.index()], true) {
-            continue;
-        }
-        for rule in system.predicates[predicate].rules.iter().map(|&id| &system.rules[id]) {
-            pending.extend(rule.predicate_atoms().map(|call| call.predicate));
-            rules.push(rule);
-        }
-    }
-    rules
 }

@@ -8,6 +8,7 @@
 mod architecture;
 mod dot;
 mod evidence;
+mod model;
 mod repetitions;
 mod tree;
 mod valuation;
@@ -15,16 +16,13 @@ mod valuation;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-pub(super) use evidence::{framed, invariant, limit, witnesses};
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
-use paramcheck_interface::{About, Bug, Event, Failure, Needs, Output, Trace};
-use paramcheck_picture::automata::{
-    Automaton, INTERNAL, State, Transition, {self},
-};
-use paramcheck_picture::{key, violation, witness_agents};
+use paramcheck_interface::{About, Bug, Failure, Needs, Output, Trace};
+use paramcheck_picture::automata::{Automaton, INTERNAL, State, Transition};
+use paramcheck_picture::{automata, key, violation, witness_agents};
 use paramcheck_rewriting_instance::marking::Marking;
-use paramcheck_rewriting_instance::net::{ComponentId, Net, NetTransition};
+use paramcheck_rewriting_instance::net::{ComponentId, Net};
 use paramcheck_rewriting_model::component::{ComponentType, StateId, TypeId};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::rule::InteractionId;
@@ -32,6 +30,9 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
+
+pub(super) use evidence::{framed, invariant, limit, witnesses};
+pub(super) use model::{draw, highlight};
 pub(super) use valuation::{Pointer, Valuation};
 
 const ARCHITECTURE: Output = Output::new(
@@ -116,7 +117,7 @@ struct Chip {
 
 /// Draws one of [`PICTURES`]. An architecture highlights the witnesses of `error`, or else the witnesses of
 /// the trace.
-pub(super) fn draw(
+fn draw_scene(
     picture: &str,
     system: &System,
     scene: Option<Scene<'_>>,
@@ -243,25 +244,4 @@ pub(super) fn locations(system: &System, net: &Net, marking: &Marking) -> Vec<St
     let states = net.components().iter().map(|component| component.component_type).zip(marking);
     let states = states.unique().filter(|(ty, state)| !system.types[*ty].states[**state].name.is_empty());
     states.map(|(component_type, state)| key::state(component_type.index(), state.index())).collect()
-}
-
-/// Sets the keys and handles of the event of `step`.
-pub(super) fn highlight(system: &System, net: &Net, step: &NetTransition, event: &mut Event) {
-    let participants = || step.moves.iter().map(|part| part.component);
-    let line = match step.interaction {
-        Some(id) if system.rules[step.rule].interactions[id].is_quantified() => {
-            Some(quantified_key(step.node, id))
-        }
-        Some(_) => Some(interaction_key(participants())),
-        None => participants().next().map(component_key),
-    };
-    let edges =
-        step.moves.iter().map(|part| (net.components()[part.component].component_type, part.from, part.to));
-    let edges =
-        edges.unique().map(|(automaton, from, to)| key::edge(automaton.index(), from.index(), to.index()));
-    event.handles = line.into_iter().chain(edges).collect();
-    event.keys.clone_from(&event.handles);
-    if step.interaction.is_some() {
-        event.keys.extend(participants().map(component_key));
-    }
 }

@@ -15,19 +15,23 @@ use paramcheck_rewriting_invariants::record::{Finding, QueryRecord};
 use paramcheck_rewriting_invariants::strategy::Subject;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::system::System;
+use paramcheck_text::index::Idx;
 use serde_json::json;
 
-use super::instance::{
-    Recorder, {self},
-};
+use super::model::RewritingModel;
 use super::pictures::Scene;
-use super::{Core, sizes, words};
+use super::{sizes, words};
 use crate::verdict::{PotentialCounterexample, Proved, Reach, Status, Unresolved, UpTo, Vacuous, Verdict};
 
 /// The maximum number of MONA's automata that are listed per formula.
 const MAX_AUTOMATA: usize = 8;
 
-pub(super) fn to_result(core: &Core, property: &Property, verdict: &Verdict) -> Result<CheckResult, Bug> {
+pub(super) fn to_result(
+    model: &RewritingModel,
+    property: &Property,
+    verdict: &Verdict,
+) -> Result<CheckResult, Bug> {
+    let core = &model.core;
     let system = &*core.system;
     let new = |extent, status| {
         CheckResult::new(
@@ -43,15 +47,17 @@ pub(super) fn to_result(core: &Core, property: &Property, verdict: &Verdict) -> 
             ..new(Extent::AllSizes, proof(proved).into())
         },
         Status::Violated(violated) => {
-            let tree = &violated.tree;
             let net = &violated.net;
-            let recorder = Recorder { system, settings: &core.settings, tree, net };
-            let trace = recorder.error(property, &verdict.error.formula, &violated.trace)?;
             let mut remarks = Vec::from_iter(idle_components(net));
             let dead = violated.trace.markings.last().filter(|_| implies_dead(&verdict.error.formula));
             remarks.extend(dead.and_then(|marking| not_final(system, net, marking)));
-            remarks.extend((!violated.is_shortest).then(|| "a shorter counterexample may exist".to_owned()));
-            CheckResult { remarks, ..new(instance::extent(system, tree), trace.into()) }
+            if !violated.is_shortest {
+                remarks.push("a shorter counterexample may exist".to_owned());
+            }
+            CheckResult {
+                remarks,
+                ..model.violated_on_net(property, Some(&verdict.error), net, &violated.trace)?
+            }
         }
         Status::Unknown(unresolved) => CheckResult {
             details: unknown_details(system, unresolved),

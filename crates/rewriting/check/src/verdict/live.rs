@@ -6,34 +6,32 @@
 //! checked against the reference semantics, and is the verdict only at the last level.
 
 mod fairness;
-mod instance;
 mod search;
 
-pub use fairness::{
-    MAX_IDLE, MAY_END, UNITE, below, divide, granted, level, ltl_assumption, ltl_level, strongest,
-};
-pub use instance::search_instance;
+pub use fairness::{below, granted, level, ltl_assumption, strongest};
 use paramcheck_interface::{Bug, Fairness as Level, Reason, Unknown};
+use paramcheck_rewriting_certificate::check;
 use paramcheck_rewriting_certificate::check::live::Claim;
-use paramcheck_rewriting_certificate::check::{self};
 use paramcheck_rewriting_certificate::data::LemmaProof;
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
 use paramcheck_rewriting_clauses::Depth;
-use paramcheck_rewriting_engine::nets::system::fair::Lasso;
 use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_invariants::direct::live::{self as engine, Limit, LivenessOutcome, Problem};
+use paramcheck_rewriting_invariants::direct::live as engine;
+use paramcheck_rewriting_invariants::direct::live::{Limit, LivenessOutcome, Problem};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::live::{Fairness, Liveness, NamedLiveness, Strength};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_text::limits::{Budget, Instant, Phase, Stop};
-use search::Search;
+pub use search::search_instance;
 
+use self::search::Search;
+use super::order::{scaled, work_limit};
+use super::protocol::temporal::Refutation;
 use super::recheck::accepted;
 use super::rewriting::{engine_budget, not_proved, smallest};
 use super::vacuity::entered;
 use super::{Explored, InvariantChoice, Status, Tuning, clauses};
-use crate::verdict::order::{scaled, work_limit};
 
 /// The number of markings visited before the engine runs.
 const FIRST_STATES: usize = 300;
@@ -82,7 +80,7 @@ pub struct LivenessViolated {
     /// The instance.
     pub net: Net,
     /// A fair run that violates the property, checked against the reference semantics.
-    pub lasso: Lasso,
+    pub refutation: Refutation,
     /// Whether stronger fairness would help. `None` if there is no stronger level or the search was
     /// inconclusive.
     pub more: Option<MoreFairness>,

@@ -5,67 +5,46 @@
 
 use paramcheck_driver::schedule::Turn;
 use paramcheck_interface::{Reason, Unknown};
-use paramcheck_rewriting_clauses::Depth;
-use paramcheck_rewriting_invariants::strategy::SHALLOW_STATES;
 use paramcheck_rewriting_model::system::System;
 
-/// A method for the properties of a model with variables.
+/// A method for all sizes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ProtocolMethod {
-    /// The search of instances, smallest first.
-    Instances,
-    /// Like `Product`, but only if neither the steps nor the property use variables.
-    Control,
-    /// A linear invariant that weighs the states of a counter by their values.
-    Counter,
-    /// Clause invariants, for all safety properties together.
-    Clauses,
-    /// The methods for a system without variables, applied to the product.
-    Product,
-    /// Linear invariants of the product, if the work ran out before they were tried.
-    Linear,
-    /// The shortening of the counterexamples that the clause engine has found by random walks.
-    Walks,
-}
-
-/// The turns for a model with variables. Each serves all open properties. A prover's second turn is only for those on
-/// which its first ran out of work.
-pub(crate) const PROTOCOL_TURNS: [Turn<ProtocolMethod>; 10] = [
-    Turn::limited(ProtocolMethod::Instances, 3_000),
-    Turn::limited(ProtocolMethod::Control, 20_000),
-    Turn::full(ProtocolMethod::Counter),
-    Turn::limited(ProtocolMethod::Clauses, 10_000),
-    Turn::limited(ProtocolMethod::Product, 3_000),
-    Turn::full(ProtocolMethod::Clauses),
-    Turn::full(ProtocolMethod::Product),
-    Turn::full(ProtocolMethod::Linear),
-    Turn::full(ProtocolMethod::Instances),
-    Turn::full(ProtocolMethod::Walks),
-];
-
-/// A method for a safety property of a system without variables.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum SystemMethod {
-    /// Traps, mutexes and the other sets of states, in the order of `paramcheck_rewriting_invariants::strategy`.
+pub(crate) enum Method {
+    /// Traps, mutexes and the other sets of control states, in the order of
+    /// `paramcheck_rewriting_invariants::strategy`. Neither the steps nor the property may use variables.
     Sets,
     /// The search of instances, smallest first.
     Instances,
+    /// A linear invariant that weighs the values of a counter variable.
+    Counter,
     /// Clause invariants.
-    Clauses(Depth),
-    /// Sets of states, with clauses as lemmas.
+    Clauses,
+    /// Sets of states of the product, in which the variables are multiplied out. This includes liveness proofs.
+    Product,
+    /// Sets of control states, with clauses as lemmas. The model must have no variables.
     SetsWithLemmas,
-    /// A network invariant.
+    /// A network invariant. The model must have no variables.
     Network,
+    /// Linear invariants of the product, if the work ran out before they were tried.
+    Linear,
+    /// The search of the instances in which a prover has found a potential counterexample, or a long trace.
+    SuspectInstances,
 }
 
-/// The turns for such a property. If none decides it, the instances of its potential counterexamples are searched.
-pub(crate) const SYSTEM_TURNS: [Turn<SystemMethod>; 6] = [
-    Turn::limited(SystemMethod::Sets, 200_000),
-    Turn::limited(SystemMethod::Instances, SHALLOW_STATES as u64),
-    Turn::full(SystemMethod::Clauses(Depth::Quick)),
-    Turn::full(SystemMethod::SetsWithLemmas),
-    Turn::full(SystemMethod::Network),
-    Turn::full(SystemMethod::Clauses(Depth::Full)),
+/// The turns for all sizes. A prover's second turn is only for the properties on which its first ran out of work.
+pub(crate) const TURNS: [Turn<Method>; 12] = [
+    Turn::limited(Method::Sets, 200_000),
+    Turn::limited(Method::Instances, 3_000),
+    Turn::full(Method::Counter),
+    Turn::limited(Method::Clauses, 10_000),
+    Turn::limited(Method::Product, 3_000),
+    Turn::full(Method::SetsWithLemmas),
+    Turn::full(Method::Network),
+    Turn::full(Method::Clauses),
+    Turn::full(Method::Product),
+    Turn::full(Method::Linear),
+    Turn::full(Method::Instances),
+    Turn::full(Method::SuspectInstances),
 ];
 
 /// The advice for a proof that has reached its default limit.

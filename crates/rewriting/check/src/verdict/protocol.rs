@@ -5,6 +5,7 @@
 //! cannot follow, or that does not end in a violation, is an internal error. Proofs are not rechecked.
 
 pub mod clauses;
+pub mod cycle;
 pub mod foreign;
 pub mod temporal;
 pub mod walk;
@@ -74,13 +75,13 @@ impl Counterexample {
 }
 
 /// The verdict on one property in one instance.
-pub type Found = Result<Status<(), Counterexample, Unknown>, Bug>;
+pub type Found<C = Counterexample> = Result<Status<(), C, Unknown>, Bug>;
 
-/// The result of [`search`].
+/// The result of the search of an instance. `C` is the type of its counterexamples.
 #[derive(Debug)]
-pub struct Searched {
+pub struct Searched<C = Counterexample> {
     /// The verdict on each property.
-    pub found: Vec<Found>,
+    pub found: Vec<Found<C>>,
     /// The number of states visited.
     pub states: usize,
     /// The number of enabled steps in these states.
@@ -99,6 +100,41 @@ pub struct Searched {
     pub families: Vec<Family>,
     /// Whether some symmetric states may have been counted separately, although symmetry was used.
     pub is_partially_reduced: bool,
+    /// Whether stubborn sets were used. Then all deadlocks were visited, but not all states.
+    pub is_stubborn: bool,
+    /// The number of bits of a packed state.
+    pub bits: u32,
+    /// The peak memory for states in bytes, if the search has measured it.
+    pub peak_bytes: Option<usize>,
+}
+
+impl<C> Searched<C> {
+    /// Whether every reachable state was visited and counted once.
+    pub fn is_exhaustive(&self) -> bool {
+        let went_on =
+            self.found.is_empty() || self.found.iter().any(|found| matches!(found, Ok(Status::Proved(()))));
+        went_on && self.incomplete.is_none() && self.families.is_empty() && !self.is_stubborn
+    }
+
+    /// Converts each counterexample, given the position of its property.
+    pub fn map<D>(self, mut convert: impl FnMut(usize, C) -> Result<D, Bug>) -> Searched<D> {
+        let found = self.found.into_iter().enumerate();
+        Searched {
+            found: found.map(|(position, found)| found?.try_map(|run| convert(position, run))).collect(),
+            states: self.states,
+            transitions: self.transitions,
+            deadlocks: self.deadlocks,
+            terminated: self.terminated,
+            faulty: self.faulty,
+            depth: self.depth,
+            incomplete: self.incomplete,
+            families: self.families,
+            is_partially_reduced: self.is_partially_reduced,
+            is_stubborn: self.is_stubborn,
+            bits: self.bits,
+            peak_bytes: self.peak_bytes,
+        }
+    }
 }
 
 /// Converts the reason why an instance was not built to a result.
@@ -195,6 +231,9 @@ pub fn search(
         faulty: reached.faulty,
         depth: reached.depth,
         incomplete: limit,
+        is_stubborn: false,
+        bits: system.layout.bits(),
+        peak_bytes: None,
         is_partially_reduced: quotient.as_ref().is_some_and(Quotient::is_partial),
         families: quotient.map_or_else(Vec::new, |quotient| quotient.families),
     }

@@ -8,8 +8,9 @@ use std::ops::ControlFlow;
 use paramcheck_driver::schedule::take_turns;
 use paramcheck_equivalence::Error;
 use paramcheck_interface::{Bug, Reason, Unknown};
-use paramcheck_rewriting_certificate::check::{self};
+use paramcheck_rewriting_certificate::check;
 use paramcheck_rewriting_certificate::data::Certificate;
+use paramcheck_rewriting_clauses::Depth;
 use paramcheck_rewriting_instance::enumerate::smallest_tree;
 use paramcheck_rewriting_invariants::direct::Direct;
 use paramcheck_rewriting_invariants::kind::InvariantKind;
@@ -21,11 +22,11 @@ use paramcheck_text::limits::{Budget, Instant, Phase, Stop};
 
 use super::bounded_exploration::Explorer;
 use super::clauses::with_lemmas;
+use super::order::{Method, TURNS, scaled, work_limit};
 use super::recheck::{accepted, recheck};
 use super::shared::Decider;
 use super::vacuity::vacuous;
 use super::{EngineChoice, PotentialCounterexample, Proved, Reach, Status, Tuning, Unresolved, Verdict};
-use crate::verdict::order::{SYSTEM_TURNS, SystemMethod, scaled, work_limit};
 
 #[cfg(test)]
 mod tests;
@@ -84,7 +85,8 @@ pub(super) fn smallest(system: &System) -> Result<RewritingTree, Bug> {
 pub fn proof_by(
     system: &System,
     error: &NamedError,
-    (kinds, effort): (&[InvariantKind], u64),
+    kinds: &[InvariantKind],
+    effort: u64,
     budget: &Budget,
 ) -> Option<Certificate> {
     let engine = Direct::within(system, budget).ok()?;
@@ -130,20 +132,26 @@ impl Query<'_, '_> {
         explorer.is_known_safe = &is_known_safe;
         let budget = engine_budget(&options.budget, Instant::now());
         let mut outcome = Outcome::Unsettled { dropped: Vec::new() };
-        let accepted = take_turns::<_, _, Bug>(&SYSTEM_TURNS, |turn| {
+        let accepted = take_turns::<_, _, Bug>(&TURNS, |turn| {
             let work = turn.work.unwrap_or(u64::MAX);
             let mut accepted = None;
             match turn.method {
-                SystemMethod::Sets => {
+                Method::Sets => {
                     outcome = budget.bounded(options.work(scaled(work, system)), |budget| {
                         self.by_sets(&mut explorer, budget)
                     });
                 }
-                SystemMethod::Network => accepted = self.by_network(&budget)?,
+                Method::Network => accepted = self.by_network(&budget)?,
+                // These methods are for variables.
+                Method::Counter | Method::Product | Method::Linear => {}
+                // The long searches follow in `settle`, which MONA's results pass through too.
+                Method::Instances if turn.work.is_none() => {}
+                Method::SuspectInstances => {}
                 _ if !options.invariants.clauses || !suits_clauses(&outcome) => {}
-                SystemMethod::Instances => _ = explorer.finds(work as usize),
-                SystemMethod::Clauses(depth) => _ = explorer.proves(depth),
-                SystemMethod::SetsWithLemmas => {
+                Method::Instances => _ = explorer.finds(work as usize),
+                Method::Clauses if turn.work.is_some() => _ = explorer.proves(Depth::Quick),
+                Method::Clauses => _ = explorer.proves(Depth::Full),
+                Method::SetsWithLemmas => {
                     if let Some(certificate) = with_lemmas(system, error, &options.invariants, &budget)? {
                         accepted = self.certify(certificate)?.ok().flatten();
                     }

@@ -5,7 +5,6 @@ use std::fs;
 use std::path::Path;
 
 use paramcheck_interface::Settings;
-use paramcheck_rewriting_check::verdict::crosscheck::{Observation, Plan, Seen, compare, sweep};
 use paramcheck_rewriting_check::verdict::{EngineChoice, Reach, Status, Tuning, Verdict, decide};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
@@ -15,6 +14,7 @@ use paramcheck_text::limits::Budget;
 
 use super::replay::{case_text, check, is_counterexample, model};
 use super::support::{case, errors, expected, system};
+use crate::suite::support::oracle::{Observation, Plan, Seen, compare, sweep};
 
 /// The maximum number of states per model, summed over all instances.
 const STATES: usize = 20_000;

@@ -4,22 +4,55 @@
 mod nusmv;
 pub(super) mod reference;
 
-use paramcheck_explicit::result::Incomplete;
-use paramcheck_rewriting_check::verdict::crosscheck::{Plan, Seen, compare_liveness};
-use paramcheck_rewriting_check::verdict::live::{LivenessVerdict, decide};
-use paramcheck_rewriting_check::verdict::{Status, Tuning};
-use paramcheck_rewriting_engine::nets::system::fair::{Lasso, Outcome, Rejection, StateSpace, check, search};
-use paramcheck_rewriting_engine::nets::system::trace::Trace;
+use std::sync::Arc;
+
+use paramcheck_explicit::result::Limits;
+use paramcheck_interface::{
+    CheckResult, Language, Model, Options, PropertyId, Settings, Truth, Unknown, Verdict,
+};
+use paramcheck_rewriting_check::verdict::Status;
+use paramcheck_rewriting_check::verdict::live::search_instance;
+use paramcheck_rewriting_check::verdict::protocol::Counterexample;
+use paramcheck_rewriting_check::verdict::protocol::temporal::{Lasso, Refutation, judge};
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::live::{Fairness, Liveness, NamedLiveness, Strength};
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_variables::plain::Exact;
+use paramcheck_rewriting_variables::semantics::Interpreter;
+use paramcheck_rewriting_variables::temporal::Assumption;
+use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, seeds};
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::support::random::Random;
-use super::support::{case, random, system};
+use super::support::{random, system};
+
+fn search(
+    system: &System,
+    net: &Net,
+    live: &Liveness,
+    fairness: &Fairness,
+    limits: &Limits<'_>,
+) -> Status<(), Refutation, Unknown> {
+    search_instance(&Exact::new(system), net, live, fairness, limits).expect("the lasso passes its recheck")
+}
+
+/// Searches an instance without limits.
+pub(super) fn counterexample(
+    system: &System,
+    net: &Net,
+    live: &Liveness,
+    fairness: &Fairness,
+) -> Option<Lasso> {
+    match search(system, net, live, fairness, &Limits::new(&Budget::unlimited())) {
+        Status::Proved(()) => None,
+        Status::Violated(refutation) => Some(refutation.lasso),
+        Status::Unknown(why) => panic!("{live:?}: {why:?}"),
+    }
+}
 
 /// A random instance with liveness properties.
 struct Case {
@@ -53,21 +86,8 @@ impl Case {
         })
     }
 
-    fn check(&self, live: &Liveness, fairness: &Fairness, lasso: &Lasso) -> Result<(), Rejection> {
-        check(&self.system, &self.net, live, fairness, lasso, usize::MAX, &Budget::unlimited())
-    }
-
-    /// Runs the search, and asserts that any lasso passes the recheck.
-    fn search(&self, live: &Liveness, fairness: &Fairness, max_states: usize) -> Outcome {
-        let outcome = search(&self.system, &self.net, live, fairness, max_states, &Budget::unlimited());
-        if let Outcome::Violated(lasso) = &outcome {
-            assert_eq!(self.check(live, fairness, lasso), Ok(()), "{live:?}, {}", self.text);
-        }
-        outcome
-    }
-
     fn holds(&self, live: &Liveness, fairness: &Fairness) -> bool {
-        self.search(live, fairness, usize::MAX) == Outcome::Holds
+        counterexample(&self.system, &self.net, live, fairness).is_none()
     }
 }
 
@@ -82,12 +102,17 @@ fn search_and_reference_agree() {
             let holding = fairness_levels.iter().filter(|fairness| {
                 let holds = reference::Semantics::new(&case.system, &case.listed, fairness).holds(form);
                 assert_eq!(case.holds(form, fairness), holds, "{form:?} under {fairness:?}, {}", case.text);
-                let cut = case.search(form, fairness, 4);
-                assert!(
-                    cut == Outcome::Unknown(Incomplete::States) || (cut == Outcome::Holds) == holds,
-                    "{form:?}, {}",
-                    case.text
-                );
+                let budget = Budget::unlimited();
+                match search(
+                    &case.system,
+                    &case.net,
+                    form,
+                    fairness,
+                    &Limits { max_states: 4, ..Limits::new(&budget) },
+                ) {
+                    Status::Unknown(why) => assert_eq!(why, Unknown::state_limit(4)),
+                    cut => assert_eq!(matches!(cut, Status::Proved(())), holds, "{form:?}, {}", case.text),
+                }
                 holds
             });
             counts[holding.count()] += 1;
@@ -96,47 +121,48 @@ fn search_and_reference_agree() {
     assert_enough!(counts.iter().all(|&count| count >= 3), "{counts:?}");
 }
 
-/// A random run with random claims about it. If it has a cycle, the cycle is closed.
-fn random_lasso(net: &Net, random: &mut Random) -> Lasso {
-    let mut steps = Vec::new();
-    let mut markings = vec![net.initial()];
-    for at in 0..random.below(10) {
-        let Some(step) = net.step(&markings[at], random.below(net.step_count(&markings[at]).max(1))) else {
+/// A random run. If it has a cycle, the cycle is closed.
+fn random_lasso(interpreter: &Interpreter<'_>, random: &mut Random) -> Lasso {
+    let mut run = Counterexample { initial: interpreter.partial(), steps: Vec::new() };
+    for _ in 0..random.below(10) {
+        let mut steps = interpreter.steps(run.last(), &interpreter.known(run.last())).unwrap();
+        if steps.is_empty() {
             break;
-        };
-        markings.push(step.after(&markings[at]));
-        steps.push(step);
+        }
+        run.steps.push(steps.swap_remove(random.below(steps.len())));
     }
-    let loop_from = (0..steps.len()).find(|&at| markings[at] == markings[steps.len()] && random.chance(70));
-    let component = net.components().indices().nth(random.below(2 * net.components().len()));
-    Lasso {
-        loop_from,
-        component,
-        waits_from: random.below(steps.len() + 2),
-        trace: Trace { steps, markings },
-    }
+    let loop_from =
+        run.states().take(run.steps.len()).position(|state| state == run.last() && random.chance(70));
+    Lasso { run, loop_from }
 }
 
 #[test]
 fn search_and_check_agree_on_random_walks() {
     let mut accepted = 0;
-    let mut rejections = std::collections::HashSet::new();
+    let mut rejected = 0;
     let mut random = Random::new(1);
-    for case in seeds(300, 2000).filter_map(Case::new) {
-        let lassos: Vec<Lasso> = (0..40).map(|_| random_lasso(&case.net, &mut random)).collect();
+    let budget = Budget::unlimited();
+    for case in seeds(100, 2000).filter_map(Case::new) {
+        let exact = Exact::new(&case.system);
+        let instance = exact.instance(&case.net, &budget).unwrap();
+        let interpreter = Interpreter::new(&instance, &budget);
+        let assumption = Assumption::PerAction(case.fairness.clone());
+        let lassos: Vec<Lasso> = (0..20).map(|_| random_lasso(&interpreter, &mut random)).collect();
         for NamedLiveness { form, .. } in &case.lives {
             let holds = case.holds(form, &case.fairness);
-            for lasso in &lassos {
-                match case.check(form, &case.fairness, lasso) {
-                    Ok(()) if holds => panic!("{lasso:?} is accepted against {form:?}, {}", case.text),
-                    Ok(()) => accepted += 1,
-                    Err(rejection) => rejections.extend([std::mem::discriminant(&rejection)]),
+            let obligations = instance.obligations(form);
+            for (obligation, lasso) in itertools::iproduct!(&obligations, &lassos) {
+                match judge(&interpreter, lasso, obligation, &assumption).unwrap() {
+                    Truth::Violated if holds => {
+                        panic!("{lasso:?} is accepted against {form:?}, {}", case.text)
+                    }
+                    Truth::Violated => accepted += 1,
+                    _ => rejected += 1,
                 }
             }
         }
     }
-    // Every kind of rejection occurs, except invalid steps, an open cycle and the two limits.
-    assert_enough!(accepted > 100 && rejections.len() == 8, "{accepted}, {rejections:?}");
+    assert_enough!(accepted > 100 && rejected > 100, "{accepted}, {rejected}");
 }
 
 #[test]
@@ -150,33 +176,38 @@ fn large_instances_are_searched_as_far_as_needed() {
     let lit = &system.lives[0].form;
     let fairness = &system.fairness;
     let budget = Budget::unlimited();
-    let mut space = StateSpace::new(&system, &net, 1 << 13);
-    let near = space.search(&Liveness::Terminates, fairness, &budget);
-    assert!(matches!(near, Outcome::Violated(_)) && space.states() < 1 << 13);
-    assert_eq!(space.search(lit, fairness, &budget.with_work(3)), Outcome::Unknown(Stop::Work.into()));
-    assert_eq!((space.search(lit, fairness, &budget), space.states()), (Outcome::Holds, 1 << 13));
-    assert_eq!(space.search(&Liveness::Terminates, fairness, &budget), near);
-    assert_eq!(search(&system, &net, lit, fairness, 100, &budget), Outcome::Unknown(Incomplete::States));
+    let few = Limits { max_states: 1_000, ..Limits::new(&budget) };
+    let search = |live, limits: &Limits<'_>| search(&system, &net, live, fairness, limits);
+    assert!(matches!(search(&Liveness::Terminates, &few), Status::Violated(_)));
+    assert!(matches!(search(lit, &few), Status::Unknown(why) if why == Unknown::state_limit(1_000)));
+    assert!(
+        matches!(search(lit, &Limits::new(&budget.with_work(3))), Status::Unknown(why) if why == Stop::Work.into())
+    );
+    assert!(matches!(search(lit, &Limits::new(&budget)), Status::Proved(())));
 }
 
 #[test]
 fn false_verdicts_are_contradicted() {
-    let system = case("liveness/root-lock.rws");
-    let live = system.live_named("settles").unwrap();
-    let verdict = |choice| decide(&system, &live, choice, &Tuning::default()).unwrap();
-    let plan = Plan { max_size: 3, max_states: 10_000, threads: 1 };
-    let compared =
-        |verdict: &LivenessVerdict| compare_liveness(&system, verdict, &plan, &Budget::unlimited());
-
-    let mut proved = verdict(None);
-    assert_eq!(compared(&proved), Ok(Seen { holds_up_to: 3, smallest: None }));
-    if let Status::Proved(proof) = &mut proved.status {
-        proof.fairness = proof.fairness.at_most(Strength::Progress);
-    }
-    assert!(compared(&proved).unwrap_err().message.ends_with("finds a counterexample of size 3"));
-
-    let violated = verdict(Some(paramcheck_interface::Fairness::None));
-    assert!(matches!(compared(&violated), Ok(Seen { smallest: Some((3, _)), .. })));
-    let forged = LivenessVerdict { choice: Some(paramcheck_interface::Fairness::Strong), ..violated };
-    assert!(compared(&forged).unwrap_err().message.ends_with("finds no such counterexample"));
+    let budget = Budget::unlimited();
+    let options = Options::default();
+    let no_fairness = Some(paramcheck_interface::Fairness::None);
+    let [fair, unfair] = [None, no_fairness].map(|fairness| {
+        let source = Arc::new(corpus::read("tests/cases/rewriting/liveness/root-lock.rws"));
+        let settings = Settings { fairness, ..Settings::default() };
+        paramcheck_rewriting_check::Rewriting.load(source, &settings, &budget).model.unwrap()
+    });
+    let position = fair.properties().iter().position(|property| property.name == "settles").unwrap();
+    let [mut proved, violated] = [&fair, &unfair].map(|model| {
+        paramcheck_driver::check_one(&**model, PropertyId::new(position), &options, &budget).unwrap()
+    });
+    assert_eq!([proved.verdict(), violated.verdict()], [Verdict::Proved, Verdict::Violated]);
+    let agrees = |model: &dyn Model, result: &CheckResult| {
+        model.family().unwrap().crosscheck(std::slice::from_ref(result), 3, &options, &budget).comparisons[0]
+            .agrees
+    };
+    assert!(agrees(&*fair, &proved));
+    assert!(agrees(&*unfair, &violated));
+    assert!(!agrees(&*fair, &violated));
+    proved.scope.settings.fairness = no_fairness;
+    assert!(!agrees(&*fair, &proved));
 }

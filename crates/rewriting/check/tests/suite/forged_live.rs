@@ -5,7 +5,6 @@ use itertools::Itertools;
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::check::live::check;
 use paramcheck_rewriting_certificate::data::live::{Configuration, LivenessCertificate, RulePart, Witness};
-use paramcheck_rewriting_engine::nets::system::fair::{Outcome, search};
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::component::Transition;
@@ -15,6 +14,7 @@ use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::limits::{Budget, Stop};
 use serde_json::{Value, json};
 
+use super::fair::counterexample;
 use super::liveness::{EFFORT, prove};
 use super::support::random::{Random, live as random};
 use super::support::{case, system};
@@ -77,13 +77,9 @@ impl Offer {
     fn violations(&self) -> Vec<bool> {
         let Offer { system, live, .. } = self;
         let nets = (1..=4).flat_map(|size| trees(system, size).take(16)).map(|tree| unfold(system, &tree));
-        nets.filter_map(|net| {
-            match search(system, &net, &live.form, &system.fairness, usize::MAX, &Budget::unlimited()) {
-                Outcome::Violated(lasso) => Some(lasso.loop_from.is_some()),
-                _ => None,
-            }
-        })
-        .collect()
+        nets.filter_map(|net| counterexample(system, &net, &live.form, &system.fairness))
+            .map(|lasso| lasso.loop_from.is_some())
+            .collect()
     }
 }
 

@@ -7,7 +7,6 @@ use itertools::Itertools;
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::check::live::check;
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
-use paramcheck_rewriting_engine::nets::system::fair::{Outcome, search};
 use paramcheck_rewriting_explanation::live::{Proved, explain};
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::net::Net;
@@ -21,6 +20,7 @@ use paramcheck_test_support::scale::{assert_enough, is_long, seeds};
 use paramcheck_text::limits::Budget;
 use rule::{Mistake, Rule};
 
+use super::fair::counterexample;
 use super::fair::reference::Semantics;
 use super::support::random::live::queries;
 use super::support::random::{live as random, quantified_interaction};
@@ -66,10 +66,7 @@ fn small_nets(system: &System) -> Vec<Net> {
 }
 
 fn is_violated(system: &System, net: &Net, live: &NamedLiveness, fairness: &Fairness) -> bool {
-    matches!(
-        search(system, net, &live.form, fairness, usize::MAX, &Budget::unlimited()),
-        Outcome::Violated(_)
-    )
+    counterexample(system, net, &live.form, fairness).is_some()
 }
 
 #[derive(Debug, Default)]
@@ -221,8 +218,7 @@ fn arguments_and_fair_cycles_agree() {
             let argument = explain(proved, None, &budget).unwrap();
             if proof.is_some() {
                 *if argument.is_whole { &mut whole } else { &mut broken } += 1;
-            } else if let Outcome::Violated(lasso) =
-                search(&system, &net, &live.form, &fairness, usize::MAX, &budget)
+            } else if let Some(lasso) = counterexample(&system, &net, &live.form, &fairness)
                 && lasso.loop_from.is_some()
             {
                 assert!(!argument.is_whole, "seed {seed}, {}\n{text}\n{argument:#?}", live.text);

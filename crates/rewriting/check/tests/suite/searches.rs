@@ -5,8 +5,8 @@ use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::live::Strength;
-use paramcheck_rewriting_model::lower::lower_property;
 use paramcheck_rewriting_model::syntax::parser::parse_property;
+use paramcheck_rewriting_variables::lower::lower_ltl;
 use paramcheck_rewriting_variables::plain::Exact;
 use paramcheck_rewriting_variables::temporal::{Assumption, Demand, numbered_atoms};
 use paramcheck_test_support::searches::exercise;
@@ -28,11 +28,11 @@ fn an_instance_of_a_rewriting_system_gets_every_search() {
     let system = system(LOCK);
     let net = unfold(&system, &trees(&system, 4).next().unwrap());
     let definition = parse_property("served = G F User#1.inside").0.unwrap();
-    let (property, _) = lower_property(&system, &definition).unwrap();
     let budget = &Budget::unlimited();
     let exact = Exact::new(&system);
+    let (property, _) = lower_ltl(exact.protocol(), &definition).unwrap();
     let instance = exact.instance(&net, budget).unwrap();
-    let Demand::Formula(formula) = instance.obligation(&(&property).into()).unwrap().demand else { panic!() };
+    let Demand::Formula(formula) = instance.obligation(&property).unwrap().demand else { panic!() };
     let (_, atoms) = numbered_atoms(&formula);
     let ground = ProtocolSystem::new(&instance, 1, budget).unwrap();
     let is_served = |strength| {

@@ -13,6 +13,7 @@ pub(super) mod evaluate;
 pub(super) mod flow;
 pub(super) mod forge;
 pub(super) mod naive;
+pub(super) mod oracle;
 pub(super) mod plain;
 pub(super) mod random;
 pub(super) mod repair;

@@ -3,17 +3,14 @@
 //! [`petri`] turns a net into a transition system, with its reductions: `redundant` transitions, `stubborn` sets and
 //! [`symmetry`]. [`goal`] turns error conditions into goals. [`search`] puts these together for one instance.
 //!
-//! [`runs`] adds atoms and units of fairness, for liveness properties ([`fair`]).
 //! [`trace`] replays firing sequences by the reference semantics. Exploration alone proves nothing about all sizes.
 
 mod distance;
-pub mod fair;
 pub mod goal;
 #[cfg(test)]
 mod layout_tests;
 pub mod petri;
 mod redundant;
-pub mod runs;
 pub mod search;
 mod stubborn;
 pub mod symmetry;

@@ -8,11 +8,10 @@ use paramcheck_text::reading::Ident;
 use rustc_hash::FxHashSet;
 
 use super::component::Components;
-use super::names::{Report, with_help};
-use super::property::find_port;
+use super::names::{Report, listed, with_help};
 use super::resolve::{find_places, find_type};
 use crate::codes::{errors, warnings};
-use crate::component::{Transition, TransitionId, TypeId};
+use crate::component::{PortId, Transition, TransitionId, TypeId};
 use crate::live::fairness::{Declared, Grouping, Subject};
 use crate::live::print::declaration;
 use crate::live::{Fairness, Strength};
@@ -378,4 +377,43 @@ pub fn unused(model: &Model) -> Option<Diagnostic> {
     );
     let is_used = model.items.iter().any(|item| matches!(item, Item::Liveness(_) | Item::Response(_)));
     (!is_used).then(|| warning.help("add a liveness property, such as `live served = waits ~> holds;`"))
+}
+
+/// Looks up a port by name, in the given type or in all types. Returns `None` after reporting an unknown
+/// port.
+fn find_port(
+    components: &Components,
+    types: Option<TypeId>,
+    name: &Ident,
+    report: &mut Report,
+) -> Option<PortId> {
+    let has =
+        |port: PortId| types.is_none_or(|id| components.types[id].transitions_on(port).next().is_some());
+    let known = || components.ports.enumerate().filter(|(port, _)| has(*port));
+    if let Some((port, _)) = known().find(|(_, other)| **other == name.text) {
+        return Some(port);
+    }
+    if !report.is_first(&errors::UNKNOWN_PORT, &name.text) {
+        return None;
+    }
+    let names = || known().map(|(_, name)| name.as_str());
+    let help = report.did_you_mean(&name.text, names()).or_else(|| {
+        if components.states_named.contains_key(name.text.as_str()) {
+            return Some(format!(
+                "`{}` is a state, but a step is identified by the port of its transition",
+                name.text
+            ));
+        }
+        listed("port", "ports", names())
+    });
+    let (message, label) = match types {
+        None => (format!("unknown port `{}`", name.text), "no transition has this port"),
+        Some(id) => {
+            let owner = &components.types[id].name;
+            (format!("`{owner}` has no port `{}`", name.text), "no transition of the type has this port")
+        }
+    };
+    let diagnostic = Diagnostic::new(&errors::UNKNOWN_PORT, message, name.span, label);
+    report.add(with_help(diagnostic, help));
+    None
 }

@@ -133,6 +133,20 @@ fn component_type(protocol: &Protocol, name: &Ident) -> Lowering<TypeId> {
     })
 }
 
+/// Rejects a port that its owner's type lacks. The atom would never hold.
+fn check_owner(protocol: &Protocol, selector: Selector, name: &Ident) -> Lowering<()> {
+    if let Selector::Port(Owner::Type(ty) | Owner::Component(Component { component_type: ty, .. }), port) =
+        selector
+        && protocol.transitions_on(ty, port).next().is_none()
+    {
+        let message = format!("`{}` has no port `{}`", protocol.architecture.types[ty].name, name.text);
+        let label = "no transition of the type has this port";
+        return Err(Diagnostic::new(&errors::UNKNOWN_PORT, message, name.span, label)
+            .help("omit the type to select the port of any component"));
+    }
+    Ok(())
+}
+
 /// Resolves the name of a port, or else of an action.
 fn selector(protocol: &Protocol, owner: Owner, name: &Ident) -> Lowering<Selector> {
     let ports = || protocol.architecture.ports.enumerate().filter(|(port, _)| !protocol.is_marker(*port));
@@ -209,6 +223,7 @@ pub fn lower_ltl(
             return Err(Diagnostic::new(&HIDDEN_NAME, message, port.name.span, "ambiguous")
                 .help("rename one of them"));
         }
+        check_owner(protocol, selector, &port.name)?;
         Ok(Atom::Step(kind, selector))
     };
     let scope = RefCell::new(Scope::new(protocol));
@@ -228,7 +243,13 @@ pub fn lower_ltl(
                     name.span,
                     "",
                 )
-                .help("to test variables, name a condition with `def` in the model, and use that name")
+                .help(
+                    did_you_mean(&name.text, ty.states.iter().map(|state| state.name.as_str()))
+                        .unwrap_or_else(|| {
+                            "to test variables, name a condition with `def` in the model, and use that name"
+                                .to_owned()
+                        }),
+                )
             })
         }
         PropertyAtom::Did(port) => step(Kind::Last, port),

@@ -8,22 +8,21 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_rewriting_instance::net::{ComponentId, Marking, Move, Net, NetTransition};
+use paramcheck_rewriting_instance::structure::Signature;
 use paramcheck_rewriting_model::component::{TransitionId, TypeId};
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::live::fairness::Subject;
-use paramcheck_rewriting_model::property::{self, Port, Property};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_temporal::system::Kind;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::Span;
 
 use super::layout::Layout;
 use super::{Builder, Digit, Edges, condition};
-use crate::instance::{Instance, NotBuilt, State, reference, signature};
+use crate::instance::{Instance, Interaction, NotBuilt, Participant, State, reference};
+use crate::lower::Names;
 use crate::model::{ActionId, Expr, ExprKind, Initial, PortTransition, PortTransitionId, Protocol, States};
 use crate::semantics::{Origin, Step};
-use crate::temporal::{Atom, Ltl, Selector};
 
 /// The protocol of a system, with the correspondence between their steps.
 pub struct Exact {
@@ -64,7 +63,7 @@ impl Exact {
             properties: Vec::new(),
             responses: Vec::new(),
             fairness: system.fairness.clone(),
-            names: Default::default(),
+            names: Names::of_system(system),
         };
         let mut exact = Exact { protocol, actions: IndexVec::new(), port_transitions: IndexVec::new() };
         for (owner, ty) in system.types.enumerate() {
@@ -115,11 +114,48 @@ impl Exact {
     /// # Errors
     /// The instance is too large, or the budget is exhausted.
     pub fn instance<'a>(&'a self, net: &'a Net, budget: &Budget) -> Result<Instance<'a>, NotBuilt> {
-        let mut instance = Instance::new(&self.protocol, net, &signature(&self.protocol, []), budget)?;
-        for (slot, value) in instance.slots.iter_mut().zip_eq(&self.state(net, &net.initial())) {
+        let instance = Instance::new(&self.protocol, net, &Signature::default(), budget)?;
+        Ok(self.with_initial_marking(instance))
+    }
+
+    /// Like [`Exact::instance`], but with only those choices of quantified interactions that occur in `run`. That
+    /// suffices to describe the run, and takes linear time.
+    ///
+    /// # Errors
+    /// The instance has too many components.
+    pub fn instance_of_run<'a>(
+        &'a self,
+        net: &'a Net,
+        run: &[NetTransition],
+    ) -> Result<Instance<'a>, NotBuilt> {
+        let mut instance =
+            Instance::unquantified(&self.protocol, net, &Signature::default(), &Budget::unlimited())?;
+        for transition in run {
+            if let Some(written) = transition.interaction
+                && self.protocol.architecture.rules[transition.rule].interactions[written].is_quantified()
+            {
+                let participants = transition
+                    .moves
+                    .iter()
+                    .map(|taken| Participant::of(&self.protocol, net, taken))
+                    .collect();
+                instance.interactions.push(Interaction { node: transition.node, written, participants });
+            }
+        }
+        Ok(self.with_initial_marking(instance))
+    }
+
+    fn with_initial_marking<'a>(&self, mut instance: Instance<'a>) -> Instance<'a> {
+        let initial = self.state(instance.net, &instance.net.initial());
+        for (slot, value) in instance.slots.iter_mut().zip_eq(&initial) {
             slot.initial = Initial::OneOf(vec![*value]);
         }
-        Ok(instance)
+        instance
+    }
+
+    /// Returns the protocol. Its architecture is the system.
+    pub fn protocol(&self) -> &Protocol {
+        &self.protocol
     }
 
     /// Translates a marking of `net`. Each component has one slot.
@@ -213,23 +249,8 @@ fn statement_of<I: Idx>(
     statements.iter().position(defines).map(I::new)
 }
 
-impl From<&Property> for Ltl {
-    fn from(property: &Property) -> Self {
-        let on_port = |kind, port: &Port| Atom::Step(kind, Selector::Port(port.owner, port.port));
-        let formula = property.formula.map(|atom| match atom {
-            property::Atom::Error(formula) => Atom::Condition(expression(formula)),
-            property::Atom::State(component, state) => Atom::State(*component, *state),
-            property::Atom::Did(port) => on_port(Kind::Last, port),
-            property::Atom::Can(port) => on_port(Kind::State, port),
-            property::Atom::Fires(port) => on_port(Kind::Step, port),
-            property::Atom::FiresAny => Atom::Step(Kind::Step, Selector::Any),
-        });
-        Ltl { name: property.name.clone(), text: property.text.clone(), formula }
-    }
-}
-
 /// Translates an error condition, so that `deadlock` is outside of every [`ExprKind::Formula`].
-fn expression(formula: &ErrorFormula) -> Expr {
+pub fn expression(formula: &ErrorFormula) -> Expr {
     match formula {
         ErrorFormula::Deadlock => condition(ExprKind::Deadlock),
         ErrorFormula::Not(inner) => expression(inner).negated(),
@@ -237,4 +258,17 @@ fn expression(formula: &ErrorFormula) -> Expr {
         ErrorFormula::Or(parts) => condition(ExprKind::Or(parts.iter().map(expression).collect())),
         atom => condition(ExprKind::Formula(atom.clone())),
     }
+}
+
+/// The inverse of [`expression`]. Returns `None` for an expression that it cannot have produced.
+pub fn formula(expression: &Expr) -> Option<ErrorFormula> {
+    let all = |parts: &[Expr]| parts.iter().map(formula).collect::<Option<Vec<_>>>();
+    Some(match &expression.kind {
+        ExprKind::Deadlock => ErrorFormula::Deadlock,
+        ExprKind::Not(inner) => ErrorFormula::Not(Box::new(formula(inner)?)),
+        ExprKind::And(parts) => ErrorFormula::And(all(parts)?),
+        ExprKind::Or(parts) => ErrorFormula::Or(all(parts)?),
+        ExprKind::Formula(atom) => atom.clone(),
+        _ => return None,
+    })
 }

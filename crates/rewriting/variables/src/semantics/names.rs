@@ -87,6 +87,8 @@ impl Instance<'_> {
                 let (Some(arrow), Some(own)) = (&action.arrow, own) else {
                     return format!("{}({})", action.name, values.join(", "));
                 };
+                let is_in_net =
+                    system.types[arrow.owner].transitions.iter().any(|transition| transition.port.is_none());
                 let arrow = state.map_or(action.name.clone(), |state| {
                     let from = self.protocol.symbol(state[own]);
                     format!(
@@ -101,7 +103,9 @@ impl Instance<'_> {
                     .skip(1)
                     .map(|(own, value)| format!("{} = {value}", own.name));
                 let with = if values.len() > 1 { " with " } else { "" };
-                format!("{} {arrow}{with}{}", values[0], others.format(", "))
+                // If the transition is one of the net too, it has the same name as there.
+                let colon = if is_in_net { ":" } else { "" };
+                format!("{}{colon} {arrow}{with}{}", values[0], others.format(", "))
             }
             Origin::Interaction(id) => {
                 let interaction = &self.interactions[id];

@@ -25,11 +25,12 @@ use paramcheck_rewriting_certificate::data::live::{Heading, LivenessCertificate}
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::error::print::print_formula;
 use paramcheck_rewriting_model::live::{NamedLiveness, Strength};
-use paramcheck_rewriting_model::lower::{self, Constants, is_protocol, lower_error, lower_live};
+use paramcheck_rewriting_model::lower::{Constants, lower_error, lower_live};
 use paramcheck_rewriting_model::syntax::ast::Item;
 use paramcheck_rewriting_model::syntax::parse;
 use paramcheck_rewriting_model::syntax::parser::{parse_error_definition, parse_live_definition};
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_variables::plain::lower_system;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::limits::Budget;
@@ -66,16 +67,18 @@ fn main() -> ExitCode {
     let run = |model: &OsString, certificate: &OsString, definition: Option<&str>| {
         let source = read(model.as_ref())?;
         let certificate = read_certificate(certificate.as_ref())?;
-        let syntax = parse(&source.text).model;
-        let has_variables =
-            Constants::of(&syntax, &BTreeMap::new()).is_ok_and(|own| is_protocol(&syntax, &own));
-        let ((code, verdict), system) = if has_variables {
-            protocol::certify(&source, &certificate, definition, fairness)?
-        } else {
-            let loaded = lower::load(&source.text);
+        let parsed = parse(&source.text);
+        if parsed.diagnostics.iter().any(Diagnostic::is_error) {
+            return Err(show(&source, &parsed.diagnostics));
+        }
+        let constants =
+            Constants::of(&parsed.model, &BTreeMap::new()).map_err(|errors| show(&source, &errors))?;
+        let ((code, verdict), system) = if let Some(loaded) = lower_system(&parsed.model, &constants) {
             let system = loaded.system.ok_or_else(|| show(&source, &loaded.diagnostics))?;
             warn(&source, &loaded.diagnostics)?;
             (certify(&system, &certificate, definition, fairness)?, system)
+        } else {
+            protocol::certify(&source, &certificate, definition, fairness)?
         };
         Ok((code, if shows_system { format!("{}\n{verdict}", listing::listing(&system)) } else { verdict }))
     };

@@ -3,14 +3,15 @@
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{Explanation, Failure, Invariant, InvariantMember, Selection};
-use paramcheck_rewriting_explanation::{
-    self as explanation, Claim, Explained, Reason, Set, ShownSet, weight,
-};
+use paramcheck_rewriting_explanation as explanation;
+use paramcheck_rewriting_explanation::{Claim, Explained, Reason, Set, ShownSet, weight};
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::Budget;
 
-use super::{Explainer, Instance, sizes, with_list};
+use super::{Explainer, with_list};
+use crate::language::instance::Instance;
+use crate::language::sizes;
 
 /// The maximum number of families that are drawn.
 const MAX_DRAWN: usize = 24;

@@ -3,9 +3,7 @@
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{Detail, Failure, Instance as Listed, Instances, Selection, SizeCount, Unknown};
-use paramcheck_rewriting_instance::census::{
-    census, {self},
-};
+use paramcheck_rewriting_instance::census::{self, census};
 use paramcheck_rewriting_instance::net::{ComponentId, Net};
 use paramcheck_rewriting_instance::path::Paths;
 use paramcheck_rewriting_instance::structure::Signature;
@@ -20,8 +18,7 @@ use serde_json::json;
 
 use super::Instance;
 use super::select::{Selected, not_enumerated};
-use crate::language::loaded::Core;
-use crate::language::protocol::not_built;
+use crate::language::model::{Core, not_built};
 use crate::language::{sizes, words};
 
 /// Implements [`paramcheck_interface::Family::instances`]. For a single instance, `limit` bounds the length

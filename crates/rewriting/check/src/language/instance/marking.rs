@@ -21,7 +21,12 @@ pub(in crate::language) struct Target {
 
 impl Target {
     /// Parses a list of assignments. Components that are not mentioned are in their initial states.
-    pub(super) fn parse(system: &System, net: &Net, name: &str, text: &str) -> Result<Target, Failure> {
+    pub(in crate::language) fn parse(
+        system: &System,
+        net: &Net,
+        name: &str,
+        text: &str,
+    ) -> Result<Target, Failure> {
         let invalid = |message: String, help: String| Failure::input(&BAD_MARKING, message, help);
         let mut marking = net.initial();
         let mut assigned = FxHashSet::default();

@@ -16,7 +16,7 @@ use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
 /// The rules in a source text, by label.
-pub(super) struct WrittenRules<'a> {
+pub(in crate::language) struct WrittenRules<'a> {
     text: &'a str,
     rules: FxHashMap<String, WrittenRule>,
     /// The number of interactions of each link.
@@ -33,7 +33,7 @@ struct WrittenRule {
 }
 
 impl<'a> WrittenRules<'a> {
-    pub(super) fn new(text: &'a str) -> Self {
+    pub(in crate::language) fn new(text: &'a str) -> Self {
         let mut counts: FxHashMap<String, usize> = FxHashMap::default();
         let mut rules = FxHashMap::default();
         let mut link_sizes = FxHashMap::default();
@@ -71,7 +71,7 @@ impl<'a> WrittenRules<'a> {
     }
 
     /// The text of a rule, with its head and its original line breaks.
-    pub(super) fn text(&self, rule: &Rule) -> Option<String> {
+    pub(in crate::language) fn text(&self, rule: &Rule) -> Option<String> {
         let WrittenRule { head, body, printed } = self.rules.get(&rule.label)?;
         if printed.is_some() {
             return printed.clone();
@@ -81,14 +81,19 @@ impl<'a> WrittenRules<'a> {
     }
 
     /// The source position of an internal transition.
-    pub(super) fn internal_span(&self, component_type: &str, from: &str, to: &str) -> Option<Span> {
+    pub(in crate::language) fn internal_span(
+        &self,
+        component_type: &str,
+        from: &str,
+        to: &str,
+    ) -> Option<Span> {
         let transitions = self.internal.get(&(component_type.to_owned(), to.to_owned()))?;
         Some(transitions.iter().find(|transition| transition.from.contains(from))?.span)
     }
 
     /// The source position of an interaction, or of the use of the link that inserts it. Falls back to the
     /// position of the rule if nested links or duplicates change the number of interactions.
-    pub(super) fn span(&self, rule: &Rule, interaction: InteractionId) -> Option<Span> {
+    pub(in crate::language) fn span(&self, rule: &Rule, interaction: InteractionId) -> Option<Span> {
         let body = &self.rules.get(&rule.label)?.body;
         let count = |written: &Interaction| {
             written.single().and_then(|atom| self.link_sizes.get(&atom.name.text)).copied().unwrap_or(1)

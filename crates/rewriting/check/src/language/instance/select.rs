@@ -4,14 +4,14 @@ use std::borrow::Cow;
 use std::ops::RangeInclusive;
 
 use paramcheck_driver::text::{grouped, plural};
-use paramcheck_interface::{Failure, Reason, Scope, Selection, Unknown};
+use paramcheck_interface::{Extent, Failure, Reason, Scope, Selection, Unknown};
 use paramcheck_rewriting_instance::enumerate::{
     NotEven, Trees, most_even, nearest_sizes, smallest_size, trees_within,
 };
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::structure::Signature;
-use paramcheck_rewriting_instance::term::parse_term;
+use paramcheck_rewriting_instance::term::{parse_term, print_term};
 use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
@@ -19,8 +19,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::{NO_INSTANCE, NO_SUCH_TREE};
 use paramcheck_text::limits::Budget;
 
-use super::{Recorder, extent};
-use crate::language::loaded::Core;
+use crate::language::model::Core;
 use crate::language::sizes;
 
 /// The largest size that is considered unless the user selects it.
@@ -50,10 +49,6 @@ impl Instance {
         budget: &Budget,
     ) -> Result<Instance, Failure> {
         Ok(Selected::new(system, selection, budget)?.one(system, budget)?.into_owned())
-    }
-
-    pub(super) fn recorder<'a>(&'a self, core: &'a Core) -> Recorder<'a> {
-        Recorder { system: &core.system, settings: &core.settings, tree: &self.tree, net: &self.net }
     }
 
     /// The scope of a result about this instance alone.
@@ -295,7 +290,7 @@ fn bad_tree(term: &str, errors: Vec<Diagnostic>) -> Failure {
     Diagnostic { message, labels: Vec::new(), ..error }.into()
 }
 
-pub(super) fn too_large(max_transitions: usize) -> Failure {
+pub(in crate::language) fn too_large(max_transitions: usize) -> Failure {
     let message = format!("the instance has more than {} transitions", grouped(max_transitions));
     Failure::input(&NO_INSTANCE, message, "select a smaller instance")
 }
@@ -315,4 +310,10 @@ pub(super) fn not_enumerated(reason: NotUnfolded) -> Unknown {
         }
         NotUnfolded::Stopped(stop) => stop.into(),
     }
+}
+
+/// The extent of a result about one instance.
+pub(in crate::language) fn extent(system: &System, tree: &RewritingTree) -> Extent {
+    let components = sizes::of_tree(system, tree);
+    Extent::Instance { instance: print_term(system, tree), size: tree.size(), components }
 }

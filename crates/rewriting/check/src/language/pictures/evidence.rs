@@ -19,12 +19,14 @@ use paramcheck_rewriting_model::error::print::print_formula;
 use paramcheck_rewriting_model::error::{Comparison, ErrorFormula, NamedError};
 use paramcheck_rewriting_model::live::NamedLiveness;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::{Chip, Scene, View, architecture};
+use crate::language::certificate::SystemVerdict;
 use crate::language::explain::{explained, families, representative};
 use crate::language::instance::Instance;
-use crate::language::{Evidence, sizes};
+use crate::language::sizes;
 use crate::verdict::Status;
 
 /// The components that make `formula` true in `marking`. Returns `None` if the formula is false or too
@@ -148,7 +150,7 @@ fn required_result<'a>(about: &About<'a>) -> Result<&'a CheckResult, Failure> {
 /// Draws the picture `limit`.
 pub(super) fn draw_limit(system: &System, about: &About<'_>) -> Result<String, Failure> {
     let result = required_result(about)?;
-    if let Some(Evidence::Liveness(verdict)) = Evidence::of(result)
+    if let Some(SystemVerdict::Liveness(verdict)) = SystemVerdict::of(result)
         && let Status::Unknown(unknown) = &verdict.status
         && let Some(found) = &unknown.limit
     {
@@ -180,7 +182,9 @@ pub(super) fn draw_proof(
     const HELP: &str = "`paramcheck FILE -p NAME --why` lists the invariants";
     let result = required_result(about)?;
     let name = &result.property.name;
-    let (Some(Evidence::Safety(verdict)), Verdict::Proved) = (Evidence::of(result), result.verdict()) else {
+    let (Some(SystemVerdict::Safety(verdict)), Verdict::Proved) =
+        (SystemVerdict::of(result), result.verdict())
+    else {
         let message = format!("`{name}` is not a safety property that is proved for all sizes");
         return Err(undrawable(message, "only the invariants of such a proof can be drawn"));
     };

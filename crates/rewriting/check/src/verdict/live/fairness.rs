@@ -4,22 +4,6 @@ use paramcheck_interface::Fairness as Level;
 use paramcheck_rewriting_model::live::{Fairness, Strength};
 use paramcheck_rewriting_variables::temporal::Assumption;
 
-/// The maximum number of idle actions that the remarks on a cycle name.
-pub const MAX_IDLE: usize = 3;
-
-/// The advice for a cycle that a union of actions would exclude.
-pub const UNITE: &str = "one of these actions is enabled in every state of the cycle; to be fair to them together, join them with `|`";
-
-/// The remark on a run that ends although steps are enabled.
-pub const MAY_END: &str = "the run can end here, because every enabled step is declared `unfair`";
-
-/// Returns the advice for a cycle that fires the action of `step`, but only with other choices.
-pub fn divide(step: &str) -> String {
-    format!(
-        "the cycle never fires `{step}`, only other choices of the same action; to be fair to each choice, declare its port with `each`"
-    )
-}
-
 /// The fairness of each action, if the model declares `written` and the user asks for `choice`. Actions that
 /// are declared `unfair` stay so.
 pub fn granted(choice: Option<Level>, written: &Fairness) -> Fairness {
@@ -39,14 +23,6 @@ pub fn ltl_assumption(choice: Option<Level>, written: &Fairness) -> Assumption {
         Assumption::PerComponent(strongest(&granted))
     } else {
         Assumption::PerAction(granted)
-    }
-}
-
-/// The fairness that the result for an LTL property states.
-pub fn ltl_level(choice: Option<Level>, written: &Fairness) -> Option<Level> {
-    match ltl_assumption(choice, written) {
-        Assumption::PerAction(granted) => Some(level(strongest(&granted))),
-        Assumption::PerComponent(_) => choice,
     }
 }
 

@@ -5,19 +5,25 @@
 //! so the sweep resumes where it stopped. All limits count markings, so verdicts do not depend on the speed
 //! of the machine.
 
+use paramcheck_explicit::result::Limits;
 use paramcheck_interface::Bug;
-use paramcheck_rewriting_engine::nets::system::fair::{Outcome, StateSpace};
+use paramcheck_rewriting_engine::nets::system::search::Reduction;
+use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_instance::enumerate::{Trees, trees_within};
+use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, try_unfold};
-use paramcheck_rewriting_model::live::{Fairness, NamedLiveness};
+use paramcheck_rewriting_model::live::{Fairness, Liveness, NamedLiveness};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_variables::plain::Exact;
+use paramcheck_rewriting_variables::temporal::Assumption;
 use rustc_hash::FxHashSet;
 
 use super::LivenessViolated;
-use super::instance::recheck;
 use crate::verdict::bounded_exploration::{STATES_PER_INSTANCE, Sizes};
-use crate::verdict::{Explored, Tuning};
+use crate::verdict::protocol::temporal::{Refutation, check};
+use crate::verdict::protocol::{Found, no_system, not_built};
+use crate::verdict::{Explored, Status, Tuning, net};
 
 /// The number of steps, or of components, that cost as much as one marking.
 const PER_STATE: usize = 16;
@@ -25,11 +31,14 @@ const PER_STATE: usize = 16;
 /// A search in progress.
 pub(super) struct Search<'a> {
     system: &'a System,
+    exact: Exact,
     live: &'a NamedLiveness,
     options: &'a Tuning,
     fairness: Fairness,
     /// The smallest counterexample found under the current fairness.
     found: Option<LivenessViolated>,
+    /// The first counterexample that has failed its recheck.
+    bug: Option<Bug>,
     /// The instances outside the sweep that satisfy the property.
     holding: FxHashSet<RewritingTree>,
     sizes: Sizes<'a>,
@@ -48,7 +57,9 @@ impl<'a> Search<'a> {
             live,
             options,
             fairness: Fairness::default(),
+            exact: Exact::new(system),
             found: None,
+            bug: None,
             holding: FxHashSet::default(),
             sizes: Sizes::new(system),
             next: None,
@@ -60,19 +71,17 @@ impl<'a> Search<'a> {
 
     /// Continues under `fairness`, which must be at least as strong as before for every transition.
     pub(super) fn raise(&mut self, fairness: &Fairness) {
-        (self.fairness, self.found) = (fairness.clone(), None);
+        self.fairness = fairness.clone();
+        self.found = None;
     }
 
     pub(super) fn is_violated(&self) -> bool {
         self.found.is_some()
     }
 
-    /// Rechecks and returns the counterexample, if one was found.
+    /// Returns the counterexample, if one was found.
     pub(super) fn violation(&mut self) -> Result<Option<LivenessViolated>, Bug> {
-        let Some(found) = self.found.take() else { return Ok(None) };
-        let Tuning { budget, .. } = self.options;
-        let checked = recheck(self.system, &found.net, self.live, &self.fairness, &found.lasso, budget)?;
-        Ok(checked.is_ok().then_some(found))
+        self.bug.take().map_or(Ok(self.found.take()), Err)
     }
 
     /// Searches at most `states` markings of one instance, and returns whether the property was shown to hold
@@ -129,18 +138,49 @@ impl<'a> Search<'a> {
             return None;
         }
         let net = try_unfold(self.system, tree, MAX_TRANSITIONS, &self.options.budget).ok()?;
-        let mut space = StateSpace::new(self.system, &net, max_states);
-        match space.search(&self.live.form, &self.fairness, &self.options.budget) {
-            Outcome::Holds => {
+        let limits = Limits { max_states, ..Limits::new(&self.options.budget) };
+        let markings = net::search(self.system, &net, &[], Reduction::default(), &limits);
+        // The search pairs each marking with the few states of a monitor.
+        let limits =
+            if markings.is_exhaustive() { Limits { max_states: usize::MAX, ..limits } } else { limits };
+        match search_instance(&self.exact, &net, &self.live.form, &self.fairness, &limits) {
+            Ok(Status::Proved(())) => {
                 // Each component may need a separate search.
-                let work = space.states().max(space.steps() / PER_STATE) * tree.size().div_ceil(PER_STATE);
-                return Some((space.states(), work + STATES_PER_INSTANCE + net.member_count()));
+                let work = markings.states.max(markings.transitions as usize / PER_STATE)
+                    * tree.size().div_ceil(PER_STATE);
+                return Some((markings.states, work + STATES_PER_INSTANCE + net.member_count()));
             }
-            Outcome::Violated(lasso) => {
-                self.found = Some(LivenessViolated { tree: tree.clone(), net, lasso, more: None })
+            Ok(Status::Violated(refutation)) => {
+                self.found = Some(LivenessViolated { tree: tree.clone(), net, refutation, more: None });
             }
-            Outcome::Unknown(_) => {}
+            Ok(Status::Unknown(_)) => {}
+            Err(bug) => _ = self.bug.get_or_insert(bug),
         }
         None
     }
+}
+
+/// Decides whether `net`, an instance of the system of `exact`, satisfies `live` under `fairness`.
+pub fn search_instance(
+    exact: &Exact,
+    net: &Net,
+    live: &Liveness,
+    fairness: &Fairness,
+    limits: &Limits<'_>,
+) -> Found<Refutation> {
+    let instance = match exact.instance(net, limits.budget) {
+        Ok(instance) => instance,
+        Err(reason) => return Ok(Status::Unknown(not_built(reason))),
+    };
+    let system = match ProtocolSystem::new(&instance, limits.max_states, limits.budget) {
+        Ok(system) => system,
+        Err(reason) => {
+            let limit = no_system(reason, limits.max_states);
+            return limit
+                .map(Status::Unknown)
+                .ok_or_else(|| Bug::new("a system without variables has a fault"));
+        }
+    };
+    let assumption = Assumption::PerAction(fairness.clone());
+    check(&instance, &system, &instance.obligations(live), &assumption, limits).status
 }

@@ -2,6 +2,8 @@
 //!
 //! [`judge`] evaluates an obligation on a run by the definitions, and rechecks every counterexample of [`check`].
 
+use std::collections::VecDeque;
+
 use itertools::Itertools;
 use paramcheck_explicit::closed::closed_set;
 use paramcheck_explicit::ltl::ltl;
@@ -18,16 +20,14 @@ use paramcheck_rewriting_variables::instance::{Instance, State};
 use paramcheck_rewriting_variables::model::Expr;
 use paramcheck_rewriting_variables::semantics::{Interpreter, Step};
 use paramcheck_rewriting_variables::temporal::{Assumption, Atom, Demand, Obligation, numbered_atoms};
-use paramcheck_temporal::formula::{
-    Formula, {self},
-};
+use paramcheck_temporal::formula;
+use paramcheck_temporal::formula::Formula;
 use paramcheck_temporal::system::{End, Kind, Run};
 use paramcheck_text::limits::Stop;
 use rustc_hash::FxHashSet;
 
-use super::{Counterexample, incomplete, lift, not_built};
+use super::{Counterexample, Found, incomplete, lift, not_built};
 use crate::verdict::Status;
-use crate::verdict::live::{MAX_IDLE, UNITE, divide};
 
 /// A run that violates a temporal property.
 #[derive(Clone, Debug)]
@@ -38,21 +38,82 @@ pub struct Lasso {
     pub loop_from: Option<usize>,
 }
 
+/// A counterexample to a temporal property. It has been rechecked.
+#[derive(Clone, Debug)]
+pub struct Refutation {
+    /// The run.
+    pub lasso: Lasso,
+    /// The component whose obligation the run violates, if the property applies to each component.
+    pub component: Option<ComponentId>,
+    /// Whether the run is complete and finite, and not a lasso or a prefix.
+    pub stops: bool,
+}
+
 /// The result of [`check`].
 #[derive(Debug)]
 pub struct Checked {
     /// The verdict.
-    pub status: Result<Status<(), Lasso, Unknown>, Bug>,
-    /// The number of states visited.
+    pub status: Found<Refutation>,
+    /// The number of states visited, summed over the obligations.
     pub states: usize,
     /// Whether a step with a fault was found. A run cannot continue through it.
     pub has_fault: bool,
-    /// Whether the counterexample is a complete finite run, and not a lasso or a prefix.
-    pub stops: bool,
 }
 
-/// Decides an obligation on the runs that `assumption` allows. `system` must not be reduced.
+/// The number of states that are searched for each obligation, before one of them gets the full limit.
+const PROBE_STATES: usize = 1_024;
+
+/// The number of further obligations in which a shorter counterexample is sought.
+const MAX_ALTERNATIVES: usize = 8;
+
+/// Decides the obligations of a property on the runs that `assumption` allows. `system` must not be reduced.
 pub fn check(
+    instance: &Instance<'_>,
+    system: &ProtocolSystem,
+    obligations: &[Obligation],
+    assumption: &Assumption,
+    limits: &Limits<'_>,
+) -> Checked {
+    let search = |obligation, max_states| {
+        check_obligation(instance, system, obligation, assumption, &Limits { max_states, ..*limits })
+    };
+    let mut total = Checked { status: Ok(Status::Proved(())), states: 0, has_fault: false };
+    // Most violations are near an initial state, and an obligation that holds must not hide them.
+    let probe = if obligations.len() > 1 { limits.max_states.min(PROBE_STATES) } else { limits.max_states };
+    let mut queue: VecDeque<_> = obligations.iter().map(|obligation| (obligation, probe)).collect();
+    while let Some((obligation, max_states)) = queue.pop_front() {
+        let checked = search(obligation, max_states);
+        total.has_fault |= checked.has_fault;
+        if max_states < limits.max_states
+            && matches!(&checked.status, Ok(Status::Unknown(why)) if why.reason == Reason::StateLimit)
+        {
+            queue.push_back((obligation, limits.max_states));
+            continue;
+        }
+        total.states += checked.states;
+        match checked.status {
+            Ok(Status::Proved(())) => {}
+            Ok(Status::Violated(mut shortest)) => {
+                for (other, _) in queue.into_iter().take(MAX_ALTERNATIVES) {
+                    match search(other, probe).status {
+                        Ok(Status::Violated(found))
+                            if found.lasso.run.steps.len() < shortest.lasso.run.steps.len() =>
+                        {
+                            shortest = found
+                        }
+                        Ok(_) => {}
+                        Err(bug) => return Checked { status: Err(bug), ..total },
+                    }
+                }
+                return Checked { status: Ok(Status::Violated(shortest)), ..total };
+            }
+            status => return Checked { status, ..total },
+        }
+    }
+    total
+}
+
+fn check_obligation(
     instance: &Instance<'_>,
     system: &ProtocolSystem,
     obligation: &Obligation,
@@ -70,12 +131,7 @@ pub fn check(
     let runs = match Runs::new(instance, system, &atoms, assumption, limits.budget) {
         Ok(runs) => runs,
         Err(reason) => {
-            return Checked {
-                status: Ok(Status::Unknown(not_built(reason))),
-                states: 0,
-                has_fault: false,
-                stops: false,
-            };
+            return Checked { status: Ok(Status::Unknown(not_built(reason))), states: 0, has_fault: false };
         }
     };
     let report = match is_possibility {
@@ -83,7 +139,6 @@ pub fn check(
         false => ltl(&runs, &formula, limits),
     };
     let has_fault = matches!(report.result, CheckResult::Fault(_));
-    let stops = matches!(&report.result, CheckResult::Violated(run) if run.end == End::Stops);
     let status = match report.result {
         CheckResult::Fault(_) if is_possibility => {
             Ok(Status::Unknown(Unknown::new(Reason::RuntimeError, "the model has a runtime error")))
@@ -96,7 +151,7 @@ pub fn check(
                 .unwrap_or_else(|stop| Ok(Status::Unknown(stop.into())))
         }
     };
-    Checked { status, states: report.states, has_fault, stops }
+    Checked { status, states: report.states, has_fault }
 }
 
 fn recheck(
@@ -105,14 +160,18 @@ fn recheck(
     run: &paramcheck_explicit::result::Run,
     obligation: &Obligation,
     assumption: &Assumption,
-) -> Result<Result<Status<(), Lasso, Unknown>, Bug>, Stop> {
+) -> Result<Found<Refutation>, Stop> {
     let loop_from = if let End::Loop(from) = run.end { Some(from) } else { None };
     let lasso = match lift(interpreter, system, run)? {
         Ok(run) => Lasso { run, loop_from },
         Err(bug) => return Ok(Err(bug)),
     };
     Ok(match judge(interpreter, &lasso, obligation, assumption)? {
-        Truth::Violated => Ok(Status::Violated(lasso)),
+        Truth::Violated => Ok(Status::Violated(Refutation {
+            lasso,
+            component: obligation.component,
+            stops: run.end == End::Stops,
+        })),
         Truth::NotViolated(why) | Truth::Undecided(why) => {
             Err(Bug::new(format!("the counterexample is rejected: {why}")))
         }
@@ -181,7 +240,7 @@ pub fn judge(
 
 /// Returns the name of a step to whose unit a cycle is unfair, given the steps that are enabled and `taken` in each
 /// of its states.
-fn unfair_cycle(
+pub(super) fn unfair_cycle(
     instance: &Instance<'_>,
     assumption: &Assumption,
     states: &[&State],
@@ -212,80 +271,6 @@ fn unfair_cycle(
     steps
         .find(|(_, step)| units(step).into_iter().any(is_starved))
         .map(|(state, step)| instance.step_name(state, step))
-}
-
-/// Returns sentences that say why the cycle of a counterexample is fair to the actions of the `waiting` component, or
-/// else to all actions, and which finer or coarser actions would exclude it.
-///
-/// # Errors
-/// The interpreter's budget is exhausted.
-pub fn explain_cycle(
-    interpreter: &Interpreter<'_>,
-    lasso: &Lasso,
-    waiting: Option<ComponentId>,
-    assumption: &Assumption,
-) -> Result<Vec<String>, Stop> {
-    let (instance, Lasso { run, loop_from: Some(from) }) = (interpreter.instance, lasso) else {
-        return Ok(Vec::new());
-    };
-    let states = run.states().take(run.steps.len()).skip(*from).collect_vec();
-    let taken = &run.steps[*from..];
-    let action = |step: &Step| assumption.units(instance, &step.label(instance)).remove(0);
-    let involves = |step: &Step, own| {
-        step.components(instance).contains(&own) || step.moves.iter().any(|(it, _)| it.component == own)
-    };
-    let mut enabled = Vec::new();
-    for state in &states {
-        let steps = interpreter
-            .steps(state, &interpreter.known(state))?
-            .into_iter()
-            .filter(|step| step.target.is_ok());
-        enabled.push(
-            steps
-                .map(|step| (action(&step), step))
-                .filter(|((_, strength), _)| *strength >= Strength::Weak)
-                .collect_vec(),
-        );
-    }
-    let fired: FxHashSet<_> = taken.iter().map(action).collect();
-    let own = || {
-        let all = states
-            .iter()
-            .zip(&enabled)
-            .flat_map(|(state, steps)| steps.iter().map(move |(action, step)| (*state, action, step)));
-        all.filter(|(_, _, step)| waiting.is_none_or(|own| involves(step, own)))
-    };
-    let idle = own()
-        .filter(|(_, action, _)| !fired.contains(action))
-        .unique_by(|(_, action, _)| *action)
-        .collect_vec();
-    let is_enabled = |at: usize, action| enabled[at % states.len()].iter().any(|(own, _)| own == action);
-    let sentences = idle.iter().filter_map(|&(state, action, step)| {
-        let at = (0..states.len()).find(|at| is_enabled(*at, action) && !is_enabled(at + 1, action))?;
-        let [name, blocker] = [instance.step_name(state, step), instance.step_name(states[at], &taken[at])];
-        Some(format!("the cycle is fair: `{name}` is disabled by step {}, `{blocker}`", from + at + 1))
-    });
-    let mut sentences = sentences.take(MAX_IDLE).collect_vec();
-    if waiting.is_some()
-        && (0..states.len()).all(|at| idle.iter().any(|(_, action, _)| is_enabled(at, action)))
-    {
-        sentences.push(UNITE.to_owned());
-    }
-    let leaves = |(_, action, step): &(_, &_, &Step)| {
-        fired.contains(action) && step.target.as_ref().is_ok_and(|target| !states.contains(&target))
-    };
-    let is_divisible =
-        |step: &Step| !step.moves.is_empty() && taken.iter().all(|own| own.moves != step.moves);
-    if let Some((state, _, step)) = own().filter(leaves).find(|(_, _, step)| is_divisible(step)) {
-        sentences.push(divide(&instance.step_name(state, step)));
-    } else if let Some((state, _, step)) = own().find(leaves) {
-        let name = instance.step_name(state, step);
-        sentences.push(format!(
-            "`{name}` could leave the cycle, but any step of its action satisfies fairness, whichever values it \
-             chooses and even if it changes nothing"
-        ));
-    }
-    Ok(sentences)
 }
 
 /// Checks that no state in `goal` is reachable from `last`.

@@ -4,15 +4,18 @@
 use itertools::Itertools;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::error::print::print_formula;
-use paramcheck_rewriting_model::lower::{load, lower_error, lower_property};
+use paramcheck_rewriting_model::lower::{load, lower_error};
 use paramcheck_rewriting_model::syntax::parser::{parse_error_definition, parse_property};
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_variables::lower::lower_ltl;
+use paramcheck_rewriting_variables::plain::Exact;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::source::SourceFile;
 
 use super::{codes_of, invariants, models};
-use crate::suite::support::{self, random};
+use crate::suite::support;
+use crate::suite::support::random;
 
 const LINE: &str = "component Node { states a, b; init *; a -out-> b; b -in-> a; }
 Main() <- new x . Line(x);
@@ -154,8 +157,8 @@ fn order_is_rejected_after_a_reordered_rule_was_dropped() {
     let system = support::case("structure/bad/warn-duplicate-unordered.rws");
     assert_eq!(lower_definition(&system, "e = some B.on left of some A.on").1[0].code.id, "E0239");
     let text = "p = G wsks { all1 x: x first in on => x in A }";
-    let rejected = lower_property(&system, &parse_property(text).0.unwrap()).unwrap_err();
-    assert_eq!(rejected[0].code.id, "E0239");
+    let rejected = lower_ltl(Exact::new(&system).protocol(), &parse_property(text).0.unwrap()).unwrap_err();
+    assert_eq!(rejected.code.id, "E0239");
     read(&system, "some B.on above some A.on");
     // Dropping an exact duplicate of a rule loses nothing.
     read(&support::system(&format!("{LINE} Line(z) <- Node(z);")), "some a left of some b");

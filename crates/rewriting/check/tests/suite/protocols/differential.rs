@@ -303,7 +303,10 @@ fn a_protocol_without_variables_has_the_results_of_its_system() {
             Some(named.filter(|(name, _)| name != "fault").collect::<BTreeSet<_>>())
         };
         let expected = outcomes(&text);
-        assert_eq!(outcomes(&format!("var unused: bool = false;\n{text}")), expected);
+        assert_eq!(
+            outcomes(&format!("var padding: bool = false; def is_padded = padding;\n{text}")),
+            expected
+        );
         verdicts.extend(expected.into_iter().flatten().map(|(_, (verdict, _))| verdict));
     }
     let counts = verdicts.into_iter().counts();

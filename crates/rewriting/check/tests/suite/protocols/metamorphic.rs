@@ -121,7 +121,7 @@ fn a_name_denotes_its_condition_as_written() {
         "ltl f = G few",
         "ltl g = F G !crowded",
     ];
-    for text in [plain.to_owned(), format!("{plain} var unused: bool = false;")] {
+    for text in [plain.to_owned(), format!("{plain} var padding: bool = false; def is_padded = padding;")] {
         for (size, verdict) in [(2, Verdict::Proved), (3, Verdict::Violated)] {
             assert_eq!(verdicts(&text, size, &properties), Some(vec![verdict; properties.len()]), "{text}");
         }

@@ -74,7 +74,7 @@ fn a_large_symmetric_instance_is_reduced_by_default() {
     }
 }
 
-fn assert_unused_type_changes_nothing(path: &str) {
+fn assert_unused_declarations_change_nothing(path: &str) {
     let outcomes = |text: &str| {
         let mut model = try_load(&source(text)).model?;
         let results = check(&mut *model, Some(2_000)).ok()?;
@@ -82,20 +82,38 @@ fn assert_unused_type_changes_nothing(path: &str) {
         Some(results.iter().map(|result| (result.status.clone(), family.certificate(result))).collect_vec())
     };
     let text = corpus::read(path).text;
-    assert_eq!(outcomes(&format!("{text}\ntype Unused = 0..1;")), outcomes(&text), "{path}");
+    let mut padded =
+        format!("{text}\ntype Unused = 0..1; const UNUSED = 2; def unused_test(bit: Unused) = bit == 0;");
+    // Another variable appears in the traces of a model that has some.
+    if paramcheck_rewriting_model::lower::load(&text).system.is_some() {
+        padded += "var unused: Unused = 0; var undecided: bool = any;";
+    }
+    assert_eq!(outcomes(&padded), outcomes(&text), "{path}");
 }
 
 #[test]
-fn an_unused_type_changes_no_result_but_must_be_valid() {
-    assert_unused_type_changes_nothing("examples/rings/railway.rws");
-    assert_unused_type_changes_nothing("examples/trees/raymond.rws");
+fn an_unused_declaration_changes_no_result_but_must_be_valid() {
+    assert_unused_declarations_change_nothing("examples/rings/railway.rws");
+    assert_unused_declarations_change_nothing("examples/trees/raymond.rws");
     let text = corpus::read("examples/rings/railway.rws").text + "type Unused = 0..Undefined;";
     assert!(try_load(&source(&text)).model.is_none());
 }
 
 #[test]
+fn a_variable_that_matters_is_kept() {
+    let check = |items: &str| {
+        let text = format!("component P {{ states a; init a; a -> a; }} system many P; {items}");
+        check(&mut *load(&source(&text)), Some(2_000)).unwrap().pop().unwrap().verdict()
+    };
+    assert_eq!(check("var flag: bool = any; error raised = flag;"), Verdict::Violated);
+    assert_eq!(check("var flag: bool = any; def low = !flag; invariant safe = low;"), Verdict::Violated);
+    assert_eq!(check("def same(b: bool) = b; invariant safe = same(false);"), Verdict::Violated);
+}
+
+#[test]
 fn sets_of_states_come_first_if_no_step_uses_variables() {
-    let text = corpus::read("examples/rings/railway.rws").text + "var unused: bool = false;";
+    let text = corpus::read("examples/rings/railway.rws").text
+        + "var padding: bool = false; def is_padded = padding;";
     for result in check(&mut *load(&source(&text)), Some(2_000)).unwrap() {
         assert!(!method(&result).contains("clause"), "{}", result.property.name);
     }
@@ -113,10 +131,10 @@ fn slow_a_hard_liveness_proof_ends_at_its_work_limit() {
 
 #[test]
 #[ignore = "it checks all examples twice"]
-fn slow_an_unused_type_changes_no_result_of_an_example() {
+fn slow_an_unused_declaration_changes_no_result_of_an_example() {
     let models = corpus::folders("examples").into_iter().flat_map(|folder| corpus::entries(&folder));
     for path in models.map(|entry| entry.source.name.clone()).unique().filter(|path| path.ends_with(".rws")) {
-        assert_unused_type_changes_nothing(&path);
+        assert_unused_declarations_change_nothing(&path);
     }
 }
 

@@ -77,7 +77,7 @@ fn an_unused_variable_changes_no_verdict() {
         let (text, system) = live::system(seed);
         let (fairness, properties) = declarations(&system, &mut Random::new(!seed));
         let plain = format!("{text}\n{fairness}");
-        let padded = format!("{text}\n{fairness}var unused: bool = any;\n");
+        let padded = format!("{text}\n{fairness}var padding: bool = any; def is_padded = padding;\n");
         let _context = Context(seed, &padded);
         let Some(expected) = check(&plain, 3, &properties) else { continue };
         for (expected, found) in expected.iter().zip_eq(check(&padded, 3, &properties).unwrap()) {

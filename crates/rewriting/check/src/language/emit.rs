@@ -1,0 +1,142 @@
+//! Export to the formats of other tools. Formulas and Petri nets of a model with variables go through its product.
+
+pub(super) mod expanded;
+pub(super) mod formula;
+pub(super) mod net;
+mod programs;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use itertools::Itertools;
+use paramcheck_interface::{About, Failure, PropertyId};
+use paramcheck_rewriting_model::component::{State, Transition};
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::rule::Atom;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_variables::product::{NoProduct, Product, Variables};
+use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+
+use super::instance::Instance;
+use super::model::{Core, RewritingModel};
+use super::product::product_for;
+use super::properties::{Goal, net_error};
+use super::{clauses, cubicle, instance};
+
+/// Implements [`paramcheck_interface::Model::emit`].
+pub(super) fn emit(
+    model: &RewritingModel,
+    format: &str,
+    about: &About<'_>,
+    budget: &Budget,
+) -> Result<Vec<u8>, Failure> {
+    let text = if net::FORMATS.iter().any(|output| output.name == format) {
+        return of_instance(model, format, about, budget);
+    } else if model.selected.is_some() {
+        let message = format!("`--as {format}` does not apply to instances");
+        return Err(Failure::unsupported(message, "omit --size and --tree"));
+    } else if format != expanded::RWS.name {
+        verification_condition(model, format, about, budget)
+    } else if model.dialect.is_imported {
+        cubicle::translation(&model.core.source)
+    } else {
+        expanded::emit(&model.core, budget)
+    };
+    text.map(Vec::from)
+}
+
+/// Exports the most balanced selected instance.
+fn of_instance(
+    model: &RewritingModel,
+    format: &str,
+    about: &About<'_>,
+    budget: &Budget,
+) -> Result<Vec<u8>, Failure> {
+    if model.plain.is_none() && programs::writes(format) {
+        return programs::emit(model, format, about, budget);
+    }
+    let selected = model.selection(budget)?;
+    let unfolded = selected.one(&model.core.system, budget)?;
+    paramcheck_dispatch::export::reject_properties(format, about)?;
+    if model.plain.is_some() {
+        return net::emit(&model.core, &unfolded, &net_errors(model, about)?, format, about, budget);
+    }
+    let product = Product::new(&model.protocol, &[], Variables::All, budget);
+    let mut system = product.map_err(|reason| no_product(format, reason))?.system;
+    defer_initial_choices(&mut system);
+    let tree = Product::lift(&system, &unfolded.tree);
+    let lifted = Instance::unfold(&system, tree, budget).map_err(instance::not_unfolded)?;
+    net::emit(&Core { system: Arc::new(system), ..model.core.clone() }, &lifted, &[], format, about, budget)
+}
+
+/// The selected error conditions of a model without variables, or all of them if no property is selected.
+fn net_errors(model: &RewritingModel, about: &About<'_>) -> Result<Vec<NamedError>, Failure> {
+    let ids = if about.properties.is_empty() { programs::defaults(model) } else { about.properties.to_vec() };
+    let errors = ids.into_iter().map(|id| match model.get(id)? {
+        (property, Goal::Safety(violation)) => Ok(net_error(property, violation)),
+        (property, _) => Err(net::not_safety(property)),
+    });
+    errors.collect()
+}
+
+/// Prints the verification condition of the selected safety property, or of `deadlock` if none is selected.
+fn verification_condition(
+    model: &RewritingModel,
+    format: &str,
+    about: &About<'_>,
+    budget: &Budget,
+) -> Result<String, Failure> {
+    let (property, goal) = model.get(about.properties.first().copied().unwrap_or(PropertyId::new(0)))?;
+    let (Goal::Safety(violation), 0 | 1) = (goal, about.properties.len()) else {
+        return Err(Failure::unsupported(
+            "a formula needs exactly one error condition",
+            "select one with `--error`",
+        ));
+    };
+    let is_smt = format == clauses::SMT.name;
+    if model.plain.is_some() {
+        let error = net_error(property, violation);
+        if !is_smt {
+            return formula::emit(&model.core, property, &error, format, about);
+        }
+        let obligations = crate::verdict::obligations(&model.core.system, &error, budget)?;
+        return obligations.ok_or_else(|| formula::no_clauses(property, &"none was found", budget));
+    } else if is_smt {
+        return clauses::emit(model, property, budget);
+    }
+    let product =
+        product_for(model, property, violation, budget).map_err(|reason| no_product(format, reason))?;
+    let core = Core { system: Arc::new(product.system), ..model.core.clone() };
+    formula::emit(&core, property, &core.system.errors.as_slice()[0], format, about)
+}
+
+fn no_product(format: &str, reason: NoProduct) -> Failure {
+    if let NoProduct::Stopped(stop) = reason {
+        return stop.into();
+    }
+    let message = format!("the model cannot be written as `{format}`, because {reason}");
+    Failure::input(&NOT_WRITABLE, message, "use `--as promela` or `--as smv`, which keep the variables")
+}
+
+/// Lets each component with several initial states choose one in a first step, since a net has one initial marking.
+fn defer_initial_choices(system: &mut System) {
+    let mut choices = BTreeMap::new();
+    for atom in system.rules.iter_mut().flat_map(|rule| &mut rule.atoms) {
+        if let Atom::Instance(atom) = atom
+            && atom.initial.len() > 1
+        {
+            let ty = &mut system.types[atom.component];
+            let from = *choices.entry((atom.component, atom.initial.clone())).or_insert_with(|| {
+                let from =
+                    ty.states.push(State { name: format!("(choice {})", ty.states.len()), is_final: false });
+                for &to in &atom.initial {
+                    ty.transitions.push(Transition { from, port: None, to });
+                }
+                from
+            });
+            atom.initial = vec![from];
+        }
+    }
+}

@@ -1,0 +1,87 @@
+//! The verification condition for all sizes, as a WSkS formula or as proof obligations.
+
+use std::fmt::Display;
+
+use paramcheck_interface::{About, Failure, Needs, Output, Property};
+use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_wsks::emit;
+use paramcheck_rewriting_wsks::encoding::EncodeError;
+use paramcheck_rewriting_wsks::query::{self, query};
+use paramcheck_text::diagnostic::codes::input::{NO_FORMULA, NOT_WRITABLE};
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+
+use crate::language::certificate::error_text;
+use crate::language::model::Core;
+use crate::verdict::parse_invariants;
+
+const MONA: Output = Output {
+    name: "mona",
+    help: "The verification condition for all sizes, as input for MONA",
+    extensions: &["mona"],
+    needs: Needs::Nothing,
+};
+
+pub(in crate::language) const FORMATS: [Output; 2] =
+    [MONA, Output::new("formula", Needs::Nothing, "The same WSkS formula, in mathematical notation")];
+
+/// Returns the failure for a property that has no proof by clauses, unless `budget` is the cause.
+pub(in crate::language) fn no_clauses(property: &Property, reason: &dyn Display, budget: &Budget) -> Failure {
+    let message = format!("`{}` has no clause invariant, because {reason}", property.name);
+    budget.check().map_or_else(Failure::from, |()| {
+        Failure::input(&NOT_WRITABLE, message, "check the property to see why")
+    })
+}
+
+/// Prints the formula for `error`, the error condition of `property`.
+pub(in crate::language) fn emit(
+    core: &Core,
+    property: &Property,
+    error: &NamedError,
+    format: &str,
+    about: &About<'_>,
+) -> Result<String, Failure> {
+    let kinds = match about.options.invariants.map(parse_invariants).transpose()? {
+        // By default, use the invariants of the original paper.
+        None => vec![InvariantKind::TRAP, InvariantKind::MUTEX],
+        Some(choice) if choice.dead_interactions || choice.clauses => {
+            return Err(Failure::invalid(
+                "`dead` and `clauses` have no formula",
+                "remove them from --invariants",
+            ));
+        }
+        Some(choice) => choice.kinds(),
+    };
+    let no_formula = |reason: String, help| {
+        Failure::input(&NO_FORMULA, format!("`{}` has no formula: {reason}", error.name), help)
+    };
+    let check_help = "`paramcheck check` also decides properties that have no formula";
+    let query = query(&core.system, query::Goal::Error(&error.formula), &kinds, &[]).map_err(|reason| {
+        let help = match reason {
+            EncodeError::Weights(_) => "remove `linear` and `modulo`; only the direct engine supports them",
+            EncodeError::Bound(_) => "use smaller bounds in the error condition, or other --invariants",
+            _ => check_help,
+        };
+        no_formula(reason.to_string(), help)
+    })?;
+    let definition =
+        if property.formula == error.name { String::new() } else { format!(" = {}", error_text(property)) };
+    let heading = format!(
+        "model:       {}, system {}\n\
+         error:       {}{definition}\n\
+         invariants:  {}\n\
+         logic:       {}\n\
+         Satisfiable if an instance of some size has a state that satisfies the error condition and every\n\
+         invariant of these kinds.\n",
+        core.source.name,
+        core.system.name(),
+        error.name,
+        itertools::join(&kinds, ", "),
+        if query.kappa == 1 { "WS1S (words)" } else { "WS2S (binary trees)" },
+    );
+    if format != MONA.name {
+        return Ok(emit::formula(&query, &heading));
+    }
+    emit::mona(&query, &heading).map_err(|reason| no_formula(reason.to_string(), check_help))
+}

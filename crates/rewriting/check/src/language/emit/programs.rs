@@ -1,0 +1,131 @@
+//! Export of one instance of a protocol through its triples: as a sequential program, a table or a state space.
+
+use itertools::Itertools;
+use paramcheck_dispatch::export;
+use paramcheck_emulation::program::Program;
+use paramcheck_emulation::writers::c::Shape;
+use paramcheck_emulation::writers::{Legend, promela, smv};
+use paramcheck_explicit::result::Limits;
+use paramcheck_interface::{About, Failure, Inclusion, PropertyId};
+use paramcheck_reference::Schedule;
+use paramcheck_rewriting_engine::ground;
+use paramcheck_rewriting_engine::ground::Command;
+use paramcheck_rewriting_engine::triples::Triples;
+use paramcheck_rewriting_instance::term::print_term;
+use paramcheck_rewriting_variables::instance::Instance;
+use paramcheck_rewriting_variables::lower::FAULT;
+use paramcheck_rewriting_variables::semantics::Origin;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+
+use super::net::not_safety;
+use crate::language::model::{RewritingModel, not_built};
+use crate::language::properties::Goal;
+use crate::language::sizes::of_net;
+use crate::verdict::protocol::{Violation, foreign};
+
+/// The maximum number of initial states that are enumerated to check the `init` conditions.
+const MAX_INITIAL_STATES: usize = 10_000;
+
+/// Whether [`emit`] writes this format.
+pub(super) fn writes(format: &str) -> bool {
+    let is_table = [export::TRIPLES.name, export::TRIPLES_DOT.name].contains(&format);
+    is_table || export::is_program(format) || export::is_lts(format)
+}
+
+/// Exports the most balanced selected instance.
+pub(super) fn emit(
+    model: &RewritingModel,
+    format: &str,
+    about: &About<'_>,
+    budget: &Budget,
+) -> Result<Vec<u8>, Failure> {
+    export::reject_properties(format, about)?;
+    let system = &model.core.system;
+    let name = &model.core.source.name;
+    let selected = model.selection(budget)?;
+    let unfolded = selected.one(system, budget)?;
+    let limits = Limits { max_states: MAX_INITIAL_STATES, ..Limits::new(budget) };
+    if model.prepare(&unfolded, &limits)?.is_ok_and(|prepared| !prepared.system.has_initial_state()) {
+        return Err(model.no_initial_state(&of_net(system, &unfolded.net)));
+    }
+    let instance = &model.instance(&unfolded.net, budget).map_err(not_built)?;
+    let commands = ground::commands(instance, budget).map_err(not_built)?;
+    let mut triples = Triples::new(instance, &commands, budget).map_err(not_built)?;
+    let line =
+        format!("instance:  {}; {}\n", of_net(system, instance.net), print_term(system, &unfolded.tree));
+    triples.structure.notes.insert_str(0, &line);
+    let structure = &triples.structure;
+    let translate = |name: &str, violation| {
+        foreign::query(instance, &triples, name, violation, budget).map_err(not_built)
+    };
+    let query = |id| match model.get(id)? {
+        (property, Goal::Safety(violation)) => translate(&property.name, violation),
+        (property, _) => Err(not_safety(property)),
+    };
+    if let "promela" | "smv" = format {
+        let ids = if about.properties.is_empty() { defaults(model) } else { about.properties.to_vec() };
+        let queries: Vec<_> = ids.iter().copied().map(query).try_collect()?;
+        let write = if format == "smv" { smv::with_legend } else { promela::with_legend };
+        write(structure, &queries, &legend(model, instance, &commands, &triples, &ids))
+            .map(Vec::from)
+            .map_err(export::not_writable)
+    } else if export::is_program(format) {
+        let selected = export::property(format, about, &model.properties)?;
+        let query = &selected.map_or_else(|| translate(FAULT, &Violation::Fault), query)?;
+        let program = Program { model: name, structure, query, schedule: Schedule::Any };
+        export::program(format, &program, Shape::Loop, about.engine, budget)
+    } else {
+        if export::is_lts(format) {
+            triples.check_enumerable().map_err(not_built)?;
+        }
+        export::structure(format, name, structure, about, budget).map(Vec::from)
+    }
+}
+
+/// The safety properties that are checked if none is selected.
+pub(super) fn defaults(model: &RewritingModel) -> Vec<PropertyId> {
+    let all = model.properties.iter().zip(&model.goals);
+    let positions =
+        all.positions(|(own, goal)| own.inclusion != Inclusion::OnRequest && matches!(goal, Goal::Safety(_)));
+    positions.map(PropertyId::new).collect()
+}
+
+/// Builds the annotations for a program with these properties.
+fn legend(
+    model: &RewritingModel,
+    instance: &Instance<'_>,
+    commands: &[Command],
+    Triples { structure, commands: positions, .. }: &Triples,
+    properties: &[PropertyId],
+) -> Legend {
+    const RENUMBERING: &str = "renumbers the opaque and ordered values";
+    let source = &model.core.source;
+    let system = &model.core.system;
+    let mut heading = format!("model:     {}, system {}\n{}", source.name, system.name(), structure.notes);
+    for property in properties.iter().map(|id| &model.properties[id.index()]) {
+        let definition = if property.formula == property.name { "" } else { " = " };
+        let formula = if definition.is_empty() { "" } else { &property.formula };
+        heading += &format!("property:  {}{definition}{formula}\n", property.name);
+    }
+    let origin = |id| match positions.get(id).and_then(|position| commands[*position].origin) {
+        Some(Origin::Action(action)) => {
+            format!("line {}", source.line_column(model.protocol.actions[action].span.start).0)
+        }
+        Some(Origin::Interaction(id)) => {
+            system.rules[instance.net.tree().nodes[instance.interactions[id].node].rule].label.clone()
+        }
+        None => RENUMBERING.to_owned(),
+    };
+    Legend {
+        heading,
+        types: structure.counters.iter().map(|counter| counter.name.clone()).collect(),
+        type_of: structure.counters.indices().map(Idx::index).collect(),
+        counters: structure
+            .counters
+            .iter()
+            .map(|_| format!("whether the join triple {RENUMBERING}"))
+            .collect(),
+        triples: structure.triples.indices().map(origin).collect(),
+    }
+}

@@ -1,0 +1,551 @@
+//! The reference semantics of an instance, for replay and simulation, and the traces of counterexamples.
+//!
+//! The variables of a trace are the slots of the instance.
+
+use std::hash::{Hash, Hasher};
+use std::ops::Range;
+
+use itertools::Itertools;
+use paramcheck_dispatch::concrete::{fault_position, relevant_scope};
+use paramcheck_interface::{
+    Bug, Change, CheckResult, Decided, Enabled, End, Event, Form, Halt, Participant, Property, PropertyId,
+    Run, Scope, Semantics, Start, Trace, Truth, Value, Variable,
+};
+use paramcheck_rewriting_engine::nets::system::trace::Trace as FiringSequence;
+use paramcheck_rewriting_instance::marking::Marking;
+use paramcheck_rewriting_instance::net::{ComponentId, Net};
+use paramcheck_rewriting_instance::term::print_term;
+use paramcheck_rewriting_model::component::ComponentType;
+use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
+use paramcheck_rewriting_model::rule;
+use paramcheck_rewriting_model::rule::Rule;
+use paramcheck_rewriting_model::syntax::vocabulary::Rewriting;
+use paramcheck_rewriting_variables::instance::{Instance, InteractionId, SlotId, State, component};
+use paramcheck_rewriting_variables::model::{Domain, Expr};
+use paramcheck_rewriting_variables::semantics::{Fault, Interpreter, Origin, Step, UNSET};
+use paramcheck_rewriting_variables::{plain, semantics};
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::reading::excerpt;
+use paramcheck_text::source::Span;
+
+use super::instance::{WrittenRules, extent};
+use super::model::RewritingModel;
+use super::pictures;
+use super::pictures::Pointer;
+use super::properties::Goal;
+use super::temporal::Temporal;
+use crate::verdict::protocol::temporal::{Lasso, judge};
+use crate::verdict::protocol::{Counterexample, Violation, not_built, violates};
+
+/// The maximum number of initial values that are offered for one variable.
+const MAX_OFFERED: usize = 1_000;
+
+/// A state. It is compared up to a renaming of opaque and ordered values, so that a cycle can close.
+#[derive(Clone, Debug)]
+pub(super) struct Concrete {
+    pub(super) values: State,
+    canonical: State,
+}
+
+impl PartialEq for Concrete {
+    fn eq(&self, other: &Self) -> bool {
+        self.canonical == other.canonical
+    }
+}
+
+impl Eq for Concrete {}
+
+impl Hash for Concrete {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        self.canonical.hash(hasher);
+    }
+}
+
+/// The reference semantics of one instance.
+pub(super) struct Reference<'a> {
+    model: &'a RewritingModel,
+    instance: &'a Instance<'a>,
+    interpreter: Interpreter<'a>,
+    /// The source positions of a model without variables, whose protocol has none.
+    rules: Option<WrittenRules<'a>>,
+}
+
+impl<'a> Reference<'a> {
+    pub(super) fn new(model: &'a RewritingModel, interpreter: Interpreter<'a>) -> Self {
+        Reference { model, instance: interpreter.instance, interpreter, rules: None }
+    }
+
+    /// Makes every event carry its source position. This may parse the text again.
+    pub(super) fn with_positions(self) -> Self {
+        let rules = self.model.plain.is_some().then(|| WrittenRules::new(&self.model.core.source.text));
+        Reference { rules, ..self }
+    }
+
+    /// The scope of a result for `property` in this instance.
+    pub(super) fn scope(&self, property: &Property) -> Scope {
+        let core = &self.model.core;
+        relevant_scope(Scope::new(extent(&core.system, self.instance.net.tree()), &core.settings), property)
+    }
+
+    /// Names the components, or the values of quantified names, that make an error condition true.
+    fn witnesses(&self, error: &Expr, state: &State) -> Result<Vec<String>, Stop> {
+        match plain::formula(error).filter(|_| self.model.plain.is_some()) {
+            Some(formula) => Ok(self.net_witnesses(&formula, &self.instance.marking(state))),
+            None => self.interpreter.witnesses(error, state),
+        }
+    }
+
+    fn net_witnesses(&self, error: &ErrorFormula, marking: &Marking) -> Vec<String> {
+        let components = pictures::witnesses(&self.model.core.system, self.instance.net, error, marking);
+        components.into_iter().flatten().map(|component| self.name(component)).collect()
+    }
+
+    /// Whether `state` alone violates a property.
+    fn is_error(&self, goal: &Goal, state: &State) -> Result<bool, Stop> {
+        match goal {
+            Goal::Safety(violation) => violates(&self.interpreter, violation, state),
+            Goal::Marking(target) => Ok(self.instance.marking(state) == *target),
+            Goal::Temporal(_) => Ok(false),
+        }
+    }
+
+    /// The name of a step. Without variables, it ends with the target state of each participant that has a choice.
+    fn label(&self, from: &State, step: &Step) -> String {
+        let protocol = self.instance.protocol;
+        let name = self.instance.step_name(from, step);
+        let (Some(_), Ok(target)) = (&self.model.plain, &step.target) else { return name };
+        let mut choices = step.moves.iter().filter_map(|(participant, _)| {
+            let slot = self.instance.state_slot(participant.component)?;
+            let ty = &protocol.architecture.types[self.instance.type_of(participant.component)];
+            let source = ty.state_named(protocol.symbol(from[slot]))?;
+            let possible = ty
+                .transitions
+                .iter()
+                .filter(|other| other.port == Some(participant.port) && other.from == source);
+            let has_choice = !possible.map(|other| other.to).all_equal();
+            has_choice
+                .then(|| format!("{} to {}", self.name(participant.component), protocol.symbol(target[slot])))
+        });
+        let choices = choices.join(", ");
+        if choices.is_empty() { name } else { format!("{name} [{choices}]") }
+    }
+
+    /// The rule that has an interaction, and the interaction's position in it.
+    fn written(&self, id: InteractionId) -> (&'a Rule, rule::InteractionId) {
+        let interaction = &self.instance.interactions[id];
+        let rule = self.instance.net.tree().nodes[interaction.node].rule;
+        (&self.model.core.system.rules[rule], interaction.written)
+    }
+
+    /// The source position of a step.
+    fn span(&self, step: &Step) -> Option<Span> {
+        let protocol = self.instance.protocol;
+        match step.origin {
+            Origin::Action(id) if self.model.plain.is_some() => {
+                let arrow = protocol.actions[id].arrow.as_ref()?;
+                let ComponentType { name, states, .. } = &protocol.architecture.types[arrow.owner];
+                self.rules.as_ref()?.internal_span(name, &states[arrow.from[0]].name, &states[arrow.to?].name)
+            }
+            Origin::Interaction(id) if self.model.plain.is_some() => {
+                let (rule, interaction) = self.written(id);
+                self.rules.as_ref()?.span(rule, interaction)
+            }
+            Origin::Action(id) => Some(protocol.actions[id].span),
+            Origin::Interaction(_) => {
+                step.moves.first().map(|(_, transition)| protocol.port_transitions[*transition].span)
+            }
+        }
+    }
+
+    fn form(&self, step: &Step, participants: usize) -> Form {
+        match step.origin {
+            Origin::Action(id) if self.instance.protocol.actions[id].arrow.is_none() => Form::Action,
+            Origin::Action(_) if participants <= 1 => Form::Local,
+            Origin::Action(_) => Form::Rendezvous,
+            Origin::Interaction(id) => {
+                let (rule, interaction) = self.written(id);
+                let written = &rule.interactions[interaction];
+                let named = written.participants.len() + written.picked().count();
+                if named == 1 && participants > 1 { Form::Broadcast } else { Form::Rendezvous }
+            }
+        }
+    }
+
+    fn concrete(&self, values: State) -> Concrete {
+        Concrete { canonical: self.interpreter.canonical(&values), values }
+    }
+
+    fn steps(&self, state: &State) -> Result<Vec<Step>, Halt> {
+        Ok(self.interpreter.steps(state, &self.interpreter.known(state))?)
+    }
+
+    fn value(&self, slot: SlotId, value: i64) -> Value {
+        match self.instance.slot_type(slot) {
+            ty if ty.domain == Domain::Bool => Value::Bool(value != 0),
+            ty if matches!(ty.domain, Domain::Range { .. }) => Value::Int(value),
+            ty => Value::Text(self.instance.value_name(ty, value)),
+        }
+    }
+
+    pub(super) fn name(&self, component: ComponentId) -> String {
+        self.instance.net.components()[component].name.clone()
+    }
+
+    fn goal(&self, property: PropertyId) -> Result<&'a Goal, Halt> {
+        self.model.get(property).map(|(_, goal)| goal).map_err(|bug| Halt::Rejected(bug.message))
+    }
+
+    /// Describes the fault of a step, as in ``Thread#1 wake -> idle: `next.locked`, but Thread#1.next is none``.
+    fn describe(&self, state: &State, step: &Step, fault: &Fault) -> String {
+        let place = excerpt(Rewriting, &self.model.core.source.text, fault.span);
+        format!("{}: `{place}`, but {}", self.instance.step_name(state, step), fault.problem)
+    }
+
+    /// The end of a counterexample whose last state is `last`.
+    pub(super) fn end(&self, last: &State) -> End {
+        // The recheck has evaluated this state within the same limit. If time is up now, only the annotation is lost.
+        match self.steps(last) {
+            Ok(steps) if steps.is_empty() && self.interpreter.is_final(last) => End::Terminated,
+            Ok(steps) if steps.is_empty() => End::Deadlock,
+            _ => End::Open,
+        }
+    }
+
+    /// Evaluates a temporal property on a run. With a `witness`, only the obligations of that component count.
+    fn judge_temporal(
+        &self,
+        temporal: &Temporal,
+        run: &Run<Concrete, Step>,
+        witness: Option<&str>,
+    ) -> Result<Truth, Halt> {
+        let obligations = self
+            .model
+            .obligations(self.instance, temporal)
+            .map_err(|failure| Halt::Rejected(failure.to_string()))?;
+        let lasso = Lasso {
+            run: Counterexample { initial: run.initial.values.clone(), steps: run.steps.clone() },
+            loop_from: if let End::Loop { from } = run.end { Some(from) } else { None },
+        };
+        let assumption = self.model.assumption(temporal);
+        let mut truth = Truth::NotViolated("the property applies to no component".to_owned());
+        for obligation in &obligations {
+            if witness.is_some() && obligation.component.map(|id| self.name(id)).as_deref() != witness {
+                continue;
+            }
+            truth = judge(&self.interpreter, &lasso, obligation, &assumption)?;
+            if matches!(truth, Truth::Violated) {
+                break;
+            }
+        }
+        Ok(truth)
+    }
+
+    /// Converts a counterexample that has been rechecked to the result for `property`.
+    pub(super) fn violated(
+        &mut self,
+        property: &Property,
+        violation: &Violation,
+        run: Counterexample,
+    ) -> Decided {
+        let last = run.last().clone();
+        let mut remarks = Vec::new();
+        let mut end = self.end(&last);
+        let mut witnesses = Vec::new();
+        match violation {
+            Violation::Fault => {
+                let steps = self.steps(&last).ok();
+                if let Some((step, fault)) =
+                    steps.iter().flatten().find_map(|step| Some((step, step.target.as_ref().err()?)))
+                {
+                    end = End::Fault { message: self.describe(&last, step, fault) };
+                    remarks.push(fault_position(&self.model.core.source, fault.span));
+                }
+            }
+            Violation::Condition(error) => match self.interpreter.holds(error, &last) {
+                Ok(Err(fault)) => {
+                    remarks.push(format!("the property itself causes a runtime error: {}", fault.problem))
+                }
+                _ => witnesses.extend(self.witnesses(error, &last).into_iter().flatten()),
+            },
+        }
+        let trace = self.record(property, run, end)?;
+        Ok(CheckResult {
+            remarks,
+            ..CheckResult::new(property.clone(), self.scope(property), Trace { witnesses, ..trace }.into())
+        })
+    }
+
+    /// Records a run. This takes linear time, so it has no limit: a counterexample must not be lost once it is found.
+    pub(super) fn record(
+        &mut self,
+        property: &Property,
+        run: Counterexample,
+        end: End,
+    ) -> Result<Trace, Bug> {
+        let run = Run { initial: self.concrete(run.initial), steps: run.steps, end };
+        paramcheck_driver::record(self, &run, Some(property), &Budget::unlimited()).map_err(|halt| {
+            Bug::new(format!("the counterexample to `{}` is not a run: {halt}", property.name))
+        })
+    }
+
+    /// Whether some initial state completes `partial`.
+    fn has_completion(&self, partial: &State) -> Result<bool, Halt> {
+        let mut is_found = false;
+        let stop_at_first = &mut |_| {
+            is_found = true;
+            false
+        };
+        self.interpreter.initial_states(partial, stop_at_first).map_err(halted)?;
+        Ok(is_found)
+    }
+}
+
+impl RewritingModel {
+    /// Converts a firing sequence that has been rechecked to the result for `property`. The witnesses are those of
+    /// `error`.
+    pub(super) fn violated_on_net(
+        &self,
+        property: &Property,
+        error: Option<&NamedError>,
+        net: &Net,
+        sequence: &FiringSequence,
+    ) -> Decided {
+        let invalid = || Bug::new(format!("the counterexample to `{}` is not a run", property.name));
+        let exact = self.plain.as_ref().ok_or_else(invalid)?;
+        let instance = match exact.instance_of_run(net, &sequence.steps) {
+            Ok(instance) => instance,
+            Err(reason) => {
+                return Ok(CheckResult::new(property.clone(), self.scope(), not_built(reason).into()));
+            }
+        };
+        let steps = sequence.steps.iter().zip(&sequence.markings[1..]);
+        let steps = steps.map(|(transition, target)| exact.step(&instance, transition, target));
+        let steps = steps.collect::<Option<_>>().ok_or_else(invalid)?;
+        let run = Counterexample { initial: exact.state(net, &net.initial()), steps };
+        let mut reference = Reference::new(self, Interpreter::new(&instance, &Budget::unlimited()));
+        let last = instance.marking(run.last());
+        let end = if !net.is_dead(&last) {
+            End::Open
+        } else if reference.interpreter.is_final(run.last()) {
+            End::Terminated
+        } else {
+            End::Deadlock
+        };
+        let witnesses = error.map_or_else(Vec::new, |error| reference.net_witnesses(&error.formula, &last));
+        let trace = Trace { witnesses, ..reference.record(property, run, end)? };
+        Ok(CheckResult::new(property.clone(), reference.scope(property), trace.into()))
+    }
+}
+
+fn halted(halt: semantics::Halt) -> Halt {
+    match halt {
+        semantics::Halt::Fault(fault) => Halt::Fault(format!("in `init`, {}", fault.problem)),
+        semantics::Halt::Stopped(stop) => stop.into(),
+        semantics::Halt::Unset => unreachable!("every slot has a value"),
+    }
+}
+
+impl Semantics for Reference<'_> {
+    type State = Concrete;
+    type Step = Step;
+
+    fn header(&self) -> Trace {
+        let instance = self.instance;
+        let core = &self.model.core;
+        let colors = core.system.types.indices().map(|id| pictures::colors(&core.system, id)).collect_vec();
+        let variables = instance.slots.enumerate().map(|(id, slot)| {
+            let is_state = instance.protocol.is_state(slot.variable);
+            Variable {
+                agent: slot.owner.map(|owner| self.name(owner)).unwrap_or_default(),
+                name: (!is_state).then(|| instance.element_name(id)),
+                internal: false,
+                key: Some(slot.owner.map_or(pictures::SHARED.to_owned(), pictures::component_key)),
+                colors: slot
+                    .owner
+                    .filter(|_| is_state)
+                    .map(|owner| colors[instance.type_of(owner).index()].clone())
+                    .unwrap_or_default(),
+            }
+        });
+        let tree = Some(print_term(&core.system, instance.net.tree()));
+        Trace {
+            instance: tree,
+            ..Trace::new(self.model.dialect.language, core.settings.clone(), variables.collect())
+        }
+    }
+
+    fn values(&self, state: &Concrete) -> Vec<Value> {
+        state.values.enumerate().map(|(slot, value)| self.value(slot, *value)).collect()
+    }
+
+    fn changes(&self, from: &Concrete, to: &Concrete) -> Vec<Change> {
+        let changed = to.values.enumerate().filter(|(slot, value)| from.values[*slot] != **value);
+        changed
+            .map(|(slot, value)| Change { variable: slot.index(), value: self.value(slot, *value) })
+            .collect()
+    }
+
+    fn event(&self, from: &Concrete, step: &Step) -> Event {
+        let protocol = self.instance.protocol;
+        let ports = step.moves.iter().map(|(participant, _)| participant);
+        let components = step
+            .components(self.instance)
+            .into_iter()
+            .chain(ports.clone().map(|own| own.component))
+            .unique()
+            .collect_vec();
+        let participant = |&component: &ComponentId| {
+            let port = ports
+                .clone()
+                .find(|own| own.component == component)
+                .map(|own| &protocol.architecture.ports[own.port]);
+            Participant { agent: self.name(component), action: port.cloned().unwrap_or_default() }
+        };
+        let mut event = Event {
+            label: self.label(&from.values, step),
+            participants: components.iter().map(participant).collect(),
+            form: self.form(step, components.len()),
+            span: self.span(step),
+            ..Event::default()
+        };
+        pictures::highlight(self.instance, &from.values, step, &components, &mut event);
+        event
+    }
+
+    fn locations(&self, state: &Concrete) -> Vec<String> {
+        let instance = self.instance;
+        let mut keys =
+            pictures::locations(&self.model.core.system, instance.net, &instance.marking(&state.values));
+        let pointer = |(slot, &value): (SlotId, &i64)| {
+            instance.slot_type(slot).component().and_then(|_| Pointer::new(instance, slot, component(value)?))
+        };
+        keys.extend(state.values.enumerate().filter_map(pointer).map(Pointer::key));
+        keys
+    }
+
+    fn initial(&mut self, chosen: &[Option<Value>]) -> Result<Start<Concrete>, Halt> {
+        if let Some(exact) = &self.model.plain
+            && let Some(marking) = self.model.selected_marking()
+        {
+            let start = self.concrete(exact.state(self.instance.net, marking));
+            let mut values = self.values(&start).into_iter().zip(chosen);
+            if values.all(|(value, chosen)| chosen.as_ref().is_none_or(|chosen| *chosen == value)) {
+                return Ok(Start::State(start));
+            }
+        }
+        let mut state = self.interpreter.partial();
+        for (slot, chosen) in state.indices().zip(chosen) {
+            if let Some(chosen) = chosen.as_ref().filter(|_| state[slot] == UNSET) {
+                let value = self.instance.value_named(self.instance.slot_type(slot), &chosen.to_string());
+                state[slot] = value.ok_or_else(|| {
+                    Halt::Rejected(format!(
+                        "`{chosen}` is not a value of `{}`",
+                        self.instance.slot_name(slot)
+                    ))
+                })?;
+            }
+        }
+        let no_state = || Halt::Rejected("no initial state has these values".to_owned());
+        for slot in state.indices() {
+            if state[slot] != UNSET {
+                continue;
+            }
+            let mut values = Vec::new();
+            for value in self.interpreter.initial_values(slot, &state)? {
+                state[slot] = value;
+                values.extend((values.len() < MAX_OFFERED && self.has_completion(&state)?).then_some(value));
+            }
+            state[slot] = match values[..] {
+                [] => return Err(no_state()),
+                [only] => only,
+                _ => {
+                    return Ok(Start::Open {
+                        variable: slot.index(),
+                        values: values.iter().map(|value| self.value(slot, *value)).collect(),
+                    });
+                }
+            };
+        }
+        self.interpreter
+            .is_initial(&state)
+            .map_err(halted)?
+            .then(|| Start::State(self.concrete(state)))
+            .ok_or_else(no_state)
+    }
+
+    fn enabled(&mut self, state: &Concrete, range: Range<u64>) -> Result<Enabled<Step>, Halt> {
+        Ok(Enabled::slice(self.steps(&state.values)?, range))
+    }
+
+    fn apply(&mut self, state: &Concrete, step: &Step) -> Result<Concrete, Halt> {
+        match &step.target {
+            Ok(target) => Ok(self.concrete(target.clone())),
+            Err(fault) => Err(Halt::Fault(self.describe(&state.values, step, fault))),
+        }
+    }
+
+    /// A step can choose any opaque or ordered value, so the choices also try those that `wanted` names.
+    fn matching(&mut self, state: &Concrete, wanted: &paramcheck_interface::Step) -> Result<Vec<Step>, Halt> {
+        let mut known = self.interpreter.known(&state.values);
+        let words = wanted.event.label.split([' ', ',', '(', ')']).map(str::to_owned);
+        let words = words.chain(wanted.changes.iter().map(|change| change.value.to_string())).collect_vec();
+        for sort in known.indices() {
+            known[sort].extend(words.iter().filter_map(|word| self.instance.sort_value_named(sort, word)));
+        }
+        Ok(self.interpreter.steps(&state.values, &known)?)
+    }
+
+    fn is_terminated(&self, state: &Concrete) -> bool {
+        self.interpreter.is_final(&state.values)
+    }
+
+    fn violates(&mut self, property: PropertyId, state: &Concrete) -> Result<bool, Halt> {
+        Ok(self.is_error(self.goal(property)?, &state.values)?)
+    }
+
+    fn has_witnesses(
+        &mut self,
+        property: PropertyId,
+        run: &Run<Concrete, Step>,
+        witnesses: &[String],
+        _: &Budget,
+    ) -> Result<bool, Halt> {
+        match (self.goal(property)?, witnesses) {
+            (Goal::Safety(violation @ Violation::Condition(error)), _) => {
+                let last = run.steps.iter().rev().find_map(|step| step.target.as_ref().ok());
+                let last = last.unwrap_or(&run.initial.values);
+                Ok(violates(&self.interpreter, violation, last)? && self.witnesses(error, last)? == witnesses)
+            }
+            (Goal::Temporal(temporal), [name]) => {
+                Ok(self.judge_temporal(temporal, run, Some(name))? == Truth::Violated)
+            }
+            (Goal::Safety(Violation::Fault) | Goal::Temporal(_) | Goal::Marking(_), _) => Ok(false),
+        }
+    }
+
+    fn judge(
+        &mut self,
+        property: PropertyId,
+        run: &Run<Concrete, Step>,
+        budget: &Budget,
+    ) -> Result<Truth, Halt> {
+        if self.model.selected_marking().is_some()
+            && !self.interpreter.is_initial(&run.initial.values).map_err(halted)?
+        {
+            return Ok(Truth::NotViolated("the run does not start in the initial state".to_owned()));
+        }
+        let goal = self.goal(property)?;
+        if let Goal::Temporal(temporal) = goal {
+            return self.judge_temporal(temporal, run, None);
+        }
+        let targets = run.steps.iter().filter_map(|step| step.target.as_ref().ok());
+        for state in [&run.initial.values].into_iter().chain(targets).rev() {
+            budget.check()?;
+            if self.is_error(goal, state)? {
+                return Ok(Truth::Violated);
+            }
+        }
+        Ok(Truth::NotViolated("no state of the run violates the property".to_owned()))
+    }
+}

@@ -1,0 +1,219 @@
+//! Decides the properties of a protocol for all sizes, by the methods of [`TURNS`].
+
+use std::ops::ControlFlow;
+
+use itertools::Itertools;
+use paramcheck_driver::schedule::{Turn, take_turns};
+use paramcheck_interface::{Bug, CheckResult, Failure, Inclusion};
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::{Budget, Instant, Stop};
+
+use super::instance::Selected;
+use super::properties::Goal;
+use super::prover::Prover;
+use super::sweep::{Attempt, Sweep, Task, Totals};
+use super::{clauses, product};
+use crate::verdict::order::{Method, TURNS};
+use crate::verdict::protocol::Violation;
+
+impl Sweep<'_> {
+    /// Decides the tasks for all sizes. `allowance` limits the states of a pass. A result that is ready before the others
+    /// goes to `report`, with the position of its task.
+    pub(super) fn search_and_prove(
+        &self,
+        selected: &Selected,
+        allowance: usize,
+        tasks: &mut [Task<'_>],
+        budget: &Budget,
+        report: &mut dyn FnMut(usize, CheckResult),
+    ) -> Result<Totals, Failure> {
+        let prover = self.prover.as_ref().ok_or_else(|| Bug::new("there is no engine for all sizes"))?;
+        let unreported = (0..tasks.len()).collect();
+        let totals = Totals::new(self.model);
+        let mut turns =
+            Turns { sweep: self, prover, tasks, totals, searched: None, unreported, report, budget };
+        // Imported files have only safety properties, and nearly all their proofs are by clauses.
+        let has_brief_proofs = prover.is_bounded && !self.model.dialect.is_imported;
+        take_turns::<_, (), Failure>(&TURNS, |turn| {
+            match turn.method {
+                Method::Instances => turns
+                    .search(selected, turn.work.map_or(allowance, |states| allowance.min(states as usize)))?,
+                _ if turn.work.is_some() && !has_brief_proofs => {}
+                Method::Clauses => turns.prove_by_clauses(turn)?,
+                Method::Sets => turns.prove_each(turn, Prover::prove_by_control)?,
+                Method::Counter => turns.prove_each(turn, Prover::count)?,
+                Method::Product => turns.prove_each(turn, Prover::prove)?,
+                Method::Linear => turns.prove_each(turn, Prover::prove_linear)?,
+                Method::SuspectInstances => turns.shorten_walks(),
+                // These methods need a model without variables.
+                Method::SetsWithLemmas | Method::Network => {}
+            }
+            turns.report_verdicts();
+            Ok(ControlFlow::Continue(()))
+        })?;
+        Ok(turns.totals)
+    }
+
+    fn is_undecided(&self, task: &Task<'_>) -> bool {
+        task.result.is_none() && !self.is_typed(task) && !matches!(task.attempt, Some(Attempt::Proved(_)))
+    }
+
+    /// Whether a prover has work to do on `task`.
+    fn is_due(&self, task: &Task<'_>, method: Method) -> bool {
+        self.is_undecided(task)
+            && !matches!(task.attempt, Some(Attempt::Walk(..)))
+            && !task.tried.contains(&method)
+    }
+}
+
+/// A method that works on one property, and records the outcome in its task.
+type Prove<'a> = fn(&Prover<'a>, &Sweep<'_>, &mut Task<'_>, &Budget) -> Result<(), Bug>;
+
+/// The state between two turns.
+struct Turns<'a, 's, 't> {
+    sweep: &'a Sweep<'s>,
+    prover: &'a Prover<'s>,
+    tasks: &'a mut [Task<'t>],
+    totals: Totals,
+    /// The limit on states of the last pass.
+    searched: Option<usize>,
+    /// The positions of the tasks whose results have not been passed to `report`.
+    unreported: Vec<usize>,
+    report: &'a mut dyn FnMut(usize, CheckResult),
+    budget: &'a Budget,
+}
+
+impl<'s> Turns<'_, 's, '_> {
+    /// Searches the smallest instances, unless that cannot add anything to the last pass.
+    fn search(&mut self, selected: &Selected, states: usize) -> Result<(), Failure> {
+        let sweep = self.sweep;
+        let is_done = |task: &Task<'_>| task.limit.is_none() || sweep.is_settled(task, &self.totals);
+        if let Some(searched) = self.searched
+            && (states <= searched || self.budget.check().is_err() || self.tasks.iter().all(is_done))
+        {
+            return Ok(());
+        }
+        let begin = Instant::now();
+        let waiting = self
+            .tasks
+            .iter()
+            .positions(|task| self.searched.is_none() && task.attempt.is_none() || sweep.is_undecided(task))
+            .collect_vec();
+        self.searched = Some(states);
+        self.tasks.iter_mut().for_each(|task| task.limit = None);
+        let known = std::mem::take(&mut self.totals).restarted();
+        self.totals = sweep.pass_from(known, selected, Some(states), self.tasks, self.budget)?;
+        for position in waiting {
+            self.tasks[position].elapsed += begin.elapsed();
+        }
+        Ok(())
+    }
+
+    fn prove_by_clauses(&mut self, turn: Turn<Method>) -> Result<(), Bug> {
+        let sweep = self.sweep;
+        let is_due =
+            |task: &Task<'_>| matches!(task.goal, Goal::Safety(_)) && sweep.is_due(task, turn.method);
+        let due = self.tasks.iter().positions(is_due).collect_vec();
+        if !self.prover.uses_clauses || due.is_empty() {
+            return Ok(());
+        }
+        let begin = Instant::now();
+        let earlier = due.iter().map(|position| self.tasks[*position].attempt.take()).collect_vec();
+        let is_cut = run(turn, self.budget, |budget| {
+            clauses::prove(sweep, self.tasks, &is_due, &mut self.totals, budget)
+        })?;
+        for (position, earlier) in due.into_iter().zip(earlier) {
+            let task = &mut self.tasks[position];
+            task.elapsed += begin.elapsed();
+            if !is_cut {
+                task.tried.push(turn.method);
+            } else if is_due(task) {
+                // The next turn will give a better reason.
+                task.attempt = None;
+                task.induction = None;
+            }
+            if let Some(Attempt::Failed { details, .. }) = earlier {
+                details.into_iter().for_each(|detail| task.fail(detail));
+            }
+        }
+        Ok(())
+    }
+
+    fn prove_each(&mut self, turn: Turn<Method>, prove: Prove<'s>) -> Result<(), Bug> {
+        for position in 0..self.tasks.len() {
+            let task = &mut self.tasks[position];
+            let is_vacuous = self.searched.is_some() && !self.totals.has_initial_state;
+            if is_vacuous || !self.sweep.is_due(task, turn.method) {
+                continue;
+            }
+            let begin = Instant::now();
+            let mut attempt = task.clone();
+            let is_cut =
+                run(turn, self.budget, |budget| prove(self.prover, self.sweep, &mut attempt, budget))?;
+            // A liveness proof that was cut may lack the instances that show why it needs fairness.
+            if !is_cut || matches!(task.goal, Goal::Safety(_)) && !self.sweep.is_undecided(&attempt) {
+                *task = attempt;
+                task.tried.push(turn.method);
+            }
+            task.elapsed += begin.elapsed();
+            if !self.sweep.is_undecided(task) {
+                self.report_verdicts();
+            }
+        }
+        Ok(())
+    }
+
+    fn shorten_walks(&mut self) {
+        for task in self.tasks.iter_mut().filter(|task| task.result.is_none()) {
+            if let Goal::Safety(violation) = task.goal
+                && let Some(Attempt::Walk(tree, walk)) = task.attempt.clone()
+            {
+                let begin = Instant::now();
+                let shortest =
+                    product::search(self.sweep, task, tree.clone(), self.budget).and_then(|task| task.result);
+                task.result = shortest.or_else(|| {
+                    clauses::violated(self.sweep.model, task, violation, tree, walk, self.budget)
+                });
+                task.elapsed += begin.elapsed();
+            }
+        }
+    }
+
+    /// Reports the new verdicts, provided that a result remains to carry the warnings of later turns.
+    fn report_verdicts(&mut self) {
+        // Only a search shows that a proof is not vacuous.
+        if self.searched.is_none() {
+            return;
+        }
+        self.totals.has_fault |= self.tasks.iter().any(|task| {
+            let is_violated = task.result.is_some() || matches!(task.attempt, Some(Attempt::Walk(..)));
+            is_violated && matches!(task.goal, Goal::Safety(Violation::Fault))
+        });
+        let remains = |task: &Task<'_>| {
+            self.sweep.is_undecided(task) && task.property.inclusion != Inclusion::IfViolated
+        };
+        let may_report = self.tasks.iter().any(remains);
+        self.unreported.retain(|&position| {
+            // This also records a proof in the budget's progress, where it survives the end of the process.
+            match self.sweep.verdict(&self.tasks[position], &self.totals, self.budget) {
+                Some(Ok(result)) if may_report => {
+                    (self.report)(position, result);
+                    false
+                }
+                _ => true,
+            }
+        });
+    }
+}
+
+/// Runs a prover within the limit of `turn`. Returns whether it has reached that limit.
+fn run(
+    turn: Turn<Method>,
+    budget: &Budget,
+    prove: impl FnOnce(&Budget) -> Result<(), Bug>,
+) -> Result<bool, Bug> {
+    budget.bounded(turn.work.unwrap_or(u64::MAX), |budget| {
+        prove(budget)?;
+        Ok(turn.work.is_some() && budget.check() == Err(Stop::Work))
+    })
+}
