@@ -92,5 +92,5 @@ fn programs_in_c_are_linear() {
 #[test]
 #[ignore = "runs ESBMC"]
 fn esbmc_finds_errors_at_their_exact_depth() {
-    assert_exact_depths(&instances("examples/philosophers/alt-philo-sym.rws", 3..=4), 1);
+    assert_exact_depths(&instances("examples/philosophers/alt-philo-sym.rws", 6..=6), 1);
 }
