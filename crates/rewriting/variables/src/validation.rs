@@ -8,10 +8,11 @@
 //! - a state that violates a property has an image that violates it;
 //! - where the image owes fairness to an action, the protocol owes it too.
 //!
-//! `sample` chooses the instances and their states. `theory`, `product`, `liveness` and `embedding` each check one
-//! translation. No proof depends on this module.
+//! `sample` chooses the instances and their states. Each other module checks one translation.
+//! No proof depends on this module.
 
 mod embedding;
+mod exact;
 mod liveness;
 mod product;
 mod sample;
@@ -34,7 +35,7 @@ use paramcheck_text::limits::{Budget, Stop};
 use self::sample::Samples;
 use crate::instance::{Instance, NotBuilt, signature};
 use crate::model::{Expr, Protocol};
-use crate::plain::embed;
+use crate::plain::{Exact, embed};
 use crate::product::{Goal, LiveGoal, LiveProduct, Product, Variables};
 use crate::theory::Translation;
 
@@ -162,11 +163,32 @@ impl<'a> Validator<'a> {
         Validator { budget, states, coverage: Coverage::default() }
     }
 
-    /// Validates the embedding of a system without variables for each error condition, and its theory.
+    /// Validates that `exact` gives the instances of a system without variables the meaning that their nets have.
+    ///
+    /// # Errors
+    /// The translation is wrong, or the budget is exhausted.
+    pub fn exact(
+        &mut self,
+        system: &System,
+        errors: &[NamedError],
+        exact: &Exact,
+    ) -> Result<(), NotValidated> {
+        let states = self.states;
+        for tree in &sample::trees(system, self.budget).map_err(NotValidated::Stopped)? {
+            self.record("the semantics of instances", system, tree, &|budget| {
+                exact::compare(system, errors, exact, tree, states, budget)
+            })?;
+        }
+        Ok(())
+    }
+
+    /// Validates the translations of a system without variables: the exact one, and for each error condition the
+    /// embedding and its theory.
     ///
     /// # Errors
     /// A translation is wrong, or the budget is exhausted.
     pub fn system(&mut self, system: &System, errors: &[NamedError]) -> Result<(), NotValidated> {
+        self.exact(system, errors, &Exact::new(system))?;
         let trees = sample::trees(system, self.budget).map_err(NotValidated::Stopped)?;
         let states = self.states;
         for error in errors {

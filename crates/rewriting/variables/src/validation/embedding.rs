@@ -43,43 +43,41 @@ pub(super) fn compare(
         let atoms = tree.nodes.iter().flat_map(|node| system.rules[node.rule].instance_atoms());
         atoms.filter_map(|atom| random.choose(&atom.initial).copied()).collect::<Marking>()
     });
-    let vary = |_: Option<&Marking>, random: &mut Random| {
-        let states = net.components().iter().map(|component| random.below(component.state_count as u64));
-        Some(states.map(|state| StateId::new(state as usize)).collect())
-    };
-    explore(initial.collect(), count, vary, |marking, source| {
-        let mismatch = |problem: String| {
-            let mut states = net.components().iter().zip(marking).map(|(component, state)| {
-                format!("{} = {}", component.name, system.types[component.component_type].states[*state].name)
-            });
-            Err(Exit::Mismatch { problem, state: states.join(", ") })
-        };
-        let Some(state) = image(embedding, &instance, &net, marking) else {
-            return mismatch("lacks a component".to_owned());
-        };
-        if source == Source::Initial && interpreter.is_initial(&state) == Ok(false) {
-            return mismatch("lacks an initial state".to_owned());
-        }
-        for embedded in errors.iter().flatten() {
-            if error.holds(&net, marking) == Some(true) && interpreter.holds(embedded, &state)? == Ok(false) {
-                return mismatch("lacks a violation".to_owned());
+    explore(
+        initial.collect(),
+        count,
+        |_, random| Some(arbitrary_marking(&net, random)),
+        |marking, source| {
+            let mismatch = |problem: String| Err(mismatch_in(system, &net, marking, problem));
+            let Some(state) = image(embedding, &instance, &net, marking) else {
+                return mismatch("lacks a component".to_owned());
+            };
+            if source == Source::Initial && interpreter.is_initial(&state) == Ok(false) {
+                return mismatch("lacks an initial state".to_owned());
             }
-        }
-        let steps = steps(&net, marking, budget)?;
-        let reached: FxHashSet<State> = interpreter
-            .steps(&state, &interpreter.known(&state))?
-            .into_iter()
-            .flat_map(|step| step.target)
-            .collect();
-        for step in &steps {
-            if !image(embedding, &instance, &net, &step.after(marking))
-                .is_some_and(|target| reached.contains(&target))
-            {
-                return mismatch(format!("lacks the step `{}`", net.step_name(system, step)));
+            for embedded in errors.iter().flatten() {
+                if error.holds(&net, marking) == Some(true)
+                    && interpreter.holds(embedded, &state)? == Ok(false)
+                {
+                    return mismatch("lacks a violation".to_owned());
+                }
             }
-        }
-        Ok(steps.iter().map(|step| step.after(marking)).collect())
-    })
+            let steps = steps(&net, marking, budget)?;
+            let reached: FxHashSet<State> = interpreter
+                .steps(&state, &interpreter.known(&state))?
+                .into_iter()
+                .flat_map(|step| step.target)
+                .collect();
+            for step in &steps {
+                if !image(embedding, &instance, &net, &step.after(marking))
+                    .is_some_and(|target| reached.contains(&target))
+                {
+                    return mismatch(format!("lacks the step `{}`", net.step_name(system, step)));
+                }
+            }
+            Ok(steps.iter().map(|step| step.after(marking)).collect())
+        },
+    )
 }
 
 /// Returns the state for a marking. The n-th slot of a variable belongs to the n-th component of its type.
@@ -94,4 +92,18 @@ fn image(embedding: &Embedding, instance: &Instance<'_>, net: &Net, marking: &Ma
         }
     }
     values.into_iter().collect()
+}
+
+/// Returns a marking that need not be reachable.
+pub(super) fn arbitrary_marking(net: &Net, random: &mut Random) -> Marking {
+    let states = net.components().iter().map(|component| random.below(component.state_count as u64));
+    states.map(|state| StateId::new(state as usize)).collect()
+}
+
+/// Reports a mismatch in a marking.
+pub(super) fn mismatch_in(system: &System, net: &Net, marking: &Marking, problem: String) -> Exit {
+    let mut states = net.components().iter().zip(marking).map(|(component, state)| {
+        format!("{} = {}", component.name, system.types[component.component_type].states[*state].name)
+    });
+    Exit::Mismatch { problem, state: states.join(", ") }
 }

@@ -5,6 +5,7 @@ use paramcheck_rewriting_model::live::Strength;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_variables::lower::load;
 use paramcheck_rewriting_variables::model::{Expr, ExprKind, Protocol};
+use paramcheck_rewriting_variables::plain::Exact;
 use paramcheck_rewriting_variables::product::{Goal, LiveGoal, LiveProduct};
 use paramcheck_rewriting_variables::validation::{Coverage, Projected, Properties, Safety, Validator};
 use paramcheck_test_support::scale::{assert_enough, count, every, seeds};
@@ -26,14 +27,14 @@ fn validator(budget: &Budget) -> Validator<'_> {
 }
 
 /// Validates the translations for all properties. The products for liveness omit random variables.
-fn validate(protocol: &Protocol, random: &mut Random) -> Coverage {
+pub(super) fn validate(protocol: &Protocol, random: &mut Random, product_work: u64) -> Coverage {
     let budget = &Budget::unlimited();
     let deadlock = Expr::condition(ExprKind::Deadlock, Default::default());
     let declared =
         protocol.properties.iter().map(|property| (property.name.as_str(), Goal::Condition(&property.error)));
     let safety = declared.chain([("deadlock", Goal::Condition(&deadlock)), ("fault", Goal::Fault)]);
     let safety = safety
-        .map(|(name, goal)| Safety::new(protocol, name, goal, &budget.with_work(PRODUCT_WORK)))
+        .map(|(name, goal)| Safety::new(protocol, name, goal, &budget.with_work(product_work)))
         .collect();
     let states = protocol.architecture.lives.iter().map(|live| (&live.name, LiveGoal::States(&live.form)));
     let responses = protocol.responses.iter().map(|response| (&response.name, LiveGoal::Response(response)));
@@ -44,7 +45,7 @@ fn validate(protocol: &Protocol, random: &mut Random) -> Coverage {
         Some(Projected {
             name,
             goal,
-            product: LiveProduct::omitting(protocol, goal, &omitted, &budget.with_work(PRODUCT_WORK)).ok()?,
+            product: LiveProduct::omitting(protocol, goal, &omitted, &budget.with_work(product_work)).ok()?,
         })
     });
     let properties = Properties { safety, liveness: liveness.collect(), fairness: &protocol.fairness };
@@ -59,7 +60,7 @@ fn the_translations_of_random_protocols_are_valid() {
     for seed in seeds(60, 1_000) {
         let (text, protocol) = protocol(seed, Fragment::Whole);
         let _context = Context(seed, &text);
-        translations.extend(validate(&protocol, &mut Random::new(!seed)).translations);
+        translations.extend(validate(&protocol, &mut Random::new(!seed), PRODUCT_WORK).translations);
     }
     let counts = translations.into_iter().counts();
     for name in ["the theory", "the product for `deadlock`", "the product for `l0`"] {
@@ -71,7 +72,8 @@ fn the_translations_of_random_protocols_are_valid() {
 fn the_translations_of_the_cases_are_valid() {
     for case in every(6, 1, cases()) {
         let _context = Context(0, &case.source.text);
-        let coverage = validate(&load(&case.source.text).protocol.unwrap(), &mut Random::new(0));
+        let coverage =
+            validate(&load(&case.source.text).protocol.unwrap(), &mut Random::new(0), PRODUCT_WORK);
         assert!(coverage.translations.contains("the theory"), "{coverage:?}");
     }
 }
@@ -95,7 +97,7 @@ fn the_embeddings_of_random_systems_are_valid() {
             translations += validator.coverage.translations.len();
         }
     }
-    assert_enough!(translations >= 35, "{translations}");
+    assert_enough!(translations >= 50, "{translations}");
 }
 
 /// The product of a slightly different model simulates a faulty translation.
@@ -131,5 +133,51 @@ fn each_kind_of_mismatch_is_found() {
         let mismatch =
             Validator::new(30, budget).protocol(&protocol, &properties).expect_err(new).to_string();
         assert!(mismatch.contains(problem) && mismatch.contains("P#1.x = "), "{new}: {mismatch}");
+    }
+}
+
+#[test]
+fn the_exact_protocols_of_random_systems_are_valid() {
+    let budget = &Budget::unlimited();
+    let mut instances = 0;
+    for seed in seeds(25, 2_000) {
+        for generate in [random::live::system, random::live::net, random::quantified_interaction::system] {
+            let (text, mut system) = generate(seed);
+            let _context = Context(seed, &text);
+            system.fairness = random::live::queries(&system, seed).0;
+            let mut validator = validator(budget);
+            validator
+                .exact(&system, &support::errors(&system), &Exact::new(&system))
+                .unwrap_or_else(|mismatch| panic!("{mismatch}"));
+            instances += validator.coverage.instances.len();
+        }
+    }
+    assert_enough!(instances >= 100, "{instances}");
+}
+
+/// The protocol of a slightly different system simulates a faulty translation.
+#[test]
+fn a_wrong_exact_protocol_is_noticed() {
+    let right =
+        "component P { states a, b, c; init a; final c; a -> b; a -> c; b -> a; b -> c; } system many P;
+        fair weak a -> b | a -> c; fair weak *; live it = a ~> c;";
+    let system = support::system(right);
+    let budget = &Budget::unlimited();
+    let validate = |text: &str| {
+        Validator::new(30, budget).exact(&system, &[System::deadlock()], &Exact::new(&support::system(text)))
+    };
+    validate(right).unwrap();
+    let changes = [
+        ("b -> c;", "", "lacks the step"),
+        ("b -> c;", "b -> b;", "lacks the step"),
+        ("b -> c;", "b -> c; c -> a;", "has the additional step"),
+        ("final c", "final b", "disagrees about `deadlock`"),
+        ("weak *", "strong *", "has other fairness"),
+        ("b | a", "b, a", "has other fairness"),
+        ("weak *", "weak b -> a | b -> c", "has other fairness"),
+    ];
+    for (old, new, problem) in changes {
+        let mismatch = validate(&right.replace(old, new)).expect_err(new).to_string();
+        assert!(mismatch.contains(problem) && mismatch.contains("P#1 = "), "{new}: {mismatch}");
     }
 }
