@@ -33,7 +33,7 @@ end
 
 -- Refreshes the verdicts above the properties while you type.
 vim.api.nvim_create_autocmd({ "BufEnter", "InsertLeave", "TextChanged" }, {
-  pattern = { "*.rws", "*.ccs", "*.chor", "*.labs", "*.rcp", "*.cub" },
+  pattern = { "*.rws", "*.ccs", "*.cwb", "*.chor", "*.labs", "*.rcp", "*.cub" },
   callback = function(event)
     vim.lsp.codelens.refresh({ bufnr = event.buf })
   end,

@@ -7,7 +7,6 @@ mod values;
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
-use std::ops::RangeInclusive;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -193,10 +192,11 @@ impl PropertyOptions {
 /// The options that select instances of a parameterized model.
 #[derive(Args)]
 pub(super) struct ScopeOptions {
-    /// Select the instances with N, or A to B, components. Commands that need one use the most balanced
+    /// Select the instances with N, or A to B, components, or as in Server=3,Client=2. Commands that need one
+    /// use the most balanced
     #[arg(long, value_name = "N|A..B", value_parser = values::parse_sizes, help_heading = SCOPE)]
     #[arg(allow_negative_numbers = true, conflicts_with_all = ["max_size", "tree"])]
-    size: Option<RangeInclusive<usize>>,
+    size: Option<Selection>,
     #[command(flatten)]
     up_to: MaxSize,
     /// Select the K-th instance of this --size, as listed by `instances`
@@ -220,13 +220,16 @@ impl ScopeOptions {
     /// Returns the selected instances, if any.
     pub(super) fn selection(&self) -> Result<Option<Selection>, super::Error> {
         Ok(match (&self.size, self.instance) {
-            (Some(sizes), Some(number)) if sizes.start() == sizes.end() => {
+            (Some(Selection::Sizes(sizes)), Some(number)) if sizes.start() == sizes.end() => {
                 Some(Selection::Numbered { size: *sizes.start(), number })
+            }
+            (Some(Selection::PerType(_)), Some(_)) => {
+                return Err(super::Error::usage("--instance needs the total --size, not sizes per type"));
             }
             (Some(_), Some(_)) => {
                 return Err(super::Error::usage("--instance needs one --size, not a range"));
             }
-            (Some(sizes), None) => Some(Selection::Sizes(sizes.clone())),
+            (Some(sizes), None) => Some(sizes.clone()),
             (None, _) => (self.tree.clone().map(Selection::Tree))
                 .or(self.up_to.max_size.map(|size| Selection::Sizes(1..=size))),
         })

@@ -12,15 +12,15 @@ use std::time::Duration;
 
 use paramcheck_driver::{self as driver, CheckEvent, Order, Plan, text};
 use paramcheck_interface::{
-    CheckResult, CheckedBy, Explanation, Failure, Kind, Options, PropertyId, Selection, Settings, Status,
-    Verdict,
+    CheckResult, CheckedBy, Explanation, Extent, Failure, Kind, Model, Options, PropertyId, Selection,
+    Settings, Status, Verdict,
 };
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Progress};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::subject::{LoadResult, Subject};
+use super::subject::{InstanceChoice, LoadResult, Subject};
 use super::{Languages, ModelText, Overview, Run};
 use crate::shell::format_command;
 
@@ -43,6 +43,8 @@ pub struct CheckRequest {
     pub model: ModelText,
     /// The names of the properties to check; if absent, the default properties.
     pub properties: Option<Vec<String>>,
+    /// The number of components of the instances to check; if absent, all sizes.
+    pub size: Option<usize>,
     /// Whether evidence and advice follow each verdict; true by default.
     pub evidence: Option<bool>,
     /// The time limit per property, in seconds. The properties share the total. The server's limit also
@@ -162,8 +164,14 @@ pub fn check(
             Some(_) => Vec::from_iter(named.collect::<Result<BTreeSet<_>, _>>()?),
             None => driver::defaults(&*subject.model),
         };
-        CheckJob { subject, with_evidence: request.evidence != Some(false), time, budget, emit }
-            .run(&properties)?;
+        let with_evidence = request.evidence != Some(false);
+        let run = |model: &dyn Model| {
+            CheckJob { subject, model, with_evidence, time, budget, emit }.run(&properties)
+        };
+        match request.size {
+            None => run(&*subject.model)?,
+            size => subject.with_system(&InstanceChoice { size, tree: None }.selection()?, budget, run)?,
+        }
     }
     emit(StreamEvent::Done);
     Ok(())
@@ -172,6 +180,8 @@ pub fn check(
 /// The task of checking one model.
 pub(super) struct CheckJob<'a> {
     pub subject: &'a Subject,
+    /// The subject's model, or some of its instances.
+    pub model: &'a dyn Model,
     pub with_evidence: bool,
     /// The time limit per property, and for each piece of evidence.
     pub time: Duration,
@@ -211,7 +221,8 @@ impl CheckJob<'_> {
         started: mpsc::Sender<Option<PropertyId>>,
         decided: &mut dyn FnMut(CheckResult),
     ) -> Result<(), Failure> {
-        let Subject { model, source, settings, .. } = self.subject;
+        let Subject { source, settings, .. } = self.subject;
+        let model = self.model;
         let outcome = |result| Outcome::new(result, &source.name, settings);
         let plan = Plan { order: Order::FastestFirst, with_advice: self.with_evidence, ..Plan::default() };
         let count = u32::try_from(properties.len()).unwrap_or(u32::MAX);
@@ -230,7 +241,7 @@ impl CheckJob<'_> {
         };
         let pending = self.check_easy(properties, &budget, &mut report)?;
         let has_advice = plan.with_advice && model.family().is_some();
-        driver::check(&**model, &pending, &plan, &Options::default(), &budget, &mut |event| match event {
+        driver::check(model, &pending, &plan, &Options::default(), &budget, &mut |event| match event {
             CheckEvent::Started(id) => _ = started.send(Some(id)),
             CheckEvent::Verdict(_, result) => report(result),
             CheckEvent::Complete(_, checked) => match *checked {
@@ -254,7 +265,7 @@ impl CheckJob<'_> {
         budget: &Budget,
         report: &mut dyn FnMut(&CheckResult),
     ) -> Result<Vec<PropertyId>, Failure> {
-        let model = &*self.subject.model;
+        let model = self.model;
         let mut pending = properties.to_vec();
         if model.family().is_some() || properties.len() < 2 {
             return Ok(pending);
@@ -324,20 +335,21 @@ impl Subject {
         if let Status::Proved { proof } = &result.status {
             evidence.remarks.push(describe(proof.checked_by).to_owned());
         }
-        let shown = match (result.trace(), self.model.family()) {
-            (Some(_), _) if result.property.kind == Kind::Equivalence => Ok(()),
-            (Some(trace), _) => {
-                self.counterexample(trace, budget).map(|run| evidence.run = run.map(Box::new))
-            }
-            (None, Some(family)) => {
-                evidence.certificate = family.certificate(result);
-                let explanation = family.explain(result, &Selection::Typical, true, budget);
-                explanation.map(|found| {
-                    evidence.explanation = Some(found).filter(|found| *found != Explanation::default())
-                })
-            }
-            (None, None) => Ok(()),
-        };
+        let shown =
+            match (result.trace(), self.model.family().filter(|_| result.scope.extent == Extent::AllSizes)) {
+                (Some(_), _) if result.property.kind == Kind::Equivalence => Ok(()),
+                (Some(trace), _) => {
+                    self.counterexample(trace, budget).map(|run| evidence.run = run.map(Box::new))
+                }
+                (None, Some(family)) => {
+                    evidence.certificate = family.certificate(result);
+                    let explanation = family.explain(result, &Selection::Typical, true, budget);
+                    explanation.map(|found| {
+                        evidence.explanation = Some(found).filter(|found| *found != Explanation::default())
+                    })
+                }
+                (None, None) => Ok(()),
+            };
         match shown {
             Err(bug @ Failure::Bug(_)) => return Err(bug),
             Err(failure) => evidence.remarks.push(format!("no illustration: {failure}")),

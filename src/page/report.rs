@@ -130,7 +130,7 @@ impl Reported {
             observe(&event);
             _ = sender.send(event);
         };
-        let job = CheckJob { subject, with_evidence: true, time, budget, emit };
+        let job = CheckJob { model: &*subject.model, subject, with_evidence: true, time, budget, emit };
         match job.run(&paramcheck_driver::defaults(&*subject.model)) {
             Err(Failure::Input(error)) => {
                 reported.about.diagnostics.push(DiagnosticReport::new(

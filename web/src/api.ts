@@ -35,6 +35,8 @@ export type Calls = {
       model: ModelText;
       /** The names of the properties to check; if absent, the default properties. */
       properties?: Array<string> | null;
+      /** The number of components of the instances to check; if absent, all sizes. */
+      size?: number | null;
       /** The time limit per property, in seconds. The properties share the total. The server's limit also applies. */
       time_limit?: number | null;
     };
@@ -814,6 +816,18 @@ export type Scope = ({
   parameters: Record<string, number>;
   /** The order in which agents act. */
   schedule: Schedule;
+  /** The values of the symbolic parameters, if the model has `param` or `assume`. */
+  symbolic?: {
+    /** The assumptions as written, such as `#Node > 3 * T`. */
+    assumptions: Array<string>;
+    kind: "all";
+    /** The parameters. */
+    names: Array<string>;
+  } | {
+    kind: "chosen";
+    /** The value of each parameter. */
+    values: Record<string, number>;
+  } | null;
 }) & ({
   kind: "all-sizes";
 } | {

@@ -103,3 +103,30 @@ scenario("a small counterexample is shown without anything cut off", async (page
     assert.equal(hidden, 0, selector);
   }
 });
+
+/** No prover handles the product of sizes, and the search ends before the 22 nodes of the counterexample. */
+const CROWD = `
+param T;
+assume T <= 1;
+type Note = {src: Node};
+var net: set of Note = {};
+component Node { }
+action send(n: Node) when net == {} { net += {src: n}; }
+system many Node;
+invariant quiet = net == {} | T == 0 | #Node * #Node < 22 * 22;
+`;
+
+scenario("an unknown property is checked at a fixed size with one click", async (page) => {
+  await page.goto(server.address);
+  await upload(page, "Open a file", "crowd.rws", CROWD);
+  await open(page, "quiet", "unknown");
+  await press(page, "Check a fixed size");
+  await see(page, ".fixed-size", "quiet fails with 22 Node and T = 1");
+  await slider(page, "Step").press("End");
+  await see(page, ".fixed-size .shared .is-changed", "{{src: Node#1}}");
+  await shoot(page, "protocol-fixed-size");
+
+  await page.locator(".fixed-size .row select").first().selectOption("3");
+  await press(page, "Check a fixed size");
+  await see(page, ".fixed-size", "quiet holds, for all instances with 3 Node and all T with T <= 1");
+});

@@ -1,6 +1,6 @@
 " Detects paramcheck models. A .rs file is a model if its first line contains: // paramcheck model
 autocmd BufRead,BufNewFile *.rws setfiletype rws
-autocmd BufRead,BufNewFile *.ccs setfiletype ccs
+autocmd BufRead,BufNewFile *.ccs,*.cwb setfiletype ccs
 autocmd BufRead,BufNewFile *.chor setfiletype chor
 autocmd BufRead,BufNewFile *.labs setfiletype labs
 autocmd BufRead,BufNewFile *.cub setfiletype cubicle

@@ -19,13 +19,15 @@ syntax match rwsDeclaration /\<guard\ze\s\+[A-Za-z_][A-Za-z0-9_']*\s*:/
 syntax match rwsDeclaration /\<\%(live\|unfair\|fair\s\+\%(weak\|strong\)\)\ze\s\+[A-Za-z_*]/
 syntax match rwsFormula /\<\%(always\|eventually\|possible\)\ze\s\+[A-Za-z_]/
 syntax match rwsFormula /\%(=\s*\)\@<=terminates\ze\s*;/
-syntax match rwsDeclaration /\<\%(const\|type\|var\|def\|action\|invariant\)\ze\s\+[A-Za-z_]/
+syntax match rwsDeclaration /\<\%(const\|param\|type\|var\|def\|action\|invariant\)\ze\s\+[A-Za-z_]/
 syntax match rwsDeclaration /\%(\<type\s\+\k\+\s\+\)\@80<=ordered\>/
 syntax match rwsControl /\<\%(with\|forall\|exists\|for\|let\|other\|many\|by\)\ze\s\+[A-Za-z_]/
-syntax match rwsControl /\<\%(when\|if\|then\|else\)\ze\%(\s\+[A-Za-z0-9_(!#{]\|\s*$\)/
+syntax match rwsControl /\<\%(when\|assume\|assert\|if\|then\|else\)\ze\%(\s\+[A-Za-z0-9_(!#{]\|\s*$\)/
 syntax match rwsControl /\%(\<system\s\+\)\@20<=\%(line\|ring\|star\|tree\)\ze\s\+[A-Za-z_]/
+syntax match rwsControl /\<count\ze(\%(\s*\k\+\s*,\)*\s*\k\+\s\+in\>/
+syntax match rwsType /\<set\s\+of\>/
 syntax match rwsConstant /\%(=\s*\)\@20<=any\>/
-syntax match rwsOperator /\~>\|<-\|->\|<\?=>\|[<>=:!]=\|\.\.\|[#<>|&!+*%?]/
+syntax match rwsOperator /\~>\|<-\|->\|<\?=>\|[-+<>=:!]=\|\.\.\|[#<>|&!+*%?]/
 syntax match rwsComment /\/\/.*$/ contains=rwsTodo
 syntax region rwsComment start=/\/\*/ end=/\*\// contains=rwsTodo
 syntax keyword rwsTodo TODO FIXME contained

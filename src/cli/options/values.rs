@@ -1,12 +1,12 @@
 //! Parsers for option values.
 
+use std::collections::BTreeMap;
 use std::num::{IntErrorKind, ParseIntError};
-use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use itertools::Itertools;
 use paramcheck_driver::codes;
-use paramcheck_interface::{Fairness, Schedule};
+use paramcheck_interface::{Fairness, Schedule, Selection};
 use paramcheck_text::diagnostic::{Code, Severity};
 use paramcheck_text::nearest::nearest;
 
@@ -85,13 +85,33 @@ pub(super) fn parse_size(text: &str) -> Result<usize, String> {
     parse_up_to(text, MAX_SIZE, "; --tree selects a larger instance")
 }
 
-pub(super) fn parse_sizes(text: &str) -> Result<RangeInclusive<usize>, String> {
+/// Parses `Server=3,Client=2`.
+fn parse_sizes_per_type(text: &str) -> Result<Selection, String> {
+    let mut sizes = BTreeMap::new();
+    for entry in text.split(',') {
+        let parsed = entry
+            .split_once('=')
+            .and_then(|(name, size)| Some((name.trim(), parse_count(size.trim()).ok()?)));
+        let Some((name, size)) = parsed.filter(|(name, size)| !name.is_empty() && *size <= MAX_SIZE) else {
+            return Err(format!("give each type a whole number up to {MAX_SIZE}, as in Server=3,Client=2"));
+        };
+        if sizes.insert(name.to_owned(), size).is_some() {
+            return Err("give each type only once".to_owned());
+        }
+    }
+    Ok(Selection::PerType(sizes))
+}
+
+pub(super) fn parse_sizes(text: &str) -> Result<Selection, String> {
+    if text.contains('=') {
+        return parse_sizes_per_type(text);
+    }
     let (first, last) = text.split_once("..").unwrap_or((text, text));
     let sizes = parse_size(first)?..=parse_size(last)?;
     if sizes.is_empty() {
         Err("the range is empty: give the smaller size first".to_owned())
     } else {
-        Ok(sizes)
+        Ok(Selection::Sizes(sizes))
     }
 }
 

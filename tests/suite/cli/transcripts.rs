@@ -9,7 +9,8 @@
 //! [`INSTRUCTIONS`], the block is written to the scratch folder before the next command runs.
 //!
 //! `PARAMCHECK_UPDATE=FILE` rewrites the output in that file wherever it differs, and `PARAMCHECK_ONLY=FILE` checks
-//! one file; the end of its path suffices. The other tests here compare the models shown in the documents with their files.
+//! one file; the end of its path suffices, and `*.md` means all files.
+//! The other tests here compare the models shown in the documents with their files.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -236,7 +237,7 @@ fn check_group(group: &[&str]) {
     let update = std::env::var("PARAMCHECK_UPDATE").ok().filter(|page| page.ends_with(".md"));
     let only = update.clone().or_else(|| std::env::var("PARAMCHECK_ONLY").ok());
     let mut pages = pages();
-    pages.retain(|page| only.as_ref().is_none_or(|only| Path::new(page).ends_with(only)));
+    pages.retain(|page| only.as_ref().is_none_or(|only| only == "*.md" || Path::new(page).ends_with(only)));
     assert!(!pages.is_empty(), "there is no page {only:?}");
     pages.retain(|page| {
         GROUPS.iter().find(|parts| parts.iter().any(|part| page.contains(part))) == Some(&group)
@@ -344,7 +345,7 @@ fn models(folder: &str) -> BTreeSet<String> {
 fn the_guide_to_modeling_shows_all_its_models() {
     let mut expected = models("modeling");
     assert!(expected.len() >= 15);
-    expected.insert("examples/ccs/observer.ccs".to_owned());
+    expected.extend(["examples/ccs/observer.ccs", "examples/variables/network.rws"].map(str::to_owned));
     pretty_assertions::assert_eq!(models_shown("docs/guides/modeling.md"), expected);
 }
 

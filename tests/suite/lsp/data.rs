@@ -60,7 +60,7 @@ fair weak pass;
 /// The contextual keywords, which are lexed as names but denote no symbol.
 const KEYWORDS: &str = "above action any below bool by const deadlock def else exists fair false for forall guard if \
     in invariant left let line many none of ordered other right ring self star state then tree true type var weak \
-    when with within live strong all some wsks ex1 all1";
+    when with within live strong all some wsks ex1 all1 param assume set count assert";
 
 fn is_keyword(word: &str) -> bool {
     KEYWORDS.split(' ').contains(&word)
@@ -93,8 +93,30 @@ fn rename(editor: &mut Editor, text: &str, offset: usize, name: &str) -> Result<
 
 #[test]
 fn renaming_changes_exactly_the_occurrences_of_one_entity() {
-    let model = plain(MODEL);
-    let marked = MODEL.replace('§', "_");
+    rename_each_entity(MODEL);
+}
+
+#[test]
+fn renaming_covers_records_sets_and_parameters() {
+    rename_each_entity(
+        "param T; assume #Node > 3 * T;
+        type Msg = {src§1: Node, kind: {req, ack}}; type Log = {newest: Msg, seen: set of Node};
+        var net: set of Msg = {};
+        component Node { var src§2: bool = false; var log: Log = any; var votes: set of Node = {}; }
+        def reply(n§1: Node) = {src§1: n§1, kind: ack};
+        action get(n§2: Node, m§1: Msg) when m§1 in net & #n§2.votes + #net > T & #n§2.log.seen > 0 {
+            assert reply(n§2).src§1.src§2;
+            net -= {kind: req, src§1: n§2.log.newest.src§1};
+            for j in n§2.log.seen { j.votes += m§1.src§1; }
+        }
+        system many Node;
+        final when count(m§2 in net: m§2.src§1.src§2) > T;",
+    );
+}
+
+fn rename_each_entity(suffixed: &str) {
+    let model = plain(suffixed);
+    let marked = suffixed.replace('§', "_");
     let mut editor = Editor::start(&["--time-limit", "0"]);
     let diagnostics = editor.open("m.rws", &model);
     assert!(diagnostics.iter().all(|diagnostic| diagnostic["severity"] != 1), "{diagnostics:?}");
@@ -227,6 +249,12 @@ fn completion_in_unfinished_text() {
         "component C { states s; s -> s { own := any; self.own.‸ } var own: Hub = any; }",
         "component C { states s; var own: Hub = any; guard g: * when own.‸",
         "component C { states s; s -put-> s; } action a(c: C) <‸",
+        "type M = {to: Hub, n: Bit}; action a(m: M) when m.‸",
+        "type M = {to: Hub}; var net: set of M = {}; action a() when net != {} & exists m in net: m.to.‸",
+        "type M = {to: Hub}; var net: set of M = {}; action a() { net += {‸",
+        "var s: set of Hub = {}; assume #‸",
+        "init count(h in Hub: h.‸",
+        "var v: set of ‸",
         "var v: ‸",
         "var v[‸",
         "type T = 0..‸",

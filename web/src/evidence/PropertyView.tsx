@@ -1,4 +1,5 @@
 /** A property with its verdict. It expands to show the evidence. */
+import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Evidence, Outcome, Property } from "../api";
 import { Badge } from "../parts/Badge";
@@ -21,6 +22,8 @@ interface Props {
   source: Source;
   isOpen: boolean;
   onToggle: () => void;
+  /** Controls that precede the evidence. */
+  children?: ComponentChildren;
 }
 
 export function PropertyView({
@@ -32,6 +35,7 @@ export function PropertyView({
   source,
   isOpen,
   onToggle,
+  children,
 }: Props) {
   const box = useRef<HTMLElement>(null);
   // Opening one property closes another, which may scroll this one out of view.
@@ -60,6 +64,7 @@ export function PropertyView({
       </h2>
       {isOpen && (outcome || progress) && (
         <div class="evidence stack" inert={isStale}>
+          {children}
           <Remarks remarks={outcome?.result.remarks ?? []} />
           {evidence ? (
             <EvidenceView evidence={evidence} source={source} />

@@ -30,17 +30,26 @@ export interface Results extends Received {
   again(): void;
 }
 
-export function useResults(model: ModelText, { evidence }: { evidence: boolean }): Results {
+interface Wanted {
+  evidence: boolean;
+  /** The only property to check. */
+  property?: string;
+  /** The number of components; by default, all sizes are checked. */
+  size?: number;
+}
+
+export function useResults(model: ModelText, { evidence, property, size }: Wanted): Results {
   const [received, setReceived] = useState<Received>({ rows: [] });
   const [round, setRound] = useState(0);
-  const ticket = useMemo(() => ({}), [model, round]);
+  const ticket = useMemo(() => ({}), [model, property, size, round]);
   const [state, setState] = useStateOf<Pick<Results, "status" | "error">>(ticket, { status: "checking" });
   const isStopped = state.status === "stopped";
 
   async function listen(signal: AbortSignal) {
     if (isStopped) return;
     try {
-      for await (const update of check({ model, evidence }, signal))
+      const properties = property === undefined ? undefined : [property];
+      for await (const update of check({ model, evidence, properties, size }, signal))
         setReceived((received) => applyUpdate(received, update, model));
       if (!signal.aborted) setState({ status: "done" });
     } catch (thrown) {

@@ -1,6 +1,9 @@
 /** Turns paramcheck's SVG into DOM elements. This is the only markup that the page accepts. */
 import DOMPurify from "dompurify";
 
+/** The number of characters for which a picture has room in the value of a set. */
+const MAX_VALUE = 72;
+
 /** The picture keys to highlight, by CSS class. */
 export type Marks = Partial<Record<(typeof MARKS)[number], string[]>>;
 const MARKS = ["lit", "here", "changed", "witness", "pending", "enabled", "pointed"] as const;
@@ -59,7 +62,7 @@ export function paint(svg: Element, paints: Paint[]): void {
     for (const group of svg.querySelectorAll(`[data-key~="${CSS.escape(key)}"]`)) {
       const state = group.querySelector("text.state");
       if (!state) continue;
-      state.textContent = text;
+      state.textContent = text.length > MAX_VALUE ? `${text.slice(0, MAX_VALUE - 1)}…` : text;
       if (fill) group.querySelector("rect")?.setAttribute("fill", fill);
       group.querySelector("title")?.replaceChildren(`${owner}: ${text}`);
     }

@@ -4,6 +4,7 @@ import type { Source } from "../evidence/source";
 import { call } from "../live/client";
 import type { Results } from "../live/useResults";
 import { stem } from "../util/words";
+import { FixedSize } from "./FixedSize";
 import { type Simulation } from "./useSimulation";
 
 interface Props {
@@ -44,7 +45,11 @@ export function Verdicts({
             source={sourceOf(of, id)}
             isOpen={open === id}
             onToggle={() => onOpen(open === id ? null : id)}
-          />
+          >
+            {row.outcome?.result.verdict === "unknown" && !row.isStale && sizes.length > 0 && (
+              <FixedSize model={of} unknown={row.outcome} source={sourceOf(of, id)} />
+            )}
+          </PropertyView>
         );
       })}
     </>

@@ -36,10 +36,14 @@ const RULES: Record<string, Rule[]> = {
     // These are also common identifiers, so they count as keywords only before another word.
     [/(?:fair|weak|strong|always|eventually|possible|guard|all|some)(?=\s+[\p{L}_*#])/uy, "keyword"],
     [/(?:within|left|right|of|next|first|last|above|below|meets|in|sub)(?=\s+[\p{L}_])/uy, "keyword"],
-    [/(?:const|type|var|def|action|invariant|with|forall|exists|for|let|other)(?=\s+[\p{L}_])/uy, "keyword"],
+    [
+      /(?:const|param|type|var|def|action|invariant|with|forall|exists|for|let|other)(?=\s+[\p{L}_])/uy,
+      "keyword",
+    ],
     [/(?:many|by|(?<=system\s+)(?:line|ring|star|tree))(?=\s+[\p{L}_])|ordered(?=\s*;)/uy, "keyword"],
-    [/(?:when|if|then|else)(?=\s+[\p{L}\p{N}_(!#{]|\s*$)/uy, "keyword"],
-    [words("bool"), "typeName"],
+    [/(?:when|assume|assert|if|then|else)(?=\s+[\p{L}\p{N}_(!#{]|\s*$)/uy, "keyword"],
+    [/count(?=\([\p{L}\p{N}_',\s]+\sin\b)/uy, "keyword"],
+    [words("bool set\\s+of"), "typeName"],
     [words("deadlock forbidden true false none self (?<==\\s*)any"), "atom"],
     [/:=|\.\./y, "operator"],
     [/-[\p{L}\p{N}_']+->|#[\p{L}\p{N}_'.]+/uy, "labelName"],

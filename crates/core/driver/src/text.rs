@@ -12,7 +12,7 @@ mod wrap;
 use itertools::Itertools;
 use paramcheck_interface::{
     Assumption, CheckResult, CheckedBy, Detail, Explanation, Extent, Fairness, Kind, Schedule, Scope,
-    StateSpace, Status, Verdict,
+    StateSpace, Status, Symbolic, Verdict,
 };
 use paramcheck_text::printable;
 pub(crate) use trace::{changes, state};
@@ -178,7 +178,7 @@ pub fn scope(scope: &Scope) -> String {
         Extent::Instance { components, .. } => Some(format!("with {components}")),
         Extent::System => parameters.is_empty().then(|| "in this system".to_owned()),
     };
-    let mut parts = Vec::from_iter(extent);
+    let mut parts = Vec::from_iter(extent.map(|extent| extent + &symbolic(scope)));
     parts.extend((!parameters.is_empty()).then(|| format!("with {parameters}")));
     parts.extend(
         (settings.schedule != Schedule::Any).then(|| format!("scheduled {}", settings.schedule.name())),
@@ -196,6 +196,20 @@ pub fn scope(scope: &Scope) -> String {
         parts.push("assuming that no `int` overflows 64 bits".to_owned());
     }
     parts.join(", ")
+}
+
+/// Formats the values of the symbolic parameters as a suffix of the extent: ` and all T with #Node > 3 * T`.
+fn symbolic(scope: &Scope) -> String {
+    let clause = |lead: &str, text: String| if text.is_empty() { text } else { format!(" {lead} {text}") };
+    match &scope.symbolic {
+        None => String::new(),
+        Some(Symbolic::All { names, assumptions }) => {
+            clause("and all", names.join(", ")) + &clause("with", assumptions.join(" & "))
+        }
+        Some(Symbolic::Chosen { values }) => {
+            clause("and", values.iter().map(|(name, value)| format!("{name} = {value}")).join(", "))
+        }
+    }
 }
 
 /// Formats the counts of a state space as one line, followed by its details.

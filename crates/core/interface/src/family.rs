@@ -1,5 +1,6 @@
 //! The operations that only parameterized models have.
 
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use paramcheck_text::limits::Budget;
@@ -74,6 +75,8 @@ pub enum Selection {
     Typical,
     /// All instances whose number of components is in the range.
     Sizes(RangeInclusive<usize>),
+    /// All instances with these numbers of components, by type. They must determine the numbers of the other types.
+    PerType(BTreeMap<String, usize>),
     /// One instance, identified by its position among the instances of its size.
     Numbered {
         /// The number of components.

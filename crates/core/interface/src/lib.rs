@@ -32,7 +32,7 @@ pub use model::{
 pub use options::{DEFAULT_MAX_STATES, Options, states_per_turn};
 pub use result::{
     Advice, Assumption, CheckResult, CheckedBy, Detail, EngineRun, Extent, Proof, Reason, Scope, Status,
-    Unknown, Verdict,
+    Symbolic, Unknown, Verdict,
 };
 pub use semantics::{Enabled, Halt, Mismatch, Run, Semantics, Simulator, Start, Truth};
 pub use settings::{Fairness, Schedule, Settings};

@@ -1,6 +1,7 @@
 //! The result of checking a property, in one format for all languages and engines.
 
 use std::any::Any;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -167,6 +168,28 @@ pub struct Scope {
     /// The unverified assumption on which a proof depends, if any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub assumption: Option<Assumption>,
+    /// The values of the symbolic parameters, if the model has `param` or `assume`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub symbolic: Option<Symbolic>,
+}
+
+/// The values that a result covers, of those symbolic parameters that the settings do not fix.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "kind", rename_all = "kebab-case")]
+#[schemars(inline)]
+pub enum Symbolic {
+    /// All values that satisfy the assumptions.
+    All {
+        /// The parameters.
+        names: Vec<String>,
+        /// The assumptions as written, such as `#Node > 3 * T`.
+        assumptions: Vec<String>,
+    },
+    /// The values in a counterexample.
+    Chosen {
+        /// The value of each parameter.
+        values: BTreeMap<String, i64>,
+    },
 }
 
 /// An assumption about the runs of a model that has been neither proved nor refuted.
@@ -181,7 +204,7 @@ pub enum Assumption {
 impl Scope {
     /// Creates the scope of all runs of `extent` under `settings`.
     pub fn new(extent: Extent, settings: &Settings) -> Self {
-        Scope { extent, settings: settings.clone(), max_steps: None, assumption: None }
+        Scope { extent, settings: settings.clone(), max_steps: None, assumption: None, symbolic: None }
     }
 }
 

@@ -4,7 +4,7 @@
 //! | --- | --- |
 //! | text to model | `model`, `properties`, `cubicle` |
 //! | instances | `instance` selects them, `search` and `temporal` check one, `sweep` and `foreign` go through all |
-//! | all sizes | `turns` runs the methods of `prover`, `clauses`, `product` and `liveness` |
+//! | all sizes | `turns` runs the methods of `prover`, `clauses`, `product`, `liveness` and `ranking` |
 //! | evidence | `semantics` replays traces, `certificate` checks proofs, `crosscheck` compares both sides |
 //! | for people | `safety`, `advice`, `explain`, `induction`, `pictures`, `editor` |
 //! | other tools | `emit` |
@@ -23,10 +23,12 @@ mod induction;
 mod instance;
 mod liveness;
 mod model;
+mod parameters;
 mod pictures;
 mod product;
 mod properties;
 mod prover;
+mod ranking;
 mod safety;
 mod search;
 mod semantics;
@@ -41,7 +43,6 @@ mod words;
 
 use std::sync::Arc;
 
-use itertools::Itertools;
 use paramcheck_dispatch::verifiers;
 use paramcheck_interface::editor::{Completion, Index};
 use paramcheck_interface::{Choice, Inclusion, Info, Language, Loaded, Model, Settings};
@@ -49,7 +50,6 @@ use paramcheck_rewriting_model::lower::Constants;
 use paramcheck_rewriting_model::syntax::ast::Item;
 use paramcheck_rewriting_model::syntax::{ast, parse, print};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 

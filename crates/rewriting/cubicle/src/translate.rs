@@ -260,7 +260,7 @@ impl<'a> Translator<'a> {
                     within_limit(build::quantified(Quantifier::Forall, binder, Vec::new(), body))?;
                 self.items.push((
                     conjunct.span.start,
-                    Item::Initial(data::Initial { condition, span: conjunct.span }),
+                    Item::Initial(data::Constraint { condition, span: conjunct.span }),
                 ));
             }
         }

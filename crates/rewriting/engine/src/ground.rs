@@ -175,6 +175,16 @@ pub fn error_condition(
     Ok(ErrorCondition { if_live: ground(FALSE)?, if_dead: ground(not(is_final(instance)))? })
 }
 
+/// Returns the condition under which a run may end: every component is in a final state, or `final when` holds.
+///
+/// # Errors
+/// The condition is too large, or the budget is exhausted.
+pub fn is_terminated(instance: &Instance<'_>, budget: &Budget) -> Result<Expression, NotBuilt> {
+    let Some(condition) = &instance.protocol.termination else { return Ok(is_final(instance)) };
+    let Term { value, fault } = Grounder::new(instance, budget).term(condition)?;
+    Ok(any([is_final(instance), all([value, not(fault)])]))
+}
+
 /// Returns the condition that every component is in a final state.
 pub fn is_final(instance: &Instance<'_>) -> Expression {
     all(instance.net.components().indices().map(|component| {
@@ -358,6 +368,7 @@ impl Grounder<'_> {
                     };
                     effects.extend(self.select(place, &address, set, conditional)?.into_iter().flatten());
                 }
+                Statement::Fail(_) => faults.push(TRUE),
                 Statement::Let(local, value) => {
                     let Term { value, fault } = self.term(value)?;
                     if is_deeper(&value, MAX_LET_DEPTH) {

@@ -57,6 +57,8 @@ pub struct ProtocolSystem {
     pub layout: Layout,
     /// The commands. The number of a command is its action.
     pub commands: Vec<Command>,
+    /// The condition under which a state without steps is not a deadlock.
+    pub is_terminated: Expression,
     /// The commands in the form in which they run.
     compiled: Vec<Compiled>,
     cubes: Cubes,
@@ -149,6 +151,7 @@ impl ProtocolSystem {
             cubes,
             sorts,
             is_sorted,
+            is_terminated: ground::is_terminated(instance, budget)?,
             initial: Vec::new(),
             budget: budget.clone(),
         })

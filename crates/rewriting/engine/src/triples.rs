@@ -93,7 +93,7 @@ impl Triples {
             numbering::add(&mut structure, encoder.triple(Action::Join, TRUE, &renumbering, &[])?, instance);
         }
         let fault = any(faults.into_iter().unique());
-        structure.termination = Some(any([ground::is_final(instance), fault.clone()]));
+        structure.termination = Some(any([ground::is_terminated(instance, budget)?, fault.clone()]));
         Ok(Triples { structure, commands: origins, fault })
     }
 

@@ -42,6 +42,7 @@ pub mod codes;
 pub mod component;
 pub mod error;
 pub mod lemma;
+pub mod linear;
 pub mod live;
 pub mod logic;
 pub mod lower;

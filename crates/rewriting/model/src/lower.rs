@@ -62,7 +62,7 @@ mod tests;
 
 pub use constants::Constants;
 pub use error::{lower_error, lower_formula};
-pub use link::{MARKER, link_marker};
+pub use link::{MARKER, link_marker, used_first};
 pub use live::lower_live;
 pub use plain::{is_protocol, plain_error};
 pub use shape::expand_shape;

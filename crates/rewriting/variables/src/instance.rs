@@ -3,6 +3,8 @@
 //! A *slot* holds one value: a scalar variable or an array element, shared or of one component. Shared slots come
 //! first, then those of each component. A state has one value per slot.
 
+mod parameters;
+
 use std::sync::OnceLock;
 
 use itertools::Itertools;
@@ -109,6 +111,8 @@ pub struct Instance<'a> {
     pub links: IndexVec<LinkId, FxHashSet<Vec<ComponentId>>>,
     /// The components of each type, as references in ascending order.
     members: IndexVec<TypeId, Vec<i64>>,
+    /// The type of each variable. That of a parameter is narrowed by the sizes.
+    types: IndexVec<VariableId, Type>,
     /// The first slot of each variable, unless it is an array without elements.
     first: FxHashMap<(VariableId, Option<ComponentId>), SlotId>,
     tree: Relations,
@@ -183,10 +187,12 @@ impl<'a> Instance<'a> {
             interactions: IndexVec::new(),
             links: protocol.links.iter().map(|_| FxHashSet::default()).collect(),
             members,
+            types: protocol.variables.iter().map(|variable| variable.ty.clone()).collect(),
             first: FxHashMap::default(),
             tree: Relations::new(system, net, signature),
             closures: protocol.links.iter().map(|_| OnceLock::new()).collect(),
         };
+        instance.bound_parameters()?;
         let overrides = instance.read_net();
         let variables = protocol.variables.indices().into_group_map_by(|id| protocol.variables[*id].owner);
         for owner in [None].into_iter().chain(net.components().indices().map(Some)) {
@@ -285,8 +291,8 @@ impl<'a> Instance<'a> {
     }
 
     /// Returns the type of a slot's values.
-    pub fn slot_type(&self, slot: SlotId) -> &'a Type {
-        &self.protocol.variables[self.slots[slot].variable].ty
+    pub fn slot_type(&self, slot: SlotId) -> &Type {
+        &self.types[self.slots[slot].variable]
     }
 
     /// Returns the values of a type in ascending order, beginning with `none` if the type is optional. For a sort,

@@ -1,21 +1,28 @@
 //! Lowers a syntax tree to a [`Protocol`]: resolves names, checks types and expands definitions.
 //!
 //! 1. `architecture` removes all data from the tree, and the crate `model` lowers the rest.
-//! 2. `declarations` builds the symbol tables, the types and the variables.
+//! 2. `declarations` builds the symbol tables, the `types` and the variables.
 //! 3. `steps` lowers initial values, actions, transitions and properties, using `statement` and `expression`.
-//!    `temporal` then lowers the fairness declarations.
+//!    Records and sets exist only during this pass; see `value`. `assumptions` then analyzes the parameters, and
+//!    `temporal` lowers the fairness declarations.
 //! 4. `warnings` looks for variables without effect and for misplaced quantifiers.
 //!
 //! Each item reports only its first error. A pass runs only if the earlier ones have reported none.
 
 mod architecture;
+mod assumptions;
+mod counts;
 mod declarations;
 mod expression;
 mod faults;
 mod operators;
+mod places;
+mod sets;
 mod statement;
 mod steps;
 mod temporal;
+mod types;
+mod value;
 mod warnings;
 
 use std::collections::BTreeMap;
@@ -31,7 +38,8 @@ use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 pub use temporal::{lower_ltl, lower_response};
 
-use crate::model::{Domain, LinkId, Protocol, Safety, SymbolId, Type, VariableId};
+use crate::model::notation::{DataType, Notation};
+use crate::model::{Domain, LinkId, Protocol, Safety, SymbolId, VariableId};
 use crate::temporal::Response;
 
 /// The name of the built-in property that no step has a runtime error.
@@ -54,7 +62,12 @@ pub(crate) struct Names {
     pub(crate) globals: FxHashMap<String, (Global, Span)>,
     /// The variables of the component types, by name.
     fields: FxHashMap<String, Vec<VariableId>>,
-    types: FxHashMap<String, Type>,
+    types: FxHashMap<String, DataType>,
+    /// The declared type of each variable, by the first of the consecutive variables that it is lowered to.
+    declared: FxHashMap<VariableId, DataType>,
+    pub(crate) notation: Notation,
+    /// The `final when` conditions, which `deadlock` excludes.
+    termination: Vec<ast::data::Expression>,
     links: FxHashMap<String, LinkId>,
     /// The error conditions, which properties can use as operands.
     errors: FxHashMap<String, NamedCondition>,
@@ -65,7 +78,7 @@ impl Names {
     pub(crate) fn of_system(system: &System) -> Self {
         let mut names = Names::default();
         for (id, ty) in system.types.enumerate() {
-            names.types.insert(ty.name.clone(), Domain::Component(id).into());
+            names.types.insert(ty.name.clone(), DataType::Scalar(Domain::Component(id).into()));
         }
         // The definitions come last, because an invariant's name denotes its condition as written.
         for named in system.errors.iter().chain(&system.definitions) {
@@ -135,6 +148,7 @@ fn passes(model: &ast::Model, constants: &Constants, report: &mut Vec<Diagnostic
     let mut protocol = declarations::declare(&model, system, constants, report);
     is_valid(report).then(|| steps::check_definitions(&model, &protocol, report))?;
     is_valid(report).then(|| steps::lower(&model, &mut protocol, report))?;
+    is_valid(report).then(|| report.extend(assumptions::lower(&model, &mut protocol).err()))?;
     protocol.fairness = is_valid(report).then(|| temporal::fairness(&model, &protocol, report))?;
     for written in items!(model, Response) {
         match lower_response(&protocol, written) {

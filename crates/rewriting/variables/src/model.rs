@@ -4,12 +4,14 @@
 //! blocks are bounded by lowering, so clients may recurse over them.
 
 mod expression;
+pub(crate) mod notation;
 mod types;
 
 use std::sync::Arc;
 
 pub use expression::{Expr, ExprKind, Local, Place, Relation, Statement};
 use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
+use paramcheck_rewriting_model::linear::Inequality;
 use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_model::lower::MARKER;
 pub use paramcheck_rewriting_model::syntax::ast::data::{Arithmetic, Quantifier, SafetyKind};
@@ -17,7 +19,7 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_text::define_index;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::source::Span;
-pub use types::{Domain, NONE, Type};
+pub use types::{Domain, MAX_COUNT, NONE, Type};
 
 define_index! {
     /// A variable, shared or of a component type.
@@ -59,8 +61,12 @@ pub struct Protocol {
     pub actions: IndexVec<ActionId, Action>,
     /// The transitions with ports, in source order.
     pub port_transitions: IndexVec<PortTransitionId, PortTransition>,
-    /// The `init` conditions.
+    /// The assumptions, and then the `init` conditions.
     pub initial: Vec<Expr>,
+    /// The disjunction of the `final when` conditions, if there are any.
+    pub termination: Option<Expr>,
+    /// The symbolic parameters and the assumptions.
+    pub parameters: Parameters,
     /// The declared safety properties, in source order.
     pub properties: Vec<Safety>,
     /// The liveness properties whose sides are conditions. The others are those of the architecture.
@@ -69,6 +75,23 @@ pub struct Protocol {
     pub fairness: Fairness,
     /// The symbol tables, for properties that are defined later.
     pub(crate) names: crate::lower::Names,
+}
+
+/// The symbolic parameters of a protocol. Each is a shared variable that no step assigns, and the assumptions constrain
+/// the initial states. So the states of an instance cover all values of the parameters.
+#[derive(Clone, Debug, Default)]
+pub struct Parameters {
+    /// The parameters, in source order.
+    pub variables: Vec<VariableId>,
+    /// The number of leading entries of [`Protocol::initial`] that are assumptions, or values that the user has fixed.
+    pub conditions: usize,
+    /// These conditions, and the bounds that hold in every instance. The unknowns are the parameters, and then the size
+    /// of each component type. The list is empty if there are too many types.
+    pub assumptions: Vec<Inequality>,
+    /// The text of each `assume`.
+    pub texts: Vec<String>,
+    /// For each parameter, the consequences of the assumptions that bound it from above by the sizes alone.
+    pub(crate) upper_bounds: Vec<Vec<Inequality>>,
 }
 
 /// A type with infinitely many values.
@@ -237,7 +260,7 @@ impl Protocol {
         self.actions.iter().map(|action| &action.body).chain(ports)
     }
 
-    /// Calls `each` on every subexpression of the steps and the `init` conditions.
+    /// Calls `each` on every subexpression of the steps, and of the `init` and `final when` conditions.
     pub fn visit<'a>(&'a self, each: &mut impl FnMut(&'a Expr)) {
         for body in self.bodies() {
             body.guard.visit(each);
@@ -245,7 +268,18 @@ impl Protocol {
                 statement.expressions().into_iter().for_each(|expression| expression.visit(each));
             });
         }
-        self.initial.iter().for_each(|condition| condition.visit(each));
+        self.initial.iter().chain(&self.termination).for_each(|condition| condition.visit(each));
+    }
+
+    /// Returns the error condition `deadlock`, which excludes the states that satisfy `final when`.
+    pub fn deadlock(&self) -> Expr {
+        let is_stuck = Expr::condition(ExprKind::Deadlock, Span::default());
+        match self.termination.clone() {
+            Some(is_over) => {
+                Expr::condition(ExprKind::And(vec![is_stuck, is_over.negated()]), Span::default())
+            }
+            None => is_stuck,
+        }
     }
 
     /// Whether the types leave room for a fault in some step. If not, the property `fault` holds for all sizes.
@@ -263,9 +297,11 @@ impl Protocol {
         matches!(&expression.kind, ExprKind::Read(place) if self.is_unsafe(place))
     }
 
-    /// Whether `statement` is an assignment that can have a fault even if its expressions have none.
+    /// Whether `statement` can have a fault even if its expressions and nested blocks have none.
     pub(crate) fn is_unsafe_assignment(&self, statement: &Statement) -> bool {
-        let Statement::Assign { place, value } = statement else { return false };
+        let Statement::Assign { place, value } = statement else {
+            return matches!(statement, Statement::Fail(_));
+        };
         let ty = &self.variables[place.variable].ty;
         self.is_unsafe(place) || value.as_ref().is_some_and(|value| !ty.includes(&value.ty))
     }

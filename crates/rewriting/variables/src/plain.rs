@@ -124,6 +124,8 @@ impl<'a> Builder<'a> {
             sorts: IndexVec::new(),
             variables: own.variables.clone(),
             states: states.collect(),
+            termination: None,
+            parameters: Default::default(),
             links,
             overrides: overrides.collect(),
             actions: edges.map(|edges| own.action(edges)).collect(),

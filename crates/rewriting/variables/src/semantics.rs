@@ -4,11 +4,15 @@
 //! Two states are equivalent if [`Interpreter::canonical`] maps them to the same state. A step that chooses such a
 //! value tries the values in use, and one new value for each way in which it can relate to them.
 
+mod disabled;
+mod entries;
 mod evaluate;
 mod names;
 
 use std::cell::Cell;
 
+pub use disabled::Unmet;
+pub use entries::Entry;
 use evaluate::{Evaluator, Write};
 use itertools::Itertools;
 use paramcheck_rewriting_instance::net::ComponentId;
@@ -345,6 +349,9 @@ impl<'a> Interpreter<'a> {
             }
             ready.push(own);
         }
+        if ready.iter().map(Vec::len).fold(1, usize::saturating_mul) > MAX_STEPS {
+            return Err(Stop::Work);
+        }
         for moves in ready.into_iter().multi_cartesian_product() {
             let writes = match faulty(self.writes(attempt, &moves))? {
                 Ok(writes) => writes,
@@ -400,6 +407,15 @@ impl<'a> Interpreter<'a> {
         })
     }
 
+    /// Whether a run may end in `state`: it [is final](Interpreter::is_final), or satisfies `final when`.
+    pub fn is_terminated(&self, state: &State) -> bool {
+        // The result must not depend on the time that is left.
+        let unlimited = Interpreter::new(self.instance, &Budget::unlimited());
+        let termination = self.instance.protocol.termination.as_ref();
+        self.is_final(state)
+            || termination.is_some_and(|condition| unlimited.holds(condition, state) == Ok(Ok(true)))
+    }
+
     /// Evaluates a condition without free names.
     ///
     /// # Errors
@@ -409,7 +425,10 @@ impl<'a> Interpreter<'a> {
     }
 
     /// Like [`Interpreter::holds`], with these values for the first local names.
-    pub(crate) fn holds_for(
+    ///
+    /// # Errors
+    /// The budget is exhausted.
+    pub fn holds_for(
         &self,
         condition: &Expr,
         arguments: &[i64],

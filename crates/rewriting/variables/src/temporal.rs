@@ -31,8 +31,9 @@ pub struct Response {
     pub text: String,
     /// The quantified names, which both sides may use.
     pub locals: Vec<Local>,
-    /// The condition with which a wait begins. A fault counts as true.
-    pub from: Expr,
+    /// The condition with which a wait begins. A fault counts as true. It is `None` for `eventually`, whose only wait
+    /// begins with the run.
+    pub from: Option<Expr>,
     /// The condition with which it ends. A fault counts as false.
     pub to: Expr,
     /// The position in the model, if it is declared there.
@@ -321,13 +322,14 @@ impl Instance<'_> {
                     };
                 Formula::Atom(Atom::Condition(response.locals.iter().zip(&values).rev().fold(body, bind)))
             };
+            let to = bound(response.to.clone().negated()).negated();
             let first = response.locals.first().filter(|local| local.ty.component().is_some());
             Obligation {
                 component: first.and_then(|_| component(values[0])),
-                demand: leads_to(
-                    bound(response.from.clone()),
-                    bound(response.to.clone().negated()).negated(),
-                ),
+                demand: match &response.from {
+                    Some(from) => leads_to(bound(from.clone()), to),
+                    None => Demand::Formula(to.finally()),
+                },
             }
         };
         values.multi_cartesian_product().map(obligation).collect()

@@ -1,14 +1,12 @@
 //! Comparison of results for all sizes with the exhaustive exploration of small instances.
 
-use itertools::Itertools;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{
     CheckResult, Comparison, Crosscheck, Extent, Options, Reason, SizeCount, Unknown, Validation, Verdict,
 };
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_variables::product::LiveProduct;
-use paramcheck_rewriting_variables::validation::{Projected, Properties, Safety};
-use paramcheck_text::index::Idx;
+use paramcheck_rewriting_variables::validation::{Monitored, Projected, Properties, Safety};
 use paramcheck_text::limits::Budget;
 
 use super::instance::Selected;
@@ -72,7 +70,7 @@ pub(super) fn crosscheck(
             break;
         }
         left = left.saturating_sub(totals.states);
-        let instances = totals.instances.to_string();
+        let instances = (totals.instances - totals.excluded).to_string();
         let states = Some(totals.states.to_string());
         crosscheck.sizes.push(SizeCount { size, instances, states });
         for (row, task) in rows.iter_mut().zip(tasks) {
@@ -131,7 +129,8 @@ fn task<'a>(model: &'a RewritingModel, result: &CheckResult) -> Task<'a> {
 /// Validates the translations on which the properties of `results` can be proved.
 fn validation(model: &RewritingModel, results: &[CheckResult], budget: &Budget) -> Option<Validation> {
     let fairness = &granted(model.core.settings.fairness, &model.protocol.fairness);
-    let mut properties = Properties { safety: Vec::new(), liveness: Vec::new(), fairness };
+    let mut properties =
+        Properties { safety: Vec::new(), liveness: Vec::new(), monitored: Vec::new(), fairness };
     let mut errors = Vec::new();
     for (property, goal) in model.properties.iter().zip(&model.goals) {
         let name = property.name.as_str();
@@ -144,9 +143,9 @@ fn validation(model: &RewritingModel, results: &[CheckResult], budget: &Budget) 
                 properties.safety.push(Safety::new(&model.protocol, name, violation.goal(), budget))
             }
             Goal::Temporal(temporal) => {
-                if let Some(goal) = temporal.goal()
-                    && let Ok(product) = LiveProduct::new(&model.protocol, goal, budget)
-                {
+                let Some(goal) = temporal.goal() else { continue };
+                properties.monitored.extend(Monitored::new(&model.protocol, name, goal));
+                if let Ok(product) = LiveProduct::new(&model.protocol, goal, budget) {
                     properties.liveness.push(Projected { name, goal, product });
                 }
             }

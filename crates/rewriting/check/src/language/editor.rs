@@ -2,7 +2,7 @@
 //!
 //! An unqualified state denotes the states of that name in all component types. Ports are global. Expressions
 //! compare values by name, so an enumeration value is the same entity as a state of that name in any component
-//! type whose variable `state` is used.
+//! type whose variable `state` is used. Records are compatible by the names of their fields, so these are global too.
 
 mod completion;
 mod data;
@@ -51,6 +51,8 @@ const ACTION: SymbolKind = SymbolKind::new("action", Category::Function);
 const SHARED: SymbolKind = SymbolKind::new("shared variable", Category::Variable);
 const FIELD: SymbolKind = SymbolKind::new("variable", Category::Field);
 const PARAMETER: SymbolKind = SymbolKind::new("parameter", Category::Variable);
+const RECORD_FIELD: SymbolKind = SymbolKind::new("record field", Category::Field);
+const MODEL_PARAMETER: SymbolKind = SymbolKind::new("symbolic parameter", Category::Constant);
 const LOCAL: SymbolKind = SymbolKind::new("bound name", Category::Variable);
 
 /// The maximum number of passes over a model. A chain of aliases or definitions needs one more pass for each
@@ -251,7 +253,10 @@ impl<'a> Indexer<'a> {
             Item::Definition(definition) => self.definition(DEFINITION, definition),
             Item::Type(definition) => self.type_definition(definition),
             Item::Variables(variables) => self.declare_variables(variables),
-            Item::Initial(initial) => self.values([&initial.condition]),
+            Item::Initial(constraint) | Item::Final(constraint) | Item::Assumption(constraint) => {
+                self.values([&constraint.condition])
+            }
+            Item::Parameters(parameters) => self.declare_parameters(parameters),
             Item::Action(action) => {
                 self.builder.declare(ACTION, "", &action.name, action.span);
                 self.behavior(&action.behavior);
@@ -300,7 +305,7 @@ impl<'a> Indexer<'a> {
                     .binder
                     .iter()
                     .for_each(|binder| self.bind_typed(LOCAL, &binder.names, &binder.domain));
-                self.values([&response.from, &response.to]);
+                self.values(response.from.iter().chain([&response.to]));
             }
             Item::Fairness(fairness) => {
                 fairness.items.iter().flat_map(|item| &item.members).for_each(|item| self.transitions(item))

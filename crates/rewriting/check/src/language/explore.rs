@@ -12,7 +12,6 @@ use paramcheck_rewriting_engine::ground;
 use paramcheck_rewriting_engine::nets::system::symmetry::Family;
 use paramcheck_rewriting_engine::triples::Triples;
 use paramcheck_rewriting_instance::net::Net;
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Instant, Phase};
 
 use super::instance::Selected;
@@ -34,6 +33,7 @@ pub(super) fn explore(
         let start = Instant::now();
         budget.progress.enter(Phase::Exploring);
         let space = match next {
+            Ok(unfolded) if model.is_excluded(&unfolded, budget) => continue,
             Ok(unfolded) => {
                 let explicit = |options: &Options<'_>| {
                     let limits = search_limits(options, &unfolded, budget);

@@ -3,6 +3,7 @@
 mod grow;
 mod list;
 mod marking;
+mod per_type;
 mod rules;
 mod select;
 

@@ -9,10 +9,9 @@ use paramcheck_dispatch::verifiers::engine_names;
 use paramcheck_driver::Walk;
 use paramcheck_interface::{
     About, Certified, CheckResult, Checker, Crosscheck, Defined, Detail, Explanation, Extent, Failure,
-    Family, Grown, Growth, Instances, Kind, Model, Options, Picture, Property, Scope, Selection, Settings,
-    StateSpace, Summary, WithSimulator,
+    Family, Grown, Growth, Instances, Kind, Model, Options, Property, Scope, Selection, Settings, StateSpace,
+    Summary, WithSimulator,
 };
-use paramcheck_picture::TooLarge;
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::structure::Signature;
@@ -27,7 +26,6 @@ use paramcheck_rewriting_variables::plain::{Exact, lower_system};
 use paramcheck_rewriting_variables::semantics::Interpreter;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::NO_INSTANCE;
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
@@ -39,8 +37,8 @@ use super::semantics::Reference;
 use super::sweep::Sweep;
 use super::title::title;
 use super::{
-    Dialect, advice, certificate, crosscheck, cubicle, emit, explain, explore, foreign, induction, instance,
-    liveness, pictures,
+    Dialect, advice, certificate, crosscheck, cubicle, emit, explain, explore, foreign, instance, liveness,
+    pictures,
 };
 
 /// A model with its properties. Clones share the rules and the steps.
@@ -128,19 +126,16 @@ impl RewritingModel {
 
     /// The selected instances, or else a typical one.
     pub(super) fn selection(&self, budget: &Budget) -> Result<Selected, Failure> {
-        self.selected
-            .clone()
-            .map_or_else(|| Selected::new(&self.core.system, &Selection::Typical, budget), Ok)
+        self.selected.clone().map_or_else(|| self.resolve(&Selection::Typical, budget), Ok)
     }
 
-    /// Calls `with` on the most balanced selected instance of the largest size.
+    /// Calls `with` on the [representative](Self::representative) of the selected instances.
     pub(super) fn with_instance<T>(
         &self,
         budget: &Budget,
         with: impl FnOnce(&Instance<'_>) -> Result<T, Failure>,
     ) -> Result<T, Failure> {
-        let selected = self.selection(budget)?;
-        let one = selected.one(&self.core.system, budget)?;
+        let one = self.representative(budget)?;
         with(&self.instance(&one.net, budget).map_err(not_built)?)
     }
 
@@ -155,7 +150,7 @@ impl RewritingModel {
             Some(selected) => selected.scope(&self.core),
             None => Scope::new(Extent::AllSizes, &self.core.settings),
         };
-        self.scope.get_or_init(describe).clone()
+        Scope { symbolic: self.all_parameters(), ..self.scope.get_or_init(describe).clone() }
     }
 }
 
@@ -257,7 +252,7 @@ impl Family for RewritingModel {
         budget: &Budget,
     ) -> Result<Box<dyn Model>, Failure> {
         let mut model = RewritingModel { scope: OnceLock::new(), ..self.clone() };
-        let mut selected = Selected::new(&self.core.system, selection, budget)?;
+        let mut selected = self.resolve(selection, budget)?;
         if let Some(text) = marking {
             let mut instance = selected.one(&self.core.system, budget)?.into_owned();
             instance.marking = Some(model.add_marking(&instance.net, text)?);
@@ -317,10 +312,7 @@ impl Family for RewritingModel {
             return liveness::explain(self, proved, certificate, &evidence.explanation, shown, budget);
         }
         let remarks = Evidence::of(result).map_or_else(Vec::new, |evidence| evidence.explanation.clone());
-        let drawn =
-            Evidence::of(result).and_then(|evidence| evidence.induction.clone()).filter(|_| with_pictures);
-        let pictures = drawn.map(|svg| Picture::new("induction", induction::TITLE, Ok::<_, TooLarge>(svg)));
-        Ok(Explanation { remarks, pictures: Vec::from_iter(pictures), ..Explanation::default() })
+        Ok(Explanation { remarks, ..Explanation::default() })
     }
 
     fn crosscheck(

@@ -1,6 +1,5 @@
 //! The properties of a model: the built-in ones, those in its text, and those that the user defines later.
 
-use itertools::Itertools;
 use paramcheck_interface::{Bug, Defined, Failure, Inclusion, Kind, Property, PropertyId};
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::Net;
@@ -15,7 +14,7 @@ use paramcheck_rewriting_model::syntax::ast::{ErrorDefinition, Item};
 use paramcheck_rewriting_model::syntax::{ast, parser, print};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_variables::lower::{FAULT, lower_ltl, lower_response, lower_safety};
-use paramcheck_rewriting_variables::model::{Expr, ExprKind, Safety};
+use paramcheck_rewriting_variables::model::{Expr, Safety};
 use paramcheck_rewriting_variables::plain;
 use paramcheck_rewriting_variables::temporal::{Ltl, Response};
 use paramcheck_text::diagnostic::Diagnostic;
@@ -44,7 +43,9 @@ impl Goal {
         match self {
             Goal::Safety(Violation::Condition(error)) => vec![error],
             Goal::Temporal(Temporal::Ltl(ltl)) => ltl.conditions(),
-            Goal::Temporal(Temporal::Response(response)) => vec![&response.from, &response.to],
+            Goal::Temporal(Temporal::Response(response)) => {
+                response.from.iter().chain([&response.to]).collect()
+            }
             Goal::Safety(Violation::Fault) | Goal::Temporal(Temporal::Liveness(_)) | Goal::Marking(_) => {
                 Vec::new()
             }
@@ -67,7 +68,7 @@ impl RewritingModel {
     /// Adds the built-in properties, and those in `syntax`.
     pub(super) fn add_declared(&mut self, syntax: &ast::Model) {
         let protocol = self.protocol.clone();
-        let deadlock = Violation::Condition(Expr::condition(ExprKind::Deadlock, Span::default()));
+        let deadlock = Violation::Condition(protocol.deadlock());
         self.add(
             Property::new("deadlock", Kind::Error, "deadlock", self.dialect.deadlock),
             Goal::Safety(deadlock),

@@ -14,7 +14,6 @@ use paramcheck_rewriting_variables::codes::NO_INITIAL_STATE;
 use paramcheck_rewriting_variables::instance::Instance;
 use paramcheck_rewriting_variables::semantics::{Halt, Interpreter};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Outcome};
 use paramcheck_text::source::Span;
 
@@ -65,6 +64,11 @@ fn net_errors(wanted: &[Wanted<'_>]) -> Vec<NamedError> {
 impl Encoded<'_> {
     pub(super) fn has_initial_state(&self) -> bool {
         self.commands.as_ref().is_none_or(|commands| commands.system.has_initial_state())
+    }
+
+    /// Whether the assumptions exclude the instance, so that it has no initial state by design.
+    pub(super) fn is_excluded(&self) -> bool {
+        self.commands.as_ref().is_some_and(|commands| commands.instance.parameter_values().is_empty())
     }
 
     /// Searches for a counterexample to each property. Without properties, it visits all reachable states.
@@ -199,12 +203,13 @@ impl RewritingModel {
         error.help("test the reference or the index first, as in `p != none & p.x`").into()
     }
 
-    /// The position of the `init` conditions, or else of the first variable.
+    /// The position of the `init` conditions, or else of the assumptions or the first variable.
     pub(super) fn initial_span(&self) -> Span {
+        let (assumptions, conditions) = self.protocol.initial.split_at(self.protocol.parameters.conditions);
         let variables = self.protocol.variables.iter().map(|variable| variable.span);
-        self.protocol
-            .initial
+        conditions
             .iter()
+            .chain(assumptions)
             .map(|condition| condition.span)
             .chain(variables)
             .next()

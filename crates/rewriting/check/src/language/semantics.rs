@@ -1,6 +1,6 @@
 //! The reference semantics of an instance, for replay and simulation, and the traces of counterexamples.
 //!
-//! The variables of a trace are the slots of the instance.
+//! The variables of a trace are the [entries](Entry) of the instance.
 
 use std::hash::{Hash, Hasher};
 use std::ops::Range;
@@ -22,7 +22,7 @@ use paramcheck_rewriting_model::rule::Rule;
 use paramcheck_rewriting_model::syntax::vocabulary::Rewriting;
 use paramcheck_rewriting_variables::instance::{Instance, InteractionId, SlotId, State, component};
 use paramcheck_rewriting_variables::model::{Domain, Expr};
-use paramcheck_rewriting_variables::semantics::{Fault, Interpreter, Origin, Step, UNSET};
+use paramcheck_rewriting_variables::semantics::{Entry, Fault, Interpreter, Origin, Step, UNSET};
 use paramcheck_rewriting_variables::{plain, semantics};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
@@ -67,13 +67,20 @@ pub(super) struct Reference<'a> {
     model: &'a RewritingModel,
     instance: &'a Instance<'a>,
     interpreter: Interpreter<'a>,
+    entries: Vec<Entry>,
     /// The source positions of a model without variables, whose protocol has none.
     rules: Option<WrittenRules<'a>>,
 }
 
 impl<'a> Reference<'a> {
     pub(super) fn new(model: &'a RewritingModel, interpreter: Interpreter<'a>) -> Self {
-        Reference { model, instance: interpreter.instance, interpreter, rules: None }
+        Reference {
+            model,
+            instance: interpreter.instance,
+            entries: interpreter.instance.entries(),
+            interpreter,
+            rules: None,
+        }
     }
 
     /// Makes every event carry its source position. This may parse the text again.
@@ -82,10 +89,14 @@ impl<'a> Reference<'a> {
         Reference { rules, ..self }
     }
 
-    /// The scope of a result for `property` in this instance.
-    pub(super) fn scope(&self, property: &Property) -> Scope {
+    /// The scope of a counterexample to `property` in this instance. `state` is any of its states.
+    pub(super) fn scope(&self, property: &Property, state: &State) -> Scope {
         let core = &self.model.core;
-        relevant_scope(Scope::new(extent(&core.system, self.instance.net.tree()), &core.settings), property)
+        let scope = Scope::new(extent(&core.system, self.instance.net.tree()), &core.settings);
+        relevant_scope(
+            Scope { symbolic: self.model.chosen_parameters(self.instance, state), ..scope },
+            property,
+        )
     }
 
     /// Names the components, or the values of quantified names, that make an error condition true.
@@ -180,11 +191,11 @@ impl<'a> Reference<'a> {
         Ok(self.interpreter.steps(state, &self.interpreter.known(state))?)
     }
 
-    fn value(&self, slot: SlotId, value: i64) -> Value {
-        match self.instance.slot_type(slot) {
-            ty if ty.domain == Domain::Bool => Value::Bool(value != 0),
-            ty if matches!(ty.domain, Domain::Range { .. }) => Value::Int(value),
-            ty => Value::Text(self.instance.value_name(ty, value)),
+    fn value(&self, entry: Entry, state: &State) -> Value {
+        match self.instance.slot_type(entry.first).domain {
+            Domain::Bool if !entry.is_set => Value::Bool(state[entry.first] != 0),
+            Domain::Range { .. } => Value::Int(state[entry.first]),
+            _ => Value::Text(self.instance.entry_value(entry, state)),
         }
     }
 
@@ -206,7 +217,7 @@ impl<'a> Reference<'a> {
     pub(super) fn end(&self, last: &State) -> End {
         // The recheck has evaluated this state within the same limit. If time is up now, only the annotation is lost.
         match self.steps(last) {
-            Ok(steps) if steps.is_empty() && self.interpreter.is_final(last) => End::Terminated,
+            Ok(steps) if steps.is_empty() && self.interpreter.is_terminated(last) => End::Terminated,
             Ok(steps) if steps.is_empty() => End::Deadlock,
             _ => End::Open,
         }
@@ -272,7 +283,11 @@ impl<'a> Reference<'a> {
         let trace = self.record(property, run, end)?;
         Ok(CheckResult {
             remarks,
-            ..CheckResult::new(property.clone(), self.scope(property), Trace { witnesses, ..trace }.into())
+            ..CheckResult::new(
+                property.clone(),
+                self.scope(property, &last),
+                Trace { witnesses, ..trace }.into(),
+            )
         })
     }
 
@@ -287,6 +302,29 @@ impl<'a> Reference<'a> {
         paramcheck_driver::record(self, &run, Some(property), &Budget::unlimited()).map_err(|halt| {
             Bug::new(format!("the counterexample to `{}` is not a run: {halt}", property.name))
         })
+    }
+
+    /// Returns the first values of an entry's slots with which `partial` can be completed to an initial state.
+    fn initial_offers(&self, entry: Entry, partial: &State) -> Result<Vec<Vec<i64>>, Halt> {
+        let mut offers = Vec::new();
+        let mut prefixes = vec![Vec::new()];
+        while offers.len() < MAX_OFFERED
+            && let Some(prefix) = prefixes.pop()
+        {
+            let mut state = partial.clone();
+            fill(&mut state, entry, &prefix);
+            if !prefix.is_empty() && !self.has_completion(&state)? {
+                continue;
+            }
+            match entry.slots().nth(prefix.len()) {
+                None => offers.push(prefix),
+                Some(slot) => {
+                    let values = self.interpreter.initial_values(slot, &state)?.into_iter();
+                    prefixes.extend(values.rev().map(|value| [&prefix[..], &[value]].concat()));
+                }
+            }
+        }
+        Ok(offers)
     }
 
     /// Whether some initial state completes `partial`.
@@ -327,15 +365,21 @@ impl RewritingModel {
         let last = instance.marking(run.last());
         let end = if !net.is_dead(&last) {
             End::Open
-        } else if reference.interpreter.is_final(run.last()) {
+        } else if reference.interpreter.is_terminated(run.last()) {
             End::Terminated
         } else {
             End::Deadlock
         };
         let witnesses = error.map_or_else(Vec::new, |error| reference.net_witnesses(&error.formula, &last));
+        let scope = reference.scope(property, &run.initial);
         let trace = Trace { witnesses, ..reference.record(property, run, end)? };
-        Ok(CheckResult::new(property.clone(), reference.scope(property), trace.into()))
+        Ok(CheckResult::new(property.clone(), scope, trace.into()))
     }
+}
+
+/// Sets the first slots of an entry.
+fn fill(state: &mut State, entry: Entry, values: &[i64]) {
+    entry.slots().zip(values).for_each(|(slot, value)| state[slot] = *value);
 }
 
 fn halted(halt: semantics::Halt) -> Halt {
@@ -354,11 +398,12 @@ impl Semantics for Reference<'_> {
         let instance = self.instance;
         let core = &self.model.core;
         let colors = core.system.types.indices().map(|id| pictures::colors(&core.system, id)).collect_vec();
-        let variables = instance.slots.enumerate().map(|(id, slot)| {
+        let variables = self.entries.iter().map(|&entry| {
+            let slot = &instance.slots[entry.first];
             let is_state = instance.protocol.is_state(slot.variable);
             Variable {
                 agent: slot.owner.map(|owner| self.name(owner)).unwrap_or_default(),
-                name: (!is_state).then(|| instance.element_name(id)),
+                name: (!is_state).then(|| instance.entry_name(entry)),
                 internal: false,
                 key: Some(slot.owner.map_or(pictures::SHARED.to_owned(), pictures::component_key)),
                 colors: slot
@@ -376,14 +421,13 @@ impl Semantics for Reference<'_> {
     }
 
     fn values(&self, state: &Concrete) -> Vec<Value> {
-        state.values.enumerate().map(|(slot, value)| self.value(slot, *value)).collect()
+        self.entries.iter().map(|entry| self.value(*entry, &state.values)).collect()
     }
 
     fn changes(&self, from: &Concrete, to: &Concrete) -> Vec<Change> {
-        let changed = to.values.enumerate().filter(|(slot, value)| from.values[*slot] != **value);
-        changed
-            .map(|(slot, value)| Change { variable: slot.index(), value: self.value(slot, *value) })
-            .collect()
+        let is_changed = |entry: &Entry| entry.slots().any(|slot| from.values[slot] != to.values[slot]);
+        let changed = self.entries.iter().enumerate().filter(|(_, entry)| is_changed(entry));
+        changed.map(|(variable, entry)| Change { variable, value: self.value(*entry, &to.values) }).collect()
     }
 
     fn event(&self, from: &Concrete, step: &Step) -> Event {
@@ -435,37 +479,34 @@ impl Semantics for Reference<'_> {
             }
         }
         let mut state = self.interpreter.partial();
-        for (slot, chosen) in state.indices().zip(chosen) {
-            if let Some(chosen) = chosen.as_ref().filter(|_| state[slot] == UNSET) {
-                let value = self.instance.value_named(self.instance.slot_type(slot), &chosen.to_string());
-                state[slot] = value.ok_or_else(|| {
+        for (&entry, chosen) in self.entries.iter().zip(chosen) {
+            if let Some(chosen) = chosen.as_ref().filter(|_| state[entry.first] == UNSET) {
+                let values = self.instance.entry_named(entry, &chosen.to_string()).ok_or_else(|| {
+                    let owner = self.instance.slots[entry.first].owner.map(|owner| self.name(owner) + ".");
                     Halt::Rejected(format!(
-                        "`{chosen}` is not a value of `{}`",
-                        self.instance.slot_name(slot)
+                        "`{chosen}` is not a value of `{}{}`",
+                        owner.unwrap_or_default(),
+                        self.instance.entry_name(entry)
                     ))
                 })?;
+                fill(&mut state, entry, &values);
             }
         }
         let no_state = || Halt::Rejected("no initial state has these values".to_owned());
-        for slot in state.indices() {
-            if state[slot] != UNSET {
+        for (variable, &entry) in self.entries.iter().enumerate() {
+            if state[entry.first] != UNSET {
                 continue;
             }
             let mut values = Vec::new();
-            for value in self.interpreter.initial_values(slot, &state)? {
-                state[slot] = value;
-                values.extend((values.len() < MAX_OFFERED && self.has_completion(&state)?).then_some(value));
+            for offer in self.initial_offers(entry, &state)? {
+                fill(&mut state, entry, &offer);
+                values.push(self.value(entry, &state));
             }
-            state[slot] = match values[..] {
-                [] => return Err(no_state()),
-                [only] => only,
-                _ => {
-                    return Ok(Start::Open {
-                        variable: slot.index(),
-                        values: values.iter().map(|value| self.value(slot, *value)).collect(),
-                    });
-                }
-            };
+            match values.len() {
+                0 => return Err(no_state()),
+                1 => {}
+                _ => return Ok(Start::Open { variable, values }),
+            }
         }
         self.interpreter
             .is_initial(&state)
@@ -488,7 +529,7 @@ impl Semantics for Reference<'_> {
     /// A step can choose any opaque or ordered value, so the choices also try those that `wanted` names.
     fn matching(&mut self, state: &Concrete, wanted: &paramcheck_interface::Step) -> Result<Vec<Step>, Halt> {
         let mut known = self.interpreter.known(&state.values);
-        let words = wanted.event.label.split([' ', ',', '(', ')']).map(str::to_owned);
+        let words = wanted.event.label.split([' ', ',', '(', ')', '}']).map(str::to_owned);
         let words = words.chain(wanted.changes.iter().map(|change| change.value.to_string())).collect_vec();
         for sort in known.indices() {
             known[sort].extend(words.iter().filter_map(|word| self.instance.sort_value_named(sort, word)));
@@ -497,7 +538,7 @@ impl Semantics for Reference<'_> {
     }
 
     fn is_terminated(&self, state: &Concrete) -> bool {
-        self.interpreter.is_final(&state.values)
+        self.interpreter.is_terminated(&state.values)
     }
 
     fn violates(&mut self, property: PropertyId, state: &Concrete) -> Result<bool, Halt> {

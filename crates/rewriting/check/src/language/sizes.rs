@@ -19,14 +19,19 @@ use paramcheck_text::index::Idx;
 const MAX_WORK: usize = 500_000;
 
 /// A number of components for each component type.
-type Counts = Vec<usize>;
+pub(super) type Counts = Vec<usize>;
 
 /// For each total size, the maximum count of each type among the trees of that size.
 type Maxima = BTreeMap<usize, Counts>;
 
+/// The number of components of each type in the instance of `tree`.
+pub(super) fn counts_of(system: &System, tree: &RewritingTree) -> Counts {
+    created_by(system, tree.nodes.iter().map(|node| &system.rules[node.rule]))
+}
+
 /// The size of the instance of `tree`.
 pub(super) fn of_tree(system: &System, tree: &RewritingTree) -> String {
-    let counts = created_by(system, tree.nodes.iter().map(|node| &system.rules[node.rule]));
+    let counts = counts_of(system, tree);
     phrase(system, &counts, |position| counts[position] > 0)
 }
 
@@ -126,7 +131,7 @@ fn maximum(left: &[usize], right: &[usize]) -> Counts {
 }
 
 /// The components that `rules` create directly.
-fn created_by<'a>(system: &System, rules: impl IntoIterator<Item = &'a Rule>) -> Counts {
+pub(super) fn created_by<'a>(system: &System, rules: impl IntoIterator<Item = &'a Rule>) -> Counts {
     let mut counts = vec![0; system.types.len()];
     for atom in rules.into_iter().flat_map(|rule| rule.instance_atoms()) {
         counts[atom.component.index()] += 1;

@@ -23,7 +23,7 @@ use paramcheck_rewriting_variables::model::{ActionId, Expr, ExprKind};
 use paramcheck_rewriting_variables::semantics::Origin;
 use paramcheck_rewriting_variables::temporal::Assumption;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Outcome, Phase};
 use paramcheck_text::source::Span;
 
@@ -85,8 +85,8 @@ pub(super) struct Task<'a> {
     pub(super) assumptions: Vec<Assumption>,
     /// The outcome of the search for a proof, if there was one.
     pub(super) attempt: Option<Attempt>,
-    /// The picture of a counterexample to induction, in SVG.
-    pub(super) induction: Option<String>,
+    /// The next step toward a proof.
+    pub(super) advice: Option<Advice>,
     /// The provers that have run to their end on the property.
     pub(super) tried: Vec<Method>,
     /// Whether the work on the product ran out, perhaps before linear invariants were tried.
@@ -117,7 +117,7 @@ impl<'a> Task<'a> {
             tally: Tally::default(),
             assumptions: Vec::new(),
             attempt: None,
-            induction: None,
+            advice: None,
             tried: Vec::new(),
             may_be_linear: false,
             elapsed: Duration::ZERO,
@@ -157,6 +157,8 @@ impl<'a> Task<'a> {
 #[derive(Default)]
 pub(super) struct Totals {
     pub(super) instances: usize,
+    /// The number of these instances that the assumptions exclude.
+    pub(super) excluded: usize,
     pub(super) states: usize,
     /// The limit that kept [`Sweep::count`] from counting all states.
     pub(super) incomplete: Option<Unknown>,
@@ -192,7 +194,7 @@ impl Totals {
 
     /// Resets the counts for another pass, and keeps what is known about the model.
     pub(super) fn restarted(self) -> Self {
-        Totals { instances: 0, states: 0, cost: 0, branching: 0, ..self }
+        Totals { instances: 0, excluded: 0, states: 0, cost: 0, branching: 0, ..self }
     }
 }
 
@@ -263,7 +265,7 @@ impl Checker for Sweep<'_> {
                     "the model has finitely many instances and all their reachable states were visited";
                 task.attempt = Some(Attempt::Proved(Box::new(self.proved(
                     task,
-                    task.tally.proof(totals.instances),
+                    task.tally.proof(totals.instances - totals.excluded),
                     reason,
                 ))));
             }
@@ -305,7 +307,10 @@ impl<'a> Sweep<'a> {
                 return Some(Err(Bug::new(format!("`{name}` has a proof and a counterexample"))));
             }
             (Some(Ok(violated)), _) => violated.clone(),
-            (None, Some(Attempt::Proved(proved))) if totals.has_initial_state || totals.instances == 0 => {
+            (None, Some(Attempt::Proved(proved)))
+                if totals.has_initial_state
+                    || totals.instances == 0 && self.model.protocol.parameters.conditions == 0 =>
+            {
                 (**proved).clone()
             }
             (None, _) if self.is_typed(task) && totals.has_initial_state => {
@@ -461,6 +466,7 @@ impl<'a> Sweep<'a> {
             }
         }
         totals.instances += 1;
+        totals.excluded += usize::from(encoded.is_excluded());
         totals.has_initial_state |= encoded.has_initial_state();
         totals.vacuity.record(self.model, encoded);
         if let Some(searched) = &searched {
@@ -615,10 +621,10 @@ impl<'a> Sweep<'a> {
                 format!("; no counterexample with {}", sizes::up_to(&self.model.core.system, size))
             }),
         );
-        let evidence =
-            Evidence { induction: task.induction.clone(), explored_up_to: covered, ..Evidence::default() };
+        let evidence = Evidence { explored_up_to: covered, ..Evidence::default() };
         let mut result =
             CheckResult { evidence: Some(Arc::new(evidence)), ..self.result(task, unknown.into()) };
+        result.advice.extend(task.advice.clone());
         result.details.extend(
             covered.map(|size| Detail::verbose("explored-up-to", format!("size {size}")).with_value(size)),
         );

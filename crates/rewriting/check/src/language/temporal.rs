@@ -14,7 +14,6 @@ use paramcheck_rewriting_variables::semantics::Interpreter;
 use paramcheck_rewriting_variables::temporal::{Assumption, Ltl, Obligation, Response};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::NO_COMPONENT;
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::model::RewritingModel;
@@ -165,8 +164,8 @@ impl RewritingModel {
         let mut reference = Reference::new(self, interpreter);
         let end = lasso.loop_from.map_or_else(|| reference.end(lasso.run.last()), |from| End::Loop { from });
         let witnesses = Vec::from_iter(component.map(|component| reference.name(component)));
+        let mut scope = reference.scope(property, &lasso.run.initial);
         let trace = Trace { witnesses, ..reference.record(property, lasso.run, end)? };
-        let mut scope = reference.scope(property);
         scope.settings.fairness = self.stated_fairness(temporal);
         let result = CheckResult { remarks, ..CheckResult::new(property.clone(), scope, trace.into()) };
         Ok(Refuted { result, blames_declaration })

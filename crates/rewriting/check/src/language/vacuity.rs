@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use paramcheck_driver::text::plural;
 use paramcheck_rewriting_variables::codes::VACUOUS_INSTANCE;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::index::Idx;
 
 use super::model::RewritingModel;
 use super::search::Encoded;
@@ -16,6 +15,8 @@ use super::sizes;
 pub(super) struct Vacuity {
     /// For each size, the components of the first instance without an initial state, as in `3 Node`.
     vacuous: BTreeMap<usize, String>,
+    /// The size of the smallest instance that the assumptions exclude. Such instances deserve no warning.
+    smallest_excluded: Option<usize>,
     /// The size of the smallest instance that has an initial state.
     smallest_nonvacuous: Option<usize>,
 }
@@ -27,6 +28,8 @@ impl Vacuity {
         let size = net.components().len();
         if encoded.has_initial_state() {
             self.smallest_nonvacuous.get_or_insert(size);
+        } else if encoded.is_excluded() {
+            self.smallest_excluded.get_or_insert(size);
         } else {
             self.vacuous.entry(size).or_insert_with(|| sizes::of_net(&model.core.system, net));
         }
@@ -34,7 +37,7 @@ impl Vacuity {
 
     /// Whether instances with at most `size` components were recorded, and none of them has an initial state.
     pub(super) fn is_vacuous_up_to(&self, size: usize) -> bool {
-        self.vacuous.range(..=size).next().is_some()
+        self.vacuous.keys().chain(&self.smallest_excluded).any(|recorded| *recorded <= size)
             && self.smallest_nonvacuous.is_none_or(|smallest| smallest > size)
     }
 

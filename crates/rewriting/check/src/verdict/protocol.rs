@@ -7,6 +7,7 @@
 pub mod clauses;
 pub mod cycle;
 pub mod foreign;
+pub mod ranking;
 pub mod temporal;
 pub mod walk;
 
@@ -15,7 +16,7 @@ use paramcheck_explicit::breadth_first::breadth_first;
 use paramcheck_explicit::result::{Incomplete, Limits, Run};
 use paramcheck_explicit::system::{Goal, Halt, Packed};
 use paramcheck_interface::{Bug, Reason, Unknown};
-use paramcheck_rewriting_engine::ground::{error_condition, is_final};
+use paramcheck_rewriting_engine::ground::error_condition;
 use paramcheck_rewriting_engine::nets::system::search::Reduction;
 use paramcheck_rewriting_engine::nets::system::search::is_worth_reducing;
 use paramcheck_rewriting_engine::nets::system::symmetry::Family;
@@ -181,12 +182,12 @@ pub fn search(
         Violation::Condition(error) => error_condition(instance, error, limits.budget).map(Some),
     });
     let conditions = conditions.collect_vec();
-    let is_final = is_final(instance);
+
     let goals = conditions.iter().flatten().map(|condition| match condition {
         Some(condition) => system.goal(condition),
         None => Goal::of_halt(|halt| matches!(halt, Halt::Fault(..))),
     });
-    let terminated = Goal::of_dead(|state| system.holds(&is_final, state)).counted();
+    let terminated = Goal::of_dead(|state| system.holds(&system.is_terminated, state)).counted();
     let goals = [terminated].into_iter().chain(goals).collect_vec();
     let errors = violations.iter().filter_map(|violation| violation.condition()).collect_vec();
     // If the budget is exhausted here, the unreduced search reports it.

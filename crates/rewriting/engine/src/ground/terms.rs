@@ -10,7 +10,7 @@ use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_variables::instance::{Instance, NotBuilt, SlotId, component};
 use paramcheck_rewriting_variables::model::{
-    Arithmetic, Domain, Expr, ExprKind, LocalId, NONE, Place, Quantifier, Type,
+    Arithmetic, Domain, Expr, ExprKind, Local, LocalId, NONE, Place, Quantifier, Type,
 };
 use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::{Idx, IndexVec};
@@ -154,20 +154,14 @@ impl<'a> Grounder<'a> {
                     any([condition.fault, branch(self.copy(&condition.value)?, then.fault, otherwise.fault)]);
                 Term { value: branch(condition.value, then.value, otherwise.value), fault }
             }
-            ExprKind::Quantified(quantifier, local, body) => {
-                let mut values = Vec::new();
-                let mut faults = Vec::new();
-                for value in instance.values(&local.ty) {
-                    self.bind(local.id, number(value));
-                    let Term { value, fault } = self.term(body)?;
-                    values.push(value);
-                    faults.push(fault);
-                }
-                Term {
-                    value: if *quantifier == Quantifier::Forall { all(values) } else { any(values) },
-                    fault: any(faults),
-                }
+            ExprKind::Quantified(Quantifier::Forall, local, body) => self.unrolled(local, body, all)?,
+            ExprKind::Quantified(Quantifier::Exists, local, body) => self.unrolled(local, body, any)?,
+            ExprKind::Sum(local, body) => {
+                let summand =
+                    |value| if body.ty == Type::BOOL { branch(value, number(1), number(0)) } else { value };
+                self.unrolled(local, body, |values| sum(values.into_iter().map(summand)))?
             }
+            ExprKind::Size(ty) => Term::total(number(instance.size(*ty))),
             ExprKind::Related(relation, arguments) => {
                 let mut selectors = Vec::new();
                 let mut faults = Vec::new();
@@ -203,6 +197,24 @@ impl<'a> Grounder<'a> {
                 Term::total(self.deadlock.clone())
             }
         })
+    }
+
+    /// Grounds `body` for every value of `local`, and combines the results.
+    fn unrolled(
+        &mut self,
+        local: &Local,
+        body: &Expr,
+        combine: impl FnOnce(Vec<Expression>) -> Expression,
+    ) -> Result<Term, NotBuilt> {
+        let mut values = Vec::new();
+        let mut faults = Vec::new();
+        for value in self.instance.values(&local.ty) {
+            self.bind(local.id, number(value));
+            let Term { value, fault } = self.term(body)?;
+            values.push(value);
+            faults.push(fault);
+        }
+        Ok(Term { value: combine(values), fault: any(faults) })
     }
 
     /// Grounds a conjunction or, if the `decisive` value is true, a disjunction.

@@ -16,7 +16,11 @@ use crate::syntax::ast::{Item, Model};
 
 /// The values of a model's constants, by name. Each fits in 32 bits.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Constants(BTreeMap<String, i64>);
+pub struct Constants {
+    values: BTreeMap<String, i64>,
+    /// The names that `param` declares, each with the value to which the user has fixed it, if any.
+    parameters: BTreeMap<String, Option<i64>>,
+}
 
 impl Constants {
     /// Evaluates the constants of `model`. The values in `overrides` replace those in the text.
@@ -34,8 +38,18 @@ impl Constants {
                 report.add(defined_twice(&errors::DUPLICATE_DEFINITION, &what, name.span, first.name.span));
             }
         }
-        for name in overrides.keys().filter(|name| !declared.contains_key(name.as_str())) {
-            report.add(no_such_constant(name, &declared));
+        let mut constants = Constants::default();
+        for item in &model.items {
+            if let Item::Parameters(parameters) = item {
+                for name in &parameters.names {
+                    constants.parameters.insert(name.text.clone(), overrides.get(&name.text).copied());
+                }
+            }
+        }
+        let known =
+            declared.keys().copied().chain(constants.parameters.keys().map(String::as_str)).collect_vec();
+        for name in overrides.keys().filter(|name| !known.contains(&name.as_str())) {
+            report.add(no_such_constant(model, name, &known));
         }
         let uses = |name| {
             let names = declared[name].body.names().into_iter().map(|used| used.text.as_str());
@@ -48,19 +62,23 @@ impl Constants {
         if report.has_errors() {
             return Err(report.into_diagnostics());
         }
-        let mut constants = Constants::default();
         for name in order {
             let body = &declared[name].body;
             let value =
                 overrides.get(name).map_or_else(|| constants.value(body), |value| fitting(*value, body.span));
-            constants.0.insert(name.to_owned(), value.map_err(|error| vec![error])?);
+            constants.values.insert(name.to_owned(), value.map_err(|error| vec![error])?);
         }
         Ok(constants)
     }
 
     /// Returns the value of the constant `name`.
     pub fn get(&self, name: &str) -> Option<i64> {
-        self.0.get(name).copied()
+        self.values.get(name).copied()
+    }
+
+    /// Returns the value to which the user has fixed the parameter `name`.
+    pub fn fixed_parameter(&self, name: &str) -> Option<i64> {
+        *self.parameters.get(name)?
     }
 
     /// Evaluates arithmetic on numbers and constants.
@@ -74,7 +92,11 @@ impl Constants {
         let value = match &expression.kind {
             Kind::Number(number) => *number,
             Kind::Name(name) => self.get(&name.text).ok_or_else(|| {
-                let help = match nearest(&name.text, self.0.keys().map(String::as_str)) {
+                let help = match nearest(&name.text, self.values.keys().map(String::as_str)) {
+                    _ if self.parameters.contains_key(&name.text) => format!(
+                        "a parameter has many values; for a single one, write `const {} = 3;`",
+                        name.text
+                    ),
                     Some(near) => format!("did you mean `{near}`?"),
                     None => format!("declare it, as in `const {} = 3;`", name.text),
                 };
@@ -104,8 +126,13 @@ fn fitting(value: i64, span: Span) -> Result<i64, Diagnostic> {
     })
 }
 
-fn no_such_constant(name: &str, declared: &BTreeMap<&str, &Definition>) -> Diagnostic {
-    let help = match nearest(name, declared.keys().copied()) {
+fn no_such_constant(model: &Model, name: &str, known: &[&str]) -> Diagnostic {
+    let is_type = model
+        .items
+        .iter()
+        .any(|item| matches!(item, Item::Component(component) if component.name.text == name));
+    let help = match nearest(name, known.iter().copied()) {
+        _ if is_type => format!("`{name}` is a component type; select its size with `--size {name}=3`"),
         Some(near) => format!("did you mean `{near}`?"),
         None => "the model covers all sizes; select sizes with `--size 3` or `--size 2..5`".to_owned(),
     };

@@ -145,7 +145,7 @@ fn collect<'a>(
 
 /// Sorts definitions topologically, so that each comes after those that it `uses`. A use that closes a cycle
 /// is ignored, and the cycle is passed to `on_cycle`.
-pub(super) fn used_first<D: Copy + Eq + Hash, U: Iterator<Item = D>>(
+pub fn used_first<D: Copy + Eq + Hash, U: Iterator<Item = D>>(
     definitions: impl Iterator<Item = D>,
     uses: impl Fn(D) -> U,
     mut on_cycle: impl FnMut(Vec<D>),

@@ -23,11 +23,16 @@ const MAX_ADDED: usize = 1_000_000;
 /// can use a declared type, so types do not count.
 pub fn is_protocol(model: &Model, constants: &Constants) -> bool {
     let added = |body| expanded_size(body, constants).saturating_sub(size(body));
-    if conditions(model).map(added).fold(0, usize::saturating_add) > MAX_ADDED {
+    if conditions(model).map(added).fold(0, usize::saturating_add) > MAX_ADDED || counts_type(model) {
         return true;
     }
     model.items.iter().any(|item| match item {
-        Item::Variables(_) | Item::Action(_) | Item::Initial(_) => true,
+        Item::Variables(_)
+        | Item::Action(_)
+        | Item::Initial(_)
+        | Item::Final(_)
+        | Item::Parameters(_)
+        | Item::Assumption(_) => true,
         Item::Component(component) => component.items.iter().any(|item| match item {
             ComponentItem::Variables(_) => true,
             ComponentItem::Transition(transition) => transition.behavior != Behavior::default(),
@@ -45,6 +50,22 @@ pub fn is_protocol(model: &Model, constants: &Constants) -> bool {
         Item::Response(_) => true,
         _ => false,
     })
+}
+
+/// Whether a condition has `#T` for a component type `T`.
+fn counts_type(model: &Model) -> bool {
+    fn within(expression: &Expression, types: &FxHashSet<&str>) -> bool {
+        match &expression.kind {
+            Kind::Count(term) => term.component.is_none() && types.contains(term.state.text.as_str()),
+            _ => expression.operands().into_iter().any(|operand| within(operand, types)),
+        }
+    }
+    let types = model.items.iter().filter_map(|item| match item {
+        Item::Component(component) => Some(component.name.text.as_str()),
+        _ => None,
+    });
+    let types = types.collect();
+    conditions(model).any(|condition| within(condition, &types))
 }
 
 /// Whether an error condition uses the transitive closure of a link.

@@ -57,7 +57,13 @@ pub enum Item {
     /// `action take(p: Proc) when … { … }`
     Action(data::Action),
     /// `init …;`
-    Initial(data::Initial),
+    Initial(data::Constraint),
+    /// `final when …;`
+    Final(data::Constraint),
+    /// `param R, W;`
+    Parameters(data::ModelParameters),
+    /// `assume …;`
+    Assumption(data::Constraint),
     /// `invariant NAME = …;`, or `error NAME = …;` with a general expression.
     Safety(data::Safety),
 }
@@ -81,7 +87,10 @@ impl Item {
             | Item::Type(data::TypeDefinition { span, .. })
             | Item::Variables(data::Variables { span, .. })
             | Item::Action(data::Action { span, .. })
-            | Item::Initial(data::Initial { span, .. })
+            | Item::Initial(data::Constraint { span, .. })
+            | Item::Final(data::Constraint { span, .. })
+            | Item::Parameters(data::ModelParameters { span, .. })
+            | Item::Assumption(data::Constraint { span, .. })
             | Item::Safety(data::Safety { span, .. }) => *span,
         }
     }
@@ -241,7 +250,7 @@ pub struct Atom {
     /// The initial states in brackets, if any.
     pub initial: Option<StateSet>,
     /// The initial values in brackets, as in `Node[root = true](x)`.
-    pub values: Vec<data::InitialValue>,
+    pub values: Vec<data::NamedValue>,
     /// The variables.
     pub arguments: Vec<Ident>,
     /// The span of the atom.

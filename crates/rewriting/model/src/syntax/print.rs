@@ -107,10 +107,10 @@ fn section(item: &Item) -> u8 {
         Item::Component(_) => 0,
         Item::Link(_) | Item::Shape(_) => 1,
         Item::Rule(_) => 2,
-        Item::Error(_) | Item::Critical(_) | Item::Safety(_) => 3,
+        Item::Error(_) | Item::Critical(_) | Item::Safety(_) | Item::Final(_) => 3,
         Item::System(_) => 4,
         Item::Liveness(_) | Item::Response(_) | Item::Fairness(_) => 5,
-        Item::Constant(_) | Item::Type(_) => 6,
+        Item::Constant(_) | Item::Type(_) | Item::Parameters(_) | Item::Assumption(_) => 6,
         Item::Variables(_) | Item::Initial(_) => 7,
         Item::Definition(_) => 8,
         Item::Action(_) => 9,
@@ -137,7 +137,12 @@ fn item(item: &Item, source: Source<'_>) -> Doc {
         Item::Type(definition) => printer.type_definition(definition),
         Item::Variables(variables) => printer.variables(variables),
         Item::Action(action) => printer.action(action),
-        Item::Initial(initial) => printer.initial(&initial.condition),
+        Item::Initial(initial) => printer.constraint("init ", &initial.condition),
+        Item::Final(termination) => printer.constraint("final when ", &termination.condition),
+        Item::Assumption(assumption) => printer.constraint("assume ", &assumption.condition),
+        Item::Parameters(parameters) => {
+            arranged(Construct::filled("param", pieces::name_pieces(&parameters.names)))
+        }
         Item::Safety(safety) => {
             let head = format!("{} {} =", safety.kind.word(), safety.name.text);
             printer.defined(Doc::plain(head), &safety.body)

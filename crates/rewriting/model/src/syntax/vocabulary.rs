@@ -42,6 +42,10 @@ impl Vocabulary for Rewriting {
         ("\\A", "write `forall i in Proc: …`"),
         ("\\E", "write `exists i in Proc: …`"),
         ("\\in", "write `in`"),
+        ("\\cup", "write `+` for the union of sets"),
+        ("\\cap", "write `*` for the intersection of sets"),
+        ("\\subseteq", "write `<=` for the inclusion of sets"),
+        ("|->", "a record is written `{src: n, kind: ack}`"),
     ];
     const HAS_PRIMES: bool = true;
 
@@ -64,7 +68,9 @@ impl Vocabulary for Rewriting {
             '∀' => "write `forall i in Proc: …`, or `all1` or `all2` inside `wsks { … }`",
             '\u{2010}'..='\u{2015}' | '\u{2212}' => "write the dash as `-`",
             '\u{2018}' | '\u{2019}' | '\u{2032}' => "write the prime as `'`",
-            '/' => "there is no division; comments begin with `//`, or are enclosed in `/*` and `*/`",
+            '/' => {
+                "there is no division: multiply the other side, as in `2 * count(…) > #Node`; comments begin with `//`"
+            }
             '\\' => "comments begin with `//`, or are enclosed in `/*` and `*/`",
             _ => return None,
         })
@@ -113,6 +119,8 @@ define_spellings! {
         AtLeast = ">=",
         AtMost = "<=",
         Assign = ":=",
+        PlusAssign = "+=",
+        MinusAssign = "-=",
         DoubleDot = "..",
         Semicolon = ";",
         Colon = ":",

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_rewriting_model::codes::errors;
 use paramcheck_rewriting_model::component::TypeId;
-use paramcheck_rewriting_model::lower::{Constants, link_marker};
+use paramcheck_rewriting_model::lower::{Constants, link_marker, used_first};
 use paramcheck_rewriting_model::syntax::ast::data::{
     self, Behavior, Block, Expression, StatementKind, TypeBody, Variables,
 };
@@ -15,15 +15,15 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashMap;
 
 use super::architecture::states;
-use super::{FAULT, Global, NamedCondition, Names, did_you_mean, items};
+use super::expression::Lowering;
+use super::types::{check_elements, resolve, resolve_index, resolve_optional, resolve_record};
+use super::{FAULT, Global, NamedCondition, Names, items};
 use crate::codes;
-use crate::model::{Domain, Initial, Link, Protocol, Sort, States, Type, Variable, VariableId};
-
-/// The maximum number of values that one variable stores, counting each index of a component type as one value.
-const MAX_ELEMENTS: u64 = 1 << 16;
+use crate::model::notation::{DataType, Part};
+use crate::model::{Domain, Initial, Link, MAX_COUNT, Protocol, Sort, States, Type, Variable, VariableId};
 
 /// Returns the protocol with all its declarations, but without initial values, steps and properties.
 pub(super) fn declare(
@@ -46,6 +46,8 @@ pub(super) fn declare(
         properties: Vec::new(),
         fairness: Default::default(),
         responses: Vec::new(),
+        termination: None,
+        parameters: Default::default(),
         names: Names { constants: constants.clone(), ..Names::default() },
     };
     let mut declarer = Declarer { protocol: &mut protocol, report };
@@ -55,6 +57,10 @@ pub(super) fn declare(
     declarer.links(model);
     declarer.types(model);
     if !declarer.report.iter().any(Diagnostic::is_error) {
+        for name in items!(model, Parameters).flat_map(|parameters| &parameters.names) {
+            let id = declarer.add(name, None, &[], DataType::Scalar(Type::range(0, MAX_COUNT)));
+            declarer.protocol.parameters.variables.push(id);
+        }
         items!(model, Variables).for_each(|variables| declarer.variables(variables, None));
         for (position, component) in items!(model, Component).enumerate() {
             declarer.component(TypeId::new(position), component);
@@ -115,10 +121,10 @@ impl Declarer<'_> {
                 written.0.extend(definition.parameters.iter().map(|parameters| &parameters.domain));
                 written.expression(&definition.body);
             }
-            Item::Type(data::TypeDefinition { body: TypeBody::Alias(alias), .. }) => written.0.push(alias),
+            Item::Type(definition) => written.0.extend(constituents(&definition.body)),
             Item::Variables(variables) => written.variables(variables),
             Item::Action(action) => written.behavior(&action.behavior),
-            Item::Initial(initial) => written.expression(&initial.condition),
+            Item::Initial(constraint) | Item::Final(constraint) => written.expression(&constraint.condition),
             Item::Safety(safety) => written.expression(&safety.body),
             Item::Component(component) => {
                 self.symbols(states(component));
@@ -133,7 +139,7 @@ impl Declarer<'_> {
             _ => {}
         }
         for ty in written.0 {
-            if let data::Type::Enumeration(values) = ty {
+            if let data::Type::Enumeration(values) = innermost(ty) {
                 self.symbols(values);
             }
         }
@@ -158,54 +164,58 @@ impl Declarer<'_> {
         let mut spans: FxHashMap<&str, Span> = FxHashMap::default();
         for (position, component) in items!(model, Component).enumerate() {
             spans.insert(&component.name.text, component.name.span);
-            self.protocol
-                .names
-                .types
-                .insert(component.name.text.clone(), Domain::Component(TypeId::new(position)).into());
+            let ty = DataType::Scalar(Domain::Component(TypeId::new(position)).into());
+            self.protocol.names.types.insert(component.name.text.clone(), ty);
         }
-        let mut aliases = FxHashMap::default();
-        for data::TypeDefinition { name, body, .. } in items!(model, Type) {
+        let mut derived = Vec::new();
+        for definition @ data::TypeDefinition { name, body, .. } in items!(model, Type) {
             if let Some(first) = spans.insert(&name.text, name.span) {
                 self.report.push(defined_twice("type", name, first));
-            } else if let TypeBody::Alias(alias) = body {
-                aliases.insert(name.text.as_str(), alias);
-            } else {
+            } else if let TypeBody::Opaque | TypeBody::Ordered = body {
                 let sort = self
                     .protocol
                     .sorts
                     .push(Sort { name: name.text.clone(), is_ordered: *body == TypeBody::Ordered });
-                self.protocol.names.types.insert(name.text.clone(), Domain::Sort(sort).into());
-            }
-        }
-        for definition in items!(model, Type) {
-            // Follow the chain of aliases to a type that is known or written out.
-            let mut name = definition.name.text.as_str();
-            let mut chain = FxHashSet::default();
-            let resolved = loop {
-                let Some(&alias) = aliases.get(name) else { break None };
-                if !chain.insert(name) {
-                    let message = format!("type `{}` is defined in terms of itself", definition.name.text);
-                    let error = Diagnostic::new(&codes::RECURSIVE, message, definition.name.span, "");
-                    break Some(Err(error.help("use a range, an enumeration or another type")));
-                }
-                match alias {
-                    data::Type::Named(next) if aliases.contains_key(next.text.as_str()) => name = &next.text,
-                    _ => break Some(resolve(self.protocol, alias)),
-                }
-            };
-            match resolved {
-                Some(Ok(ty)) => self
-                    .protocol
+                self.protocol
                     .names
                     .types
-                    .extend(chain.iter().map(|name| ((*name).to_owned(), ty.clone()))),
-                Some(Err(error)) => return self.report.push(error),
-                None => {}
-            }
-            for name in chain {
-                aliases.remove(name);
+                    .insert(name.text.clone(), DataType::Scalar(Domain::Sort(sort).into()));
+            } else {
+                derived.push(definition);
             }
         }
+        if let Err(error) = self.derived_types(&derived) {
+            self.report.push(error);
+        }
+    }
+
+    /// Declares aliases and records, each after the types that it uses.
+    fn derived_types(&mut self, definitions: &[&data::TypeDefinition]) -> Lowering<()> {
+        let positions: FxHashMap<&str, usize> =
+            definitions.iter().map(|own| own.name.text.as_str()).zip(0..).collect();
+        let position = |ty| match innermost(ty) {
+            data::Type::Named(name) => positions.get(name.text.as_str()).copied(),
+            _ => None,
+        };
+        let uses = |user: usize| constituents(&definitions[user].body).into_iter().filter_map(position);
+        let mut recursive = None;
+        let order =
+            used_first(0..definitions.len(), uses, |cycle| recursive = recursive.or(cycle.into_iter().min()));
+        if let Some(name) = recursive.map(|position| &definitions[position].name) {
+            let message = format!("type `{}` is defined in terms of itself", name.text);
+            let error = Diagnostic::new(&codes::RECURSIVE, message, name.span, "");
+            return Err(error.help("use a range, an enumeration or another type"));
+        }
+        for data::TypeDefinition { name, body, .. } in order.into_iter().map(|position| definitions[position])
+        {
+            let ty = match body {
+                TypeBody::Alias(alias) => resolve(self.protocol, alias)?,
+                TypeBody::Record(fields) => resolve_record(self.protocol, fields, name.span)?,
+                TypeBody::Opaque | TypeBody::Ordered => unreachable!("a sort is not derived"),
+            };
+            self.protocol.names.types.insert(name.text.clone(), ty);
+        }
+        Ok(())
     }
 
     fn component(&mut self, owner: TypeId, component: &Component) {
@@ -214,7 +224,7 @@ impl Declarer<'_> {
         let declared = states(component).next().map(|first| {
             let ty = Domain::Enumeration(values.iter().copied().sorted().collect()).into();
             let name = Ident { text: "state".to_owned(), span: first.span };
-            States { variable: self.add(&name, Some(owner), Vec::new(), ty), values }
+            States { variable: self.add(&name, Some(owner), &[], DataType::Scalar(ty)), values }
         });
         self.protocol.states.push(declared);
         for item in &component.items {
@@ -226,27 +236,63 @@ impl Declarer<'_> {
 
     fn variables(&mut self, variables: &Variables, owner: Option<TypeId>) {
         for declared in &variables.declared {
-            match variable_type(self.protocol, variables)
-                .and_then(|ty| Ok((index_types(self.protocol, declared)?, ty)))
-            {
-                Ok((indices, ty)) => drop(self.add(&declared.name, owner, indices, ty)),
-                Err(error) => self.report.push(error),
+            let indices: Lowering<Vec<_>> =
+                declared.indices.iter().map(|index| resolve_index(self.protocol, index)).collect();
+            match (resolve_optional(self.protocol, &variables.domain, variables.is_optional), indices) {
+                (Ok(ty), Ok(indices)) => _ = self.add(&declared.name, owner, &indices, ty),
+                (Err(error), _) | (_, Err(error)) => self.report.push(error),
             }
         }
     }
 
-    fn add(&mut self, name: &Ident, owner: Option<TypeId>, indices: Vec<Type>, ty: Type) -> VariableId {
+    /// Declares one variable for each leaf of `declared`, and returns the first.
+    fn add(
+        &mut self,
+        name: &Ident,
+        owner: Option<TypeId>,
+        indices: &[Type],
+        declared: DataType,
+    ) -> VariableId {
         if let Some(first) = owner.and_then(|owner| field(self.protocol, owner, &name.text)) {
             self.report.push(defined_twice("variable", name, self.protocol.variables[first].span));
         }
-        let variable =
-            Variable { name: name.text.clone(), owner, indices, ty, initial: Initial::Any, span: name.span };
-        let id = self.protocol.variables.push(variable);
-        match owner {
-            Some(_) => self.protocol.names.fields.entry(name.text.clone()).or_default().push(id),
-            None => self.global(name, Global::Variable(id)),
+        let first = VariableId::new(self.protocol.variables.len());
+        for (path, leaf) in declared.leaves() {
+            let (ty, member) = match leaf {
+                DataType::Scalar(ty) => (ty.clone(), None),
+                DataType::Set(member) => (Type::BOOL, member.as_deref()),
+                DataType::Record(_) => unreachable!("a leaf is not a record"),
+            };
+            let variable = Variable {
+                name: format!("{}{path}", name.text),
+                owner,
+                indices: indices
+                    .iter()
+                    .chain(member.into_iter().flat_map(DataType::scalars))
+                    .cloned()
+                    .collect(),
+                ty,
+                initial: Initial::Any,
+                span: name.span,
+            };
+            self.report.extend(check_elements(name, &variable.indices).err());
+            let id = self.protocol.variables.push(variable);
+            if !matches!(declared, DataType::Scalar(_)) {
+                let part = Part {
+                    name: name.text.clone(),
+                    dimensions: indices.len(),
+                    path,
+                    member: member.cloned(),
+                };
+                self.protocol.names.notation.parts.insert(id, part);
+            }
         }
-        id
+        self.protocol.names.declared.insert(first, declared);
+        match owner {
+            Some(_) => self.protocol.names.fields.entry(name.text.clone()).or_default().push(first),
+            None => self.global(name, Global::Variable(first)),
+        }
+        first
     }
 
     fn properties(&mut self, model: &Model) {
@@ -292,7 +338,7 @@ pub(super) fn field(protocol: &Protocol, owner: TypeId, name: &str) -> Option<Va
         .map(|position| named[position])
 }
 
-fn symbol(protocol: &Protocol, name: &Ident) -> Result<i64, Diagnostic> {
+pub(super) fn symbol(protocol: &Protocol, name: &Ident) -> Result<i64, Diagnostic> {
     match protocol.names.globals.get(&name.text) {
         Some((Global::Symbol(symbol), _)) => Ok(symbol.index() as i64),
         Some((_, first)) => Err(hidden(name, *first)),
@@ -306,90 +352,18 @@ fn symbol(protocol: &Protocol, name: &Ident) -> Result<i64, Diagnostic> {
     }
 }
 
-/// Resolves a written type.
-pub(super) fn resolve(protocol: &Protocol, written: &data::Type) -> Result<Type, Diagnostic> {
-    let Names { types, constants, .. } = &protocol.names;
-    match written {
-        data::Type::Named(name) => match types.get(&name.text) {
-            Some(ty) => Ok(ty.clone()),
-            None if name.text == "bool" => Ok(Type::BOOL),
-            None => {
-                let help = match name.text.to_lowercase().as_str() {
-                    "int" | "integer" | "nat" | "byte" => {
-                        Some("numbers are bounded: use a range such as `0..3`".to_owned())
-                    }
-                    _ => did_you_mean(&name.text, types.keys().map(String::as_str).chain(["bool"])),
-                };
-                let help = help.unwrap_or_else(|| format!("declare it, as in `type {} = 0..3;`", name.text));
-                Err(Diagnostic::new(
-                    &codes::UNKNOWN_NAME,
-                    format!("unknown type `{}`", name.text),
-                    name.span,
-                    "",
-                )
-                .help(help))
-            }
-        },
-        data::Type::Range(bounds) => match (constants.value(&bounds[0])?, constants.value(&bounds[1])?) {
-            (low, high) if low <= high => Ok(Type::range(low, high)),
-            (low, high) => Err(Diagnostic::new(
-                &codes::NEVER_IN_RANGE,
-                format!("the range {low}..{high} is empty"),
-                written.span(),
-                "",
-            )
-            .help("write the smaller bound first; both bounds are included")),
-        },
-        data::Type::Enumeration(names) => {
-            let values: Vec<i64> = names.iter().map(|name| symbol(protocol, name)).try_collect()?;
-            Ok(Domain::Enumeration(values.into_iter().sorted().dedup().collect()).into())
-        }
+/// Returns the types that are written in the definition of a type.
+fn constituents(body: &TypeBody) -> Vec<&data::Type> {
+    match body {
+        TypeBody::Opaque | TypeBody::Ordered => Vec::new(),
+        TypeBody::Alias(alias) => vec![alias],
+        TypeBody::Record(all) => all.iter().map(|fields| &fields.domain).collect(),
     }
 }
 
-/// Resolves the type of `what`, which must be finite or a component type.
-pub(super) fn resolve_finite(
-    protocol: &Protocol,
-    written: &data::Type,
-    what: &str,
-) -> Result<Type, Diagnostic> {
-    let ty = resolve(protocol, written)?;
-    if ty.sort().is_none() {
-        return Ok(ty);
-    }
-    let message = format!("{what} cannot range over the infinite type `{}`", protocol.type_name(&ty));
-    let help = "use a component type instead, and read the values from its variables";
-    Err(Diagnostic::new(&codes::INFINITE_TYPE, message, written.span(), "").help(help))
-}
-
-fn variable_type(protocol: &Protocol, variables: &Variables) -> Result<Type, Diagnostic> {
-    let ty = resolve(protocol, &variables.domain)?;
-    if variables.is_optional && ty.sort().is_none() && ty.component().is_none() {
-        let message = format!("the type `{}` cannot be optional", protocol.type_name(&ty));
-        let help =
-            "`?` applies to references and to opaque and ordered types; add a value to this type instead";
-        return Err(
-            Diagnostic::new(&codes::NO_SUCH_OPERATION, message, variables.domain.span(), "").help(help)
-        );
-    }
-    Ok(Type { is_optional: variables.is_optional, ..ty })
-}
-
-fn index_types(protocol: &Protocol, declared: &data::Declared) -> Result<Vec<Type>, Diagnostic> {
-    let indices: Vec<Type> =
-        declared.indices.iter().map(|index| resolve_finite(protocol, index, "an index")).try_collect()?;
-    let count = |ty: &Type| match &ty.domain {
-        Domain::Range { low, high } => high.abs_diff(*low) + 1,
-        Domain::Enumeration(values) => values.len() as u64,
-        Domain::Bool => 2,
-        _ => 1,
-    };
-    if indices.len() > 16 || indices.iter().map(count).fold(1, u64::saturating_mul) > MAX_ELEMENTS {
-        let message = format!("the array `{}` is too large", declared.name.text);
-        let help = format!("an array can have at most 16 dimensions and {MAX_ELEMENTS} elements");
-        return Err(Diagnostic::new(&errors::TOO_LARGE, message, declared.name.span, "").help(help));
-    }
-    Ok(indices)
+/// Returns a written type without any `set of`.
+fn innermost(ty: &data::Type) -> &data::Type {
+    if let data::Type::Set(member) = ty { innermost(member) } else { ty }
 }
 
 /// A collector of the types that are written in an item.
@@ -411,8 +385,8 @@ impl<'a> WrittenTypes<'a> {
     fn block(&mut self, block: &'a Block) {
         for statement in &block.statements {
             match &statement.kind {
-                StatementKind::Assign(sides) => self.expression(&sides[1]),
-                StatementKind::Let(_, value) => self.expression(value),
+                StatementKind::Assign(sides) | StatementKind::Update(_, sides) => self.expression(&sides[1]),
+                StatementKind::Let(_, value) | StatementKind::Assert(value) => self.expression(value),
                 StatementKind::If(branches, otherwise) => {
                     branches.iter().for_each(|(condition, _)| self.expression(condition));
                     branches
@@ -430,7 +404,7 @@ impl<'a> WrittenTypes<'a> {
     }
 
     fn expression(&mut self, expression: &'a Expression) {
-        if let data::Kind::Quantified(_, binder, _) = &expression.kind {
+        if let data::Kind::Quantified(_, binder, _) | data::Kind::Cardinality(binder, _) = &expression.kind {
             self.0.push(&binder.domain);
         }
         expression.operands().into_iter().for_each(|operand| self.expression(operand));

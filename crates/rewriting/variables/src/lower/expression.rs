@@ -5,16 +5,21 @@ use paramcheck_rewriting_model::codes::errors;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::lower::lower_formula;
-use paramcheck_rewriting_model::syntax::ast::data::{Binder, Definition, Expression, Kind};
-use paramcheck_rewriting_model::syntax::ast::{Comparison, Count, ErrorExpression};
+use paramcheck_rewriting_model::syntax::ast::data::{self, Binder, Definition, Expression, Kind};
+use paramcheck_rewriting_model::syntax::ast::{Comparison, ErrorExpression};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::Idx;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-use super::declarations::{field, hidden, resolve, resolve_finite};
+use super::declarations::{field, hidden};
+use super::places::declared_name;
+use super::sets::Set;
+use super::types::{check_finite, resolve};
+use super::value::{Measure, Value, all, compared, local_value};
 use super::{Global, NamedCondition, did_you_mean};
 use crate::codes;
+use crate::model::notation::DataType;
 use crate::model::{
     Domain, Expr, ExprKind, Local, LocalId, NONE, Place, Protocol, Quantifier, Relation, Type, VariableId,
 };
@@ -44,9 +49,9 @@ pub(super) enum Context {
 pub(super) struct Binding {
     pub(super) name: Ident,
     /// The expression that replaces the name.
-    pub(super) value: Expr,
+    pub(super) value: Value,
     /// The declared type, from which `other` excludes this value. A name that `let` binds has none.
-    pub(super) declared: Option<Domain>,
+    pub(super) declared: Option<DataType>,
 }
 
 /// The state of lowering within one item.
@@ -96,35 +101,42 @@ impl<'a> Scope<'a> {
     pub(super) fn enter_component(&mut self, context: Context, owner: TypeId, span: Span) -> Local {
         self.enter(context);
         self.owner = Some(owner);
-        self.add_local(&Ident { text: "self".to_owned(), span }, Domain::Component(owner).into(), true)
-    }
-
-    fn add_local(&mut self, name: &Ident, ty: Type, is_excluded: bool) -> Local {
-        let id = LocalId::new(self.locals);
-        self.locals += 1;
-        let value = Expr { kind: ExprKind::Local(id), ty: ty.clone(), span: name.span };
+        let local = self.fresh("self".to_owned(), Domain::Component(owner).into());
+        let value = Value::from(local_value(&local, span));
         self.bindings.push(Binding {
-            name: name.clone(),
+            name: Ident { text: local.name.clone(), span },
+            declared: Some(value.ty()),
             value,
-            declared: is_excluded.then(|| ty.domain.clone()),
         });
-        Local { id, name: name.text.clone(), ty }
+        local
     }
 
-    /// Declares a parameter or a quantified name.
-    pub(super) fn bind(&mut self, name: &Ident, ty: Type) -> Lowering<Local> {
+    /// Creates a local name, without bringing it into scope.
+    pub(super) fn fresh(&mut self, name: String, ty: Type) -> Local {
+        self.locals += 1;
+        Local { id: LocalId::new(self.locals - 1), name, ty }
+    }
+
+    /// Declares a parameter or a quantified name. Returns its value, and one local name for each field.
+    pub(super) fn bind(&mut self, name: &Ident, ty: &DataType) -> Lowering<(Value, Vec<Local>)> {
         self.check_fresh(name)?;
-        Ok(self.add_local(name, ty, true))
+        let (value, locals) = self.symbolic(&name.text, ty, name.span);
+        self.bindings.push(Binding { name: name.clone(), value: value.clone(), declared: Some(ty.clone()) });
+        Ok((value, locals))
     }
 
     /// Declares the name of a `let`.
-    pub(super) fn bind_value(&mut self, name: &Ident, ty: Type) -> Lowering<Local> {
+    pub(super) fn bind_value(&mut self, name: &Ident, value: Value) -> Lowering<()> {
         self.check_fresh(name)?;
-        Ok(self.add_local(name, ty, false))
+        self.bindings.push(Binding { name: name.clone(), value, declared: None });
+        Ok(())
     }
 
     fn check_fresh(&self, name: &Ident) -> Lowering<()> {
-        if self.bindings.len() >= MAX_DEPTH {
+        let width = |binding: &Binding| {
+            if let Value::Record(_) = binding.value { binding.value.ty().size() } else { 1 }
+        };
+        if self.bindings.iter().map(width).sum::<usize>() >= MAX_DEPTH {
             return Err(too_large(format!("more than {MAX_DEPTH} names are in scope"), name.span));
         }
         let local = self.binding(&name.text).map(|binding| binding.name.span);
@@ -142,7 +154,7 @@ impl<'a> Scope<'a> {
         self.owner.filter(|_| self.expanding.is_empty())
     }
 
-    fn own_variable(&self, name: &str) -> Option<VariableId> {
+    pub(super) fn own_variable(&self, name: &str) -> Option<VariableId> {
         field(self.protocol, self.visible_owner()?, name)
     }
 
@@ -158,34 +170,57 @@ impl<'a> Scope<'a> {
         self.compatible(expression, &Type::BOOL)
     }
 
-    /// Lowers an expression of any type.
+    /// Lowers an expression that is neither a record nor a set.
     pub(super) fn value(&mut self, expression: &Expression) -> Lowering<Expr> {
+        let value = self.operand(expression)?;
+        self.scalar(value, expression.span)
+    }
+
+    /// Lowers an expression of any type.
+    pub(super) fn operand(&mut self, expression: &Expression) -> Lowering<Value> {
         let span = expression.span;
-        self.charge(1, 1, span)?;
-        self.depth += 1;
-        let lowered = match &expression.kind {
+        self.nested(1, span, |scope| match &expression.kind {
+            Kind::Parenthesized(inner) => scope.operand(inner),
+            Kind::Name(name) => scope.name(name),
+            Kind::Field(..) | Kind::Index(..) => scope.read(expression),
+            Kind::Call(name, arguments) => scope.call(name, arguments, span),
+            Kind::Set(members) => scope.set_literal(members, None),
+            Kind::Record(fields) => scope.record_literal(fields, span),
+            Kind::If(parts) => scope.choice(parts, span),
+            Kind::Binary(data::Operator::Arithmetic(operator), operands) => {
+                scope.computation(*operator, operands, span)
+            }
+            _ => scope.scalar_form(expression).map(Value::from),
+        })
+    }
+
+    /// Lowers an expression whose outermost operator gives a number or a Boolean.
+    fn scalar_form(&mut self, expression: &Expression) -> Lowering<Expr> {
+        let span = expression.span;
+        match &expression.kind {
             Kind::Number(number) => Ok(constant(*number, Type::range(*number, *number), span)),
-            Kind::Parenthesized(inner) => self.value(inner),
-            Kind::Name(name) => self.name(name),
-            Kind::Field(..) | Kind::Index(..) => self.read(expression),
-            Kind::Call(name, arguments) => self.call(name, arguments, span),
             Kind::Closure(name, arguments) => self.link(name, arguments, Relation::Closure, span),
             Kind::Quantified(quantifier, binder, body) => self.quantified(*quantifier, binder, body, span),
             Kind::Formula(formula) => self.error_formula(formula, span),
-            Kind::Count(term) => {
-                let count =
-                    Count { terms: vec![term.clone()], comparison: Comparison::AtLeast, bound: 1, span };
-                let ExprKind::Formula(ErrorFormula::Count(count)) =
-                    self.error_formula(&ErrorExpression::Count(count), span)?.kind
-                else {
-                    unreachable!("a count is lowered to a count")
-                };
-                let places = count.weights.iter().map(|&(component, state, _)| (component, state)).collect();
-                Ok(Expr { kind: ExprKind::Count(places), ty: Type::range(0, i32::MAX.into()), span })
-            }
+            Kind::Count(term) => self.count(term),
+            Kind::Size(set) => self.set_size(set, span),
+            Kind::Cardinality(binder, body) => self.cardinality(binder, body, span),
+            Kind::In(operands) => self.membership(operands, span),
             _ => self.operation(expression),
-        };
-        self.depth -= 1;
+        }
+    }
+
+    /// Runs `lower` on an operand that is this number of `levels` deeper.
+    pub(super) fn nested<T>(
+        &mut self,
+        levels: usize,
+        span: Span,
+        lower: impl FnOnce(&mut Self) -> Lowering<T>,
+    ) -> Lowering<T> {
+        self.charge(levels, levels, span)?;
+        self.depth += levels;
+        let lowered = lower(self);
+        self.depth -= levels;
         lowered
     }
 
@@ -200,34 +235,40 @@ impl<'a> Scope<'a> {
 
     /// Returns a copy of an expression that has already been lowered.
     pub(super) fn copy(&mut self, expression: &Expr, span: Span) -> Lowering<Expr> {
-        fn height(expression: &Expr) -> usize {
-            1 + expression.operands().into_iter().map(height).max().unwrap_or(0)
-        }
-        expression.visit(&mut |_| self.expansion += 1);
-        self.charge(0, height(expression), span)?;
+        self.charge_copy(Measure::of(expression), span)?;
         Ok(expression.clone())
     }
 
-    fn name(&mut self, name: &Ident) -> Lowering<Expr> {
+    /// Accounts for a copy of a tree at the current position.
+    pub(super) fn charge_copy(&mut self, measure: Measure, span: Span) -> Lowering<()> {
+        self.expansion += measure.size;
+        self.charge(0, measure.height, span)
+    }
+
+    fn name(&mut self, name: &Ident) -> Lowering<Value> {
         let protocol = self.protocol;
         let span = name.span;
         if let Some(value) = self.binding(&name.text).map(|binding| binding.value.clone()) {
-            return match value.kind {
-                ExprKind::Local(_) => Ok(Expr { span, ..value }),
-                _ => self.copy(&value, span),
+            return match value {
+                Value::Scalar(local) if matches!(local.kind, ExprKind::Local(_)) => {
+                    Ok(Expr { span, ..*local }.into())
+                }
+                _ => self.charge_copy(value.measure(), span).map(|()| value),
             };
         }
         match protocol.names.globals.get(&name.text).filter(|_| self.own_variable(&name.text).is_none()) {
-            Some((Global::Constant(value), _)) => Ok(constant(*value, Type::range(*value, *value), span)),
+            Some((Global::Constant(value), _)) => {
+                Ok(constant(*value, Type::range(*value, *value), span).into())
+            }
             Some((Global::Symbol(symbol), _)) => {
                 let value = symbol.index() as i64;
-                Ok(constant(value, Domain::Enumeration([value].into()).into(), span))
+                Ok(constant(value, Domain::Enumeration([value].into()).into(), span).into())
             }
             Some((Global::Definition(definition), _)) => self.expand(definition, &[], span),
             _ if self.is_declared(&name.text) => {
                 self.read(&Expression { kind: Kind::Name(name.clone()), span })
             }
-            _ => self.word(name),
+            _ => self.word(name).map(Value::from),
         }
     }
 
@@ -247,15 +288,25 @@ impl<'a> Scope<'a> {
                 "`any` must be a whole right-hand side",
                 "use a parameter, and constrain it in the guard",
             )),
-            ("deadlock", _) => {
-                self.only_in_properties(span).map(|()| Expr::condition(ExprKind::Deadlock, span))
-            }
+            ("deadlock", _) => self.only_in_properties(span).and_then(|()| self.deadlock(span)),
             (_, Some(named)) => {
                 self.only_in_properties(span)?;
                 self.named_condition(name, named)
             }
             (_, None) => Err(self.unknown(name)),
         }
+    }
+
+    /// Lowers `deadlock`. The `final when` conditions are lowered again, so that their local names are new.
+    fn deadlock(&mut self, span: Span) -> Lowering<Expr> {
+        let name = Ident { text: "deadlock".to_owned(), span };
+        let mut conjuncts = vec![Expr::condition(ExprKind::Deadlock, span)];
+        for condition in &self.protocol.names.termination {
+            conjuncts.push(
+                self.within(&name, condition.span, Vec::new(), |scope| scope.condition(condition))?.negated(),
+            );
+        }
+        Ok(all(conjuncts, span))
     }
 
     fn named_condition(&mut self, name: &Ident, named: &NamedCondition) -> Lowering<Expr> {
@@ -276,15 +327,16 @@ impl<'a> Scope<'a> {
         }
     }
 
-    fn unknown(&self, name: &Ident) -> Diagnostic {
+    pub(super) fn unknown(&self, name: &Ident) -> Diagnostic {
         let protocol = self.protocol;
         let text = &name.text;
         let own = protocol
             .variables
             .iter()
             .filter(|variable| variable.owner.is_some() && variable.owner == self.visible_owner());
-        let known = self.bindings[self.hidden..].iter().map(|binding| &binding.name.text);
-        let known = known.chain(own.map(|variable| &variable.name)).chain(protocol.names.globals.keys());
+        let known = self.bindings[self.hidden..].iter().map(|binding| binding.name.text.as_str());
+        let known =
+            known.chain(own.map(declared_name)).chain(protocol.names.globals.keys().map(String::as_str));
         let owner = protocol.names.fields.get(text).and_then(|named| protocol.variables[named[0]].owner);
         let help = match owner {
             Some(owner) => format!(
@@ -294,8 +346,16 @@ impl<'a> Scope<'a> {
             None if protocol.names.types.contains_key(text) => {
                 format!("`{text}` is a type; bind a name to it, as in `exists p in {text}: …`")
             }
-            None => did_you_mean(text, known.map(String::as_str).chain(["true", "false", "none"]))
-                .unwrap_or_else(|| "declare it with `var`, `const` or `def`, or as a parameter".to_owned()),
+            None if protocol.architecture.types.iter().any(|ty| ty.state_named(text).is_some()) => {
+                format!("`{text}` is a state; to count the components in it, write `#{text} >= 1`")
+            }
+            None => did_you_mean(
+                text,
+                known
+                    .chain(["true", "false", "none"])
+                    .chain(protocol.names.errors.keys().map(String::as_str)),
+            )
+            .unwrap_or_else(|| "declare it with `var`, `const` or `def`, or as a parameter".to_owned()),
         };
         Diagnostic::new(&codes::UNKNOWN_NAME, format!("unknown name `{text}`"), name.span, "not declared")
             .help(help)
@@ -316,114 +376,31 @@ impl<'a> Scope<'a> {
         self.charge(1, 1, span)?;
         self.depth += 1;
         let kind = match formula {
-            ErrorExpression::Deadlock(_) => ExprKind::Deadlock,
+            ErrorExpression::Deadlock(_) => self.deadlock(span)?.kind,
+            ErrorExpression::Count(count) if !self.counts_states(count) => self.size_comparison(count)?.kind,
             ErrorExpression::Name(name) => {
                 self.condition(&Expression { kind: Kind::Name(name.clone()), span: name.span })?.kind
             }
             ErrorExpression::Not(inner, _) => self.error_formula(inner, span)?.negated().kind,
             ErrorExpression::And(parts) => {
-                ExprKind::And(parts.iter().map(|part| self.error_formula(part, span)).try_collect()?)
+                conjunction(parts.iter().map(|part| self.error_formula(part, span)).try_collect()?)
             }
             ErrorExpression::Or(parts) => {
                 ExprKind::Or(parts.iter().map(|part| self.error_formula(part, span)).try_collect()?)
             }
-            _ => {
-                let first_error = |all: Vec<Diagnostic>| all.into_iter().find(Diagnostic::is_error);
-                let (formula, warnings) = lower_formula(&self.protocol.architecture, formula)
-                    .map_err(|all| first_error(all).unwrap_or_else(|| unreachable!("lowering has failed")))?;
-                self.warnings.extend(warnings.into_iter().filter(|_| self.expanding.is_empty()));
-                ExprKind::Formula(formula)
-            }
+            _ => ExprKind::Formula(self.state_formula(formula)?),
         };
         self.depth -= 1;
         Ok(Expr::condition(kind, span))
     }
 
-    fn read(&mut self, expression: &Expression) -> Lowering<Expr> {
-        let place = self.place(expression)?;
-        self.check_unwritten(&place)?;
-        Ok(Expr {
-            ty: self.protocol.variables[place.variable].ty.clone(),
-            span: place.span,
-            kind: ExprKind::Read(place),
-        })
-    }
-
-    /// Lowers a variable or an array element.
-    pub(super) fn place(&mut self, expression: &Expression) -> Lowering<Place> {
-        let protocol = self.protocol;
-        let span = expression.span;
-        let (base, written) = match &expression.kind {
-            Kind::Index(base, indices) => (&**base, &indices[..]),
-            _ => (expression, &[][..]),
-        };
-        let (variable, owner) = match &base.kind {
-            Kind::Field(owner, name) => {
-                let owner = self.value(owner)?;
-                (self.field(&owner, name)?, Some(Box::new(owner)))
-            }
-            Kind::Name(name) => self.unprefixed(name)?,
-            _ => return Err(not_a_variable(base.span)),
-        };
-        if self.context == Context::Port
-            && !owner.as_ref().is_some_and(|owner| owner.is_local(LocalId::new(0)))
-        {
-            let message = "a transition with a port can use only the variables of its own component";
-            let help =
-                "move this to an action with the port, as in `action step(p: Proc) <port(p)> when … { … }`";
-            return Err(Diagnostic::new(&codes::PORT_NOT_LOCAL, message, span, "").help(help));
-        }
-        let declared = &protocol.variables[variable];
-        if declared.indices.len() != written.len() {
-            let message = format!(
-                "`{}` takes {} indices, but is given {}",
-                declared.name,
-                declared.indices.len(),
-                written.len()
-            );
-            let help = "arrays are read and assigned by element, as in `seen[j]` or `grid[i, j]`";
-            return Err(Diagnostic::new(
-                &codes::WRONG_TYPE,
-                message.replace(" 1 indices", " 1 index"),
-                span,
-                "",
-            )
-            .help(help));
-        }
-        let indices = written
-            .iter()
-            .zip(&declared.indices)
-            .map(|(index, ty)| self.assignable(index, ty))
-            .try_collect()?;
-        Ok(Place { variable, owner, indices, span })
-    }
-
-    fn unprefixed(&self, name: &Ident) -> Lowering<(VariableId, Option<Box<Expr>>)> {
-        match (self.own_variable(&name.text), self.protocol.names.globals.get(&name.text)) {
-            (Some(own), Some((_, other))) => {
-                let diagnostic = Diagnostic::new(
-                    &codes::HIDDEN_NAME,
-                    format!("`{}` is ambiguous", name.text),
-                    name.span,
-                    "",
-                );
-                Err(diagnostic
-                    .label(self.protocol.variables[own].span, "a variable of this component")
-                    .label(*other, "also declared here")
-                    .help(format!("rename one of them, or write `self.{}`", name.text)))
-            }
-            (Some(own), None) => {
-                Ok((own, Some(Box::new(Expr { span: name.span, ..self.bindings[0].value.clone() }))))
-            }
-            (None, Some((Global::Variable(shared), _))) => Ok((*shared, None)),
-            _ if self.is_declared(&name.text) => Err(not_a_variable(name.span)),
-            _ => Err(self.unknown(name)),
-        }
-    }
-
-    fn field(&self, owner: &Expr, name: &Ident) -> Lowering<VariableId> {
-        let component = self.component_type(owner)?;
-        known_field(self.protocol, component, name)
+    /// Lowers a count of states, or a formula over components.
+    pub(super) fn state_formula(&mut self, formula: &ErrorExpression) -> Lowering<ErrorFormula> {
+        let first_error = |all: Vec<Diagnostic>| all.into_iter().find(Diagnostic::is_error);
+        let (formula, warnings) = lower_formula(&self.protocol.architecture, formula)
+            .map_err(|all| first_error(all).unwrap_or_else(|| unreachable!("lowering has failed")))?;
+        self.warnings.extend(warnings.into_iter().filter(|_| self.expanding.is_empty()));
+        Ok(formula)
     }
 
     /// Returns the type of the components that `reference` refers to.
@@ -438,10 +415,10 @@ impl<'a> Scope<'a> {
         })
     }
 
-    fn call(&mut self, name: &Ident, arguments: &[Expression], span: Span) -> Lowering<Expr> {
+    fn call(&mut self, name: &Ident, arguments: &[Expression], span: Span) -> Lowering<Value> {
         match self.protocol.names.globals.get(&name.text) {
             Some((Global::Definition(definition), _)) => self.expand(definition, arguments, span),
-            _ => self.link(name, arguments, Relation::Link, span),
+            _ => self.link(name, arguments, Relation::Link, span).map(Value::from),
         }
     }
 
@@ -500,7 +477,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Replaces a use of `definition` by its body.
-    fn expand(&mut self, definition: &Definition, arguments: &[Expression], span: Span) -> Lowering<Expr> {
+    fn expand(&mut self, definition: &Definition, arguments: &[Expression], span: Span) -> Lowering<Value> {
         let parameters = definition
             .parameters
             .iter()
@@ -510,22 +487,21 @@ impl<'a> Scope<'a> {
         let mut bindings = Vec::new();
         for ((name, domain), argument) in parameters.zip(arguments) {
             let declared = resolve(self.protocol, domain)?;
-            let mut value = self.compatible(argument, &declared)?;
             // The body was checked for the declared type, so a narrower one must not make it invalid.
-            value.ty = value.ty.join(&declared).unwrap_or_else(|| unreachable!("the types are compatible"));
-            bindings.push(Binding { name: name.clone(), value, declared: Some(declared.domain) });
+            let value = self.typed(argument, &declared)?.widened(&declared);
+            bindings.push(Binding { name: name.clone(), value, declared: Some(declared) });
         }
-        self.within(&name, definition.body.span, bindings, |scope| scope.value(&definition.body))
+        self.within(&name, definition.body.span, bindings, |scope| scope.operand(&definition.body))
     }
 
     /// Runs `lower` on the body of the definition or property `name`, in a scope that has only `bindings`.
-    pub(super) fn within(
+    pub(super) fn within<T>(
         &mut self,
         name: &Ident,
         body: Span,
         bindings: Vec<Binding>,
-        lower: impl FnOnce(&mut Self) -> Lowering<Expr>,
-    ) -> Lowering<Expr> {
+        lower: impl FnOnce(&mut Self) -> Lowering<T>,
+    ) -> Lowering<T> {
         if self.expanding.contains(&body) {
             let message = format!("`{}` is defined in terms of itself", name.text);
             let help = "a definition is expanded where it is used; for a chain of links, write `next+(x, y)`";
@@ -550,30 +526,64 @@ impl<'a> Scope<'a> {
         })
     }
 
-    /// Binds the names of `binder`, and returns each with the condition under which `other` includes its value.
+    /// Lowers the set over which a binder ranges, unless it ranges over a type.
+    pub(super) fn bound_set(&mut self, domain: &data::Type) -> Lowering<Option<Box<Set>>> {
+        let is_type = |name: &str| name == "bool" || self.protocol.names.types.contains_key(name);
+        match domain {
+            data::Type::Members(set) => self.set(set).map(Some),
+            data::Type::Named(name) if !is_type(&name.text) && self.is_declared(&name.text) => {
+                self.set(&Expression { kind: Kind::Name(name.clone()), span: name.span }).map(Some)
+            }
+            _ => Ok(None),
+        }
+    }
+
+    /// Binds the names of `binder`. Returns their local names, each with the condition under which `other` and the set
+    /// include its value. The condition for a record belongs to its last field.
     pub(super) fn binder(&mut self, binder: &Binder, what: &str) -> Lowering<Vec<(Local, Option<Expr>)>> {
-        let ty = resolve_finite(self.protocol, &binder.domain, what)?;
-        let bind = |name: &Ident| {
-            // A definition means the same wherever it is used, so the names of its caller do not count.
-            let visible = self.bindings[self.hidden..].iter();
-            let outer =
-                visible.filter(|outer| binder.is_other && outer.declared.as_ref() == Some(&ty.domain));
-            let outer = outer.map(|outer| outer.value.clone()).collect_vec();
-            let local = self.bind(name, ty.clone())?;
-            let own = Expr { kind: ExprKind::Local(local.id), ty: ty.clone(), span: name.span };
-            let differs = |outer| {
-                Ok(Expr::condition(
-                    ExprKind::Compare(
-                        Comparison::NotEqual,
-                        Box::new([own.clone(), self.copy(outer, name.span)?]),
-                    ),
-                    name.span,
-                ))
-            };
-            let conjuncts: Vec<Expr> = outer.iter().map(differs).collect::<Lowering<_>>()?;
-            Ok((local, (!conjuncts.is_empty()).then(|| Expr::condition(ExprKind::And(conjuncts), name.span))))
+        let span = binder.domain.span();
+        let set = self.bound_set(&binder.domain)?;
+        let ty = match &set {
+            None => resolve(self.protocol, &binder.domain)?,
+            Some(set) => *set.member.clone().ok_or_else(|| {
+                Diagnostic::new(&codes::WRONG_TYPE, "this set is always empty", span, "")
+                    .help("range over a type or a variable")
+            })?,
         };
-        binder.names.iter().map(bind).collect()
+        check_finite(self.protocol, &ty, what, span)?;
+        let mut bound = Vec::new();
+        for name in &binder.names {
+            let excluded = if binder.is_other { self.bound_values(&ty) } else { Vec::new() };
+            let (own, locals) = self.bind(name, &ty)?;
+            let mut filters: Vec<Expr> =
+                excluded.iter().map(|outer| self.differs(&own, outer, name.span)).try_collect()?;
+            bound.extend(locals.into_iter().map(|local| (local, None)));
+            if let Some(set) = &set {
+                filters.push(self.nested(2 * bound.len(), span, |scope| scope.contains(set, &own, span))?);
+            }
+            if let Some((_, filter)) = bound.last_mut()
+                && !filters.is_empty()
+            {
+                *filter = Some(Expr::condition(ExprKind::And(filters), name.span));
+            }
+        }
+        Ok(bound)
+    }
+
+    /// Returns the values that `other` excludes from `ty`.
+    fn bound_values(&self, ty: &DataType) -> Vec<Value> {
+        // A definition means the same wherever it is used, so the names of its caller do not count.
+        let visible = self.bindings[self.hidden..].iter();
+        visible.filter(|outer| outer.declared.as_ref() == Some(ty)).map(|outer| outer.value.clone()).collect()
+    }
+
+    fn differs(&mut self, own: &Value, outer: &Value, span: Span) -> Lowering<Expr> {
+        match (own, outer) {
+            (Value::Scalar(own), Value::Scalar(outer)) => {
+                Ok(compared(Expr::clone(own), Comparison::NotEqual, self.copy(outer, span)?, span))
+            }
+            _ => self.equal(own, outer, span).map(Expr::negated),
+        }
     }
 
     fn quantified(
@@ -609,20 +619,13 @@ impl<'a> Scope<'a> {
     }
 }
 
-/// Looks up a variable of a component type, which must exist.
-pub(super) fn known_field(protocol: &Protocol, component: TypeId, name: &Ident) -> Lowering<VariableId> {
-    field(protocol, component, &name.text).ok_or_else(|| {
-        let ty = &protocol.architecture.types[component];
-        let own = protocol.variables.iter().filter(|variable| variable.owner == Some(component));
-        let own = own.map(|variable| variable.name.as_str());
-        let help = match ty.state_named(&name.text) {
-            Some(_) => format!("`{0}` is a state; test it with `.state == {0}`", name.text),
-            None => did_you_mean(&name.text, own)
-                .unwrap_or_else(|| format!("declare it in `{}` with `var`", ty.name)),
-        };
-        let message = format!("`{}` has no variable `{}`", ty.name, name.text);
-        Diagnostic::new(&codes::UNKNOWN_NAME, message, name.span, "unknown variable").help(help)
-    })
+/// Builds a conjunction in which `deadlock` is a direct operand, where provers look for it, even with `final when`.
+pub(super) fn conjunction(operands: Vec<Expr>) -> ExprKind {
+    let flattened = operands.into_iter().flat_map(|operand| match operand.kind {
+        ExprKind::And(inner) if inner.iter().any(|part| matches!(part.kind, ExprKind::Deadlock)) => inner,
+        _ => vec![operand],
+    });
+    ExprKind::And(flattened.collect())
 }
 
 pub(super) fn constant(value: i64, ty: Type, span: Span) -> Expr {
@@ -631,12 +634,6 @@ pub(super) fn constant(value: i64, ty: Type, span: Span) -> Expr {
 
 pub(super) fn too_large(message: impl Into<String>, span: Span) -> Diagnostic {
     Diagnostic::new(&errors::TOO_LARGE, message, span, "").help("simplify it, or split it into several parts")
-}
-
-fn not_a_variable(span: Span) -> Diagnostic {
-    let help =
-        "only variables can be assigned or indexed; an array with two dimensions is indexed as `grid[i, j]`";
-    Diagnostic::new(&codes::NOT_ASSIGNABLE, "this is not a variable", span, "").help(help)
 }
 
 fn check_arity(name: &Ident, expected: usize, given: usize, span: Span) -> Lowering<()> {

@@ -10,8 +10,10 @@ use paramcheck_text::comparison::Comparison;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 
+use super::counts::compare_count;
 use super::did_you_mean;
-use super::expression::{Lowering, Scope, constant, too_large};
+use super::expression::{Lowering, Scope, conjunction, constant, too_large};
+use super::value::{Value, all};
 use crate::codes;
 use crate::model::{Arithmetic, Domain, Expr, ExprKind, NONE, Relation, Type};
 
@@ -24,25 +26,11 @@ impl Scope<'_> {
         let span = expression.span;
         let kind = match &expression.kind {
             Kind::Not(inner) => ExprKind::Not(Box::new(self.condition(inner)?)),
-            Kind::And(parts) => ExprKind::And(parts.iter().map(|part| self.condition(part)).try_collect()?),
+            Kind::And(parts) => conjunction(parts.iter().map(|part| self.condition(part)).try_collect()?),
             Kind::Or(parts) => ExprKind::Or(parts.iter().map(|part| self.condition(part)).try_collect()?),
             Kind::Negative(inner) => {
                 let operands = [constant(0, Type::range(0, 0), span), self.value(inner)?];
                 return self.arithmetic(Arithmetic::Subtract, operands, span);
-            }
-            Kind::In(subject, values) => {
-                let subject = self.value(subject)?;
-                let equal = |value| {
-                    let operands = [self.copy(&subject, span)?, self.compatible(value, &subject.ty)?];
-                    Ok(Expr::condition(ExprKind::Compare(Comparison::Equal, Box::new(operands)), span))
-                };
-                ExprKind::Or(values.iter().map(equal).collect::<Lowering<_>>()?)
-            }
-            Kind::If(parts) => {
-                let parts = [self.condition(&parts[0])?, self.value(&parts[1])?, self.value(&parts[2])?];
-                let ty =
-                    parts[1].ty.join(&parts[2].ty).ok_or_else(|| self.mismatch(&parts[2], &parts[1].ty))?;
-                return Ok(Expr { kind: ExprKind::If(Box::new(parts)), ty, span });
             }
             Kind::Binary(operator, operands) => match (operator, &**operands) {
                 (Operator::Implies, [left, right]) => {
@@ -56,14 +44,27 @@ impl Scope<'_> {
                 (Operator::Related(relation), operands) => {
                     return self.tree_relation(relation, operands, span);
                 }
-                (Operator::Arithmetic(operator), [left, right]) => {
-                    let operands = [self.value(left)?, self.value(right)?];
-                    return self.arithmetic(*operator, operands, span);
-                }
+                (Operator::Arithmetic(_), _) => unreachable!("its operands can be sets"),
             },
-            _ => unreachable!("the other forms are lowered by `Scope::value`"),
+            _ => unreachable!("the other forms are lowered by `Scope::operand`"),
         };
         Ok(Expr::condition(kind, span))
+    }
+
+    /// Lowers `+`, `-`, `*` or `%`, on numbers or on sets.
+    pub(super) fn computation(
+        &mut self,
+        operator: Arithmetic,
+        [left, right]: &[Expression; 2],
+        span: Span,
+    ) -> Lowering<Value> {
+        match self.operand(left)? {
+            Value::Set(set) => self.set_operation(operator, *set, right),
+            number => {
+                let operands = [self.scalar(number, left.span)?, self.value(right)?];
+                self.arithmetic(operator, operands, span).map(Value::from)
+            }
+        }
     }
 
     /// Lowers an expression that can be compared with values of type `ty`.
@@ -73,13 +74,23 @@ impl Scope<'_> {
             return Ok(constant(NONE, Domain::Empty.into(), expression.span));
         }
         let value = self.value(expression)?;
+        self.check_compatible(&value, ty).map(|()| value)
+    }
+
+    fn check_compatible(&self, value: &Expr, ty: &Type) -> Lowering<()> {
         let is_disjoint = matches!(&value.ty.domain, Domain::Enumeration(values) if !values.iter().any(|value| ty.contains(*value)));
-        if value.ty.join(ty).is_none() || is_disjoint { Err(self.mismatch(&value, ty)) } else { Ok(value) }
+        if value.ty.join(ty).is_none() || is_disjoint { Err(self.mismatch(value, ty)) } else { Ok(()) }
     }
 
     /// Lowers an expression that is stored in a variable of type `ty`, or used as an index of that type.
     pub(super) fn assignable(&mut self, expression: &Expression, ty: &Type) -> Lowering<Expr> {
         let value = self.compatible(expression, ty)?;
+        self.check_storable(&value, ty).map(|()| value)
+    }
+
+    /// Rejects a value that is never in `ty`.
+    pub(super) fn check_storable(&self, value: &Expr, ty: &Type) -> Lowering<()> {
+        self.check_compatible(value, ty)?;
         let name = self.protocol.type_name(ty);
         match (&value.ty.domain, &ty.domain) {
             (Domain::Empty, _) if !ty.is_optional => {
@@ -102,11 +113,11 @@ impl Scope<'_> {
                 );
                 Err(error.help(format!("use a value from {from} to {to}, or widen the range")))
             }
-            _ => Ok(value),
+            _ => Ok(()),
         }
     }
 
-    fn mismatch(&self, found: &Expr, expected: &Type) -> Diagnostic {
+    pub(super) fn mismatch(&self, found: &Expr, expected: &Type) -> Diagnostic {
         let describe = |ty: &Type| match ty.domain {
             Domain::Bool => "a Boolean".to_owned(),
             Domain::Range { .. } => "a number".to_owned(),
@@ -156,7 +167,14 @@ impl Scope<'_> {
             let right = self.value(right)?;
             (self.compatible(left, &right.ty)?, right)
         } else {
-            let left = self.value(left)?;
+            let left = match self.operand(left)? {
+                Value::Scalar(left) => *left,
+                compound => {
+                    return self
+                        .compound_comparison(&compound, comparison, right, span)
+                        .map(|result| result.kind);
+                }
+            };
             let right = self.compatible(right, &left.ty)?;
             (left, right)
         };
@@ -182,11 +200,38 @@ impl Scope<'_> {
                 "",
             )
             .help(help)),
-            None => Ok(ExprKind::Compare(comparison, Box::new([left, right]))),
+            None => Ok(compare_count(left, comparison, right, span).kind),
         }
     }
 
-    fn arithmetic(&self, operator: Arithmetic, operands: [Expr; 2], span: Span) -> Lowering<Expr> {
+    /// Lowers a comparison of records or sets.
+    fn compound_comparison(
+        &mut self,
+        left: &Value,
+        comparison: Comparison,
+        right: &Expression,
+        span: Span,
+    ) -> Lowering<Expr> {
+        let right = self.typed(right, &left.ty())?;
+        let help = match (left, comparison, &right) {
+            (_, Comparison::Equal, _) => return self.equal(left, &right, span),
+            (_, Comparison::NotEqual, _) => return self.equal(left, &right, span).map(Expr::negated),
+            (Value::Set(subset), Comparison::AtMost, Value::Set(superset))
+            | (Value::Set(superset), Comparison::AtLeast, Value::Set(subset)) => {
+                return Ok(all(self.inclusion(subset, superset, span)?, span));
+            }
+            (Value::Set(_), ..) => "write `a <= b` for inclusion, or compare the sizes, as in `#a < #b`",
+            _ => "compare the fields",
+        };
+        let message = format!(
+            "`{}` does not apply to `{}`",
+            comparison.symbol(),
+            self.protocol.data_type_name(&left.ty())
+        );
+        Err(Diagnostic::new(&codes::NO_SUCH_OPERATION, message, span, "").help(help))
+    }
+
+    pub(super) fn arithmetic(&self, operator: Arithmetic, operands: [Expr; 2], span: Span) -> Lowering<Expr> {
         let bounds = |operand: &Expr| match operand.ty.domain {
             Domain::Range { low, high } => Ok([low, high]),
             Domain::Sort(sort) => {

@@ -1,47 +1,79 @@
 //! Lowers blocks, and rejects those whose meaning would depend on the order of statements or of rounds.
 
-use paramcheck_rewriting_model::syntax::ast::data::{Block, Expression, StatementKind};
+use paramcheck_rewriting_model::syntax::ast::data::{Binder, Block, Expression, Kind, StatementKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::Idx;
+use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
 use super::expression::{Lowering, Scope, too_large};
+use super::places::Target;
+use super::sets::{Change, Set};
+use super::value::{Value, field_values, local_value};
 use crate::codes;
-use crate::model::{Expr, ExprKind, Local, LocalId, Place, Statement};
+use crate::model::notation::DataType;
+use crate::model::{Arithmetic, Expr, ExprKind, Local, LocalId, Place, Statement};
 
 /// The maximum number of assignments on one path through a block.
 const MAX_ASSIGNMENTS: usize = 2_000;
 
-impl Scope<'_> {
+impl<'a> Scope<'a> {
     pub(super) fn block(&mut self, block: &Block) -> Lowering<Vec<Statement>> {
         let count = self.bindings.len();
-        let statements = block.statements.iter().map(|statement| match &statement.kind {
-            StatementKind::Assign(sides) => self.assignment(&sides[0], &sides[1]),
-            StatementKind::Let(name, value) => {
-                let value = self.value(value)?;
-                Ok(Statement::Let(self.bind_value(name, value.ty.clone())?, value))
-            }
-            StatementKind::If(branches, otherwise) => self.conditional(branches, otherwise.as_ref()),
-            StatementKind::For(binder, body) => {
-                let count = self.bindings.len();
-                let bound = self.binder(binder, "a loop")?;
-                let mut body = self.block(body)?;
-                self.bindings.truncate(count);
-                for (local, is_included) in bound.into_iter().rev() {
-                    check_rounds(&local, &body)?;
-                    body = match is_included {
-                        Some(is_included) => {
-                            vec![Statement::For(local, vec![Statement::If(is_included, body, Vec::new())])]
-                        }
-                        None => vec![Statement::For(local, body)],
-                    };
+        let mut statements = Vec::new();
+        for statement in &block.statements {
+            statements.extend(match &statement.kind {
+                StatementKind::Assign(sides) => self.assignment(None, sides),
+                StatementKind::Update(operator, sides) => self.assignment(Some(*operator), sides),
+                StatementKind::Assert(condition) => self.assertion(condition, statement.span),
+                StatementKind::Let(name, value) => self.let_statement(name, value),
+                StatementKind::If(branches, otherwise) => {
+                    self.conditional(branches, otherwise.as_ref()).map(|only| vec![only])
                 }
-                Ok(body.swap_remove(0))
-            }
-        });
-        let statements = statements.collect();
+                StatementKind::For(binder, body) => self.for_statement(binder, body),
+            }?);
+        }
         self.bindings.truncate(count);
-        statements
+        Ok(statements)
+    }
+
+    fn assertion(&mut self, condition: &Expression, span: Span) -> Lowering<Vec<Statement>> {
+        Ok(vec![Statement::If(self.condition(condition)?, Vec::new(), vec![Statement::Fail(span)])])
+    }
+
+    /// Binds each scalar leaf of a value. A set is evaluated where it is used, which reads the same state.
+    fn let_statement(&mut self, name: &Ident, value: &Expression) -> Lowering<Vec<Statement>> {
+        let value = self.operand(value)?;
+        let ty = value.ty();
+        let mut statements = Vec::new();
+        let mut leaves = Vec::new();
+        for (leaf, (path, _)) in value.leaves(&ty).into_iter().zip(ty.leaves()) {
+            match leaf.clone() {
+                Value::Scalar(expression) => {
+                    let local = self.fresh(format!("{}{path}", name.text), expression.ty.clone());
+                    leaves.push(local_value(&local, name.span).into());
+                    statements.push(Statement::Let(local, *expression));
+                }
+                set => leaves.push(set),
+            }
+        }
+        self.bind_value(name, Value::assembled(&ty, leaves))?;
+        Ok(statements)
+    }
+
+    fn for_statement(&mut self, binder: &Binder, body: &Block) -> Lowering<Vec<Statement>> {
+        let count = self.bindings.len();
+        let bound = self.binder(binder, "a loop")?;
+        let mut body = self.block(body)?;
+        self.bindings.truncate(count);
+        for (local, is_included) in bound.into_iter().rev() {
+            check_rounds(&local, &body)?;
+            if let Some(is_included) = is_included {
+                body = vec![Statement::If(is_included, body, Vec::new())];
+            }
+            body = vec![Statement::For(local, body)];
+        }
+        Ok(body)
     }
 
     fn conditional(
@@ -64,31 +96,107 @@ impl Scope<'_> {
         Ok(Statement::If(condition, then, otherwise))
     }
 
-    fn assignment(&mut self, target: &Expression, value: &Expression) -> Lowering<Statement> {
-        let protocol = self.protocol;
-        let place = self.place(target)?;
-        let is_own =
-            self.owner.is_some() && place.owner.as_ref().is_some_and(|owner| owner.is_local(LocalId::new(0)));
-        if is_own && protocol.is_state(place.variable) {
-            let error = Diagnostic::new(
-                &codes::NOT_ASSIGNABLE,
-                "a transition cannot assign its own `state`",
-                place.span,
-                "",
-            );
-            return Err(error.help("the arrow sets the state; write one transition for each target"));
-        }
-        let is_any = value.is_word("any") && !self.is_declared("any");
-        let value =
-            (!is_any).then(|| self.assignable(value, &protocol.variables[place.variable].ty)).transpose()?;
+    /// Lowers `target := value`, or `+=` or `-=` with their `operator`.
+    fn assignment(
+        &mut self,
+        operator: Option<Arithmetic>,
+        sides: &[Expression; 2],
+    ) -> Lowering<Vec<Statement>> {
+        let target = self.target(&sides[0])?;
+        self.check_assignable(&target.first)?;
+        let statements = match operator {
+            None => self.assign(&target, &sides[1])?,
+            Some(operator) => self.update(&target, operator, sides)?,
+        };
         if self.written.len() >= MAX_ASSIGNMENTS {
             return Err(too_large(
                 format!("the block has more than {MAX_ASSIGNMENTS} assignments"),
-                place.span,
+                target.first.span,
             ));
         }
-        self.written.push(place.clone());
-        Ok(Statement::Assign { place, value })
+        self.written.extend(target.leaves().into_iter().map(|leaf| leaf.first));
+        Ok(statements)
+    }
+
+    fn check_assignable(&self, place: &Place) -> Lowering<()> {
+        let error = |message: &str| Diagnostic::new(&codes::NOT_ASSIGNABLE, message, place.span, "");
+        let is_own =
+            self.owner.is_some() && place.owner.as_ref().is_some_and(|owner| owner.is_local(LocalId::new(0)));
+        if is_own && self.protocol.is_state(place.variable) {
+            let help = "the arrow sets the state; write one transition for each target";
+            return Err(error("a transition cannot assign its own `state`").help(help));
+        }
+        if self.protocol.parameters.variables.contains(&place.variable) {
+            let help = "for a number that changes, declare a `var` whose range has a `const` as its bound";
+            return Err(error("a parameter cannot be assigned").help(help));
+        }
+        Ok(())
+    }
+
+    /// Whether `value` is the keyword `any`.
+    pub(super) fn is_any(&self, value: &Expression) -> bool {
+        value.is_word("any") && !self.is_declared("any")
+    }
+
+    /// Lowers `target := value`. A record is assigned field by field, so each field can be `any`.
+    fn assign(&mut self, target: &Target<'a>, value: &Expression) -> Lowering<Vec<Statement>> {
+        let mut statements = Vec::new();
+        if let (Some(fields), Kind::Record(written)) = (target.fields(), &value.kind) {
+            for ((_, field), value) in fields.iter().zip(field_values(&fields, written, value.span)?) {
+                statements.extend(self.assign(field, value)?);
+            }
+        } else if self.is_any(value) {
+            for Target { first: place, ty } in target.leaves() {
+                statements.push(match ty {
+                    DataType::Set(_) => self.fill(&place, None)?,
+                    _ => Statement::Assign { place, value: None },
+                });
+            }
+        } else {
+            let value = self.typed(value, target.ty)?;
+            for (leaf, value) in target.leaves().into_iter().zip(value.leaves(target.ty)) {
+                statements.extend(self.store(leaf.first, value.clone())?);
+            }
+        }
+        Ok(statements)
+    }
+
+    /// Assigns a compatible scalar or set.
+    fn store(&mut self, place: Place, value: Value) -> Lowering<Vec<Statement>> {
+        if let Value::Set(set) = &value {
+            return self.store_set(&place, set);
+        }
+        let value = self.scalar(value, place.span)?;
+        self.check_storable(&value, &self.protocol.variables[place.variable].ty)?;
+        Ok(vec![Statement::Assign { place, value: Some(value) }])
+    }
+
+    /// Lowers `+=` or `-=`. The operand for a set is a member or another set.
+    fn update(
+        &mut self,
+        target: &Target<'a>,
+        operator: Arithmetic,
+        sides: &[Expression; 2],
+    ) -> Lowering<Vec<Statement>> {
+        let written = &sides[1];
+        let DataType::Set(Some(member)) = target.ty else {
+            let value = self.computation(operator, sides, sides[0].span.to(written.span))?;
+            return self.store(target.first.clone(), value);
+        };
+        let operand = match written.kind {
+            Kind::Record(_) => self.typed(written, member)?,
+            Kind::Set(_) => self.typed(written, target.ty)?,
+            _ => self.operand(written)?,
+        };
+        let source = match operand {
+            Value::Set(set) => self.joined(target.ty, &set.ty(), written.span).map(|_| *set)?,
+            single => self.joined(member, &single.ty(), written.span).map(|_| Set::singleton(single))?,
+        };
+        self.change(
+            &target.first,
+            if operator == Arithmetic::Add { Change::Insert } else { Change::Remove },
+            &source,
+        )
     }
 
     /// Rejects a read of `place` if the block has already assigned it.
@@ -99,7 +207,8 @@ impl Scope<'_> {
         let name = &self.protocol.variables[place.variable].name;
         let help = format!(
             "a step reads only the state before it; name the old or the new value above the assignment, as in \
-             `let {name}' = …;`"
+             `let {}' = …;`",
+            name.replace('.', "_")
         );
         Err(Diagnostic::new(
             &codes::READ_AFTER_WRITE,
@@ -112,8 +221,8 @@ impl Scope<'_> {
     }
 }
 
-/// Whether two places are written in the same way.
-fn is_same_place(left: &Place, right: &Place) -> bool {
+/// Whether two places are written in the same way, as far as both have operands.
+pub(super) fn is_same_place(left: &Place, right: &Place) -> bool {
     left.variable == right.variable
         && left.operands().zip(right.operands()).all(|(left, right)| is_same(left, right))
 }
@@ -162,10 +271,13 @@ fn meet_in_one_round(round: LocalId, left: &[Option<LocalId>], right: &[Option<L
 }
 
 fn shared_by_rounds(local: &Local, span: Span) -> Diagnostic {
-    let message = format!("several rounds of the loop over `{}` could assign this variable", local.name);
-    let help = format!(
-        "assign only `{0}.x` or `x[{0}]` in the loop; to combine values use `exists`, and to pick one use a parameter",
-        local.name
-    );
+    let (name, allowed) = match local.name.split_once('.') {
+        Some((record, _)) => {
+            (record, format!("use all fields of `{record}` in the target, as in `s += {record}`"))
+        }
+        None => (local.name.as_str(), format!("assign only `{0}.x` or `x[{0}]` in the loop", local.name)),
+    };
+    let message = format!("several rounds of the loop over `{name}` could assign this variable");
+    let help = format!("{allowed}; to combine values use `exists`, and to pick one use a parameter");
     Diagnostic::new(&codes::SHARED_BY_ROUNDS, message, span, "").help(help)
 }

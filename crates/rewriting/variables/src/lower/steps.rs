@@ -15,10 +15,14 @@ use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
 use super::architecture::{atom_marker, atoms};
-use super::declarations::{defined_twice, field, resolve};
-use super::expression::{Context, Lowering, Scope, constant, known_field};
+use super::declarations::{defined_twice, field};
+use super::expression::{Context, Lowering, Scope, constant};
+use super::places::known_field;
+use super::types::{check_bindable, resolve};
+use super::value::{Value, field_values};
 use super::{Global, did_you_mean, items};
 use crate::codes;
+use crate::model::notation::DataType;
 use crate::model::{
     Action, Arrow, Body, Domain, Expr, ExprKind, Initial, Local, LocalId, Override, Place, PortTransition,
     Protocol, Safety, SafetyKind, Statement, States, Type, VariableId,
@@ -29,10 +33,14 @@ pub(super) fn check_definitions(model: &Model, protocol: &Protocol, report: &mut
     let mut scope = Scope::new(protocol);
     for definition in items!(model, Definition) {
         scope.enter(Context::Definition);
-        let checked = parameters(&mut scope, &definition.parameters).and_then(|_| {
+        let bound = definition.parameters.iter().try_for_each(|group| {
+            let ty = resolve(protocol, &group.domain)?;
+            group.names.iter().try_for_each(|name| scope.bind(name, &ty).map(drop))
+        });
+        let checked = bound.and_then(|()| {
             let bindings = std::mem::take(&mut scope.bindings);
             scope.within(&definition.name, definition.body.span, bindings, |scope| {
-                scope.value(&definition.body)
+                scope.operand(&definition.body)
             })
         });
         report.extend(checked.err());
@@ -42,6 +50,8 @@ pub(super) fn check_definitions(model: &Model, protocol: &Protocol, report: &mut
 
 /// Fills in everything that the declarations of `protocol` leave open.
 pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Diagnostic>) {
+    protocol.termination = termination(model, protocol, report);
+    protocol.names.termination = items!(model, Final).map(|item| item.condition.clone()).collect();
     let declarations = protocol.clone();
     let ports = declarations.architecture.ports.enumerate().map(|(id, name)| (name.as_str(), id)).collect();
     let mut lowerer =
@@ -73,6 +83,22 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
     report.extend(lowerer.scope.warnings);
 }
 
+/// Returns the disjunction of the `final when` conditions, if there are any.
+fn termination(model: &Model, protocol: &Protocol, report: &mut Vec<Diagnostic>) -> Option<Expr> {
+    let mut scope = Scope::new(protocol);
+    let mut conditions = Vec::new();
+    for item in items!(model, Final) {
+        scope.enter(Context::Step);
+        match scope.condition(&item.condition) {
+            Ok(condition) => conditions.push(condition),
+            Err(error) => report.push(error),
+        }
+    }
+    report.extend(scope.warnings);
+    let span = conditions.first()?.span;
+    Some(Expr::condition(ExprKind::Or(conditions), span))
+}
+
 /// Lowers an invariant or an error condition.
 pub(super) fn safety(scope: &mut Scope<'_>, safety: &data::Safety) -> Lowering<Safety> {
     scope.enter(Context::Property);
@@ -92,11 +118,30 @@ fn parameters(scope: &mut Scope<'_>, written: &[Parameters]) -> Lowering<Vec<Loc
     let mut locals = Vec::new();
     for group in written {
         let ty = resolve(scope.protocol, &group.domain)?;
+        check_bindable(scope.protocol, &ty, "a parameter", group.domain.span())?;
         for name in &group.names {
-            locals.push(scope.bind(name, ty.clone())?);
+            locals.extend(scope.bind(name, &ty)?.1);
         }
     }
     Ok(locals)
+}
+
+/// Returns an initial value of `ty` for a hint, if it has one other than `any`.
+fn example(protocol: &Protocol, ty: &DataType) -> Option<String> {
+    match ty {
+        DataType::Set(_) => Some("{}".to_owned()),
+        DataType::Record(_) => {
+            let mut leaves =
+                ty.leaves().into_iter().map(|(_, leaf)| example(protocol, leaf).unwrap_or("any".to_owned()));
+            Some(ty.text(&mut leaves))
+        }
+        DataType::Scalar(ty) => match &ty.domain {
+            Domain::Bool => Some("false".to_owned()),
+            Domain::Range { low, .. } => Some(low.to_string()),
+            Domain::Enumeration(values) => Some(protocol.symbol(values[0]).to_owned()),
+            _ => ty.is_optional.then(|| "none".to_owned()),
+        },
+    }
 }
 
 struct Lowerer<'a> {
@@ -191,15 +236,9 @@ impl<'a> Lowerer<'a> {
                 (None, _) => unreachable!("every shared variable has been declared"),
             };
             let Some(value) = &variables.initial else {
-                let example = match &declarations.variables[id].ty {
-                    Type { is_optional: true, .. } => "`= none`, or ".to_owned(),
-                    Type { domain: Domain::Bool, .. } => "`= false`, or ".to_owned(),
-                    Type { domain: Domain::Range { low, .. }, .. } => format!("`= {low}`, or "),
-                    Type { domain: Domain::Enumeration(values), .. } => {
-                        format!("`= {}`, or ", declarations.symbol(values[0]))
-                    }
-                    _ => String::new(),
-                };
+                let example = example(declarations, &declarations.names.declared[&id])
+                    .map(|value| format!("`= {value}`, or "))
+                    .unwrap_or_default();
                 let error = Diagnostic::new(
                     &codes::BAD_INITIAL_VALUE,
                     format!("`{}` has no initial value", name.text),
@@ -208,36 +247,77 @@ impl<'a> Lowerer<'a> {
                 );
                 return Err(error.help(format!("add {example}`= any` for every value of the type")));
             };
-            self.protocol.variables[id].initial = self.initial_value(id, value)?;
+            for (leaf, initial) in self.initial_values(id, value)? {
+                self.protocol.variables[leaf].initial = initial;
+            }
         }
         Ok(())
     }
 
-    fn initial_value(&mut self, variable: VariableId, value: &Expression) -> Lowering<Initial> {
-        let declared = &self.scope.protocol.variables[variable];
-        match declared.owner {
+    /// Returns the initial values of the leaves of a declared variable.
+    fn initial_values(
+        &mut self,
+        variable: VariableId,
+        value: &Expression,
+    ) -> Lowering<Vec<(VariableId, Initial)>> {
+        let declarations = self.scope.protocol;
+        match declarations.variables[variable].owner {
             Some(owner) => drop(self.scope.enter_component(Context::Step, owner, value.span)),
             None => self.scope.enter(Context::Step),
         }
-        if value.is_word("any") && !self.scope.is_declared("any") {
-            return Ok(Initial::Any);
+        let leaves = self.initial_leaves(&declarations.names.declared[&variable], value)?;
+        Ok((variable.index()..).map(VariableId::new).zip(leaves).collect())
+    }
+
+    fn initial_leaves(&mut self, ty: &DataType, written: &Expression) -> Lowering<Vec<Initial>> {
+        if self.scope.is_any(written) {
+            return Ok(vec![Initial::Any; ty.leaves().len()]);
         }
-        match self.scope.assignable(value, &declared.ty)?.kind {
-            ExprKind::Constant(value) if declared.ty.contains(value) => Ok(Initial::OneOf(vec![value])),
-            ExprKind::Local(_) => Ok(Initial::Owner),
-            _ => {
-                let message = "an initial value must be a constant of its type, `self`, `none` or `any`";
-                let help =
-                    "write `= any`, and constrain the variable with a condition such as `init x == y;`";
-                Err(Diagnostic::new(&codes::BAD_INITIAL_VALUE, message, value.span, "").help(help))
+        if let (DataType::Record(types), data::Kind::Record(fields)) = (ty, &written.kind) {
+            let fields = types.iter().zip(field_values(types, fields, written.span)?);
+            return fields.map(|((_, ty), value)| self.initial_leaves(ty, value)).flatten_ok().collect();
+        }
+        let value = self.scope.typed(written, ty)?;
+        let leaves = value.leaves(ty).into_iter().zip(ty.leaves());
+        leaves.map(|(leaf, (_, ty))| self.initial_leaf(leaf, ty, written.span)).collect()
+    }
+
+    fn initial_leaf(&self, value: &Value, ty: &DataType, span: Span) -> Lowering<Initial> {
+        let error = |message: &str, example: &str| {
+            let help = format!(
+                "write `= any`, and constrain the variable with a condition such as `init {example};`"
+            );
+            Err(Diagnostic::new(&codes::BAD_INITIAL_VALUE, message, span, "").help(help))
+        };
+        match (value, ty) {
+            (Value::Scalar(value), DataType::Scalar(ty)) => {
+                self.scope.check_storable(value, ty)?;
+                match value.kind {
+                    ExprKind::Constant(value) if ty.contains(value) => Ok(Initial::OneOf(vec![value])),
+                    ExprKind::Local(_) => Ok(Initial::Owner),
+                    _ => error(
+                        "an initial value must be a constant of its type, `self`, `none` or `any`",
+                        "x == y",
+                    ),
+                }
             }
+            (Value::Set(set), _) if set.member.is_none() => Ok(Initial::OneOf(vec![0])),
+            _ => error("the initial value of a set must be `{}` or `any`", "s == {a, b}"),
         }
+    }
+
+    /// Adds an action, whose parameters are the names in scope.
+    fn add_action(&mut self, action: Action) {
+        let id = self.protocol.actions.push(action);
+        let written =
+            self.scope.bindings.iter().map(|binding| (binding.name.text.clone(), binding.value.ty()));
+        self.protocol.names.notation.parameters.insert(id, written.collect());
     }
 
     /// Lowers the brackets of an atom, and checks that its component has an initial state.
     fn atom(&mut self, atom: &Atom) -> Lowering<()> {
         let declarations = self.scope.protocol;
-        let Some(owner) = declarations.names.types.get(&atom.name.text).and_then(Type::component) else {
+        let Some(owner) = declarations.names.types.get(&atom.name.text).and_then(DataType::component) else {
             let message = format!("`{}` is a predicate, so it cannot have initial values", atom.name.text);
             let error = Diagnostic::new(&errors::INITIAL_OF_PREDICATE, message, atom.span, "");
             return if atom.values.is_empty() {
@@ -250,12 +330,12 @@ impl<'a> Lowerer<'a> {
         if let Some(set) = &atom.initial {
             values.push((self.states_of(owner, atom.span)?.variable, self.state_values(owner, set)?));
         }
-        for data::InitialValue { name, value } in &atom.values {
+        for data::NamedValue { name, value } in &atom.values {
             let variable = known_field(declarations, owner, name)?;
             if values.iter().any(|(earlier, _)| *earlier == variable) {
                 return Err(defined_twice("the initial value of", name, atom.name.span));
             }
-            values.push((variable, self.initial_value(variable, value)?));
+            values.extend(self.initial_values(variable, value)?);
         }
         if let Some(state) =
             field(declarations, owner, "state").filter(|state| values.iter().all(|(own, _)| own != state))
@@ -376,7 +456,7 @@ impl<'a> Lowerer<'a> {
             StateSet::Names(names) => names.iter().map(|name| &name.text).join(", "),
         };
         let name = format!("{sources} -> {}", written.to.iter().map(|to| &to.text).format(""));
-        self.protocol.actions.push(Action {
+        self.add_action(Action {
             name,
             arrow: Some(arrow),
             parameters: locals,
@@ -404,7 +484,7 @@ impl<'a> Lowerer<'a> {
             ports.push((port, parameter));
         }
         let body = self.body(behavior, *span)?;
-        self.protocol.actions.push(Action {
+        self.add_action(Action {
             name: name.text.clone(),
             arrow: None,
             parameters,

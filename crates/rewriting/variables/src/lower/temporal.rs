@@ -21,8 +21,9 @@ use std::collections::BTreeMap;
 
 use super::did_you_mean;
 use super::expression::{Context, Lowering, Scope};
-use crate::codes::HIDDEN_NAME;
-use crate::model::{ActionId, Arrow, Expr, ExprKind, Protocol, Type};
+use crate::codes::{HIDDEN_NAME, MISPLACED};
+use crate::model::notation::DataType;
+use crate::model::{ActionId, Arrow, Expr, ExprKind, Protocol};
 use crate::temporal::{Atom, Ltl, Response, Selector};
 
 /// Combines the fairness declarations of a model whose actions have been lowered.
@@ -121,7 +122,7 @@ fn action_named(protocol: &Protocol, name: &str) -> Option<ActionId> {
 }
 
 fn component_type(protocol: &Protocol, name: &Ident) -> Lowering<TypeId> {
-    protocol.names.types.get(&name.text).and_then(Type::component).ok_or_else(|| {
+    protocol.names.types.get(&name.text).and_then(DataType::component).ok_or_else(|| {
         let help = did_you_mean(&name.text, protocol.architecture.types.iter().map(|ty| ty.name.as_str()));
         Diagnostic::new(
             &errors::UNKNOWN_ATOM,
@@ -154,14 +155,27 @@ fn selector(protocol: &Protocol, owner: Owner, name: &Ident) -> Lowering<Selecto
     port.or_else(|| Some(Selector::Action(owner, action_named(protocol, &name.text)?))).ok_or_else(|| {
         let actions =
             protocol.actions.iter().filter(|action| action.arrow.is_none()).map(|action| &action.name);
-        let help = did_you_mean(&name.text, ports().map(|(_, own)| own).chain(actions).map(String::as_str));
+        let all = ports().map(|(_, port)| port).chain(actions).collect_vec();
+        let names = || all.iter().map(|name| name.as_str());
+        let help = did_you_mean(&name.text, names());
         Diagnostic::new(
             &errors::UNKNOWN_PORT,
             format!("unknown action or port `{}`", name.text),
             name.span,
             "",
         )
-        .help(help.unwrap_or_else(|| "use the name of an `action` or of a port".to_owned()))
+        .help(match help {
+            _ if protocol.architecture.types.iter().any(|ty| ty.state_named(&name.text).is_some()) => {
+                format!("`{}` is a state, but a step is identified by its action or its port", name.text)
+            }
+            Some(help) => help,
+            None => names().next().map_or("the model has no `action` and no port".to_owned(), |_| {
+                format!(
+                    "use the name of an `action` or of a port, such as `{}`",
+                    names().take(4).join("`, `")
+                )
+            }),
+        })
     })
 }
 
@@ -181,15 +195,49 @@ pub fn lower_response(
         .map(|binder| scope.binder(binder, "a quantifier"))
         .collect::<Lowering<Vec<_>>>()?;
     let (locals, guards): (Vec<_>, Vec<_>) = bound.into_iter().flatten().unzip();
-    let from = scope.condition(&definition.from)?;
-    let from = guards
-        .into_iter()
-        .flatten()
-        .fold(from, |from, guard| Expr::condition(ExprKind::And(vec![guard, from]), definition.span));
+    let mut from = definition.from.as_ref().map(|from| scope.condition(from)).transpose()?;
+    if from.is_none() {
+        check_eventuality(&mut scope, definition)?;
+    }
+    let mut to = scope.condition(&definition.to)?;
+    for guard in guards.into_iter().flatten() {
+        match from {
+            Some(waits) => from = Some(Expr::condition(ExprKind::And(vec![guard, waits]), definition.span)),
+            None => to = Expr::condition(ExprKind::Or(vec![guard.negated(), to]), definition.span),
+        }
+    }
     let name = definition.name.text.clone();
     let text = print::response(definition);
-    let to = scope.condition(&definition.to)?;
     Ok((Response { name, text, locals, from, to, span: None }, scope.warnings))
+}
+
+/// Rejects `eventually` before a state, or for the members of a set, which change over time.
+fn check_eventuality(scope: &mut Scope<'_>, definition: &ResponseDefinition) -> Lowering<()> {
+    let mut states = scope.protocol.architecture.types.iter().flat_map(|ty| ty.states.iter());
+    if let Some(state) = states.find(|state| definition.to.is_word(&state.name)) {
+        let error = Diagnostic::new(
+            &MISPLACED,
+            format!("`{}` is a state, not a condition", state.name),
+            definition.to.span,
+            "",
+        );
+        return Err(error.help(format!(
+            "write `eventually some {0}`, or `forall c in T: eventually c.state == {0}`",
+            state.name
+        )));
+    }
+    if let Some(binder) = &definition.binder
+        && scope.bound_set(&binder.domain)?.is_some()
+    {
+        let error = Diagnostic::new(
+            &MISPLACED,
+            "the quantifier before `eventually` cannot range over a set",
+            binder.domain.span(),
+            "",
+        );
+        return Err(error.help("write `forall x in T: x in s ~> CONDITION`"));
+    }
+    Ok(())
 }
 
 /// Lowers an LTL property. Its atoms can be the names of definitions, Boolean variables and properties. Returns it

@@ -17,7 +17,11 @@ pub(super) fn warn(protocol: &Protocol, report: &mut Vec<Diagnostic>) {
     };
     protocol.visit(&mut note);
     protocol.properties.iter().for_each(|property| property.error.visit(&mut note));
-    protocol.responses.iter().flat_map(|own| [&own.from, &own.to]).for_each(|side| side.visit(&mut note));
+    protocol
+        .responses
+        .iter()
+        .flat_map(|own| own.from.iter().chain([&own.to]))
+        .for_each(|side| side.visit(&mut note));
     let mut varying: FxHashSet<_> =
         protocol.overrides.iter().flat_map(|own| &own.values).map(|(id, _)| *id).collect();
     for body in protocol.bodies() {

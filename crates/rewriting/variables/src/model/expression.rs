@@ -1,7 +1,8 @@
 //! Typed expressions and statements.
 //!
-//! Lowering has removed the derived forms: `=>`, `<=>`, `in`, the sign, `other`, `right of` and `below`.
+//! Lowering has removed the derived forms: records, sets, `=>`, `<=>`, `in`, the sign, `other`, `right of` and `below`.
 
+use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_model::live::Places;
@@ -44,6 +45,11 @@ pub enum ExprKind {
     If(Box<[Expr; 3]>),
     /// A quantifier over a finite type or a component type. Its body is evaluated for every value.
     Quantified(Quantifier, Local, Box<Expr>),
+    /// `count(j in T: F)`: the sum of the body over a finite type or a component type. The body is a condition or,
+    /// for several names, another sum.
+    Sum(Local, Box<Expr>),
+    /// The number of components of a type.
+    Size(TypeId),
     /// A relation that no step changes. It is false if an argument is `none`.
     Related(Relation, Vec<Expr>),
     /// The number of components that are in one of these states. Only in properties.
@@ -105,6 +111,8 @@ pub enum Statement {
     If(Expr, Vec<Statement>, Vec<Statement>),
     /// A loop over a finite type or a component type. Different rounds assign different places.
     For(Local, Vec<Statement>),
+    /// A fault: the `assert` at this position has failed.
+    Fail(Span),
 }
 
 impl Place {
@@ -133,10 +141,11 @@ impl Expr {
             ExprKind::Constant(_)
             | ExprKind::Local(_)
             | ExprKind::Count(_)
+            | ExprKind::Size(_)
             | ExprKind::Formula(_)
             | ExprKind::Deadlock => Vec::new(),
             ExprKind::Read(place) => place.operands().collect(),
-            ExprKind::Not(inner) | ExprKind::Quantified(_, _, inner) => vec![inner],
+            ExprKind::Not(inner) | ExprKind::Quantified(_, _, inner) | ExprKind::Sum(_, inner) => vec![inner],
             ExprKind::And(all) | ExprKind::Or(all) | ExprKind::Related(_, all) => all.iter().collect(),
             ExprKind::Arithmetic(_, both) | ExprKind::Compare(_, both) => both.iter().collect(),
             ExprKind::If(three) => three.iter().collect(),
@@ -166,7 +175,7 @@ impl Statement {
         match self {
             Statement::Assign { place, value } => place.operands().chain(value).collect(),
             Statement::Let(_, expression) | Statement::If(expression, ..) => vec![expression],
-            Statement::For(..) => Vec::new(),
+            Statement::For(..) | Statement::Fail(_) => Vec::new(),
         }
     }
 
@@ -175,7 +184,7 @@ impl Statement {
         for statement in block {
             each(statement);
             match statement {
-                Statement::Assign { .. } | Statement::Let(..) => {}
+                Statement::Assign { .. } | Statement::Let(..) | Statement::Fail(_) => {}
                 Statement::If(_, then, otherwise) => {
                     Statement::visit(then, each);
                     Statement::visit(otherwise, each);

@@ -11,6 +11,9 @@ use super::{Protocol, SortId, SymbolId};
 /// The value `none`. It is less than every reference and every value of a sort.
 pub const NONE: i64 = -1;
 
+/// The upper bound in the type of a count, a size or a symbolic parameter. The product of two such numbers is valid.
+pub const MAX_COUNT: i64 = 1 << 30;
+
 /// The type of a variable or an expression.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Type {

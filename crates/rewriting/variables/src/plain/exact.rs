@@ -11,6 +11,7 @@ use paramcheck_rewriting_instance::net::{ComponentId, Marking, Move, Net, NetTra
 use paramcheck_rewriting_instance::structure::Signature;
 use paramcheck_rewriting_model::component::{TransitionId, TypeId};
 use paramcheck_rewriting_model::error::ErrorFormula;
+use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_model::live::fairness::Subject;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
@@ -62,6 +63,8 @@ impl Exact {
             initial: Vec::new(),
             properties: Vec::new(),
             responses: Vec::new(),
+            termination: None,
+            parameters: Default::default(),
             fairness: system.fairness.clone(),
             names: Names::of_system(system),
         };
@@ -74,7 +77,20 @@ impl Exact {
                 exact.add(&builder, first, Written { owner, transitions });
             }
         }
+        exact.protocol.fairness = exact.fairness(&system.fairness);
         exact
+    }
+
+    /// Translates a fairness assumption for the system. In the protocol, an internal transition is an action.
+    pub fn fairness(&self, fairness: &Fairness) -> Fairness {
+        let mut translated = fairness.clone();
+        for (id, Written { owner, transitions }) in self.actions.enumerate() {
+            let statement = self.protocol.architecture.fairness.written(*owner, transitions[0]);
+            if let Some(declared) = translated.named.remove(&Subject::Internal(*owner, statement)) {
+                translated.named.insert(Subject::Action(id.index()), declared);
+            }
+        }
+        translated
     }
 
     /// Adds the statement whose first transition is `first`.
@@ -87,11 +103,7 @@ impl Exact {
         let has_one_target = transitions.clone().all(|transition| transition.to == edges.to);
         let Some(port) = all[first].port else {
             assert!(has_one_target, "an internal transition has one target");
-            let id = self.protocol.actions.push(builder.action(edges));
-            let named = &mut self.protocol.fairness.named;
-            if let Some(declared) = named.remove(&Subject::Internal(owner, first)) {
-                named.insert(Subject::Action(id.index()), declared);
-            }
+            self.protocol.actions.push(builder.action(edges));
             self.actions.push(written);
             return;
         };

@@ -21,7 +21,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::NoProduct;
 use super::cases::{Anchor, Premises, Splitter};
 use super::layout::{Cell, STARTED, compared_sort};
-use super::projection::Assumed;
+use super::projection::{Assumed, FRESH};
 use super::rules::is_region;
 use crate::model::{
     ActionId, Arithmetic, Domain, Expr, ExprKind, Initial, Local, LocalId, NONE, Place, PortTransitionId,
@@ -331,7 +331,9 @@ impl<'r, 'a> Run<'r, 'a> {
                 Some(arguments) => i64::from(self.related(*relation, &arguments)?),
                 None => 0,
             },
-            ExprKind::Count(_) => return Err(Exit::Unsupported("computes with counts")),
+            ExprKind::Count(_) | ExprKind::Sum(..) | ExprKind::Size(_) => {
+                return Err(Exit::Unsupported("computes with counts"));
+            }
             ExprKind::Formula(formula) => i64::from(self.assume(formula)?),
             ExprKind::Deadlock => i64::from(self.assume(&ErrorFormula::Deadlock)?),
         })
@@ -364,7 +366,7 @@ impl<'r, 'a> Run<'r, 'a> {
         let mut on_right = Vec::new();
         let left = self.sum(&both[0], &mut on_left)?;
         let right = self.sum(&both[1], &mut on_right)?;
-        if both[0].ty.sort().is_some() && left != NONE && right != NONE {
+        if both[0].ty.sort().is_some() && left != NONE && right != NONE && left.max(right) < FRESH {
             return Err(Exit::Unsupported("compares opaque or ordered values"));
         }
         let (counted, comparison, bound) = match (on_left.is_empty(), on_right.is_empty()) {
@@ -561,6 +563,7 @@ impl<'r, 'a> Run<'r, 'a> {
                 let branch = if self.any_value(condition)? != 0 { then } else { otherwise };
                 self.execute(branch)
             }
+            Statement::Fail(_) => Err(Exit::Fault),
             Statement::For(local, body) => {
                 self.sweep(local, &|run| run.execute(body).map(|()| false)).map(drop)
             }

@@ -59,11 +59,12 @@ impl<'a> LiveGoal<'a> {
     pub(crate) fn conditions(self) -> Vec<&'a Expr> {
         match self {
             LiveGoal::States(_) => Vec::new(),
-            LiveGoal::Response(response) => vec![&response.from, &response.to],
+            LiveGoal::Response(response) => response.from.iter().chain([&response.to]).collect(),
         }
     }
 
-    fn is_possibility(self) -> bool {
+    /// Whether the property is of the form `possible`, to which fairness does not apply.
+    pub fn is_possibility(self) -> bool {
         matches!(self, LiveGoal::States(live) if live.is_possibility())
     }
 }
@@ -142,6 +143,14 @@ impl LiveProduct {
         let early =
             builder.splitter.states(layout.shared).filter(|state| !running.contains(&(*state, *state)));
         let early = early.map(|state| (layout.shared, state)).collect_vec();
+        // The only wait of `eventually` begins in an initial state, unless a start step has yet to choose that.
+        if matches!(goal, LiveGoal::Response(Response { from: None, .. })) && early.is_empty() {
+            let atoms = builder.system.rules.iter().flat_map(|rule| rule.instance_atoms());
+            let initial: BTreeSet<_> =
+                atoms.flat_map(|atom| atom.initial.iter().map(|state| (atom.component, *state))).collect();
+            violation.waiting.iter_mut().for_each(|waiting| waiting.retain(|place| initial.contains(place)));
+            violation.is_from_start = true;
+        }
         let rule = builder.system.predicates[builder.system.root].rules[0];
         violation.forbidden.extend(
             (!early.is_empty()).then(|| Exclusion::Local { rule, conditions: vec![(hidden(), early)] }),
@@ -279,7 +288,8 @@ impl Builder<'_> {
                 run.satisfy(condition, true)
             })
         };
-        let from = cases(&response.from)?;
+        let always = Expr::condition(crate::model::ExprKind::Constant(1), response.to.span);
+        let from = cases(response.from.as_ref().unwrap_or(&always))?;
         let to = cases(&response.to)?;
         let starving = response.locals.len();
         let waiting = from.regular.iter().chain(&from.faulty).flat_map(|case| sources(&case.named[starving]));

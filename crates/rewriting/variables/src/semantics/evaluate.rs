@@ -1,5 +1,8 @@
 //! Evaluates expressions and blocks in one state.
 
+use std::ops::RangeInclusive;
+
+use itertools::Itertools;
 use paramcheck_rewriting_instance::marking::evaluate;
 use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_model::error::ErrorFormula;
@@ -10,7 +13,7 @@ use paramcheck_text::limits::Stop;
 
 use super::{Fault, Halt, Interpreter, UNSET};
 use crate::instance::{SlotId, State, component};
-use crate::model::{Expr, ExprKind, Local, Place, Quantifier, Statement};
+use crate::model::{Arithmetic, Domain, Expr, ExprKind, Local, Place, Quantifier, Statement};
 
 /// An assignment that a block has executed.
 pub(super) struct Write {
@@ -75,6 +78,57 @@ impl<'a> Evaluator<'a> {
         result
     }
 
+    fn sum(&mut self, local: &Local, body: &Expr) -> Result<i64, Halt> {
+        let mut sum = 0;
+        for value in self.interpreter.instance.values(&local.ty) {
+            self.bind(local, value);
+            sum += self.value(body)?;
+        }
+        Ok(sum)
+    }
+
+    fn compare(&mut self, comparison: Comparison, [left, right]: &[Expr; 2]) -> Result<bool, Halt> {
+        Ok(compare(comparison, self.value(left)?, self.value(right)?))
+    }
+
+    /// Decides a comparison of numbers in a partial state, if their bounds suffice. This prunes the search for initial
+    /// states as soon as too many or too few components satisfy a counted condition.
+    fn compare_partial(&mut self, comparison: Comparison, [left, right]: &[Expr; 2]) -> Result<bool, Halt> {
+        if !matches!(left.ty.domain, Domain::Range { .. }) {
+            return Err(Halt::Unset);
+        }
+        let difference =
+            self.bounds(left).and_then(|left| Ok(interval(Arithmetic::Subtract, left, self.bounds(right)?)));
+        // Whether a fault is reached can depend on the unset slots.
+        let difference =
+            difference.map_err(|halt| if let Halt::Fault(_) = halt { Halt::Unset } else { halt })?;
+        let signs = difference.start().signum()..=difference.end().signum();
+        signs.map(|sign| compare(comparison, sign, 0)).all_equal_value().map_err(|_| Halt::Unset)
+    }
+
+    /// Returns bounds on the values of a number or a condition in all completions of a partial state.
+    fn bounds(&mut self, expression: &Expr) -> Result<RangeInclusive<i64>, Halt> {
+        match &expression.kind {
+            ExprKind::Sum(local, body) => {
+                let mut sum = 0..=0;
+                for value in self.interpreter.instance.values(&local.ty) {
+                    self.bind(local, value);
+                    sum = interval(Arithmetic::Add, sum, self.bounds(body)?);
+                }
+                Ok(sum)
+            }
+            ExprKind::Arithmetic(operator, both) if *operator != Arithmetic::Modulo => {
+                Ok(interval(*operator, self.bounds(&both[0])?, self.bounds(&both[1])?))
+            }
+            // Evaluating nested comparisons again would take exponential time.
+            ExprKind::If(_) => Err(Halt::Unset),
+            _ => match self.value(expression) {
+                Err(Halt::Unset) if expression.ty.domain == Domain::Bool => Ok(0..=1),
+                value => value.map(|value| value..=value),
+            },
+        }
+    }
+
     fn value(&mut self, expression: &Expr) -> Result<i64, Halt> {
         let interpreter = self.interpreter;
         let instance = self.interpreter.instance;
@@ -91,18 +145,12 @@ impl<'a> Evaluator<'a> {
             ExprKind::Arithmetic(operator, both) => operator
                 .apply(self.value(&both[0])?, self.value(&both[1])?)
                 .unwrap_or_else(|| unreachable!("the types exclude an overflow")),
-            ExprKind::Compare(comparison, both) => {
-                let left = self.value(&both[0])?;
-                let right = self.value(&both[1])?;
-                i64::from(match comparison {
-                    Comparison::Equal => left == right,
-                    Comparison::NotEqual => left != right,
-                    Comparison::Less => left < right,
-                    Comparison::AtMost => left <= right,
-                    Comparison::Greater => left > right,
-                    Comparison::AtLeast => left >= right,
-                })
-            }
+            ExprKind::Compare(comparison, both) => i64::from(match self.compare(*comparison, both) {
+                Err(Halt::Unset) => self.compare_partial(*comparison, both)?,
+                result => result?,
+            }),
+            ExprKind::Sum(local, body) => self.sum(local, body)?,
+            ExprKind::Size(ty) => instance.size(*ty),
             ExprKind::If(parts) => {
                 let branch = if self.holds(&parts[0])? { &parts[1] } else { &parts[2] };
                 self.value(branch)?
@@ -162,7 +210,12 @@ impl<'a> Evaluator<'a> {
             if !ty.contains(value) {
                 let value = instance.value_name(&index.ty, value);
                 let ty = instance.protocol.type_name(ty);
-                return Err(fault(place, format!("the index {value} is not in {ty}")));
+                let role = if indices.len() < instance.protocol.dimensions(place.variable) {
+                    "index"
+                } else {
+                    "inserted value"
+                };
+                return Err(fault(place, format!("the {role} {value} is not in {ty}")));
             }
             indices.push(value);
         }
@@ -189,6 +242,12 @@ impl<'a> Evaluator<'a> {
                         return Err(fault(place, format!("the assigned value {value} is not in {ty}")));
                     }
                     writes.push(Write { slot, value: Some(value) });
+                }
+                Statement::Fail(span) => {
+                    return Err(Halt::Fault(Fault {
+                        span: *span,
+                        problem: "the condition is false".to_owned(),
+                    }));
                 }
                 Statement::Let(local, expression) => {
                     let value = self.value(expression)?;
@@ -248,6 +307,14 @@ impl<'a> Evaluator<'a> {
                     self.witnesses(operand, truth, found)?;
                 }
             }
+            ExprKind::Sum(local, body) => {
+                for value in instance.values(&local.ty).filter(|_| local.ty.component().is_some()) {
+                    self.bind(local, value);
+                    if self.holds(body)? {
+                        found.push(instance.value_name(&local.ty, value));
+                    }
+                }
+            }
             ExprKind::Count(places) => found.extend(self.counted(places).into_iter().map(name)),
             ExprKind::Formula(ErrorFormula::Count(count)) => {
                 let places = count.weights.iter().map(|&(component, state, _)| (component, state)).collect();
@@ -257,6 +324,30 @@ impl<'a> Evaluator<'a> {
         }
         Ok(())
     }
+}
+
+fn compare(comparison: Comparison, left: i64, right: i64) -> bool {
+    match comparison {
+        Comparison::Equal => left == right,
+        Comparison::NotEqual => left != right,
+        Comparison::Less => left < right,
+        Comparison::AtMost => left <= right,
+        Comparison::Greater => left > right,
+        Comparison::AtLeast => left >= right,
+    }
+}
+
+/// Applies `+`, `-` or `*` to two intervals.
+fn interval(
+    operator: Arithmetic,
+    left: RangeInclusive<i64>,
+    right: RangeInclusive<i64>,
+) -> RangeInclusive<i64> {
+    let corners = [*left.start(), *left.end()].into_iter().cartesian_product([*right.start(), *right.end()]);
+    let results = corners.map(|(left, right)| {
+        operator.apply(left, right).unwrap_or_else(|| unreachable!("the types exclude an overflow"))
+    });
+    results.clone().fold(i64::MAX, i64::min)..=results.fold(i64::MIN, i64::max)
 }
 
 fn fault(place: &Place, problem: String) -> Halt {

@@ -5,6 +5,7 @@ use paramcheck_rewriting_model::quantified_interaction::Quantifier;
 
 use super::{Origin, Step, UNIT};
 use crate::instance::{Instance, Participant, SlotId, State, component};
+use crate::model::notation::subscript;
 use crate::model::{Domain, NONE, SortId, Type};
 
 /// The largest number in the name of an opaque or ordered value. Up to it, an `f64` is exact for all fractions.
@@ -42,17 +43,19 @@ impl Instance<'_> {
         Some((number * UNIT as f64) as i64).filter(|value| *value > 0 && number <= MAX_NUMBER)
     }
 
-    /// Returns the name of a slot without its owner, as in `seen[Proc#2]`.
-    pub fn element_name(&self, slot: SlotId) -> String {
-        let variable = &self.protocol.variables[self.slots[slot].variable];
+    /// Formats the indices of a slot.
+    pub(super) fn index_names(&self, slot: SlotId) -> Vec<String> {
         let slot = &self.slots[slot];
-        let mut indices =
-            variable.indices.iter().zip(&slot.indices).map(|(ty, index)| self.value_name(ty, *index));
-        if slot.indices.is_empty() {
-            variable.name.clone()
-        } else {
-            format!("{}[{}]", variable.name, indices.join(", "))
-        }
+        let types = &self.protocol.variables[slot.variable].indices;
+        types.iter().zip(&slot.indices).map(|(ty, index)| self.value_name(ty, *index)).collect()
+    }
+
+    /// Returns the name of a slot without its owner, as in `seen[Proc#2]`. A set is named like a Boolean array.
+    pub fn element_name(&self, slot: SlotId) -> String {
+        let variable = self.slots[slot].variable;
+        let indices = self.index_names(slot);
+        self.protocol.part_text(variable, &indices)
+            + &subscript(&indices[self.protocol.dimensions(variable)..])
     }
 
     /// Returns the name of a slot, as in `Proc#1.seen[Proc#2]`.
@@ -80,7 +83,8 @@ impl Instance<'_> {
                     .iter()
                     .zip(arguments)
                     .map(|(own, value)| self.value_name(&own.ty, *value));
-                let values = values.collect_vec();
+                let (names, values): (Vec<_>, Vec<_>) =
+                    self.protocol.written_arguments(id, values.collect()).into_iter().unzip();
                 let own = arguments
                     .first()
                     .and_then(|own| self.state_slot(component(*own).filter(|_| action.arrow.is_some())?));
@@ -96,12 +100,8 @@ impl Instance<'_> {
                         arrow.to.map_or(from, |to| &system.types[arrow.owner].states[to].name)
                     )
                 });
-                let others = action
-                    .parameters
-                    .iter()
-                    .zip(&values)
-                    .skip(1)
-                    .map(|(own, value)| format!("{} = {value}", own.name));
+                let others =
+                    names.iter().zip(&values).skip(1).map(|(name, value)| format!("{name} = {value}"));
                 let with = if values.len() > 1 { " with " } else { "" };
                 // If the transition is one of the net too, it has the same name as there.
                 let colon = if is_in_net { ":" } else { "" };

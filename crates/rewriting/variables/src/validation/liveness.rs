@@ -10,9 +10,9 @@ use paramcheck_rewriting_model::live::violation::{Violation, excluded};
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::product::{Image, Simulated};
-use super::sample::{Sample, Samples};
+use super::sample::{Sample, Samples, Source};
 use super::{Compared, Projected};
-use crate::instance::{State, reference};
+use crate::instance::{State, component, reference};
 use crate::product::LiveGoal;
 use crate::temporal::{Unit, action_of};
 
@@ -140,9 +140,9 @@ fn unjustified<'a>(action: &FairAction, states: &[Paired<'a>]) -> Option<&'a Sam
 
 /// The status of a wait in one state.
 #[derive(Clone, Copy)]
-struct Wait {
-    begins: bool,
-    ends: bool,
+pub(super) struct Wait {
+    pub(super) begins: bool,
+    pub(super) ends: bool,
 }
 
 impl Wait {
@@ -168,7 +168,7 @@ fn compare_waits(
     simulated: &Simulated,
 ) -> Compared {
     for (component, &original) in image.originals.enumerate() {
-        let in_model = |state| wait_in_model(projected.goal, samples, state, original);
+        let in_model = |state| wait_in_model(projected.goal, samples, state, sample.source, original);
         let in_image = |marking| {
             let wait = Wait::of(&projected.product.violation, &image.net, marking, Some(component));
             Wait { ends: wait.ends || forbidden.holds(&image.net, marking) == Some(true), ..wait }
@@ -193,27 +193,45 @@ fn wait_in_model(
     goal: LiveGoal<'_>,
     samples: &Samples<'_>,
     state: &State,
+    source: Source,
     component: Option<ComponentId>,
 ) -> Result<Option<Wait>, Stop> {
+    let instance = samples.interpreter.instance;
+    let applies = match goal {
+        LiveGoal::States(live) => {
+            live.violation(&instance.protocol.architecture).waiting.is_some() == component.is_some()
+        }
+        LiveGoal::Response(response) => {
+            response.locals.first().and_then(|local| local.ty.component())
+                == component.map(|id| instance.type_of(id))
+        }
+    };
+    applies.then(|| wait_of(goal, samples, state, source, component.map(reference).as_slice())).transpose()
+}
+
+/// Returns the status of a wait, for these values of the property's names.
+pub(super) fn wait_of(
+    goal: LiveGoal<'_>,
+    samples: &Samples<'_>,
+    state: &State,
+    source: Source,
+    arguments: &[i64],
+) -> Result<Wait, Stop> {
     let interpreter = &samples.interpreter;
     let instance = interpreter.instance;
     Ok(match goal {
         LiveGoal::States(live) => {
             let violation = live.violation(&instance.protocol.architecture);
-            let applies = violation.waiting.is_some() == component.is_some();
-            applies.then(|| Wait::of(&violation, instance.net, &instance.marking(state), component))
+            let starving = arguments.first().copied().and_then(component);
+            let wait = Wait::of(&violation, instance.net, &instance.marking(state), starving);
+            Wait { begins: wait.begins && (source == Source::Initial || !violation.is_from_start), ..wait }
         }
-        LiveGoal::Response(response) => {
-            if response.locals.first().and_then(|local| local.ty.component())
-                != component.map(|id| instance.type_of(id))
-            {
-                return Ok(None);
-            }
-            let arguments = Vec::from_iter(component.map(reference));
-            Some(Wait {
-                begins: interpreter.holds_for(&response.from, &arguments, state)? != Ok(false),
-                ends: interpreter.holds_for(&response.to, &arguments, state)? == Ok(true),
-            })
-        }
+        LiveGoal::Response(response) => Wait {
+            begins: match &response.from {
+                Some(from) => interpreter.holds_for(from, arguments, state)? != Ok(false),
+                None => source == Source::Initial,
+            },
+            ends: interpreter.holds_for(&response.to, arguments, state)? == Ok(true),
+        },
     })
 }

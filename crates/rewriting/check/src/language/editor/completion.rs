@@ -14,19 +14,21 @@ pub(super) fn suggest(cursor: &mut Cursor<'_>, environment: &Environment<'_>) {
         [] => {
             cursor.keywords(&["component", "link", "error", "critical", "system", "live", "fair", "unfair"]);
             cursor.keywords(&["const", "type", "var", "def", "action", "init", "invariant"]);
+            cursor.keywords(&["param", "assume", "final when"]);
             cursor.symbols(&[PREDICATE]);
         }
         ["component", name, "{", body @ ..] => component(cursor, environment, name, body),
         ["component", ..] => {}
         ["error", ..] => condition(cursor, environment, item),
-        ["init", ..] => data::suggest(cursor, environment, "", item),
+        ["final"] => cursor.keywords(&["when"]),
+        ["init" | "final", ..] => data::suggest(cursor, environment, "", item),
         ["critical", ..] => state(cursor),
         ["system", ..] => system(cursor, environment, item),
         // The other keywords are not reserved, so they may name a predicate.
         [_, "(", ..] => rule(cursor, environment, item),
         ["type", _] => cursor.keywords(&["ordered"]),
         ["invariant" | "def", ..] => condition(cursor, environment, item),
-        ["const" | "type" | "var" | "action", ..] => data::suggest(cursor, environment, "", item),
+        ["const" | "type" | "var" | "action" | "assume", ..] => data::suggest(cursor, environment, "", item),
         ["live", _, "=", formula @ ..] => liveness(cursor, formula),
         ["fair" | "unfair", ..] => fairness(cursor, item),
         _ => rule(cursor, environment, item),
@@ -167,7 +169,7 @@ fn condition(cursor: &mut Cursor<'_>, environment: &Environment<'_>, item: &[&st
     }
     match item {
         [_] | [_, _] | [_, _, "("] => {}
-        [.., "#"] | [.., "#" | "some", _, "."] => state(cursor),
+        [.., "some", _, "."] => state(cursor),
         [.., "=" | "&" | "|" | "!" | "(" | "=>"] => {
             data::suggest(cursor, environment, "", item);
             cursor.symbols(&[ERROR]);

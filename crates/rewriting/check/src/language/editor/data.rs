@@ -4,17 +4,18 @@
 //! safe because the parser limits the depth of expressions and blocks.
 
 use paramcheck_interface::editor::SymbolKind;
+use paramcheck_rewriting_model::syntax::ast::CountTerm;
 use paramcheck_rewriting_model::syntax::ast::data::{
-    Behavior, Block, Definition, Expression, InitialValue, Kind, Operator, StatementKind, Type, TypeBody,
-    TypeDefinition, Variables,
+    Behavior, Block, Definition, Expression, Fields, Kind, ModelParameters, NamedValue, Operator,
+    StatementKind, Type, TypeBody, TypeDefinition, Variables,
 };
 use paramcheck_text::reading::{Ident, shortened};
 use paramcheck_text::source::Span;
 
 use super::environment::{Entity, STATE_VARIABLE, TypeName};
 use super::{
-    DATA_TYPE, DEFINITION, ERROR, FIELD, INVARIANT, Indexer, LINK, LOCAL, PARAMETER, SHARED, STATE, TYPE,
-    VALUE,
+    DATA_TYPE, DEFINITION, ERROR, FIELD, INVARIANT, Indexer, LINK, LOCAL, MODEL_PARAMETER, PARAMETER,
+    RECORD_FIELD, SHARED, STATE, TYPE, VALUE,
 };
 
 impl<'a> Indexer<'a> {
@@ -32,9 +33,30 @@ impl<'a> Indexer<'a> {
         self.builder.declare(DATA_TYPE, "", &definition.name, definition.span);
         let ty = match &definition.body {
             TypeBody::Opaque | TypeBody::Ordered => Some(definition.name.text.as_str()),
+            TypeBody::Record(all) => {
+                all.iter().for_each(|fields| self.declare_fields(definition, fields));
+                Some(definition.name.text.as_str())
+            }
             TypeBody::Alias(alias) => self.written_type(alias, definition.span),
         };
         self.environment.types.insert(&definition.name.text, ty);
+    }
+
+    fn declare_fields(&mut self, record: &'a TypeDefinition, fields: &'a Fields) {
+        let ty = self.written_type(&fields.domain, record.span);
+        for name in &fields.names {
+            let symbol = self.builder.define(RECORD_FIELD, "", name);
+            self.builder.quote(symbol, record.span);
+            self.environment.entities.insert((&record.name.text, &name.text), Entity::new(RECORD_FIELD, ty));
+        }
+    }
+
+    pub(super) fn declare_parameters(&mut self, parameters: &'a ModelParameters) {
+        for name in &parameters.names {
+            let symbol = self.builder.declare(MODEL_PARAMETER, "", name, name.span);
+            self.builder.quote(symbol, parameters.span);
+            self.environment.entities.insert(("", &name.text), Entity::new(MODEL_PARAMETER, None));
+        }
     }
 
     /// Indexes a `var` of the current component type, or a shared one.
@@ -50,16 +72,21 @@ impl<'a> Indexer<'a> {
             let symbol = self.builder.declare(kind, owner, &declared.name, declared.name.span);
             self.builder.quote(symbol, span);
             declared.indices.iter().for_each(|index| _ = self.written_type(index, span));
-            let entity = Entity { kind, ty, signature: signature.clone() };
+            let entity = Entity {
+                kind,
+                ty,
+                signature: signature.clone(),
+                is_set: matches!(variables.domain, Type::Set(_)),
+            };
             self.environment.entities.insert((owner, &declared.name.text), entity);
         }
         self.compatible(ty, &variables.initial);
     }
 
     /// Indexes the initial values in the brackets after `component`.
-    pub(super) fn initial_values(&mut self, component: &'a Ident, values: &'a [InitialValue]) {
+    pub(super) fn initial_values(&mut self, component: &'a Ident, values: &'a [NamedValue]) {
         self.owner = &component.text;
-        for InitialValue { name, value } in values {
+        for NamedValue { name, value } in values {
             let ty = self.member(self.owner, name);
             self.compatible(ty, [value]);
         }
@@ -79,9 +106,13 @@ impl<'a> Indexer<'a> {
     fn written_type(&mut self, ty: &'a Type, declaration: Span) -> TypeName<'a> {
         match ty {
             Type::Named(name) => {
-                self.first_declared(&[TYPE, DATA_TYPE], name);
-                return self.environment.resolve(&name.text);
+                return match self.first_declared(&[TYPE, DATA_TYPE], name) {
+                    None if name.text != "bool" => self.name(name),
+                    _ => self.environment.resolve(&name.text),
+                };
             }
+            Type::Set(element) => return self.written_type(element, declaration),
+            Type::Members(set) => return self.value(set),
             Type::Range(bounds) => {
                 // The bounds are constants, so the variables of a component do not hide them.
                 let owner = std::mem::take(&mut self.owner);
@@ -119,7 +150,10 @@ impl<'a> Indexer<'a> {
         let scope = self.builder.enter();
         for statement in &block.statements {
             match &statement.kind {
-                StatementKind::Assign(sides) => _ = self.compatible(None, sides.iter()),
+                StatementKind::Assert(condition) => _ = self.value(condition),
+                StatementKind::Assign(sides) | StatementKind::Update(_, sides) => {
+                    _ = self.compatible(None, sides.iter())
+                }
                 StatementKind::Let(name, value) => {
                     let ty = self.value(value);
                     self.bind_local(LOCAL, name, ty, statement.span);
@@ -180,13 +214,24 @@ impl<'a> Indexer<'a> {
                 self.first_declared(&[LINK], name);
                 self.values(arguments);
             }
-            Kind::Quantified(_, binder, body) => {
+            Kind::Quantified(_, binder, body) | Kind::Cardinality(binder, body) => {
                 let scope = self.builder.enter();
                 self.bind_typed(LOCAL, &binder.names, &binder.domain);
                 self.value(body);
                 self.builder.leave(scope);
             }
-            Kind::Count(term) => self.state(term.component.as_ref(), &term.state),
+            Kind::Count(term) => self.counted(term),
+            Kind::Record(fields) => return self.record(fields),
+            Kind::Set(_) | Kind::Binary(Operator::Arithmetic(_), _) => {
+                return self.compatible(None, expression.operands());
+            }
+            Kind::In(operands) => {
+                let ty = self.value(&operands[0]);
+                match &operands[1].kind {
+                    Kind::Set(members) => _ = self.compatible(ty, members),
+                    _ => _ = self.value(&operands[1]),
+                }
+            }
             Kind::Formula(formula) => self.expression(formula),
             Kind::Binary(Operator::Related(relation), operands) => {
                 self.relation(relation);
@@ -195,6 +240,32 @@ impl<'a> Indexer<'a> {
             _ => _ = self.compatible(None, expression.operands()),
         }
         None
+    }
+
+    /// Indexes the state, the component type or the set after `#`.
+    fn counted(&mut self, term: &'a CountTerm) {
+        match &term.component {
+            Some(owner) if !self.builder.has(TYPE, &owner.text) => {
+                _ = self.name(owner).and_then(|owner| self.member(owner, &term.state))
+            }
+            None if self.builder.has(TYPE, &term.state.text) => self.global(TYPE, [&term.state]),
+            None if !self.builder.has(STATE, &term.state.text) => _ = self.name(&term.state),
+            component => self.state(component.as_ref(), &term.state),
+        }
+    }
+
+    /// Indexes a record, and returns the first record type that has all its fields.
+    fn record(&mut self, fields: &'a [NamedValue]) -> TypeName<'a> {
+        let has_field = |ty: &'a str, field: &'a NamedValue| {
+            self.environment.entity(ty, &field.name.text).is_some_and(|entity| entity.kind == RECORD_FIELD)
+        };
+        let types = self.environment.types.keys().copied();
+        let record = types.filter(|ty| fields.iter().all(|field| has_field(ty, field))).min();
+        for NamedValue { name, value } in fields {
+            let ty = record.and_then(|record| self.member(record, name));
+            self.compatible(ty, [value]);
+        }
+        record
     }
 
     /// Records a name without a prefix, and returns its type. Words such as `self` are keywords only if the
@@ -226,7 +297,7 @@ impl<'a> Indexer<'a> {
         if name.text == STATE_VARIABLE && self.automata.contains(owner) {
             self.environment.exposed.insert(owner);
         } else {
-            self.builder.mention(kind, owner, name);
+            self.builder.mention(kind, if kind == RECORD_FIELD { "" } else { owner }, name);
         }
         ty
     }

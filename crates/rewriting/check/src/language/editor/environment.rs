@@ -8,7 +8,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 /// The variable that `states` declares.
 pub(super) const STATE_VARIABLE: &str = "state";
 
-/// The name of a component type, an opaque type or an ordered type. It is `None` for a finite or unknown type.
+/// The name of a component type, a record type, an opaque type or an ordered type. It is `None` for a finite or unknown
+/// type. An array or a set has the type of its elements.
 pub(super) type TypeName<'a> = Option<&'a str>;
 
 /// A variable, constant, definition or enumeration value.
@@ -18,11 +19,13 @@ pub(super) struct Entity<'a> {
     pub(super) ty: TypeName<'a>,
     /// The type and initial value of a variable, as written; empty for other entities.
     pub(super) signature: String,
+    /// Whether the entity is a variable that is declared with `set of`.
+    pub(super) is_set: bool,
 }
 
 impl<'a> Entity<'a> {
     pub(super) fn new(kind: SymbolKind, ty: TypeName<'a>) -> Self {
-        Entity { kind, ty, signature: String::new() }
+        Entity { kind, ty, signature: String::new(), is_set: false }
     }
 }
 

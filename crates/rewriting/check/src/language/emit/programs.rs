@@ -43,8 +43,7 @@ pub(super) fn emit(
     export::reject_properties(format, about)?;
     let system = &model.core.system;
     let name = &model.core.source.name;
-    let selected = model.selection(budget)?;
-    let unfolded = selected.one(system, budget)?;
+    let unfolded = model.representative(budget)?;
     let limits = Limits { max_states: MAX_INITIAL_STATES, ..Limits::new(budget) };
     if model.prepare(&unfolded, &limits)?.is_ok_and(|prepared| !prepared.system.has_initial_state()) {
         return Err(model.no_initial_state(&of_net(system, &unfolded.net)));

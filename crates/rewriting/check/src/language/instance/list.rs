@@ -39,6 +39,7 @@ pub(in crate::language) fn list(
     };
     let sizes = match Selected::new(system, selection, budget)? {
         Selected::Sizes(sizes) => sizes,
+        alike @ Selected::Alike(_) => return Ok(enumerated(system, &alike, limit, entry, budget)),
         Selected::One(instance) => {
             let mut listed = entry(&instance.tree, &instance.net);
             let data = protocol
@@ -62,6 +63,30 @@ pub(in crate::language) fn list(
         listed,
         incomplete: end.err().map(not_enumerated),
     })
+}
+
+/// Counts instances of one size by enumerating them, and describes the first `limit` by `entry`.
+fn enumerated(
+    system: &System,
+    selected: &Selected,
+    limit: usize,
+    entry: impl Fn(&RewritingTree, &Net) -> Listed,
+    budget: &Budget,
+) -> Instances {
+    let mut instances = selected.all(system, Signature::default());
+    let mut listed = Vec::new();
+    let mut total: u64 = 0;
+    loop {
+        match instances.next(budget) {
+            Ok(Some(instance)) if listed.len() < limit => listed.push(entry(&instance.tree, &instance.net)),
+            Ok(Some(_)) => {}
+            Ok(None) => break,
+            Err(limit) => return Instances { counts: Vec::new(), listed, incomplete: Some(limit) },
+        }
+        total += 1;
+    }
+    let count = SizeCount { size: instances.size, instances: total.to_string(), states: None };
+    Instances { counts: vec![count], listed, incomplete: None }
 }
 
 fn count(count: &census::SizeCount) -> SizeCount {

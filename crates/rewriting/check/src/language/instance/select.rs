@@ -1,6 +1,7 @@
 //! The instances that a [`Selection`] denotes.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use paramcheck_driver::text::{grouped, plural};
@@ -19,6 +20,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::{NO_INSTANCE, NO_SUCH_TREE};
 use paramcheck_text::limits::Budget;
 
+use super::per_type;
 use crate::language::model::Core;
 use crate::language::sizes;
 
@@ -30,6 +32,9 @@ const MAX_SELECTED: usize = 10_000;
 const TYPICAL_SIZE: usize = 5;
 /// The maximum distance between a requested size and a suggested alternative.
 const MAX_DISTANCE: usize = 100;
+
+/// The maximum number of trees that are examined to find the first with given sizes per type.
+const MAX_SKIPPED: usize = 1_000_000;
 
 /// One instance of a system.
 #[derive(Clone, Debug)]
@@ -71,6 +76,8 @@ impl Instance {
 #[derive(Clone, Debug)]
 pub(in crate::language) enum Selected {
     One(Box<Instance>),
+    /// The instances that have as many components of each type as this one, which is the first.
+    Alike(Box<Instance>),
     Sizes(RangeInclusive<usize>),
 }
 
@@ -88,6 +95,7 @@ impl Selected {
                     Err(failure) => Err(failure),
                 };
             }
+            Selection::PerType(given) => return Selected::per_type(system, given, budget),
             Selection::Typical => balanced(system, typical_size(system, budget)?, budget)?,
             Selection::Numbered { size, number } => numbered(system, *size, *number, budget)?,
             Selection::Tree(term) => parse_term(system, term).map_err(|errors| bad_tree(term, errors))?,
@@ -95,10 +103,36 @@ impl Selected {
         Ok(Selected::One(Box::new(Instance::unfold(system, tree, budget).map_err(not_unfolded)?)))
     }
 
+    fn per_type(
+        system: &System,
+        given: &BTreeMap<String, usize>,
+        budget: &Budget,
+    ) -> Result<Selected, Failure> {
+        let counts = per_type::complete(system, given, budget)?;
+        let size = counts.iter().copied().fold(0, usize::saturating_add);
+        check_selectable(size)?;
+        let mut trees = trees_within(system, size, budget)?;
+        for _ in 0..MAX_SKIPPED {
+            let tree = trees.next_within(budget)?.ok_or_else(|| per_type::no_instance(system, given))?;
+            if sizes::counts_of(system, &tree) == counts {
+                return Ok(Selected::Alike(Box::new(
+                    Instance::unfold(system, tree, budget).map_err(not_unfolded)?,
+                )));
+            }
+        }
+        let message = format!(
+            "none of the first {} instances with {size} components has these sizes",
+            grouped(MAX_SKIPPED)
+        );
+        Err(Failure::input(&NO_INSTANCE, message, "select an instance with --tree"))
+    }
+
     /// The smallest and the largest selected size.
     pub(in crate::language) fn sizes(&self) -> RangeInclusive<usize> {
         match self {
-            Selected::One(instance) => instance.tree.size()..=instance.tree.size(),
+            Selected::One(instance) | Selected::Alike(instance) => {
+                instance.tree.size()..=instance.tree.size()
+            }
             Selected::Sizes(sizes) => sizes.clone(),
         }
     }
@@ -107,6 +141,11 @@ impl Selected {
     pub(in crate::language) fn scope(&self, core: &Core) -> Scope {
         match self {
             Selected::One(instance) => instance.scope(core),
+            Selected::Alike(first) => {
+                let size = first.tree.size();
+                let components = self.components(&core.system);
+                Scope::new(Extent::Sizes { min_size: size, max_size: size, components }, &core.settings)
+            }
             Selected::Sizes(range) => Scope::new(sizes::extent(&core.system, range.clone()), &core.settings),
         }
     }
@@ -114,7 +153,7 @@ impl Selected {
     /// The numbers of components, as in `up to 3 Phil and 3 Fork`.
     pub(in crate::language) fn components(&self, system: &System) -> String {
         match self {
-            Selected::One(instance) => sizes::of_net(system, &instance.net),
+            Selected::One(instance) | Selected::Alike(instance) => sizes::of_net(system, &instance.net),
             Selected::Sizes(range) => sizes::of_range(system, range),
         }
     }
@@ -131,7 +170,7 @@ impl Selected {
         budget: &Budget,
     ) -> Result<Cow<'_, Instance>, Failure> {
         match self {
-            Selected::One(instance) => Ok(Cow::Borrowed(instance)),
+            Selected::One(instance) | Selected::Alike(instance) => Ok(Cow::Borrowed(instance)),
             Selected::Sizes(sizes) => {
                 let tree = balanced(system, largest_size(system, sizes, budget)?, budget)?;
                 Instance::unfold(system, tree, budget).map(Cow::Owned).map_err(not_unfolded)
@@ -148,9 +187,14 @@ impl Selected {
     ) -> Enumeration<'a> {
         let (single, sizes) = match self {
             Selected::One(instance) => (Some(&**instance), None),
-            Selected::Sizes(sizes) => (None, Some(sizes.clone())),
+            Selected::Alike(_) | Selected::Sizes(_) => (None, Some(self.sizes())),
         };
-        Enumeration { system, signature, single, sizes, trees: None, size: 0 }
+        let counts = if let Selected::Alike(first) = self {
+            Some(sizes::counts_of(system, &first.tree))
+        } else {
+            None
+        };
+        Enumeration { system, signature, single, sizes, counts, trees: None, size: 0 }
     }
 }
 
@@ -161,6 +205,8 @@ pub(in crate::language) struct Enumeration<'a> {
     single: Option<&'a Instance>,
     /// The sizes that remain to be enumerated.
     sizes: Option<RangeInclusive<usize>>,
+    /// The required number of components of each type, if there is one.
+    counts: Option<sizes::Counts>,
     trees: Option<Trees<'a>>,
     /// The current size. All smaller selected instances have been returned.
     pub size: usize,
@@ -183,6 +229,11 @@ impl<'a> Enumeration<'a> {
             if let Some(trees) = &mut self.trees
                 && let Some(tree) = trees.next_within(budget)?
             {
+                if self.counts.as_ref().is_some_and(|counts| *counts != sizes::counts_of(self.system, &tree))
+                {
+                    budget.check()?;
+                    continue;
+                }
                 return Ok(Some(Cow::Owned(Instance::unfold(self.system, tree, budget)?)));
             }
             let Some(size) = self.sizes.as_mut().and_then(Iterator::next) else { return Ok(None) };
@@ -220,13 +271,18 @@ fn typical_size(system: &System, budget: &Budget) -> Result<usize, Failure> {
     }
 }
 
-/// The largest of `sizes` for which an instance exists.
-fn largest_size(system: &System, sizes: &RangeInclusive<usize>, budget: &Budget) -> Result<usize, Failure> {
-    let last = *sizes.end();
-    if last > MAX_SELECTED {
+fn check_selectable(size: usize) -> Result<(), Failure> {
+    if size > MAX_SELECTED {
         let message = format!("sizes above {MAX_SELECTED} cannot be selected");
         return Err(Failure::invalid(message, "select a larger instance with --tree"));
     }
+    Ok(())
+}
+
+/// The largest of `sizes` for which an instance exists.
+fn largest_size(system: &System, sizes: &RangeInclusive<usize>, budget: &Budget) -> Result<usize, Failure> {
+    let last = *sizes.end();
+    check_selectable(last)?;
     let smaller = nearest_sizes(system, last + 1, last, budget)?.0;
     if let Some(size) = smaller.filter(|size| sizes.contains(size)) {
         return Ok(size);

@@ -88,7 +88,7 @@ fn rows(scene: Scene<'_>, owner: Option<ComponentId>) -> impl Iterator<Item = St
             .map(|(link, _)| link.name.clone());
         links.chain(valuation.slots(owner).iter().map(|slot| {
             let mark = if changed.contains(slot) { " *" } else { "" };
-            format!("{} = {}{mark}", instance.element_name(*slot), values[*slot])
+            format!("{} = {}{mark}", valuation.name(*slot), values[*slot])
         }))
     })
 }

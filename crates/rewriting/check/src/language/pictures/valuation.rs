@@ -9,6 +9,7 @@ use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_variables::instance::{Instance, SlotId};
 use paramcheck_rewriting_variables::model::Initial;
+use paramcheck_rewriting_variables::semantics::Entry;
 use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 
@@ -38,10 +39,11 @@ impl Pointer {
     }
 }
 
-/// An instance of a protocol with a value for each slot.
+/// An instance of a protocol with a value for each entry. The first slot of an entry stands for all its slots.
 pub(in crate::language) struct Valuation<'a> {
     pub(super) instance: &'a Instance<'a>,
     pub(super) values: IndexVec<SlotId, String>,
+    entries: Vec<Entry>,
     /// The slots that the last step has changed.
     pub(super) changed: BTreeSet<SlotId>,
     /// The references in this state or, for an animation, in any state of the trace.
@@ -54,27 +56,33 @@ impl<'a> Valuation<'a> {
     /// The state that `about` selects on its trace, or else the initial values.
     pub(in crate::language) fn new(instance: &'a Instance<'a>, about: &About<'_>) -> Result<Self, Bug> {
         let initial = |slot: SlotId| match &instance.slots[slot].initial {
+            Initial::OneOf(_) if instance.protocol.is_set(instance.slots[slot].variable) => "{}".to_owned(),
             Initial::OneOf(values) if values.len() == 1 => {
                 instance.value_name(instance.slot_type(slot), values[0])
             }
             _ => ANY.to_owned(),
         };
         let mut values: IndexVec<SlotId, String> = instance.slots.indices().map(initial).collect();
+        let entries = instance.entries();
         let mut changed = BTreeSet::new();
         let mut later = Vec::new();
         if let Some(trace) = about.trace {
             let changes = || trace.steps.iter().flat_map(|step| &step.changes);
-            if trace.initial.len() != values.len() || changes().any(|change| change.variable >= values.len())
+            if trace.initial.len() != entries.len()
+                || changes().any(|change| change.variable >= entries.len())
             {
                 return Err(Bug::new("the trace to draw is not a run of the instance"));
             }
             let position = super::position(trace, about);
-            values = trace.values_after(position).iter().map(ToString::to_string).collect();
+            for (entry, value) in entries.iter().zip(trace.values_after(position)) {
+                values[entry.first] = value.to_string();
+            }
             let last = trace.steps[..position].last().into_iter().flat_map(|step| &step.changes);
-            changed.extend(last.map(|change| SlotId::new(change.variable)));
+            changed.extend(last.map(|change| entries[change.variable].first));
             if about.is_animated {
-                later
-                    .extend(changes().map(|change| (SlotId::new(change.variable), change.value.to_string())));
+                later.extend(
+                    changes().map(|change| (entries[change.variable].first, change.value.to_string())),
+                );
             }
         }
         let named: FxHashMap<&String, ComponentId> =
@@ -82,9 +90,31 @@ impl<'a> Valuation<'a> {
         let all = values.enumerate().chain(later.iter().map(|(slot, value)| (*slot, value)));
         let pointers =
             all.filter_map(|(slot, value)| Pointer::new(instance, slot, *named.get(value)?)).collect();
-        let data = instance.slots.enumerate().filter(|(_, slot)| !instance.protocol.is_state(slot.variable));
-        let slots = data.map(|(id, slot)| (slot.owner, id)).into_group_map().into_iter().collect();
-        Ok(Valuation { instance, values, changed, pointers, slots })
+        let data = entries
+            .iter()
+            .map(|entry| entry.first)
+            .filter(|id| !instance.protocol.is_state(instance.slots[*id].variable));
+        let slots = data.into_group_map_by(|id| instance.slots[*id].owner).into_iter().collect();
+        Ok(Valuation { instance, values, entries, changed, pointers, slots })
+    }
+
+    /// The position of a slot's entry among the variables of a trace.
+    pub(super) fn position(&self, slot: SlotId) -> usize {
+        self.entries.partition_point(|entry| entry.first < slot)
+    }
+
+    pub(super) fn is_set(&self, slot: SlotId) -> bool {
+        self.entries[self.position(slot)].is_set
+    }
+
+    /// The longest value of the set that begins at `slot`.
+    pub(super) fn full_set(&self, slot: SlotId) -> String {
+        self.instance.entry_value(self.entries[self.position(slot)], &self.values.iter().map(|_| 1).collect())
+    }
+
+    /// The name of a slot's entry.
+    pub(super) fn name(&self, slot: SlotId) -> String {
+        self.instance.entry_name(self.entries[self.position(slot)])
     }
 
     /// The slots of a component or the shared slots, without the control state.

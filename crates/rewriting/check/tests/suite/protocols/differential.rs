@@ -21,7 +21,6 @@ use paramcheck_rewriting_variables::semantics::{Interpreter, Origin, Step};
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_test_support::traces::replay;
 use paramcheck_text::limits::Budget;
-use paramcheck_text::source::Span;
 
 use super::{check, load, nets, sized, source};
 use crate::suite::support::ALL;
@@ -185,7 +184,7 @@ fn initial_states(interpreter: &Interpreter<'_>) -> Option<Vec<State>> {
 
 fn compare_instance(protocol: &Protocol, net: &Net, counts: &mut Counts) {
     let budget = Budget::unlimited();
-    let deadlock = Expr::condition(ExprKind::Deadlock, Span::default());
+    let deadlock = protocol.deadlock();
     let errors = [&deadlock].into_iter().chain(protocol.properties.iter().map(|it| &it.error)).collect_vec();
     let signature = signature(protocol, errors.iter().copied());
     let instance = Instance::new(protocol, net, &signature, &budget).unwrap();
@@ -239,7 +238,7 @@ fn engine_agrees_with_interpreter(fragment: Fragment, seeds: impl Iterator<Item 
     }
     let Counts { instances, nontrivial, complete, with_faults, with_deadlocks, with_sorts, .. } = counts;
     let is_rare = |count: usize| count * 25 < instances;
-    let has_sorts = fragment == Fragment::Finite || !is_rare(with_sorts);
+    let has_sorts = fragment != Fragment::Relational || !is_rare(with_sorts);
     assert_enough!(nontrivial * 2 > instances && complete * 2 > instances && has_sorts, "{counts:?}");
     let features = [with_faults, with_deadlocks, counts.proved, counts.violated_late];
     assert_enough!(!features.into_iter().any(is_rare) && counts.states > 20 * instances, "{counts:?}");
@@ -256,8 +255,13 @@ fn the_engine_agrees_with_the_interpreter_in_the_relational_fragment() {
 }
 
 #[test]
+fn the_engine_agrees_with_the_interpreter_on_counts_and_sets() {
+    engine_agrees_with_interpreter(Fragment::Notation, seeds(100, 3_000));
+}
+
+#[test]
 fn nearly_all_random_texts_are_valid() {
-    for fragment in [Fragment::Finite, Fragment::Relational] {
+    for fragment in [Fragment::Finite, Fragment::Relational, Fragment::Notation, Fragment::Thresholds] {
         let loaded =
             (1..=200).map(|seed| paramcheck_rewriting_variables::lower::load(&random::text(seed, fragment)));
         let errors =

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_rewriting_model::live::Liveness;
 use paramcheck_rewriting_model::syntax::ast::data::{
     Arithmetic, Behavior, Block, Expression, Kind, Operator, Quantifier, SafetyKind, StatementKind, Topology,
     Type, TypeBody,
@@ -13,11 +14,16 @@ use paramcheck_rewriting_model::syntax::ast::{
     ComponentItem, ErrorExpression, Item, Region, StateSet, WsksFormula,
 };
 use paramcheck_rewriting_model::syntax::parser::parse;
-use paramcheck_rewriting_variables::product::Goal;
+use paramcheck_rewriting_variables::lower::load;
+use paramcheck_rewriting_variables::model::Protocol;
+use paramcheck_rewriting_variables::product::{Goal, LiveGoal, LiveProduct, Product, Variables};
 use paramcheck_rewriting_variables::theory::Translation;
 use paramcheck_text::limits::Budget;
 
-use crate::suite::support::random::protocol::{Fragment, protocol};
+use super::differential::Context;
+use super::validation::validate;
+use crate::suite::support::random::Random;
+use crate::suite::support::random::protocol::{Fragment, Limit, protocol};
 
 trait Node {
     fn kind(&self) -> &'static str;
@@ -37,7 +43,7 @@ macro_rules! kinds {
 
 kinds! {
     Item: Component Rule Link Error Critical Liveness Response Fairness System Shape Constant Definition Type
-        Variables Action Initial Safety;
+        Variables Action Initial Safety Final Parameters Assumption;
     ComponentItem: States Init Final Transition Guard Variables;
     StateSet: All Names;
     ErrorExpression: Deadlock Name Count Wsks Arrangement Not And Or;
@@ -49,14 +55,14 @@ kinds! {
     Position: Related Next End;
     Relation: Side Above Below Within Meets Closure;
     WsksFormula: Constant Atom Structural Not And Or Implies Iff Quantified;
-    Kind: Number Name Field Index Call Closure Count Formula Parenthesized Not Negative And Or Binary In If
-        Quantified;
+    Kind: Number Name Field Index Call Closure Count Formula Parenthesized Not Negative And Or Binary In If Quantified
+        Size Cardinality Set Record;
     Operator: Implies Iff Compare Related Arithmetic;
     Arithmetic: Add Subtract Multiply Modulo;
     Quantifier: Forall Exists;
-    Type: Named Range Enumeration;
-    TypeBody: Opaque Ordered Alias;
-    StatementKind: Assign Let If For;
+    Type: Named Range Enumeration Set Members;
+    TypeBody: Opaque Ordered Alias Record;
+    StatementKind: Assign Let If For Update Assert;
     SafetyKind: Error Invariant;
     Topology: Clique Line Ring Star Tree;
 }
@@ -131,7 +137,10 @@ impl Seen {
         self.note(&expression.kind);
         match &expression.kind {
             Kind::Formula(formula) => self.error(formula),
-            Kind::Quantified(quantifier, ..) => self.note(quantifier),
+            Kind::Quantified(quantifier, binder, _) => {
+                self.note(quantifier);
+                self.note(&binder.domain);
+            }
             Kind::Binary(operator, _) => {
                 self.note(operator);
                 if let Operator::Arithmetic(operator) = operator {
@@ -186,6 +195,9 @@ fn valid_models_have_every_kind_of_node_and_exceed_every_limit() {
             Err(reason) => _ = reasons.insert(reason.to_string()),
         }
     }
+    for seed in 0..50 {
+        parse(&protocol(seed, Fragment::Notation).0).model.items.iter().for_each(|item| seen.item(item));
+    }
     // In a model with variables, the parser reads these as expressions.
     let plain = ["Item::Error".to_owned()]
         .into_iter()
@@ -211,4 +223,90 @@ fn valid_models_have_every_kind_of_node_and_exceed_every_limit() {
     ] {
         assert!(reasons.iter().any(|reason| reason.contains(limit)), "{limit}: {reasons:#?}");
     }
+}
+
+/// Whether a translation of `protocol` reacts as it does beyond `limit`.
+fn exceeds(protocol: &Protocol, limit: Limit) -> bool {
+    let budget = &Budget::unlimited();
+    let has_no_theory =
+        |why| Translation::new(protocol, budget).is_err_and(|reason| reason.to_string().contains(why));
+    let has_no_product = |why| {
+        Product::new(protocol, &[], Variables::Cone, budget)
+            .is_err_and(|reason| reason.to_string().contains(why))
+    };
+    let variable =
+        |name| protocol.variables.indices().find(|id| protocol.variables[*id].name == name).unwrap();
+    let goal = LiveGoal::States(&Liveness::Terminates);
+    match limit {
+        Limit::Values => has_no_theory("64 values"),
+        Limit::ControlStates => has_no_theory("64 states"),
+        Limit::Arity => has_no_theory("4 components"),
+        Limit::Assignments => has_no_theory("too many assignments"),
+        Limit::Lets => has_no_theory("too many `let`"),
+        Limit::Unrolling | Limit::ParameterValues => has_no_theory("`t` has too many values"),
+        Limit::FormulaSize | Limit::FormulaDepth => has_no_theory("an expression is too large"),
+        Limit::Fields => has_no_theory("too many variables"),
+        Limit::Steps => has_no_theory("too many steps"),
+        Limit::Cases | Limit::Premises => has_no_theory("too many cases"),
+        Limit::ParameterCombinations => has_no_theory("the parameters of `raise`"),
+        Limit::Cells | Limit::InitialStates | Limit::States => {
+            has_no_product("too many states for the shared")
+        }
+        Limit::Range => has_no_product("too many values"),
+        Limit::Picked => has_no_product("too many components"),
+        Limit::Combinations => has_no_product("too many transitions"),
+        Limit::Work => has_no_product("too many states and transitions"),
+        Limit::Valuations => LiveProduct::omitting(protocol, goal, &["big", "wide"].map(variable), budget)
+            .is_ok_and(|product| !product.system.fairness.uncertain.is_empty()),
+        Limit::Kept => LiveProduct::new(protocol, goal, budget)
+            .is_ok_and(|product| product.omitted.contains(&variable("wide"))),
+    }
+}
+
+/// For each limit, extends a random protocol so that it exceeds the limit, and validates its translations.
+fn validate_beyond(limits: &[Limit]) {
+    let has_small_product = |protocol: &Protocol| {
+        Product::new(protocol, &[], Variables::All, &Budget::unlimited().with_work(2)).is_ok()
+    };
+    let models = (0..400).map(|seed| (seed, protocol(seed, Fragment::Whole)));
+    let mut models =
+        models.filter(|(_, (text, protocol))| !text.contains("exceed") && has_small_product(protocol));
+    for &limit in limits {
+        // In some models, the step `exceed` is dead, or another limit is reached first.
+        let is_exceeded = models.by_ref().take(3).any(|(seed, (text, _))| {
+            let _context = Context(seed, &format!("{limit:?}\n{text}"));
+            let [within, beyond] = [2, limit.beyond()].map(|scale| {
+                let loaded = load(&format!("{text}{}", limit.items(scale)));
+                loaded.protocol.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics))
+            });
+            // A translation that does not decline must be right.
+            validate(&beyond, &mut Random::new(seed), u64::MAX);
+            !exceeds(&within, limit) && exceeds(&beyond, limit)
+        });
+        assert!(is_exceeded, "{limit:?}");
+    }
+}
+
+#[test]
+fn the_translations_are_valid_beyond_the_limits_of_fields_and_steps() {
+    use Limit::*;
+    validate_beyond(&[Values, ControlStates, Arity, Fields, Steps, ParameterValues, ParameterCombinations]);
+}
+
+#[test]
+fn the_translations_are_valid_beyond_the_limits_of_expressions() {
+    use Limit::*;
+    validate_beyond(&[Assignments, Lets, Unrolling, FormulaSize, FormulaDepth, Cases, Premises]);
+}
+
+#[test]
+fn the_translations_are_valid_beyond_the_limits_of_the_product() {
+    use Limit::*;
+    validate_beyond(&[Cells, Range, InitialStates, States, Picked, Combinations]);
+}
+
+#[test]
+#[ignore = "it builds large products"]
+fn slow_the_translations_are_valid_beyond_the_limits_of_work() {
+    validate_beyond(&[Limit::Work, Limit::Valuations, Limit::Kept]);
 }

@@ -113,7 +113,7 @@ fn statements_and_operators_of_other_languages_get_a_fix() {
         ("for j: P do n := 1; end", ":", "`for j in Proc {"),
         ("forall j in P { n := 1; }", "forall", "`for j in Proc {"),
         ("while b { n := 1; }", "b", "single atomic step"),
-        ("assert(b)", ";", "`invariant"),
+        ("assert b, c", ",", "`assert n > 0;`"),
         ("b := b /\\ b", "/\\", "`&`"),
         ("b := n # 1", "#", "`!=`"),
         ("b := n <> 1", ">", "`!=`"),

@@ -34,8 +34,16 @@ pub enum Kind {
     Call(Ident, Vec<Expression>),
     /// `next+(x, y)`: the transitive closure of a link.
     Closure(Ident, Vec<Expression>),
-    /// `#busy`
+    /// `#a` or `#a.b`, which names a state, a component type or a set.
     Count(CountTerm),
+    /// `#inbox[n]`: the size of any other set.
+    Size(Box<Expression>),
+    /// `count(j in Proc: e)`
+    Cardinality(Box<Binder>, Box<Expression>),
+    /// `{a, b}` or `{}`
+    Set(Vec<Expression>),
+    /// `{src: n, kind: ack}`, with at least one field.
+    Record(Vec<NamedValue>),
     /// A `wsks` formula or an arrangement.
     Formula(Box<ErrorExpression>),
     /// `(e)`. The tree keeps parentheses, so a printer never has to add any.
@@ -51,7 +59,7 @@ pub enum Kind {
     /// Any other infix operator.
     Binary(Operator, Box<[Expression; 2]>),
     /// `e in {a, b}`
-    In(Box<Expression>, Vec<Expression>),
+    In(Box<[Expression; 2]>),
     /// `if c then a else b`
     If(Box<[Expression; 3]>),
     /// `forall i, j in Proc: e`
@@ -157,6 +165,10 @@ pub enum Type {
     Range(Box<[Expression; 2]>),
     /// `{a, b}`, with at least one value.
     Enumeration(Vec<Ident>),
+    /// `set of Proc`
+    Set(Box<Type>),
+    /// The members of a set, such as `n.votes`. Only in a [`Binder`], where a name can denote a set too.
+    Members(Box<Expression>),
 }
 
 impl Type {
@@ -164,6 +176,8 @@ impl Type {
     pub fn span(&self) -> Span {
         match self {
             Type::Named(name) => name.span,
+            Type::Set(element) => element.span(),
+            Type::Members(set) => set.span,
             Type::Range(bounds) => bounds[0].span.to(bounds[1].span),
             Type::Enumeration(values) => Span::covering(values.iter().map(|value| value.span)),
         }
@@ -212,6 +226,28 @@ pub enum TypeBody {
     Ordered,
     /// Another name for a type.
     Alias(Type),
+    /// `{src, dst: Proc, kind: Kind}`, with at least one field.
+    Record(Vec<Fields>),
+}
+
+/// `src, dst: Proc`, in a record type.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Fields {
+    /// The names. There is at least one.
+    pub names: Vec<Ident>,
+    /// Their type.
+    pub domain: Type,
+    /// Whether the type is followed by `?`.
+    pub is_optional: bool,
+}
+
+/// `param R, W`
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ModelParameters {
+    /// The names. There is at least one.
+    pub names: Vec<Ident>,
+    /// The span of the item.
+    pub span: Span,
 }
 
 /// `var a, seen[Proc]: bool = false`
@@ -238,10 +274,10 @@ pub struct Declared {
     pub indices: Vec<Type>,
 }
 
-/// `root = true`, in the brackets of an atom or a part.
+/// `root = true`, in the brackets of an atom or a part; or `kind: ack`, in a record.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct InitialValue {
-    /// The variable.
+pub struct NamedValue {
+    /// The variable or the field.
     pub name: Ident,
     /// The value.
     pub value: Expression,
@@ -294,6 +330,10 @@ pub struct Statement {
 pub enum StatementKind {
     /// `target := value`
     Assign(Box<[Expression; 2]>),
+    /// `target += value` or `target -= value`
+    Update(Arithmetic, Box<[Expression; 2]>),
+    /// `assert e`
+    Assert(Expression),
     /// `let x = e`
     Let(Ident, Expression),
     /// `if a { … } else if b { … } else { … }`: at least one condition with its block, and the last block.
@@ -302,10 +342,17 @@ pub enum StatementKind {
     For(Binder, Block),
 }
 
-/// `init e`
+impl StatementKind {
+    /// Whether the statement ends with `;`, rather than with a block.
+    pub fn is_simple(&self) -> bool {
+        !matches!(self, StatementKind::If(..) | StatementKind::For(..))
+    }
+}
+
+/// `init e`, `final when e` or `assume e`
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Initial {
-    /// The condition on initial states.
+pub struct Constraint {
+    /// The condition.
     pub condition: Expression,
     /// The span of the item.
     pub span: Span,
@@ -394,7 +441,7 @@ pub struct Part {
     /// The initial states in brackets, if any.
     pub initial: Option<StateSet>,
     /// The initial values in brackets.
-    pub values: Vec<InitialValue>,
+    pub values: Vec<NamedValue>,
     /// The span of the part.
     pub span: Span,
 }
@@ -408,12 +455,17 @@ impl Expression {
             | Kind::Parenthesized(inner)
             | Kind::Not(inner)
             | Kind::Negative(inner)
-            | Kind::Quantified(_, _, inner) => vec![inner],
-            Kind::Index(first, rest) | Kind::In(first, rest) => [&**first].into_iter().chain(rest).collect(),
-            Kind::Call(_, all) | Kind::Closure(_, all) | Kind::And(all) | Kind::Or(all) => {
+            | Kind::Size(inner) => vec![inner],
+            Kind::Quantified(_, binder, body) | Kind::Cardinality(binder, body) => match &binder.domain {
+                Type::Members(set) => vec![set, body],
+                _ => vec![body],
+            },
+            Kind::Record(fields) => fields.iter().map(|field| &field.value).collect(),
+            Kind::Index(first, rest) => [&**first].into_iter().chain(rest).collect(),
+            Kind::Call(_, all) | Kind::Closure(_, all) | Kind::And(all) | Kind::Or(all) | Kind::Set(all) => {
                 all.iter().collect()
             }
-            Kind::Binary(_, operands) => operands.iter().collect(),
+            Kind::Binary(_, operands) | Kind::In(operands) => operands.iter().collect(),
             Kind::If(operands) => operands.iter().collect(),
         }
     }
@@ -422,6 +474,7 @@ impl Expression {
     pub fn names(&self) -> Vec<&Ident> {
         match &self.kind {
             Kind::Name(name) => vec![name],
+            Kind::Count(term) => vec![term.component.as_ref().unwrap_or(&term.state)],
             _ => self.operands().into_iter().flat_map(Expression::names).collect(),
         }
     }

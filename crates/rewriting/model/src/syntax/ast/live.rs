@@ -34,7 +34,7 @@ impl LivenessDefinition {
         applies.then(|| ResponseDefinition {
             name: self.name.clone(),
             binder: None,
-            from,
+            from: Some(from),
             to,
             span: self.span,
         })
@@ -48,8 +48,8 @@ pub struct ResponseDefinition {
     pub name: Ident,
     /// The components that the property is about, each by itself.
     pub binder: Option<Binder>,
-    /// The condition with which a wait begins.
-    pub from: Expression,
+    /// The condition with which a wait begins; `None` for `eventually B`, whose wait begins with the run.
+    pub from: Option<Expression>,
     /// The condition with which it ends.
     pub to: Expression,
     /// The span of the item, excluding the `;`.

@@ -8,14 +8,17 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
 use super::body::port_atom;
-use super::expression::{begins_quantifier, binder, expression, target, type_of, within_limit};
+use super::expression::{
+    begins_count, begins_quantifier, begins_record, binder, expression, target, type_of, within_limit,
+};
 use super::input::{Input, ParseResult, list, name, names, semicolon, symbol};
-use super::item::{begins_item, equals};
+use super::item::{begins_item, equals, is_rule_head};
 use super::{hints, wsks};
 use crate::codes::syntax as codes;
 use crate::syntax::ast::data::{
-    Action, Behavior, Block, Declared, Definition, Expression, Initial, InitialValue, Parameters, Part,
-    Safety, SafetyKind, Shape, Statement, StatementKind, Topology, TypeBody, TypeDefinition, Variables,
+    Action, Arithmetic, Behavior, Block, Constraint, Declared, Definition, Expression, Fields,
+    ModelParameters, NamedValue, Parameters, Part, Safety, SafetyKind, Shape, Statement, StatementKind,
+    Topology, TypeBody, TypeDefinition, Variables,
 };
 use crate::syntax::ast::{Item, PortAtom, StateSet};
 use crate::syntax::vocabulary::{Symbol, TokenKind};
@@ -37,9 +40,14 @@ pub(super) fn begins_declaration(input: Input<'_>) -> bool {
 
 /// Whether the item that starts here is parsed by [`declaration`], rather than as a rule.
 pub(super) fn is_declaration(input: Input<'_>) -> bool {
-    matches!(input.word(), "const" | "invariant" | "def" | "type" | "action" | "var")
-        && !input.is_ahead(1, Symbol::LeftParen)
-        && !input.is_ahead(1, Symbol::LeftArrow)
+    let is_keyword = match input.word() {
+        "const" | "invariant" | "def" | "type" | "action" | "var" | "param" => {
+            !input.is_ahead(1, Symbol::LeftParen)
+        }
+        "assume" => !is_rule_head(input),
+        _ => false,
+    };
+    is_keyword && !input.is_ahead(1, Symbol::LeftArrow)
 }
 
 /// Whether a declaration of variables starts here.
@@ -56,7 +64,10 @@ pub(super) fn declares_names(input: Input<'_>) -> bool {
         // A `wsks` formula can start with any name.
         "{" => begins_variables(input) && input.peek_at(2).kind != TokenKind::Name,
         // After `;`, a transition can start with any name.
-        "" | ";" | "}" => is_declaration(input) && input.peek_at(1).kind == TokenKind::Name,
+        "" | ";" | "}" => {
+            is_declaration(input)
+                && matches!(input.peek_at(1).kind, TokenKind::Name | TokenKind::Symbol(Symbol::Hash))
+        }
         _ => false,
     };
     !input.skip_to(declares).is_at_end()
@@ -72,7 +83,7 @@ pub(super) fn exceeds_counts(mut input: Input<'_>) -> bool {
             "=>" => !is_before_number,
             "<=>" => true,
             "*" => is_before_number || input.is_ahead(1, Symbol::Hash),
-            _ => begins_quantifier(input),
+            _ => begins_quantifier(input) || begins_count(input),
         };
         if exceeds {
             return true;
@@ -91,6 +102,11 @@ pub(super) fn declaration(input: Input<'_>) -> ParseResult<'_, Item> {
     let rest = input.advance();
     let (input, item) = match input.word() {
         "action" => return action.map(Item::Action).parse(input),
+        "assume" => return constraint(start, rest).map(|(rest, own)| (rest, Item::Assumption(own))),
+        "param" => {
+            let (rest, names) = names("a name for the parameter").parse(rest)?;
+            (rest, Item::Parameters(ModelParameters { names, span: rest.span_from(start) }))
+        }
         "var" => variables.map(Item::Variables).parse(input)?,
         "const" => definition(start, rest).map(|(rest, constant)| (rest, Item::Constant(constant)))?,
         "def" => definition(start, rest).map(|(rest, definition)| (rest, Item::Definition(definition)))?,
@@ -107,9 +123,24 @@ pub(super) fn error(input: Input<'_>) -> ParseResult<'_, Item> {
 }
 
 /// Parses `init e;`.
-pub(super) fn initial(input: Input<'_>) -> ParseResult<'_, Initial> {
-    let (rest, condition) = expression(input.advance())?;
-    Ok((semicolon(rest)?.0, Initial { condition, span: rest.span_from(input.peek().span) }))
+pub(super) fn initial(input: Input<'_>) -> ParseResult<'_, Constraint> {
+    constraint(input.peek().span, input.advance())
+}
+
+/// Whether `final when e` comes next, rather than a list of states.
+pub(super) fn begins_final(input: Input<'_>) -> bool {
+    input.advance().at_word("when") && !matches!(input.advance().advance().word(), "," | ";")
+}
+
+/// Parses `final when e;`.
+pub(super) fn termination(input: Input<'_>) -> ParseResult<'_, Constraint> {
+    constraint(input.peek().span, input.advance().advance())
+}
+
+/// Parses `e;`, after the keywords that begin at `start`.
+fn constraint(start: Span, input: Input<'_>) -> ParseResult<'_, Constraint> {
+    let (rest, condition) = expression(input)?;
+    Ok((semicolon(rest)?.0, Constraint { condition, span: rest.span_from(start) }))
 }
 
 /// Parses `NAME = e`, after the keyword at `start`.
@@ -146,10 +177,33 @@ fn type_definition(start: Input<'_>) -> ParseResult<'_, TypeDefinition> {
     let (input, name) = name("a name for the type").parse(start.advance())?;
     let (input, body) = match input.word() {
         "ordered" => (input.advance(), TypeBody::Ordered),
+        "=" if begins_record(input.advance()) => record(input.advance())?,
         "=" => type_of(input.advance(), 0).map(|(rest, alias)| (rest, TypeBody::Alias(alias)))?,
         _ => (input, TypeBody::Opaque),
     };
     Ok((input, TypeDefinition { name, body, span: input.span_from(start.peek().span) }))
+}
+
+/// Parses `{src, dst: Proc, stamp: Stamp?}`. A trailing comma is allowed.
+fn record(open: Input<'_>) -> ParseResult<'_, TypeBody> {
+    let mut input = open.advance();
+    let mut all = Vec::new();
+    while !input.at(Symbol::RightBrace) {
+        let (rest, names) = input.list(Symbol::Comma, |input| name("a field").parse(input))?;
+        let (rest, _) = symbol(Symbol::Colon, "`:` and the type of the field").parse(rest)?;
+        let (rest, domain) = type_of(rest, 0)?;
+        all.push(Fields { names, domain, is_optional: rest.at(Symbol::Optional) });
+        input = rest.skip(Symbol::Optional);
+        if is_semicolon_for_comma(input)
+            || input.at(Symbol::Semicolon) && input.is_ahead(1, Symbol::RightBrace)
+        {
+            input.report(input.misspelled(&codes::UNEXPECTED, ",").help("separate the fields with commas"));
+        } else if !input.at(Symbol::Comma) {
+            break;
+        }
+        input = input.advance();
+    }
+    Ok((input.close(open.peek().span, Symbol::RightBrace)?.0, TypeBody::Record(all)))
 }
 
 /// Parses `var …`, without its `;`.
@@ -310,7 +364,7 @@ fn end_of_block(mut input: Input<'_>) -> Input<'_> {
 fn statement(input: Input<'_>, depth: usize) -> ParseResult<'_, Statement> {
     let start = input.peek().span;
     let rest = input.advance();
-    let is_keyword = !matches!(rest.word(), ":=" | "." | "[");
+    let is_keyword = !matches!(rest.word(), ":=" | "+=" | "-=" | "." | "[");
     let (input, kind) = match input.word() {
         "if" if is_keyword => conditional(input, depth + 1)?,
         "for" if is_keyword => {
@@ -323,11 +377,11 @@ fn statement(input: Input<'_>, depth: usize) -> ParseResult<'_, Statement> {
             let (rest, value) = expression(equals("a name").parse(rest)?.0)?;
             (rest, StatementKind::Let(name, value))
         }
+        "assert" if is_keyword => expression.map(StatementKind::Assert).parse(rest)?,
         _ => assignment(input)?,
     };
     let span = input.span_from(start);
-    let is_simple = matches!(kind, StatementKind::Assign(_) | StatementKind::Let(..));
-    Ok((if is_simple { semicolon(input)?.0 } else { input }, Statement { kind, span }))
+    Ok((if kind.is_simple() { semicolon(input)?.0 } else { input }, Statement { kind, span }))
 }
 
 fn assignment(input: Input<'_>) -> ParseResult<'_, StatementKind> {
@@ -335,6 +389,11 @@ fn assignment(input: Input<'_>) -> ParseResult<'_, StatementKind> {
         return input.expected("a statement");
     }
     let (input, target) = target(input)?;
+    if input.at(Symbol::PlusAssign) || input.at(Symbol::MinusAssign) {
+        let operator = if input.at(Symbol::PlusAssign) { Arithmetic::Add } else { Arithmetic::Subtract };
+        let (input, value) = expression(input.advance())?;
+        return Ok((input, StatementKind::Update(operator, Box::new([target, value]))));
+    }
     if input.at(Symbol::Equal) || input.at(Symbol::LeftArrow) {
         input.report(
             input.misspelled(&codes::WRONG_EQUALS, ":=").help("assign with `:=`, and compare with `==`"),
@@ -353,7 +412,7 @@ fn conditional(mut input: Input<'_>, depth: usize) -> ParseResult<'_, StatementK
         let (rest, condition) = expression(input.advance())?;
         let (rest, body) = block(rest, depth + branches.len())?;
         branches.push((condition, body));
-        if !rest.at_word("else") || rest.is_ahead(1, Symbol::Assign) {
+        if !rest.at_word("else") || matches!(rest.advance().word(), ":=" | "+=" | "-=") {
             return Ok((rest, StatementKind::If(branches, None)));
         }
         input = rest.advance();
@@ -368,7 +427,7 @@ fn conditional(mut input: Input<'_>, depth: usize) -> ParseResult<'_, StatementK
 #[derive(Default)]
 pub(super) struct Start {
     pub(super) states: Option<StateSet>,
-    pub(super) values: Vec<InitialValue>,
+    pub(super) values: Vec<NamedValue>,
 }
 
 /// Parses an optional `[busy, root = true]`.
@@ -383,7 +442,7 @@ pub(super) fn start(open: Input<'_>) -> ParseResult<'_, Start> {
         if input.is_ahead(1, Symbol::Equal) || input.is_ahead(1, Symbol::Assign) {
             let (rest, name) = name("a variable").parse(input)?;
             let (rest, value) = expression(equals("an initial value").parse(rest)?.0)?;
-            start.values.push(InitialValue { name, value });
+            start.values.push(NamedValue { name, value });
             input = rest;
         } else if input.at(Symbol::Star) && states.is_empty() && start.states.is_none() {
             start.states = Some(StateSet::All(input.peek().span));

@@ -12,7 +12,9 @@ use super::input::{Input, ParseResult, name, names, symbol};
 use super::item::{begins_item, qualified};
 use super::{hints, structure, wsks};
 use crate::codes::syntax as codes;
-use crate::syntax::ast::data::{Arithmetic, Binder, Expression, Kind, Operator, Quantifier, Type};
+use crate::syntax::ast::data::{
+    Arithmetic, Binder, Expression, Kind, NamedValue, Operator, Quantifier, Type,
+};
 use crate::syntax::ast::quantified_interaction::Side;
 use crate::syntax::ast::structure::Relation;
 use crate::syntax::ast::{Comparison, CountTerm, ErrorExpression};
@@ -85,8 +87,8 @@ fn climb(input: Input<'_>, least: Level, depth: usize) -> ParseResult<'_, Expres
             Infix::And => junction(left, input, level, depth).map(|(rest, all)| (rest, Kind::And(all)))?,
             Infix::Or => junction(left, input, level, depth).map(|(rest, all)| (rest, Kind::Or(all)))?,
             Infix::In => {
-                let (rest, values) = bracketed(rest, Symbol::RightBrace, depth + 1)?;
-                (rest, Kind::In(Box::new(left), values))
+                let (rest, set) = climb(rest, Level::Sum, depth + 1)?;
+                (rest, Kind::In(Box::new([left, set])))
             }
             Infix::Binary(operator) => {
                 let (rest, right) = climb(rest, right_level(level), depth + 1)?;
@@ -152,7 +154,7 @@ fn infix(input: Input<'_>) -> Option<(Level, Infix, Input<'_>)> {
         "<=" => compare(Comparison::AtMost),
         ">" => compare(Comparison::Greater),
         ">=" => compare(Comparison::AtLeast),
-        "in" if rest.at(Symbol::LeftBrace) => (Level::Comparison, Infix::In, rest),
+        "in" if rest.at(Symbol::LeftBrace) || begins_operand(rest) => (Level::Comparison, Infix::In, rest),
         "left" if rest.at_word("of") => related(Relation::Side(Side::Left), rest.advance()),
         "right" if rest.at_word("of") => related(Relation::Side(Side::Right), rest.advance()),
         "above" => related(Relation::Above, rest),
@@ -217,6 +219,29 @@ pub(super) fn begins_quantifier(input: Input<'_>) -> bool {
         && (after.at_word("in") || after.at(Symbol::Comma))
 }
 
+/// Skips the names of a list except for the last, but no more than [`MAX_LOOKAHEAD`].
+fn last_name(mut input: Input<'_>) -> Input<'_> {
+    for _ in 0..MAX_LOOKAHEAD {
+        if input.kind() != TokenKind::Name || !input.is_ahead(1, Symbol::Comma) {
+            break;
+        }
+        input = input.advance().advance();
+    }
+    input
+}
+
+/// Whether `count(x in` or `count(x, y in` comes next.
+pub(super) fn begins_count(input: Input<'_>) -> bool {
+    input.at_word("count")
+        && input.is_ahead(1, Symbol::LeftParen)
+        && last_name(input.advance().advance()).advance().at_word("in")
+}
+
+/// Whether `{x:` or `{x, y:` comes next.
+pub(super) fn begins_record(input: Input<'_>) -> bool {
+    input.at(Symbol::LeftBrace) && last_name(input.advance()).is_ahead(1, Symbol::Colon)
+}
+
 /// Parses an operand with its prefix operators.
 fn prefixed(input: Input<'_>, depth: usize) -> ParseResult<'_, Expression> {
     let start = input.peek().span;
@@ -241,7 +266,7 @@ fn prefixed(input: Input<'_>, depth: usize) -> ParseResult<'_, Expression> {
             let (rest, body) = climb(rest, Level::Arrow, depth + binder.names.len())?;
             (rest, Kind::Quantified(quantifier, Box::new(binder), Box::new(body)))
         }
-        "if" if begins_operand(rest) => {
+        "if" if begins_operand(rest) || rest.at(Symbol::LeftBrace) => {
             let (rest, condition) = climb(rest, Level::Arrow, depth)?;
             let hinted = |error| hints::add(error, Some(hints::CONDITIONAL));
             let (rest, ()) = after_word(rest, "then", "`then`").map_err(hinted)?;
@@ -291,9 +316,10 @@ fn primary(input: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
             let (rest, inner) = climb(rest, Level::Arrow, depth)?;
             Ok((rest.close(start, Symbol::RightParen)?.0, Kind::Parenthesized(Box::new(inner))))
         }
-        TokenKind::Symbol(Symbol::Hash) => {
-            let (rest, (component, state)) = qualified("a state").parse(rest)?;
-            Ok((rest, Kind::Count(CountTerm { component, state, span: rest.span_from(start) })))
+        TokenKind::Symbol(Symbol::Hash) => size(input, depth),
+        TokenKind::Symbol(Symbol::LeftBrace) => braced(input, depth + 1),
+        TokenKind::Name if begins_count(input) => {
+            count(rest, depth).map_err(|error| hints::add(error, Some(hints::COUNT)))
         }
         TokenKind::Name if wsks::begins(input) => {
             let (rest, formula) = wsks::block(input);
@@ -321,6 +347,58 @@ fn primary(input: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
         TokenKind::Keyword(Keyword::Critical) if !begins_item(input) => Ok((rest, Kind::Name(input.ident()))),
         _ => input.expected("an expression"),
     }
+}
+
+/// Parses `#` and its operand.
+fn size(input: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
+    let operand = input.advance();
+    if !operand.at(Symbol::LeftParen) && !operand.at(Symbol::LeftBrace) {
+        let (rest, (component, state)) = qualified("a state").parse(operand)?;
+        if !matches!(rest.word(), "." | "[" | "(") {
+            return Ok((
+                rest,
+                Kind::Count(CountTerm { component, state, span: rest.span_from(input.peek().span) }),
+            ));
+        }
+    }
+    let (rest, set) = postfixed(operand, depth + 1)?;
+    Ok((rest, Kind::Size(Box::new(set))))
+}
+
+/// Parses `(j in Proc: e)`, after `count`.
+fn count(open: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
+    let (rest, binder) = binder(open.advance(), depth)?;
+    let (rest, _) = symbol(Symbol::Colon, "`:` before the condition").parse(rest)?;
+    let (rest, body) = climb(rest, Level::Arrow, depth + binder.names.len())?;
+    let (rest, ()) = rest.close(open.peek().span, Symbol::RightParen)?;
+    Ok((rest, Kind::Cardinality(Box::new(binder), Box::new(body))))
+}
+
+/// Parses a set or a record. The input is at the opening brace.
+fn braced(open: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
+    let inside = open.advance();
+    if inside.at(Symbol::RightBrace) {
+        return Ok((inside.advance(), Kind::Set(Vec::new())));
+    }
+    let (rest, kind) = if begins_record(open) {
+        let (rest, fields) = inside.list(Symbol::Comma, |input| field_value(input, depth))?;
+        (rest, Kind::Record(fields))
+    } else {
+        let (rest, members) = inside.list(Symbol::Comma, |input| climb(input, Level::Arrow, depth))?;
+        (rest, Kind::Set(members))
+    };
+    if rest.at(Symbol::Colon) {
+        let error = rest.diagnose(&codes::UNEXPECTED, "a set can only list its members", "");
+        return rest.fail(error.help("use `count(j in T: …)`, or a loop: `for j in T { if … { s += j; } }`"));
+    }
+    Ok((rest.close(open.peek().span, Symbol::RightBrace)?.0, kind))
+}
+
+fn field_value(input: Input<'_>, depth: usize) -> ParseResult<'_, NamedValue> {
+    let (rest, name) = name("a field").parse(input)?;
+    let (rest, _) = symbol(Symbol::Colon, "`:` and the value of the field").parse(rest)?;
+    let (rest, value) = climb(rest, Level::Arrow, depth)?;
+    Ok((rest, NamedValue { name, value }))
 }
 
 /// Whether a parenthesis opens here that directly contains a comma. This distinguishes `next+(x, y)` from the
@@ -357,12 +435,35 @@ pub(super) fn binder(input: Input<'_>, depth: usize) -> ParseResult<'_, Binder> 
     let (input, ()) = after_word(input, "in", "`in` and a type, as in `i in Proc`")?;
     let is_other =
         input.at_word("other") && matches!(input.peek_at(1).kind, TokenKind::Name | TokenKind::Number);
-    let (input, domain) = type_of(if is_other { input.advance() } else { input }, depth)?;
+    let (input, domain) = domain(if is_other { input.advance() } else { input }, depth)?;
     Ok((input, Binder { names, is_other, domain }))
+}
+
+/// Parses the type or the set after the `in` of a binder.
+fn domain(input: Input<'_>, depth: usize) -> ParseResult<'_, Type> {
+    let is_expression = matches!(input.advance().word(), "." | "(" | "[" | "+" | "-" | "*");
+    if !(input.kind() == TokenKind::Name && is_expression || input.at(Symbol::LeftParen)) {
+        return type_of(input, depth);
+    }
+    let (rest, first) = climb(input, Level::Sum, depth + 1)?;
+    if rest.at(Symbol::DoubleDot) {
+        range(first, rest, depth)
+    } else {
+        Ok((rest, Type::Members(Box::new(first))))
+    }
 }
 
 /// Parses a type.
 pub(super) fn type_of(input: Input<'_>, depth: usize) -> ParseResult<'_, Type> {
+    if input.at_word("set") && input.advance().at_word("of") {
+        within_limit(input, depth)?;
+        let (rest, element) = type_of(input.advance().advance(), depth + 1)?;
+        return Ok((rest, Type::Set(Box::new(element))));
+    }
+    if begins_record(input) {
+        let error = input.diagnose(&codes::UNEXPECTED, "a record type needs a name", "");
+        return input.fail(error.help("declare it, as in `type Message = {src, dst: Node};`"));
+    }
     if input.at(Symbol::LeftBrace) {
         let (rest, values) = cut(names("a value")).parse(input.advance())?;
         return Ok((rest.close(input.peek().span, Symbol::RightBrace)?.0, Type::Enumeration(values)));
@@ -374,7 +475,12 @@ pub(super) fn type_of(input: Input<'_>, depth: usize) -> ParseResult<'_, Type> {
         return input.expected("a type");
     }
     let (rest, low) = climb(input, Level::Sum, depth + 1)?;
-    let (rest, _) = symbol(Symbol::DoubleDot, "`..` and an upper bound").parse(rest)?;
+    range(low, rest, depth)
+}
+
+/// Parses the rest of a range, after its lower bound.
+fn range(low: Expression, input: Input<'_>, depth: usize) -> ParseResult<'_, Type> {
+    let (rest, _) = symbol(Symbol::DoubleDot, "`..` and an upper bound").parse(input)?;
     let (rest, high) = climb(rest, Level::Sum, depth + 1)?;
     Ok((rest, Type::Range(Box::new([low, high]))))
 }

@@ -4,7 +4,12 @@ use super::input::{Input, SyntaxError};
 use crate::codes::syntax as codes;
 
 /// The syntax of each construct, after the words with which it starts here or in other languages.
-const CONSTRUCTS: [(&str, &str); 10] = [
+const CONSTRUCTS: [(&str, &str); 12] = [
+    (
+        "param parameter assume",
+        "declare parameters as `param T;`, and bound them as in `assume #Node > 3 * T;`",
+    ),
+    ("record struct", "declare a record as `type Message = {src, dst: Node, kind: Kind};`"),
     (
         "var variable variables bool boolean bit byte short int array",
         "declare a variable as `var flag: bool = false;` or `var n: 0..3 = 0;`, and an array as \
@@ -14,7 +19,7 @@ const CONSTRUCTS: [(&str, &str); 10] = [
     (
         "type typedef enum mtype",
         "declare a type as `type Phase = {idle, busy};`, `type Slot = 0..3;`, `type Data;` or \
-         `type Id ordered;`; a component type takes the place of a record or a scalarset",
+         `type Id ordered;`; a record is `type Pair = {a, b: bool};`, and a scalarset is a component type",
     ),
     (
         "def predicate function inline",
@@ -49,7 +54,7 @@ const STATEMENTS: [(&str, &str); 7] = [
     ("for forall foreach", "write `for j in Proc { j.flag := false; }`"),
     ("let var bool byte int", "name a value with `let old = n;`, or declare a `var` outside the block"),
     ("while do goto", "a block is a single atomic step; write a loop as transitions between states"),
-    ("assert", "state the condition as a property: `invariant NAME = …;`"),
+    ("assert", "write `assert n > 0;`"),
     ("skip unchanged atomic d_step", "remove this: a block is atomic, and other variables keep their values"),
     ("undefine clear", "assign `none` or a fixed value, as in `owner := none;`"),
 ];
@@ -61,6 +66,9 @@ const TRANSITION: &str = "a transition is written `a -> b;`, or with a guard and
 
 /// The syntax of quantifiers.
 pub(super) const QUANTIFIER: &str = "write `forall i, j in Proc: …` or `exists j in other Proc: …`";
+
+/// The syntax of counts.
+pub(super) const COUNT: &str = "write `count(j in Proc: j.flag)`, or `#Proc` for all components of a type";
 
 /// The syntax of conditional expressions.
 pub(super) const CONDITIONAL: &str = "a conditional expression is written `if c then a else b`";
@@ -95,6 +103,7 @@ fn operator(at: Input<'_>) -> Option<&'static str> {
         [_, "#", _] if at.peek().span.end < at.peek_at(1).span.start => "write `!=` for inequality",
         [_, "<-", ">"] => "write `<=>` for equivalence",
         [_, "<-", _] => "`<-` is the arrow of a rule; write `n < -1` with a space",
+        ["set" | "Set" | "SUBSET", ..] => "a set is declared as `var votes: set of Node = {};`",
         [_, "implies", _] => "write `=>` for implication",
         [_, "mod", _] => "write `%` for the remainder",
         [_, "notin", _] | [_, "not", "in"] => "write `!(x in {a, b})`",

@@ -43,13 +43,18 @@ pub(super) fn item(input: Input<'_>, grammar: Conditions) -> ParseResult<'_, Opt
         {
             with_hint(input, data::initial.map(Item::Initial).parse(input))
         }
+        TokenKind::Keyword(Keyword::Final) if data::begins_final(input) => {
+            with_hint(input, data::termination.map(Item::Final).parse(input))
+        }
         TokenKind::Keyword(Keyword::System) => with_hint(input, system.map(Item::System).parse(input)),
         TokenKind::Name if is_component_with_other_word(input) => {
             input.report(unknown(input, "item", &["component"]));
             component_after(input.peek().span, input.advance())
         }
         TokenKind::Name if data::is_declaration(input) => with_hint(input, data::declaration(input)),
-        TokenKind::Name if live::is_item(input) => live::item.map(Some).parse(input),
+        TokenKind::Name if live::is_item(input) => {
+            live::item(input, grammar).map(|(rest, item)| (rest, Some(item)))
+        }
         TokenKind::Name => rule.map(|rule| Some(Item::Rule(rule))).parse(input),
         TokenKind::Symbol(Symbol::Semicolon) => Ok((input.advance(), None)),
         TokenKind::Symbol(Symbol::RightBrace) => {
@@ -101,7 +106,7 @@ pub(crate) fn begins_item(input: Input<'_>) -> bool {
 
 /// Whether `Head(x, y) <-` comes next. The names and commas between the parentheses cannot start another
 /// head, so calling this at every token takes linear time in total.
-fn is_rule_head(input: Input<'_>) -> bool {
+pub(super) fn is_rule_head(input: Input<'_>) -> bool {
     if input.kind() != TokenKind::Name || !input.is_ahead(1, Symbol::LeftParen) {
         return false;
     }
@@ -216,6 +221,15 @@ fn statement(input: Input<'_>) -> ParseResult<'_, ComponentItem> {
     let (input, item) = match kind {
         TokenKind::Keyword(Keyword::States) => listed(input, names("a state").map(ComponentItem::States))?,
         TokenKind::Keyword(Keyword::Init) => listed(input, state_set.map(ComponentItem::Init))?,
+        TokenKind::Keyword(Keyword::Final) if data::begins_final(input) => {
+            let error = input.diagnose(
+                &codes::UNKNOWN_ITEM,
+                "`final when` is allowed only outside the components",
+                "",
+            );
+            return input
+                .fail(error.help("move it out, and quantify: `final when forall p in Proc: p.done;`"));
+        }
         TokenKind::Keyword(Keyword::Final) => listed(input, state_set.map(ComponentItem::Final))?,
         TokenKind::Name if data::begins_variables(input) => {
             data::variables.map(ComponentItem::Variables).parse(input)?

@@ -10,6 +10,7 @@ use paramcheck_text::reading::{Ident, shortened};
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashSet;
 
+use super::Conditions;
 use super::expression::{begins_quantifier, binder, expression};
 use super::input::{Input, ParseResult, list, name, semicolon, symbol};
 use super::item::{equals, qualified};
@@ -22,7 +23,7 @@ use crate::syntax::ast::live::{
 use crate::syntax::vocabulary::{Symbol, TokenKind};
 
 const FORMS: &str = "the supported forms are `s ~> [some] t`, `CONDITION ~> CONDITION`, `always eventually [some] t`, \
-    `eventually some t`, `possible [some] t` and `terminates`";
+    `eventually some t`, `eventually CONDITION`, `possible [some] t` and `terminates`";
 
 /// Whether the item that starts here is a liveness property or a fairness declaration, rather than a rule.
 pub(super) fn is_item(input: Input<'_>) -> bool {
@@ -44,9 +45,9 @@ pub(super) fn begins_item(input: Input<'_>) -> bool {
 }
 
 /// Parses `live …;`, `fair …;` or `unfair …;`.
-pub(super) fn item(input: Input<'_>) -> ParseResult<'_, Item> {
+pub(super) fn item(input: Input<'_>, grammar: Conditions) -> ParseResult<'_, Item> {
     let (input, item) = if input.word() == "live" {
-        cut(|rest| named_form(input.peek().span, rest)).parse(input.advance())?
+        cut(|rest| named_form(input.peek().span, rest, grammar)).parse(input.advance())?
     } else {
         cut(fairness).map(Item::Fairness).parse(input)?
     };
@@ -58,13 +59,14 @@ pub(super) fn item(input: Input<'_>) -> ParseResult<'_, Item> {
 pub(super) fn single_definition(input: Input<'_>) -> ParseResult<'_, Item> {
     let start = input.peek().span;
     let has_word = input.word() == "live" && input.peek_at(1).kind == TokenKind::Name;
-    let (input, definition) = named_form(start, if has_word { input.advance() } else { input })?;
+    let (input, definition) =
+        named_form(start, if has_word { input.advance() } else { input }, Conditions::Expressions)?;
     let input = input.skip(Symbol::Semicolon);
     if input.is_at_end() { Ok((input, definition)) } else { input.expected("the end of the definition") }
 }
 
 /// Parses `NAME = …`, which gives an [`Item::Liveness`] or an [`Item::Response`].
-fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, Item> {
+fn named_form(start: Span, input: Input<'_>, grammar: Conditions) -> ParseResult<'_, Item> {
     let is_state =
         [Symbol::Dot, Symbol::Comma, Symbol::LeadsTo].into_iter().any(|sign| input.is_ahead(1, sign));
     if is_state || prefix(input).is_some() || (is_terminates(input) && !input.is_ahead(1, Symbol::Equal)) {
@@ -77,11 +79,10 @@ fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, Item> {
     let (input, ()) = equals("a liveness property").parse(input)?;
     if let Some(diagnostic) = nested_arrow(input) {
         return input.fail(diagnostic);
-    } else if has_conditions(input) {
+    } else if has_conditions(input) || is_eventuality(input, grammar) {
         return response(start, name, input);
     } else if begins_quantifier(input) {
-        let help =
-            "a quantifier needs `~>`; for `always eventually`, write `forall c in T: true ~> CONDITION`";
+        let help = "a quantifier needs `~>` or `eventually`; for `always eventually`, write `forall c in T: true ~> CONDITION`";
         return input.fail(no_form(input, help));
     }
     let (input, (from, form)) = match prefix(input) {
@@ -153,7 +154,31 @@ fn has_conditions(mut input: Input<'_>) -> bool {
     has_arrow && has_operator
 }
 
-/// Parses `forall c in T: A ~> B`. Without parentheses, the quantifier extends over both sides.
+/// Whether `eventually CONDITION` comes next, possibly after a `forall`.
+fn is_eventuality(input: Input<'_>, grammar: Conditions) -> bool {
+    if input.at_word("forall") && begins_quantifier(input) {
+        let colon = input.skip_to(|input| matches!(input.word(), ":" | ";") || begins_item(input));
+        return begins_eventually(colon.advance());
+    }
+    // In a text that declares no names, only a state can stand alone.
+    let is_state = grammar == Conditions::Counts
+        && input.peek_at(1).kind == TokenKind::Name
+        && matches!(input.advance().advance().word(), "" | ";" | "," | ".");
+    begins_eventually(input) && !is_state
+}
+
+/// Whether `eventually` comes next, and is followed by a condition.
+fn begins_eventually(input: Input<'_>) -> bool {
+    let operand = input.advance();
+    let is_operand = matches!(operand.kind(), TokenKind::Name | TokenKind::Number)
+        || matches!(operand.word(), "#" | "(" | "!" | "{");
+    input.at_word("eventually")
+        && is_operand
+        && !matches!(operand.word(), "some" | "always" | "all" | "every" | "each")
+}
+
+/// Parses `forall c in T: A ~> B` or `forall c in T: eventually B`. Without parentheses, the quantifier extends over
+/// both sides.
 fn response(start: Span, name: Ident, mut input: Input<'_>) -> ParseResult<'_, Item> {
     let mut bound = None;
     if input.at_word("forall") && begins_quantifier(input) {
@@ -166,7 +191,10 @@ fn response(start: Span, name: Ident, mut input: Input<'_>) -> ParseResult<'_, I
         let diagnostic = Diagnostic::new(&codes::UNEXPECTED, message, input.peek().span, "");
         return input.fail(diagnostic.help("put the left side in parentheses; only one `forall`, such as `forall p, q in T:`, can apply to both sides"));
     }
-    let (input, (from, _)) = (expression, symbol(Symbol::LeadsTo, "`~>`")).parse(input)?;
+    let (input, from) = match begins_eventually(input) {
+        true => (input.advance(), None),
+        false => (expression, symbol(Symbol::LeadsTo, "`~>`")).map(|(from, _)| Some(from)).parse(input)?,
+    };
     if input.word() == "some" && input.peek_at(1).kind == TokenKind::Name {
         return input.fail(no_form(input, "after a condition, write `exists c in T: …` or `#t >= 1`"));
     }

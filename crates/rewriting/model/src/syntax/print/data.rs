@@ -9,8 +9,8 @@ use paramcheck_text::reading::Ident;
 
 use super::pieces;
 use crate::syntax::ast::data::{
-    Action, Behavior, Binder, Block, Definition, Expression, Kind, Operator, Parameters, Statement,
-    StatementKind, Type, TypeBody, TypeDefinition, Variables,
+    Action, Behavior, Binder, Block, Definition, Expression, Fields, Kind, NamedValue, Operator, Parameters,
+    Statement, StatementKind, Type, TypeBody, TypeDefinition, Variables,
 };
 use crate::syntax::ast::live::ResponseDefinition;
 
@@ -91,6 +91,8 @@ impl<'a> Printer<'a> {
     fn domain(&mut self, domain: &Type, tail: usize) -> Doc {
         Doc::group(match domain {
             Type::Named(name) => vec![text(&name.text)],
+            Type::Set(element) => vec![text("set of "), self.domain(element, tail)],
+            Type::Members(set) => vec![self.expression(set, tail)],
             Type::Range(bounds) => {
                 vec![self.expression(&bounds[0], 0), text(".."), self.expression(&bounds[1], tail)]
             }
@@ -113,9 +115,21 @@ impl<'a> Printer<'a> {
 
     /// Lays out `keyword i, j in Proc`.
     fn binder(&mut self, keyword: &str, binder: &Binder, tail: usize) -> Doc {
+        Doc::group(vec![text(keyword), Doc::Blank, self.bound_names(binder, tail)])
+    }
+
+    fn bound_names(&mut self, binder: &Binder, tail: usize) -> Doc {
         let separator = if binder.is_other { " in other " } else { " in " };
-        let names = self.typed(&binder.names, separator, &binder.domain, tail);
-        Doc::group(vec![text(keyword), Doc::Blank, indented(names)])
+        indented(self.typed(&binder.names, separator, &binder.domain, tail))
+    }
+
+    fn field_value(&mut self, field: &NamedValue, tail: usize) -> Doc {
+        self.operand(&format!("{}: ", field.name.text), &field.value, tail)
+    }
+
+    fn fields(&mut self, fields: &Fields, tail: usize) -> Doc {
+        let mark = if fields.is_optional { "?" } else { "" };
+        Doc::group(vec![self.typed(&fields.names, ": ", &fields.domain, tail + mark.len()), text(mark)])
     }
 
     /// Lays out `prefix` and an expression whose further lines are indented.
@@ -138,8 +152,23 @@ impl<'a> Printer<'a> {
             }
             Kind::Call(name, all) => vec![self.bracketed(format!("{}(", name.text), all, ")", tail)],
             Kind::Closure(name, all) => vec![self.bracketed(format!("{}+(", name.text), all, ")", tail)],
-            Kind::In(value, all) => {
-                vec![self.expression(value, 0), self.bracketed(" in {".to_owned(), all, "}", tail)]
+            Kind::In(operands) => {
+                vec![self.expression(&operands[0], 0), text(" in "), self.expression(&operands[1], tail)]
+            }
+            Kind::Size(set) => vec![text("#"), self.expression(set, tail)],
+            Kind::Set(members) => vec![self.bracketed("{".to_owned(), members, "}", tail)],
+            Kind::Record(fields) => {
+                let inside = self.list(fields, tail + 1, |field| field.name.span.start, Self::field_value);
+                vec![text("{"), inside, text("}")]
+            }
+            Kind::Cardinality(binder, body) => {
+                vec![
+                    text("count("),
+                    self.bound_names(binder, 1),
+                    text(":"),
+                    self.body(body, tail + 1),
+                    text(")"),
+                ]
             }
             Kind::Formula(formula) => {
                 let mut pieces = pieces::formula(formula).into_iter();
@@ -216,9 +245,9 @@ impl<'a> Printer<'a> {
         Doc::group(vec![head, indented(self.body(value, 1)), text(";")])
     }
 
-    /// Lays out an `init` item.
-    pub(super) fn initial(&mut self, condition: &Expression) -> Doc {
-        Doc::group(vec![self.operand("init ", condition, 1), text(";")])
+    /// Lays out `prefix condition;`.
+    pub(super) fn constraint(&mut self, prefix: &str, condition: &Expression) -> Doc {
+        Doc::group(vec![self.operand(prefix, condition, 1), text(";")])
     }
 
     /// Lays out a `const` or a `def`.
@@ -234,8 +263,8 @@ impl<'a> Printer<'a> {
     /// Lays out a `live` item with conditions.
     pub(super) fn response(&mut self, definition: &ResponseDefinition) -> Doc {
         let head = text(format!("live {} =", definition.name.text));
-        let line =
-            self.line(definition.binder.as_ref().map_or(definition.from.span, |own| own.names[0].span).start);
+        let first = definition.from.as_ref().unwrap_or(&definition.to);
+        let line = self.line(definition.binder.as_ref().map_or(first.span, |own| own.names[0].span).start);
         Doc::group(vec![head, indented(Doc::group(vec![line, self.leads_to(definition)])), text(";")])
     }
 
@@ -246,9 +275,18 @@ impl<'a> Printer<'a> {
     ) -> Doc {
         let mut parts = Vec::new();
         if let Some(binder) = binder {
-            parts.extend([self.binder("forall", binder, 1), text(":"), self.line(from.span.start)]);
+            parts.extend([
+                self.binder("forall", binder, 1),
+                text(":"),
+                self.line(from.as_ref().unwrap_or(to).span.start),
+            ]);
         }
-        parts.extend([self.expression(from, 0), self.line(to.span.start), self.operand("~> ", to, 1)]);
+        match from {
+            Some(from) => {
+                parts.extend([self.expression(from, 0), self.line(to.span.start), self.operand("~> ", to, 1)])
+            }
+            None => parts.push(self.operand("eventually ", to, 1)),
+        }
         Doc::group(parts)
     }
 
@@ -256,6 +294,10 @@ impl<'a> Printer<'a> {
     pub(super) fn type_definition(&mut self, definition: &TypeDefinition) -> Doc {
         let body = match &definition.body {
             TypeBody::Opaque => Vec::new(),
+            TypeBody::Record(all) => {
+                let inside = self.list(all, "};".len(), |fields| fields.names[0].span.start, Self::fields);
+                vec![text(" = {"), inside, text("}")]
+            }
             TypeBody::Ordered => vec![text(" ordered")],
             TypeBody::Alias(domain) => vec![text(" = "), self.domain(domain, 1)],
         };
@@ -327,9 +369,7 @@ impl<'a> Printer<'a> {
     /// `{` has its own line.
     fn block(&mut self, mut head: Vec<Doc>, block: &Block) -> Vec<Doc> {
         head.push(self.line(block.span.start));
-        let is_simple = |statement: &Statement| {
-            matches!(statement.kind, StatementKind::Assign(_) | StatementKind::Let(..))
-        };
+        let is_simple = |statement: &Statement| statement.kind.is_simple();
         let is_short =
             block.statements.len() <= MAX_INLINE_STATEMENTS && block.statements.iter().all(is_simple);
         let mut inside = Vec::new();
@@ -344,12 +384,18 @@ impl<'a> Printer<'a> {
         vec![Doc::group_with_margin(head, 1), text("{"), Doc::Indented(inside), last_space, close]
     }
 
+    fn assignment(&mut self, sign: &str, [target, value]: &[Expression; 2]) -> Doc {
+        let head = vec![self.operand("", target, sign.len()), text(sign)];
+        self.defined(Doc::group(head), value)
+    }
+
     fn statement(&mut self, statement: &Statement) -> Doc {
         match &statement.kind {
-            StatementKind::Assign(sides) => {
-                let head = vec![self.operand("", &sides[0], " :=".len()), text(" :=")];
-                self.defined(Doc::group(head), &sides[1])
+            StatementKind::Assign(sides) => self.assignment(" :=", sides),
+            StatementKind::Update(operator, sides) => {
+                self.assignment(&format!(" {}=", operator.symbol()), sides)
             }
+            StatementKind::Assert(condition) => self.constraint("assert ", condition),
             StatementKind::Let(name, value) => self.defined(text(format!("let {} =", name.text)), value),
             StatementKind::For(binder, block) => {
                 let head = vec![self.binder("for", binder, 0)];
@@ -386,7 +432,8 @@ fn is_compound(operand: &Expression) -> bool {
 fn unbreakable_width(domain: &Type) -> usize {
     match domain {
         Type::Named(name) => name.text.len(),
-        Type::Range(_) => RANGE_WIDTH,
+        Type::Range(_) | Type::Members(_) => RANGE_WIDTH,
+        Type::Set(element) => "set of ".len() + unbreakable_width(element),
         Type::Enumeration(values) => values.first().map_or(0, |first| first.text.len() + "{,".len()),
     }
 }

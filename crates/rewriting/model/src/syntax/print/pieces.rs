@@ -5,7 +5,7 @@
 use itertools::Itertools;
 use paramcheck_text::reading::Ident;
 
-use crate::syntax::ast::data::{InitialValue, Shape};
+use crate::syntax::ast::data::{NamedValue, Shape};
 use crate::syntax::ast::live::{FairnessDeclaration, LivenessDefinition, States, declaration};
 use crate::syntax::ast::{
     Body, Count, CountTerm, Critical, ErrorDefinition, ErrorExpression, Forbid, Interaction, Link, PortAtom,
@@ -259,8 +259,8 @@ pub(super) fn port(atom: &PortAtom) -> Piece {
 }
 
 /// Splits `name[states, x = value]` into pieces that are to be separated by commas.
-fn with_start(mut name: Piece, states: &Option<StateSet>, values: &[InitialValue]) -> Segment {
-    let mut values = values.iter().map(|InitialValue { name, value }| {
+fn with_start(mut name: Piece, states: &Option<StateSet>, values: &[NamedValue]) -> Segment {
+    let mut values = values.iter().map(|NamedValue { name, value }| {
         Piece::new(name.span.start, format!("{} = {}", name.text, super::one_line(value)))
     });
     let Some(first) = states.as_ref().map(set_text).or_else(|| Some(values.next()?.text)) else {

@@ -4,17 +4,22 @@
 use paramcheck_driver::editor::Cursor;
 
 use crate::language::editor::environment::{Environment, STATE_VARIABLE, TypeName};
-use crate::language::editor::{CONSTANT, DATA_TYPE, LINK, LOCAL, PORT, PREDICATE, STATE, TYPE};
+use crate::language::editor::{CONSTANT, DATA_TYPE, LINK, LOCAL, PORT, PREDICATE, RECORD_FIELD, STATE, TYPE};
 
 /// The maximum number of bound names that are tracked. The limit keeps the time linear in the size of the text.
 const MAX_BINDINGS: usize = 256;
 
 /// The words that are followed by an operand, although they look like one.
-const PREFIXES: [&str; 8] = ["init", "when", "if", "then", "else", "of", "above", "below"];
+const PREFIXES: [&str; 11] =
+    ["init", "assume", "assert", "in", "when", "if", "then", "else", "of", "above", "below"];
 
 /// Whether a `{` after these tokens opens a block, rather than a set of values or a formula.
 pub(super) fn opens_block(before: &[&str]) -> bool {
-    !matches!(before, [.., "in" | ":" | "=" | "[" | "," | "wsks"] | [.., "in", "other"])
+    const BEFORE_OPERAND: &str =
+        "in of when if then assert wsks : = := += -= ( [ { , == != <= >= => & | ! + - * #";
+    let expects_operand =
+        before.last().is_some_and(|last| BEFORE_OPERAND.split(' ').any(|word| word == *last));
+    !expects_operand && !before.ends_with(&["in", "other"])
 }
 
 /// Adds the completions after `tokens`, which start an item, or a statement of the component type `owner`.
@@ -32,9 +37,23 @@ pub(super) fn suggest(cursor: &mut Cursor<'_>, environment: &Environment<'_>, ow
     match (scope.mode, last) {
         (Mode::Type, "in") => {
             cursor.keywords(&["other"]);
+            sets(cursor, environment, owner);
             types(cursor);
         }
-        (Mode::Type, ":" | "=" | "other") | (Mode::Names, "[") => types(cursor),
+        (Mode::Type, ":" | "=") => {
+            cursor.keywords(&["set of"]);
+            types(cursor);
+        }
+        (Mode::Values, ":" | "of") => types(cursor),
+        (_, "#") => {
+            cursor.symbols(&[STATE, TYPE]);
+            sets(cursor, environment, owner);
+        }
+        (_, ".") if cursor.back(2) == "#" && scope.operand.is_none() => {
+            cursor.members(STATE, tokens[tokens.len() - 2])
+        }
+        (Mode::Type, ".") => scope.operand.iter().for_each(|ty| entities(cursor, environment, ty)),
+        (Mode::Type, "of" | "other") | (Mode::Names, "[") => types(cursor),
         (Mode::Type, ".." | "+" | "-" | "*") => cursor.symbols(&[CONSTANT]),
         (Mode::Names | Mode::Type | Mode::Values, _) => {}
         (_, "within") => cursor.symbols(&[PREDICATE]),
@@ -52,10 +71,13 @@ pub(super) fn suggest(cursor: &mut Cursor<'_>, environment: &Environment<'_>, ow
             }
             entities(cursor, environment, "");
             if matches!(last, ";" | "}") || last == "{" && opens_block(&tokens[..tokens.len() - 1]) {
-                return cursor.keywords(&["let", "if", "for"]);
+                return cursor.keywords(&["let", "if", "for", "assert"]);
+            }
+            if matches!(last, "{" | ",") {
+                cursor.symbols(&[RECORD_FIELD]);
             }
             cursor.symbols(if tokens.contains(&STATE_VARIABLE) { &[STATE, LINK] } else { &[LINK] });
-            cursor.keywords(&["true", "false", "none", "forall", "exists", "if"]);
+            cursor.keywords(&["true", "false", "none", "forall", "exists", "count", "if"]);
             if last == ":=" || last == "=" && scope.introducer == "var" {
                 cursor.keywords(&["any"]);
             }
@@ -67,6 +89,15 @@ pub(super) fn suggest(cursor: &mut Cursor<'_>, environment: &Environment<'_>, ow
 pub(super) fn entities(cursor: &mut Cursor<'_>, environment: &Environment<'_>, owner: &str) {
     for ((_, name), entity) in environment.entities.iter().filter(|((own, _), _)| *own == owner) {
         cursor.add_typed(entity.kind, owner, name, &entity.signature);
+    }
+}
+
+/// Suggests the variables that are declared as sets and need no prefix.
+fn sets(cursor: &mut Cursor<'_>, environment: &Environment<'_>, owner: &str) {
+    for ((own, name), entity) in &environment.entities {
+        if entity.is_set && [owner, ""].contains(own) {
+            cursor.add_typed(entity.kind, own, name, &entity.signature);
+        }
     }
 }
 
@@ -124,6 +155,12 @@ impl<'a> Scope<'a> {
             {
                 self.begin(token);
             }
+            (Mode::Expression, "(")
+                if before.last() == Some(&"count") && environment.entity("", "count").is_none() =>
+            {
+                self.punctuation(before, token);
+                self.begin("count");
+            }
             (Mode::Expression, "=") if matches!(before, ["type", _]) => self.mode = Mode::Type,
             (Mode::Expression, _) if is_field => {
                 self.operand = self.operand.and_then(|ty| environment.entity(ty, token)?.ty);
@@ -137,7 +174,14 @@ impl<'a> Scope<'a> {
                 let depth = self.brackets.len() + usize::from(self.introducer == "for");
                 self.bindings.push(Binding { name: token, ty: None, introducer: self.introducer, depth });
             }
-            (Mode::Type, _) if is_name => self.set_type(environment.resolve(token)),
+            (Mode::Type, _) if is_name && before.last() != Some(&"[") => {
+                // A binder can range over a set, such as `n.inbox`.
+                self.operand = match is_field {
+                    true => self.operand.and_then(|ty| environment.entity(ty, token)?.ty),
+                    false => environment.resolve(token).or_else(|| self.type_of(environment, token)),
+                };
+                self.set_type(self.operand);
+            }
             (Mode::Expression, _) | (_, "{" | ";") => self.punctuation(before, token),
             _ => {}
         }

@@ -22,6 +22,8 @@ use crate::language::pictures::{SHARED, View};
 
 /// The maximum number of unchanged variables in a box, unless the picture is drawn in full.
 const MAX_ROWS: usize = 24;
+/// The maximum number of characters that are shown of a set. The web page has the same limit.
+const MAX_SET: usize = 72;
 const TEXT: Font = Font::plain(11.0);
 const ROW: f64 = 14.0;
 /// The space around a table, and between its columns.
@@ -40,6 +42,17 @@ pub(super) struct Rows {
     value_width: f64,
 }
 
+/// Shortens a long value of a slot.
+fn shown(valuation: &Valuation<'_>, slot: SlotId, value: &str) -> String {
+    if !valuation.is_set(slot) {
+        font::shortened(value)
+    } else if value.chars().count() > MAX_SET {
+        value.chars().take(MAX_SET - 1).chain(['…']).collect()
+    } else {
+        value.to_owned()
+    }
+}
+
 impl Rows {
     /// The table of a component, or of the shared variables. It is empty for a model without variables.
     pub(super) fn new(valuation: Option<&Valuation<'_>>, owner: Option<ComponentId>, view: &View) -> Self {
@@ -52,19 +65,24 @@ impl Rows {
         let long_values = |slot: &SlotId| {
             let ty = instance.slot_type(*slot);
             match ty.domain {
+                _ if valuation.is_set(*slot) => {
+                    vec![valuation.full_set(*slot)]
+                }
                 Domain::Range { low, high } => vec![low.to_string(), high.to_string()],
                 Domain::Sort(sort) => vec![format!("{}#0.00", instance.protocol.sorts[sort].name)],
                 _ => instance.values(ty).map(|value| instance.value_name(ty, value)).collect(),
             }
         };
         let variables = slots.iter().unique_by(|slot| instance.slots[**slot].variable);
-        let current = slots.iter().map(|slot| valuation.values[*slot].clone());
-        let values = variables.flat_map(long_values).chain(current).chain([ANY.to_owned()]);
+        let current = slots.iter().map(|slot| shown(valuation, *slot, &valuation.values[*slot]));
+        let possible = variables
+            .flat_map(|slot| long_values(slot).into_iter().map(|value| shown(valuation, *slot, &value)));
+        let values = possible.chain(current).chain([ANY.to_owned()]);
         Rows {
             omitted: all.len() - slots.len(),
             name_width: NAME_SLACK
-                * TEXT.max_width(slots.iter().map(|slot| font::shortened(&instance.element_name(*slot)))),
-            value_width: TEXT.bold().max_width(values.map(|value| font::shortened(&value))),
+                * TEXT.max_width(slots.iter().map(|slot| font::shortened(&valuation.name(*slot)))),
+            value_width: TEXT.bold().max_width(values),
             slots,
         }
     }
@@ -84,18 +102,19 @@ impl Rows {
     }
 
     pub(super) fn draw(&self, canvas: &mut Canvas, diagram: &Diagram<'_>, area: Area) {
-        let Some(Valuation { instance, values, changed, .. }) = diagram.scene.valuation else { return };
+        let Some(valuation @ Valuation { values, changed, .. }) = diagram.scene.valuation else { return };
         for (number, &slot) in self.slots.iter().enumerate() {
             let row = self.row(area, number);
             let is_changed = changed.contains(&slot);
             let at = point(row.center.x - self.size().x / 2.0, row.center.y + 4.0);
             let class = if is_changed { "value changed" } else { "value" };
-            canvas.begin_keyed(class, &key::value(slot.index()), "");
+            let title = if valuation.is_set(slot) { &values[slot] } else { "" };
+            canvas.begin_keyed(class, &key::value(valuation.position(slot)), title);
             canvas.framed(row, 0.0, if is_changed { CHANGED } else { WHITE }, 0.0, "none");
-            canvas.name(&instance.element_name(slot), at, Anchor::Start, TEXT.colored(FAINT));
+            canvas.name(&valuation.name(slot), at, Anchor::Start, TEXT.colored(FAINT));
             let at = at + point(self.name_width + PADDING, 0.0);
             let font = Font { is_bold: is_changed, ..TEXT };
-            canvas.state(&font::shortened(&values[slot]), at, Anchor::Start, font);
+            canvas.state(&shown(valuation, slot, &values[slot]), at, Anchor::Start, font);
             canvas.end();
         }
         if self.omitted > 0 {

@@ -4,11 +4,15 @@
 //! every text is valid. Guards are short and most steps assign something, which keeps state spaces from being trivial.
 
 mod expression;
+mod limits;
+mod notation;
 mod spelling;
+mod thresholds;
 mod whole;
 
 use expression::{Local, Scope};
 use itertools::Itertools;
+pub(crate) use limits::Limit;
 use paramcheck_rewriting_variables::lower::load;
 use paramcheck_rewriting_variables::model::Protocol;
 pub(crate) use spelling::Spelling;
@@ -26,6 +30,11 @@ pub(crate) enum Fragment {
     /// One of the above, with the rest of the language: fairness, liveness, all error conditions and regions, and
     /// constructs that exceed the limits of a translation.
     Whole,
+    /// Like `Finite`, with counts, a parameter, records, sets, `+=`, `assert` and `final when`. The counts need not be
+    /// linear. [`Spelling::Expanded`] writes the same model without records and sets.
+    Notation,
+    /// Voting protocols on a clique, whose guards and invariants compare counts with linear thresholds.
+    Thresholds,
 }
 
 /// The text and the protocol of `seed`.
@@ -49,6 +58,9 @@ pub(crate) fn text(seed: u64, fragment: Fragment) -> String {
 
 fn template(seed: u64, fragment: Fragment) -> String {
     let mut random = Random::new(seed);
+    if fragment == Fragment::Thresholds {
+        return thresholds::model(&mut random);
+    }
     let is_whole = fragment == Fragment::Whole;
     let topology = *random.pick(&TOPOLOGIES);
     let kinds = (0..if topology == Topology::Clusters || random.chance(35) { 2 } else { 1 }).map(|kind| {
@@ -59,6 +71,7 @@ fn template(seed: u64, fragment: Fragment) -> String {
     let states = kinds.collect_vec();
     let mut generator = Generator {
         is_whole,
+        has_notation: fragment == Fragment::Notation,
         has_union: is_whole && random.chance(50),
         actions: Vec::new(),
         is_relational: fragment == Fragment::Relational || is_whole && random.chance(40),
@@ -162,6 +175,7 @@ struct Definition {
 struct Generator {
     random: Random,
     is_whole: bool,
+    has_notation: bool,
     /// Whether fairness unites actions, so that their first component parameter is special.
     has_union: bool,
     /// The actions so far, each with the type of its first component parameter.
@@ -205,6 +219,9 @@ impl Generator {
         items.extend((self.states[0] > 0 && self.random.chance(25)).then(|| "critical a1;".to_owned()));
         if self.is_whole {
             items.extend(self.remaining_items());
+        }
+        if self.has_notation {
+            items.extend(self.notation_items());
         }
         items.join("\n") + "\n"
     }

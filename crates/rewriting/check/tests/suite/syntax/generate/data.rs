@@ -1,9 +1,9 @@
 //! Generates random syntax trees with variables, expressions, actions and shapes.
 
 use paramcheck_rewriting_model::syntax::ast::data::{
-    Action, Arithmetic, Behavior, Binder, Block, Declared, Definition, Expression, Initial, InitialValue,
-    Kind, Operator, Parameters, Part, Quantifier, Safety, SafetyKind, Shape, Statement, StatementKind,
-    Topology, Type, TypeBody, TypeDefinition, Variables,
+    Action, Arithmetic, Behavior, Binder, Block, Constraint, Declared, Definition, Expression, Fields, Kind,
+    ModelParameters, NamedValue, Operator, Parameters, Part, Quantifier, Safety, SafetyKind, Shape,
+    Statement, StatementKind, Topology, Type, TypeBody, TypeDefinition, Variables,
 };
 use paramcheck_rewriting_model::syntax::ast::structure::Relation;
 use paramcheck_rewriting_model::syntax::ast::{
@@ -59,7 +59,7 @@ fn level(expression: &Expression) -> Level {
         Kind::Binary(Operator::Compare(_) | Operator::Related(_), _) => Level::Comparison,
         Kind::Binary(Operator::Arithmetic(Arithmetic::Add | Arithmetic::Subtract), _) => Level::Sum,
         Kind::Binary(Operator::Arithmetic(_), _) => Level::Product,
-        Kind::Negative(_) | Kind::Number(_) | Kind::Count(_) => Level::Sign,
+        Kind::Negative(_) | Kind::Number(_) | Kind::Count(_) | Kind::Size(_) => Level::Sign,
         _ => return Level::Operand,
     };
     let is_open = expression.operands().last().is_some_and(|last| level(last) == Level::Open);
@@ -121,6 +121,7 @@ fn domain() -> BoxedStrategy<Type> {
     let bound = prop_oneof![simple(), difference].boxed();
     prop_oneof![
         name().prop_map(Type::Named),
+        name().prop_map(|member| Type::Set(Box::new(Type::Named(member)))),
         (bound.clone(), bound).prop_map(|(low, high)| Type::Range(Box::new([low, high]))),
         vec(name(), 1..12).prop_map(Type::Enumeration),
     ]
@@ -130,6 +131,10 @@ fn domain() -> BoxedStrategy<Type> {
 fn binder() -> BoxedStrategy<Binder> {
     prop_oneof![
         (names(), domain()).prop_map(|(names, domain)| Binder { names, is_other: false, domain }),
+        (names(), name(), name()).prop_map(|(names, owner, field)| {
+            let set = node(Kind::Field(Box::new(node(Kind::Name(owner))), field));
+            Binder { names, is_other: false, domain: Type::Members(Box::new(set)) }
+        }),
         (names(), name()).prop_map(|(names, of)| Binder { names, is_other: true, domain: Type::Named(of) }),
     ]
     .boxed()
@@ -159,7 +164,12 @@ fn expression() -> BoxedStrategy<Expression> {
             2 => all(2).prop_map(|all| Kind::And(junction(Level::Not, all))),
             2 => all(2).prop_map(|all| Kind::Or(junction(Level::And, all))),
             4 => (operator(), inner.clone(), inner.clone()).prop_map(|(operator, a, b)| binary(operator, a, b)),
-            1 => (boxed(Level::Sum), all(1)).prop_map(|(value, set)| Kind::In(value, set)),
+            1 => [boxed(Level::Sum), boxed(Level::Sum)].prop_map(|[value, set]| Kind::In(Box::new([*value, *set]))),
+            1 => all(0).prop_map(Kind::Set),
+            1 => vec((name(), inner.clone()).prop_map(|(name, value)| NamedValue { name, value }), 1..4)
+                .prop_map(Kind::Record),
+            1 => boxed(Level::Open).prop_map(|set| Kind::Size(Box::new(node(Kind::Parenthesized(set))))),
+            1 => (binder(), boxed(Level::Open)).prop_map(|(binder, body)| Kind::Cardinality(Box::new(binder), body)),
             1 => [inner.clone(), inner.clone(), inner.clone()].prop_map(|all| Kind::If(Box::new(all))),
             2 => (select(vec![Quantifier::Forall, Quantifier::Exists]), binder(), boxed(Level::Open))
                 .prop_map(|(quantifier, binder, body)| Kind::Quantified(quantifier, Box::new(binder), body)),
@@ -180,7 +190,11 @@ fn block(expression: &BoxedStrategy<Expression>) -> BoxedStrategy<Block> {
         if indices.is_empty() { place } else { node(Kind::Index(Box::new(place), indices)) }
     });
     let value = prop_oneof![simple(), expression.clone()].boxed();
+    let place = place.boxed();
     let leaf = prop_oneof![
+        1 => (select(vec![Arithmetic::Add, Arithmetic::Subtract]), place.clone(), value.clone())
+            .prop_map(|(operator, place, value)| StatementKind::Update(operator, Box::new([place, value]))),
+        1 => value.clone().prop_map(StatementKind::Assert),
         3 => (place, value.clone()).prop_map(|(place, value)| StatementKind::Assign(Box::new([place, value]))),
         1 => (name(), value.clone()).prop_map(|(name, value)| StatementKind::Let(name, value)),
     ];
@@ -233,7 +247,7 @@ fn component(
 
 /// A shape, or a rule whose atoms have initial values.
 fn architecture(expression: &BoxedStrategy<Expression>) -> BoxedStrategy<Item> {
-    let value = (name(), expression.clone()).prop_map(|(name, value)| InitialValue { name, value });
+    let value = (name(), expression.clone()).prop_map(|(name, value)| NamedValue { name, value });
     let part = (any::<bool>(), name(), option::of(state_set()), vec(value, 0..3))
         .prop_map(|(is_many, name, initial, values)| Part { is_many, name, initial, values, span: NOWHERE })
         .boxed();
@@ -272,14 +286,26 @@ pub(super) fn model() -> BoxedStrategy<Model> {
         arguments: vec![of],
         span,
     });
-    let body =
-        prop_oneof![Just(TypeBody::Opaque), Just(TypeBody::Ordered), domain().prop_map(TypeBody::Alias)];
+    let fields = (names(), domain(), any::<bool>()).prop_map(|(names, domain, is_optional)| Fields {
+        names,
+        domain,
+        is_optional,
+    });
+    let body = prop_oneof![
+        vec(fields, 1..4).prop_map(TypeBody::Record),
+        Just(TypeBody::Opaque),
+        Just(TypeBody::Ordered),
+        domain().prop_map(TypeBody::Alias)
+    ];
     let item = prop_oneof![
         2 => component(&expression, behavior.clone()),
         2 => architecture(&expression),
         1 => variables(&expression).prop_map(Item::Variables),
         1 => (name(), body).prop_map(move |(name, body)| Item::Type(TypeDefinition { name, body, span })),
-        1 => expression.clone().prop_map(move |condition| Item::Initial(Initial { condition, span })),
+        1 => expression.clone().prop_map(move |condition| Item::Initial(Constraint { condition, span })),
+        1 => expression.clone().prop_map(move |condition| Item::Final(Constraint { condition, span })),
+        1 => expression.clone().prop_map(move |condition| Item::Assumption(Constraint { condition, span })),
+        1 => names().prop_map(move |names| Item::Parameters(ModelParameters { names, span })),
         1 => (name(), parameters(), expression.clone())
             .prop_map(move |(name, parameters, body)| Item::Definition(Definition { name, parameters, body, span })),
         2 => (select(vec![SafetyKind::Error, SafetyKind::Invariant]), name(), expression.clone())

@@ -89,7 +89,7 @@ impl Generator {
     }
 
     /// A local name or a constant.
-    fn simple(&mut self, ty: Type) -> Option<String> {
+    pub(super) fn simple(&mut self, ty: Type) -> Option<String> {
         let locals = self.scope.locals.iter().filter(|local| local.ty == ty).map(|local| local.name.clone());
         let local = self.one_of(&locals.collect_vec());
         let constant = self.one_of(ty.constants()).map(str::to_owned);
@@ -174,7 +174,7 @@ impl Generator {
     }
 
     /// Calls `inside` with a binder such as `x1 in other A`, and with its name in scope.
-    fn binding<T>(&mut self, ty: Type, inside: impl FnOnce(&mut Self, String, Local) -> T) -> T {
+    pub(super) fn binding<T>(&mut self, ty: Type, inside: impl FnOnce(&mut Self, String, Local) -> T) -> T {
         let count = self.scope.locals.len();
         let local = self.bind(ty);
         let other = if matches!(ty, Type::Component(_)) && self.random.chance(40) { "other " } else { "" };
@@ -230,6 +230,9 @@ impl Generator {
 
     /// A condition without connectives.
     fn atom(&mut self, depth: usize) -> Option<String> {
+        if self.uses_notation() {
+            return self.notation_atom();
+        }
         let kind = self.kind();
         match self.random.below(14) {
             0..=2 if self.states[kind] > 0 && !self.scope.is_port => {
@@ -309,6 +312,9 @@ impl Generator {
     }
 
     fn statement(&mut self, depth: usize) -> Option<String> {
+        if self.uses_notation() {
+            return self.notation_statement();
+        }
         match self.random.below(14) {
             0..=1 if depth > 0 => {
                 let condition = self.condition(1);

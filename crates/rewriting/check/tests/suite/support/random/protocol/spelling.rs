@@ -12,11 +12,13 @@ pub(crate) enum Spelling {
     Permuted,
     /// Variables, parameters, definitions, actions and values have other names, in another alphabetical order.
     Renamed,
+    /// Records are several variables, and sets are Boolean arrays.
+    Expanded,
 }
 
 impl Spelling {
     fn mark(self) -> char {
-        ['①', '②', '③', '④'][self as usize]
+        ['①', '②', '③', '④', '⑤'][self as usize]
     }
 
     /// Returns the template that is `changed` in this spelling, and `original` in the others.

@@ -3,7 +3,7 @@
 use itertools::Itertools;
 
 use super::expression::Scope;
-use super::{Generator, Spelling, Topology, Type};
+use super::{Generator, Limit, Spelling, Topology, Type};
 
 impl Generator {
     /// Returns the items that follow the actions and the safety properties.
@@ -204,60 +204,22 @@ impl Generator {
         )
     }
 
-    /// Returns items that exceed a limit of the theory or the product, and that affect the properties.
+    /// Returns items that exceed a limit of the theory or the product. Only the cheap limits are drawn at random.
     fn beyond_a_limit(&mut self) -> String {
-        let list =
-            |count: usize, separator, item: &dyn Fn(usize) -> String| (0..count).map(item).join(separator);
-        let flag = "var big: bool = false;".to_owned();
-        let (declaration, guard, block) = match self.random.below(9) {
-            // The values of a field, and the local states of a product.
-            0..=1 => {
-                let top = self.random.pick(&[63, 64, 1_500]);
-                (
-                    format!("var big: 0..{top} = {top} - 1;"),
-                    format!("big >= {top} - 1"),
-                    "big := big + 1;".to_owned(),
-                )
-            }
-            // The arguments of a field.
-            2 => (
-                "var big[A, A, A, A, A]: bool = false;".to_owned(),
-                "!big[y, y, y, y, y]".to_owned(),
-                String::new(),
-            ),
-            // The cells of a component type.
-            3 => (
-                "var big[0..100]: bool = false;".to_owned(),
-                "!big[100]".to_owned(),
-                "big[100] := true;".to_owned(),
-            ),
-            // The assignments to one field, and the names that `let` binds.
-            4 => (flag, "!big".to_owned(), list(101, " ", &|number| format!("big := {};", number == 100))),
-            5 => (
-                flag,
-                "!big".to_owned(),
-                list(101, " ", &|number| format!("let t{number} = true;")) + " big := t100;",
-            ),
-            // The values that a quantifier is unrolled for.
-            6 => (flag, "!big & (exists t in 0..2000: t == 2000)".to_owned(), "big := true;".to_owned()),
-            // The components that a case names.
-            7 => (
-                flag,
-                list(9, " & ", &|_| "(exists t in other A: t.state == a0)".to_owned()),
-                "big := !big;".to_owned(),
-            ),
-            // The states of a type.
-            _ => (
-                format!(
-                    "component C {{ states {}; init c0; }}",
-                    list(65, ", ", &|number| format!("c{number}"))
-                ),
-                "(forall t in C: t.state == c64)".to_owned(),
-                String::new(),
-            ),
-        };
-        format!(
-            "{declaration}\naction exceed(y: A) when y.state == a0 & {guard} {{ y.state := a1; {block} }}"
-        )
+        let cheap = [
+            Limit::Values,
+            Limit::Values,
+            Limit::Arity,
+            Limit::Cells,
+            Limit::Assignments,
+            Limit::Lets,
+            Limit::Unrolling,
+            Limit::Picked,
+            Limit::ControlStates,
+        ];
+        match cheap[self.random.below(cheap.len())] {
+            Limit::Values => Limit::Values.items(*self.random.pick(&[63, 64, 1_500])),
+            limit => limit.items(limit.beyond()),
+        }
     }
 }

@@ -1,0 +1,180 @@
+//! Records and sets, as far as they are needed to print a lowered protocol in the notation of its text.
+//!
+//! A record is lowered to one variable or local name for each field. A set is lowered to a Boolean array with one
+//! further index for each field of its members.
+
+use itertools::Itertools;
+use paramcheck_rewriting_model::component::TypeId;
+use rustc_hash::FxHashMap;
+
+use super::{ActionId, Protocol, Type, VariableId};
+
+/// A type before records and sets are lowered.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum DataType {
+    Scalar(Type),
+    /// The fields, whose names are distinct.
+    Record(Vec<(String, DataType)>),
+    /// The type of the members, which contain no set; `None` for the literal `{}`.
+    Set(Option<Box<DataType>>),
+}
+
+/// The origin of the variables and the parameters of a protocol. It does not affect their meaning.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Notation {
+    /// The variables that are fields of records, or sets.
+    pub(crate) parts: FxHashMap<VariableId, Part>,
+    /// The names and types of each action's parameters as written, including `self`.
+    pub(crate) parameters: FxHashMap<ActionId, Vec<(String, DataType)>>,
+}
+
+/// The part of a declared variable that a lowered variable stores.
+#[derive(Clone, Debug)]
+pub(crate) struct Part {
+    /// The declared name.
+    pub(crate) name: String,
+    /// The number of declared indices.
+    pub(crate) dimensions: usize,
+    /// The fields that select the part, as in `.last.term`.
+    pub(crate) path: String,
+    /// The type of the members, if the part is a set.
+    pub(crate) member: Option<DataType>,
+}
+
+/// Looks up a field of a record.
+pub(crate) fn field_named<'a, T>(fields: &'a [(String, T)], name: &str) -> Option<&'a T> {
+    fields.iter().find(|(own, _)| own == name).map(|(_, field)| field)
+}
+
+impl DataType {
+    /// Returns the component type, if the values are references.
+    pub(crate) fn component(&self) -> Option<TypeId> {
+        if let DataType::Scalar(ty) = self { ty.component() } else { None }
+    }
+
+    /// Returns the parts that are not records, each with its path, in the order of declaration.
+    pub(crate) fn leaves(&self) -> Vec<(String, &DataType)> {
+        let DataType::Record(fields) = self else { return vec![(String::new(), self)] };
+        let mut leaves = Vec::new();
+        for (name, field) in fields {
+            leaves.extend(field.leaves().into_iter().map(|(path, leaf)| (format!(".{name}{path}"), leaf)));
+        }
+        leaves
+    }
+
+    /// Returns the types of the leaves that are not sets.
+    pub(crate) fn scalars(&self) -> Vec<&Type> {
+        match self {
+            DataType::Scalar(ty) => vec![ty],
+            DataType::Record(fields) => fields.iter().flat_map(|(_, field)| field.scalars()).collect(),
+            DataType::Set(_) => Vec::new(),
+        }
+    }
+
+    /// Returns the number of nodes.
+    pub(crate) fn size(&self) -> usize {
+        match self {
+            DataType::Scalar(_) | DataType::Set(None) => 1,
+            DataType::Record(fields) => 1 + fields.iter().map(|(_, field)| field.size()).sum::<usize>(),
+            DataType::Set(Some(member)) => 1 + member.size(),
+        }
+    }
+
+    /// Returns the least type that includes both, with its fields in the order of `self`, if they are compatible.
+    pub(crate) fn join(&self, other: &DataType) -> Option<DataType> {
+        match (self, other) {
+            (DataType::Scalar(left), DataType::Scalar(right)) => left.join(right).map(DataType::Scalar),
+            (DataType::Record(left), DataType::Record(right)) if left.len() == right.len() => {
+                let fields = left
+                    .iter()
+                    .map(|(name, field)| Some((name.clone(), field.join(field_named(right, name)?)?)));
+                fields.collect::<Option<_>>().map(DataType::Record)
+            }
+            (DataType::Set(Some(left)), DataType::Set(Some(right))) => {
+                Some(DataType::Set(Some(Box::new(left.join(right)?))))
+            }
+            (DataType::Set(None), set @ DataType::Set(_)) | (set @ DataType::Set(_), DataType::Set(None)) => {
+                Some(set.clone())
+            }
+            _ => None,
+        }
+    }
+
+    /// Formats a value, taking the text of each leaf from `leaves`.
+    pub(crate) fn text(&self, leaves: &mut dyn Iterator<Item = String>) -> String {
+        let DataType::Record(fields) = self else {
+            return leaves.next().unwrap_or_else(|| unreachable!("every leaf has a text"));
+        };
+        format!(
+            "{{{}}}",
+            fields.iter().map(|(name, field)| format!("{name}: {}", field.text(leaves))).join(", ")
+        )
+    }
+}
+
+/// Formats indices in brackets, unless there are none.
+pub(crate) fn subscript(indices: &[String]) -> String {
+    if indices.is_empty() { String::new() } else { format!("[{}]", indices.join(", ")) }
+}
+
+impl Protocol {
+    /// Formats a type as in a model.
+    pub(crate) fn data_type_name(&self, ty: &DataType) -> String {
+        match ty {
+            DataType::Scalar(ty) => self.type_name(ty),
+            DataType::Record(_) => {
+                ty.text(&mut ty.leaves().into_iter().map(|(_, leaf)| self.data_type_name(leaf)))
+            }
+            DataType::Set(Some(member)) => format!("set of {}", self.data_type_name(member)),
+            DataType::Set(None) => "{}".to_owned(),
+        }
+    }
+
+    /// Whether `variable` stores a set.
+    pub fn is_set(&self, variable: VariableId) -> bool {
+        self.names.notation.parts.get(&variable).is_some_and(|part| part.member.is_some())
+    }
+
+    /// Returns the number of indices of `variable` that do not describe a member of a set.
+    pub(crate) fn dimensions(&self, variable: VariableId) -> usize {
+        self.names
+            .notation
+            .parts
+            .get(&variable)
+            .map_or(self.variables[variable].indices.len(), |part| part.dimensions)
+    }
+
+    /// Formats the scalar or the set that `indices` select, as in `log[i].term`.
+    pub(crate) fn part_text(&self, variable: VariableId, indices: &[String]) -> String {
+        match self.names.notation.parts.get(&variable) {
+            Some(part) => format!("{}{}{}", part.name, subscript(&indices[..part.dimensions]), part.path),
+            None => format!("{}{}", self.variables[variable].name, subscript(indices)),
+        }
+    }
+
+    /// Formats the member that `indices` describe, if `variable` stores a set.
+    pub(crate) fn member_text(&self, variable: VariableId, indices: &[String]) -> Option<String> {
+        let part = self.names.notation.parts.get(&variable)?;
+        Some(part.member.as_ref()?.text(&mut indices[part.dimensions..].iter().cloned()))
+    }
+
+    /// Formats a read of `variable` as in a model, given the text of its owner and of all its indices: `n.log[i].term`,
+    /// or `{src: a, dst: b} in net` for a [set](Protocol::is_set).
+    pub fn place_text(&self, variable: VariableId, owner: Option<&str>, indices: &[String]) -> String {
+        let member = self.member_text(variable, indices).map(|member| member + " in ");
+        let owner = owner.map(|owner| format!("{owner}."));
+        member.into_iter().chain(owner).chain([self.part_text(variable, indices)]).collect()
+    }
+
+    /// Groups the texts of an action's arguments into records. Returns the name and the text of each written parameter.
+    pub fn written_arguments(&self, action: ActionId, arguments: Vec<String>) -> Vec<(&str, String)> {
+        let mut arguments = arguments.into_iter();
+        let lowered = &self.actions[action].parameters;
+        match self.names.notation.parameters.get(&action).filter(|_| arguments.len() == lowered.len()) {
+            Some(written) => {
+                written.iter().map(|(name, ty)| (name.as_str(), ty.text(&mut arguments))).collect()
+            }
+            None => lowered.iter().map(|parameter| parameter.name.as_str()).zip(arguments).collect(),
+        }
+    }
+}
