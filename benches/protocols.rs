@@ -4,7 +4,9 @@
 //! the hand-written Murphi models in `benches/peers`. Both tools check the invariants and deadlock on one thread,
 //! without symmetry reduction, and can report a trace. The state counts must agree. Rumur's compilation is not
 //! counted. The second table gives the time to find the violations in `tests/cases/rewriting/variables`, for all sizes. The
-//! third shows that an unused type costs at most a factor of 2 and 50 ms.
+//! third shows that an unused type costs at most a factor of 2 and 50 ms. The fourth has the required properties of
+//! `tests/cases/rewriting/quorums`, each with its target: 1 s for a proof (5 s for Paxos), 2 s for a counterexample, and
+//! 500 MiB.
 //!
 //! Times are the minimum CPU time of the whole process over several runs. Memory is the peak resident size. It
 //! includes the program's own code, which is nearly all of it at size 1.
@@ -34,6 +36,8 @@ fn main() {
     for model in ["examples/rings/railway.rws", "examples/trees/raymond.rws"] {
         unused_declarations(&folder, model);
     }
+    println!("\n| model | property | verdict | s | MiB | within the target |");
+    quorums(&folder);
     fs::remove_dir_all(folder).expect("the folder can be removed");
 }
 
@@ -108,4 +112,30 @@ fn unused_declarations(folder: &Path, model: &str) {
     });
     println!("| {model} | {plain:.3} | {padded:.3} |");
     assert!(padded <= 2.0 * plain + 0.05, "{model}");
+}
+
+/// Prints a row for each required property of the protocols with counts.
+fn quorums(folder: &Path) {
+    let text = fs::read_to_string(root().join(CASES).join("../quorums/expected.json"))
+        .expect("the expected results");
+    let models: Map<String, Value> = serde_json::from_str(&text).expect("they are JSON");
+    for (file, properties) in &models {
+        for (name, expected) in properties.as_object().into_iter().flatten() {
+            if expected["required"] != true {
+                continue;
+            }
+            let (run, results) = check(folder, &format!("../quorums/{file}"), &format!("-p {name}"));
+            let verdict = results[0]["verdict"].as_str().expect("a verdict");
+            assert_eq!(expected["truth"], verdict, "{file}");
+            let target = match (verdict, file.as_str()) {
+                ("violated", _) => 2.0,
+                (_, "paxos.rws") => 5.0,
+                _ => 1.0,
+            };
+            let seconds = run.time.as_secs_f64();
+            let mebibytes = run.peak_kib / 1024;
+            let is_within = if seconds <= target && mebibytes <= 500 { "yes" } else { "NO" };
+            println!("| {file} | {name} | {verdict} | {seconds:.2} | {mebibytes} | {is_within} |");
+        }
+    }
 }

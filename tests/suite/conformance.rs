@@ -133,6 +133,7 @@ groups! {
     liveness: "tests/cases/rewriting/", ["liveness"];
     fairness: "tests/cases/rewriting/", ["fairness"];
     deep_counterexamples: "tests/cases/rewriting/", ["deep-counterexamples"];
+    induction: "tests/cases/rewriting/", ["induction"];
     processes: "tests/cases/ccs/", ["models"];
     labs_examples: "tests/cases/labs", ["", "/examples"];
     labs_points: "tests/cases/labs/", ["points"];

@@ -130,3 +130,18 @@ scenario("an unknown property is checked at a fixed size with one click", async 
   await press(page, "Check a fixed size");
   await see(page, ".fixed-size", "quiet holds, for all instances with 3 Node and all T with T <= 1");
 });
+
+scenario("a counterexample to induction is a table", async (page) => {
+  await page.goto(server.address);
+  await upload(
+    page,
+    "Open a file",
+    "quorums.rws",
+    read("tests/cases/rewriting/quorums/read-write-no-lemma.rws"),
+  );
+  await open(page, "fresh", "unknown");
+  await see(page, ".induction th", "Node#1");
+  assert.deepEqual(await texts(page, ".induction mark"), ["false → true"]);
+  await see(page, ".induction li", "answer()");
+  await shoot(page, "protocol-induction");
+});

@@ -8,6 +8,7 @@ import { Prose } from "../parts/Prose";
 import { claim, duration } from "../util/words";
 import { Advice } from "./Advice";
 import { Certificate, Explained, Remarks } from "./Explained";
+import { counterexampleOf, Induction } from "./Induction";
 import type { Source } from "./source";
 import { Violated } from "./Violated";
 
@@ -44,6 +45,7 @@ export function PropertyView({
       box.current.scrollIntoView({ block: "nearest" });
   }, [isOpen]);
   const current = isStale ? undefined : outcome;
+  const induction = counterexampleOf(outcome?.result.details ?? []);
   const without = outcome ? `was ${outcome.result.verdict}` : progress ? "checking" : "no result";
   return (
     <section class="property" ref={box} data-verdict={current?.result.verdict}>
@@ -66,6 +68,7 @@ export function PropertyView({
         <div class="evidence stack" inert={isStale}>
           {children}
           <Remarks remarks={outcome?.result.remarks ?? []} />
+          {induction && <Induction {...induction} />}
           {evidence ? (
             <EvidenceView evidence={evidence} source={source} />
           ) : (
@@ -73,7 +76,7 @@ export function PropertyView({
           )}
           {outcome && <Advice advice={outcome.advice} />}
           {outcome && (
-            <details open={evidence ? !evidence.run && !evidence.explanation : !progress}>
+            <details open={!induction && (evidence ? !evidence.run && !evidence.explanation : !progress)}>
               <summary>Command-line output</summary>
               <pre>{outcome.text}</pre>
             </details>

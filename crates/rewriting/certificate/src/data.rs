@@ -15,8 +15,10 @@
 //! conditions and the soundness argument.
 
 pub mod clauses;
+pub mod induction;
 pub mod live;
 pub mod network;
+pub mod ranking;
 pub mod terms;
 
 use serde::{Deserialize, Serialize};

@@ -96,6 +96,12 @@ impl Reasons {
 }
 
 impl Cover {
+    /// Whether `cube` implies a renaming of `pattern`.
+    pub(crate) fn includes(pattern: &Pattern, cube: &Cube, effort: &Effort) -> bool {
+        Matcher { cube, effort, is_strict: true, map: Elements::new(), open: SmallVec::new() }
+            .run(pattern, &mut |_| true)
+    }
+
     /// Renames `clauses` to the elements of `cube`. If `cube` implies some, only the first of them is kept.
     pub(crate) fn new<'a>(
         theory: &Theory,

@@ -16,6 +16,13 @@ pub(crate) type Element = u8;
 /// A short list of elements.
 pub(crate) type Elements = SmallVec<[Element; 16]>;
 
+/// A component or a value of a state.
+#[derive(Clone, Copy)]
+pub(crate) struct SortedElement {
+    pub(crate) sort: SortId,
+    pub(crate) element: Element,
+}
+
 /// A set of elements, as a bit set.
 pub(crate) type ElementSet = u32;
 
@@ -77,7 +84,7 @@ pub(crate) fn set_of(elements: impl IntoIterator<Item = Element>) -> ElementSet 
 /// Whether no step changes a field.
 pub(crate) fn is_static(theory: &Theory, field: FieldId) -> bool {
     match &theory.fields[field].meaning {
-        Meaning::Variable { .. } => false,
+        Meaning::Variable { .. } | Meaning::Threshold(_) => false,
         Meaning::Witness(cubes) => {
             cubes.iter().flat_map(|cube| &cube.literals).all(|(atom, _)| is_static(theory, atom.field))
         }
@@ -350,7 +357,7 @@ impl Pattern {
         // Relations are the cheapest to test, and witness variables the most expensive.
         literals.sort_by_cached_key(|literal| match theory.fields[literal.place.field()].meaning {
             Meaning::Variable { .. } => (level(literal), 1 + literal.mask.count_ones()),
-            Meaning::Witness(_) => (level(literal), u32::MAX),
+            Meaning::Witness(_) | Meaning::Threshold(_) => (level(literal), u32::MAX),
             _ => (level(literal), 0),
         });
         let starts =

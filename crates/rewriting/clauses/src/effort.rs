@@ -31,6 +31,28 @@ impl Effort {
         self.limit.set(self.spent.get().saturating_add(units));
     }
 
+    /// Runs `task` with at most this much of the allowance. Returns `None` if that is not enough.
+    pub(crate) fn at_most<T>(
+        &self,
+        units: u64,
+        task: impl FnOnce() -> Result<T, Stop>,
+    ) -> Result<Option<T>, Stop> {
+        let limit = self.limit.get();
+        self.limit.set(limit.min(self.spent.get().saturating_add(units)));
+        let result = task();
+        self.limit.set(limit);
+        self.spend(0)?;
+        self.unless_spent(result)
+    }
+
+    /// Turns the end of an allowance into `None`. An exhausted budget remains an error.
+    pub(crate) fn unless_spent<T>(&self, result: Result<T, Stop>) -> Result<Option<T>, Stop> {
+        match result {
+            Err(Stop::Work) => self.budget.check().map(|()| None),
+            other => other.map(Some),
+        }
+    }
+
     pub(crate) fn spent(&self) -> u64 {
         self.spent.get()
     }

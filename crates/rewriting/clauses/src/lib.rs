@@ -5,19 +5,25 @@
 //! when a real step refutes it. This is backward reachability with approximations (Conchon, Goel, Krstić, Mebsout and
 //! Zaïdi, FMCAD 2013), without restarts, and with relations and witness variables.
 //!
+//! Properties that are inductive as written, that alternate quantifiers or that depend on counts are proved by
+//! [`induction`], which uses a SAT solver on the same samples.
+//!
 //! [`prove`] takes the first-order theory of a protocol, and returns proofs and runs. Nothing here is trusted: the
 //! crate `certificate` checks the proofs, and the reference semantics replays the runs. `docs/internals/clauses.md`
 //! describes the method.
 //!
 //! Each module uses only those before it: `effort`, `cube`, `preimage`, `cover`, `samples`, `witnesses`, `search`,
-//! `strategy`. [`induction`], [`print`](mod@print) and [`smt`] present the results.
+//! `sat`, `refute`, [`induction`], `strategy`. [`print`](mod@print) and [`smt`] present the results.
 
 mod cover;
 mod cube;
 mod effort;
+pub mod induction;
 mod preimage;
 pub mod print;
+mod refute;
 mod samples;
+mod sat;
 mod search;
 pub mod smt;
 mod strategy;
@@ -36,7 +42,6 @@ use paramcheck_rewriting_variables::product;
 use paramcheck_rewriting_variables::theory::Translation;
 use paramcheck_text::limits::{Budget, Stop};
 use samples::Samples;
-pub use search::induction;
 use search::{Ending, Search};
 use strategy::Strategy;
 
@@ -49,6 +54,15 @@ pub struct Property<'a> {
     pub goal: Goal,
     /// Whether its result is needed. Otherwise, it serves only as a lemma.
     pub is_wanted: bool,
+    /// Whether it is a generated proof obligation. That should follow from an invariant, and not become a part of it.
+    pub is_obligation: bool,
+}
+
+impl Property<'_> {
+    /// Whether the property is a condition on states that can serve as a lemma.
+    fn is_invariant(&self) -> bool {
+        matches!(self.source, product::Goal::Condition(_)) && !self.goal.is_deadlock && !self.is_obligation
+    }
 }
 
 /// Decides claims about the initial states of all instances.
@@ -79,25 +93,11 @@ pub enum Obstacle {
     /// The clauses grew, up to this cube.
     Width(Cube),
     /// No step is known to be enabled in some states.
-    Deadlock {
-        /// These states.
-        state: Cube,
-        /// Each step, with the reason why it is disabled, unless it needs components that `state` does not name.
-        steps: Vec<(StepId, Option<Disabled>)>,
-    },
+    Deadlock,
     /// A claim about the initial states or the architecture was neither proved nor refuted.
     Start,
     /// The search reached its limits on guesses and work.
     Effort,
-}
-
-/// The reason why a step is disabled in the cube of an [`Obstacle::Deadlock`].
-#[derive(Clone, Debug)]
-pub struct Disabled {
-    /// The element for each parameter that is a component.
-    pub arguments: Vec<usize>,
-    /// A conjunct of the guard that is false, as the only literal of a cube with the same elements.
-    pub conjunct: Cube,
 }
 
 /// The result for one property.
@@ -113,7 +113,7 @@ pub enum Outcome {
         run: Vec<(Option<Action>, Packed)>,
     },
     /// Neither was found.
-    Unknown(Obstacle, Option<induction::Induction>),
+    Unknown(Obstacle, Option<induction::Diagnosis>),
 }
 
 /// The results of [`prove`].
@@ -148,23 +148,19 @@ pub fn prove(
         Strategy::new(Search::new(samples, properties, tree_engine, Effort::new(budget)), depth);
     // The caller learns from the budget that it is exhausted.
     let _ = strategy.run();
-    let open = strategy.open(false);
-    let Strategy { mut search, endings, .. } = strategy;
-    let induction =
-        |position| open.contains(&position).then(|| search.induction(position, &open).ok()?).flatten();
-    let inductions: Vec<_> = (0..properties.len()).map(induction).collect();
+    let Strategy { search, endings, diagnoses, .. } = strategy;
     let samples = &search.samples;
-    let outcome = |(ending, induction)| match ending {
+    let outcome = |(ending, diagnosis)| match ending {
         Some(Ending::Proved(proof)) => Outcome::Proved(proof),
         Some(Ending::Violated(hit)) => {
             let instance = &samples.instances[hit.instance];
             Outcome::Violated { tree: instance.net.tree().clone(), run: instance.run(hit.sample) }
         }
-        Some(Ending::Failed(obstacle)) => Outcome::Unknown(obstacle, induction),
-        None => Outcome::Unknown(Obstacle::Effort, None),
+        Some(Ending::Failed(obstacle)) => Outcome::Unknown(obstacle, diagnosis),
+        None => Outcome::Unknown(Obstacle::Effort, diagnosis),
     };
     Outcomes {
-        outcomes: endings.into_iter().zip(inductions).map(outcome).collect(),
+        outcomes: endings.into_iter().zip(diagnoses).map(outcome).collect(),
         enabled: samples.instances.iter().flat_map(|instance| instance.enabled_actions()).collect(),
         size: samples.size,
         samples: samples.instances.iter().map(|instance| instance.count()).sum(),

@@ -55,10 +55,31 @@ impl Scope {
 
     pub(crate) fn get(&self, name: Name) -> Element {
         let found = self.0.iter().rev().find(|(own, _)| *own == name);
-        found.unwrap_or_else(|| unreachable!("formulas are closed")).1
+        match (found, name) {
+            (Some((_, element)), _) => *element,
+            (None, Name::Constant(number)) => number as Element,
+            (None, _) => unreachable!("formulas are closed"),
+        }
     }
 
-    fn with(&self, name: Name, element: Element) -> Scope {
+    pub(crate) fn elements(&self) -> impl Iterator<Item = Element> {
+        self.0.iter().map(|(_, element)| *element)
+    }
+
+    /// Runs `inner` with one more name.
+    pub(crate) fn within<T>(
+        &mut self,
+        name: Name,
+        element: Element,
+        inner: impl FnOnce(&mut Scope) -> T,
+    ) -> T {
+        self.0.push((name, element));
+        let result = inner(self);
+        self.0.pop();
+        result
+    }
+
+    pub(crate) fn with(&self, name: Name, element: Element) -> Scope {
         let mut scope = self.clone();
         scope.0.push((name, element));
         scope

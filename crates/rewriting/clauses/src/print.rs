@@ -2,16 +2,21 @@
 //!
 //! The language has no quantifier over values, so a value is written as a variable that holds it.
 
+mod comparisons;
+mod counts;
+
 use std::ops::RangeFrom;
 
+use comparisons::{Compared, Simplified, simplify};
 use itertools::Itertools;
 use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_model::logic::cube::{Cube, position};
 use paramcheck_rewriting_model::logic::formula::{Atom, FALSE, Mask, NONE, TRUE, Values};
-use paramcheck_rewriting_model::logic::proof::Proof;
+use paramcheck_rewriting_model::logic::proof::{Inference, Proof, Provenance};
 use paramcheck_rewriting_model::logic::theory::{FieldId, Meaning, Range, SortId, Theory};
 use paramcheck_rewriting_variables::model::{Domain, Relation};
-use paramcheck_rewriting_variables::theory::Translation;
+use paramcheck_rewriting_variables::theory::{Source, Translation};
+use paramcheck_text::comparison::Comparison;
 
 /// The names of components, in the order in which they are used. A name that the model uses gets a prime.
 const NAMES: [&str; 8] = ["x", "y", "z", "u", "v", "w", "s", "t"];
@@ -25,25 +30,21 @@ pub struct Printer<'a> {
     pub theory: &'a Theory,
 }
 
-/// The literals of a cube that are about one subject.
-pub struct Facts {
-    /// A component with its type, `shared` or `relations`.
-    pub subject: String,
-    /// The literals.
-    pub literals: Vec<String>,
-}
-
 /// A condition, as a conjunct and as the disjunct that is its negation.
 struct Text {
     holds: String,
     fails: String,
     /// Whether it belongs before the `=>` of a clause.
     is_premise: bool,
+    /// Whether it is an order of two elements. Then `fails` is strict, and would be wrong for equal ones.
+    is_order: bool,
+    /// Whether it says that a variable is true, or refers to an element. That reads better than its negation.
+    is_positive: bool,
 }
 
 impl Text {
     fn new(holds: String, fails: String) -> Text {
-        Text { holds, fails, is_premise: true }
+        Text { holds, fails, is_premise: true, is_order: false, is_positive: false }
     }
 
     fn compare(left: &str, [holds, fails]: [&str; 2], right: &str) -> Text {
@@ -71,12 +72,30 @@ fn membership(place: &str, names: &[String], mask: Mask, is_range: bool) -> Stri
     }
 }
 
+/// Like [`membership`], for a variable whose values are abstracted by intervals.
+fn intervals(place: &str, source: &Source, mask: Mask) -> String {
+    let inside = (0..source.values.len()).filter(|bit| mask >> bit & 1 == 1).collect_vec();
+    let runs = inside.chunk_by(|left, right| left + 1 == *right).map(|run| {
+        match [source.values[run[0]], source.high(run[run.len() - 1])] {
+            [low, high] if low == high => format!("{place} == {low}"),
+            [_, high] if run[0] == 0 => format!("{place} <= {high}"),
+            [low, high] if Some(high) == source.last => format!("{place} >= {low}"),
+            [low, high] => format!("{place} >= {low} & {place} <= {high}"),
+        }
+    });
+    runs.exactly_one().unwrap_or_else(|runs| format!("({})", joined(runs, " | ", "false")))
+}
+
 impl Printer<'_> {
     /// Returns the clauses of a proof as invariants that can be pasted into the model. Other lines are comments.
     /// The invariants take their names from `numbers`, so that those of several proofs can be pasted together.
     pub fn proof(&self, proof: &Proof, numbers: &mut RangeFrom<usize>) -> Vec<String> {
+        let inferred = proof.lemmas().iter().filter_map(|lemma| match &lemma.provenance {
+            Provenance::Clause(cube) => Some(cube),
+            Provenance::Property(_) => None,
+        });
         let (clauses, shapes): (Vec<_>, Vec<_>) =
-            proof.clauses.iter().partition(|cube| self.has_variable(cube));
+            proof.clauses.iter().chain(inferred).partition(|cube| self.has_variable(cube));
         let (expressible, others): (Vec<_>, Vec<_>) =
             clauses.into_iter().partition(|cube| self.is_expressible(cube));
         let numbered = self.invariants(expressible).into_iter().zip(numbers);
@@ -87,40 +106,27 @@ impl Printer<'_> {
         lines.extend((!shapes.is_empty()).then(|| {
             format!("// and {} {noun} about the topology, proved by the tree engine", shapes.len())
         }));
-        lines.extend(
-            lines.is_empty().then(|| "the property holds in every state, reachable or not".to_owned()),
-        );
+        if lines.is_empty() && proof.lemmas().is_empty() {
+            let uses_axiom = proof
+                .induction
+                .iter()
+                .flat_map(|induction| &induction.error)
+                .flatten()
+                .contains(&Inference::Axiom);
+            let reason = if uses_axiom {
+                "the property follows from `init`, for the variables that no step changes"
+            } else {
+                "the property holds in every state, reachable or not"
+            };
+            lines.push(reason.to_owned());
+        }
         lines
-    }
-
-    /// Groups the literals of a cube: by component, then those about shared variables, then the others. `used`
-    /// components have a name.
-    pub fn facts(&self, cube: &Cube, used: usize) -> Vec<Facts> {
-        let names = self.names(cube, &[], 0);
-        let typed = |own: usize| format!("{}: {}", names[own], self.theory.sorts[cube.sorts[own]].name);
-        let subject = |atom: &Atom| match (&self.theory.fields[atom.field].meaning, atom.arguments.first()) {
-            (Meaning::Variable { .. }, Some(owner)) => typed(position(*owner)),
-            (Meaning::Variable { .. }, None) => "shared".to_owned(),
-            _ => "relations".to_owned(),
-        };
-        let texts = cube.literals.iter().filter_map(|(atom, values)| {
-            Some((subject(atom), self.literal(atom, values, &names, used)?.holds))
-        });
-        let mut groups = texts.into_group_map();
-        let components = (0..names.len()).filter(|own| self.theory.is_component(cube.sorts[*own])).map(typed);
-        let others =
-            ["shared", "relations"].into_iter().filter(|own| groups.contains_key(*own)).map(str::to_owned);
-        let subjects = components.chain(others).collect_vec();
-        subjects
-            .into_iter()
-            .map(|subject| Facts { literals: groups.remove(&subject).unwrap_or_default(), subject })
-            .collect()
     }
 
     fn has_variable(&self, cube: &Cube) -> bool {
         cube.literals.iter().any(|(atom, _)| match &self.theory.fields[atom.field].meaning {
             Meaning::Witness(cubes) => cubes.iter().any(|cube| self.has_variable(cube)),
-            meaning => matches!(meaning, Meaning::Variable { .. }),
+            meaning => matches!(meaning, Meaning::Variable { .. } | Meaning::Threshold(_)),
         })
     }
 
@@ -128,6 +134,11 @@ impl Printer<'_> {
     fn is_expressible(&self, cube: &Cube) -> bool {
         cube.literals.iter().all(|(atom, _)| match &self.theory.fields[atom.field].meaning {
             Meaning::Witness(cubes) => cubes.iter().all(|cube| self.is_expressible(cube)),
+            Meaning::Threshold(_) => {
+                atom.arguments.iter().map(|name| position(*name)).all(|anchor| {
+                    self.theory.is_component(cube.sorts[anchor]) || holder(cube, anchor).is_some()
+                })
+            }
             Meaning::Bound(_) | Meaning::CreatedBy(_) => {
                 self.translation.relations.values().contains(&atom.field)
             }
@@ -137,7 +148,7 @@ impl Printer<'_> {
 
     /// Returns the names of the elements. The first ones have `given` names, and `used` components have a name already.
     /// A value that no variable holds is named after its type.
-    pub fn names(&self, cube: &Cube, given: &[String], used: usize) -> Vec<String> {
+    fn names(&self, cube: &Cube, given: &[String], used: usize) -> Vec<String> {
         let mut free = (used..).map(|number| {
             let mut name = NAMES[number % NAMES.len()].to_owned() + &"'".repeat(number / NAMES.len());
             while self.translation.protocol.declares(&name) {
@@ -164,12 +175,11 @@ impl Printer<'_> {
         let source = &self.translation.sources[&atom.field];
         let variable = &protocol.variables[source.variable];
         let mut arguments = atom.arguments.iter().map(|name| &names[position(*name)]);
-        let owner = variable.owner.and_then(|_| arguments.next()).map(|owner| format!("{owner}."));
-        let mut indices = source.indices.iter().zip(&variable.indices).filter_map(|(index, ty)| {
+        let owner = variable.owner.and_then(|_| arguments.next()).map(String::as_str);
+        let indices = source.indices.iter().zip(&variable.indices).filter_map(|(index, ty)| {
             index.map(|index| protocol.constant_name(ty, index)).or_else(|| arguments.next().cloned())
         });
-        let indices = (!source.indices.is_empty()).then(|| format!("[{}]", indices.join(", ")));
-        owner.into_iter().chain([variable.name.clone()]).chain(indices).collect()
+        protocol.place_text(source.variable, owner, &indices.collect_vec())
     }
 
     fn relation(&self, field: FieldId, arguments: &[&str]) -> Text {
@@ -182,9 +192,9 @@ impl Printer<'_> {
             .filter(|(_, own)| **own == field)
             .map(|(relation, _)| *relation);
         let holds = match (&own.meaning, relations.min(), arguments) {
-            (Meaning::Less, _, [x, y]) => return Text::compare(x, ["<", ">"], y),
+            (Meaning::Less, _, [x, y]) => return Text { is_order: true, ..Text::compare(x, ["<", ">"], y) },
             (Meaning::Tree(TreeRelation::Left), _, [x, y]) => {
-                return Text::compare(x, ["left of", "right of"], y);
+                return Text { is_order: true, ..Text::compare(x, ["left of", "right of"], y) };
             }
             (Meaning::Tree(_), _, [x, y]) => {
                 return Text::new(format!("{x} {} {y}", own.name), format!("!({x} {} {y})", own.name));
@@ -214,15 +224,30 @@ impl Printer<'_> {
                 );
                 let none = if cubes.len() == 1 { format!("!{some}") } else { format!("!({some})") };
                 return Some(
-                    Text { holds: none, fails: some, is_premise: false }.negated_if(values.bits() == TRUE),
+                    Text { is_premise: false, ..Text::new(none, some) }.negated_if(values.bits() == TRUE),
                 );
             }
+            (Meaning::Threshold(_), _) => {
+                let anchors = arguments.iter().map(|name| (*name).to_owned()).collect_vec();
+                let is_true = values.bits() == TRUE;
+                return Some(Text {
+                    is_premise: is_true,
+                    ..self.threshold(atom.field, &anchors).negated_if(!is_true)
+                });
+            }
             (Meaning::Variable { .. }, Range::Finite(all)) => {
-                let variable =
-                    &self.translation.protocol.variables[self.translation.sources[&atom.field].variable];
+                let source = &self.translation.sources[&atom.field];
+                let variable = &self.translation.protocol.variables[source.variable];
                 let place = self.place(atom, names);
                 let is_range = matches!(variable.ty.domain, Domain::Range { .. });
                 match variable.ty.domain {
+                    _ if source.last.is_some() => Text::new(
+                        intervals(&place, source, values.bits()),
+                        intervals(&place, source, !values.bits()),
+                    ),
+                    Domain::Bool if self.translation.protocol.is_set(source.variable) => {
+                        Text::new(place.clone(), format!("!({place})")).negated_if(values.bits() == FALSE)
+                    }
                     Domain::Bool => {
                         Text::new(place.clone(), format!("!{place}")).negated_if(values.bits() == FALSE)
                     }
@@ -250,7 +275,16 @@ impl Printer<'_> {
             }
             _ => return Some(self.relation(atom.field, &arguments).negated_if(values.bits() == FALSE)),
         };
-        Some(Text { is_premise: atom.arguments.first().is_some_and(|name| position(*name) == 0), ..text })
+        let is_positive = if field.range == Range::boolean() {
+            values.bits() == TRUE
+        } else {
+            values.mask == 0 && !values.is_complement
+        };
+        Some(Text {
+            is_positive,
+            is_premise: atom.arguments.first().is_some_and(|name| position(*name) == 0),
+            ..text
+        })
     }
 
     /// Returns the conjuncts of a cube. Its first `given` elements are known to be distinct.
@@ -314,26 +348,40 @@ impl Printer<'_> {
         joined(conjuncts.into_iter().map(|text| text.holds), " & ", "true")
     }
 
-    /// Like [`Printer::literals`], but names the elements as `whole` does.
-    pub fn literals_in(&self, cube: &Cube, whole: &Cube) -> String {
-        let conjuncts = self.conjuncts(cube, &self.names(whole, &[], 0), cube.sorts.len(), whole.sorts.len());
-        joined(conjuncts.into_iter().map(|text| text.holds), " & ", "true")
+    fn comparison(&self, Compared { left, comparison, right }: &Compared, names: &[String]) -> Text {
+        let negation = match comparison {
+            Comparison::Less => Comparison::AtLeast,
+            Comparison::AtMost => Comparison::Greater,
+            Comparison::Equal => Comparison::NotEqual,
+            Comparison::NotEqual => Comparison::Equal,
+            Comparison::AtLeast => Comparison::Less,
+            Comparison::Greater => Comparison::AtMost,
+        };
+        let right = right.as_ref().map_or("none".to_owned(), |right| self.place(right, names));
+        Text::compare(&self.place(left, names), [comparison.symbol(), negation.symbol()], &right)
     }
 
     /// Writes clauses as invariants. Those with the same premises become one.
     pub fn invariants<'c>(&self, clauses: impl IntoIterator<Item = &'c Cube>) -> Vec<String> {
         let mut groups = indexmap::IndexMap::<String, Vec<String>>::new();
-        for cube in clauses {
+        for Simplified { cube, comparisons } in &simplify(self.theory, &clauses.into_iter().collect_vec()) {
             let names = self.names(cube, &[], 0);
             let width = cube.sorts.iter().filter(|sort| self.theory.is_component(**sort)).count();
-            let conjuncts = self.conjuncts(cube, &names, 0, width);
+            let mut conjuncts = self.conjuncts(cube, &names, 0, width);
+            if let Some((last, others)) = comparisons.split_last() {
+                conjuncts.extend(others.iter().map(|compared| self.comparison(compared, &names)));
+                conjuncts.iter_mut().for_each(|text| text.is_premise = true);
+                conjuncts.push(Text { is_premise: false, ..self.comparison(last, &names) });
+            }
             let (mut premises, mut rest): (Vec<_>, Vec<_>) =
                 conjuncts.into_iter().partition(|text| text.is_premise);
+            while let Some(positive) =
+                rest.iter().position(|text| text.is_positive).filter(|_| rest.len() > 1)
+            {
+                premises.push(rest.remove(positive));
+            }
             if rest.is_empty() {
-                // The negation of an order is strict, so it would be wrong for equal elements.
-                let last = premises
-                    .iter()
-                    .rposition(|text| !text.holds.contains(" of ") && !text.holds.contains(['<', '>']));
+                let last = premises.iter().rposition(|text| !text.is_order);
                 rest.extend(last.map(|last| premises.remove(last)));
             }
             let premises =

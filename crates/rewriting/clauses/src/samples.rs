@@ -4,6 +4,7 @@
 //! components are present. `instance` stores the samples of one instance and produces new ones, and `matching` finds
 //! those in a cube.
 
+pub(crate) mod algebra;
 mod instance;
 mod matching;
 mod novelty;
@@ -11,6 +12,7 @@ mod novelty;
 use std::ops::ControlFlow;
 use std::rc::Rc;
 
+pub(crate) use instance::assignment::{Assignment, Standing};
 pub(crate) use instance::{SampleId, Sampled};
 use itertools::Itertools;
 pub(crate) use matching::Among;

@@ -2,13 +2,11 @@
 //!
 //! A *duty* is a set of states that the clauses must cover: the error states of a property, the initial states in a
 //! clause's cube, or a pre-image of that cube. This file does the bookkeeping. `discharge` handles one duty,
-//! `generalize` turns an uncovered part into a clause, and `deadlock` has what only a deadlock needs. `induction`
-//! examines a property that has not been proved.
+//! `generalize` turns an uncovered part into a clause, and `deadlock` has what only a deadlock needs.
 
 mod deadlock;
 mod discharge;
 mod generalize;
-pub mod induction;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, BinaryHeap};
@@ -63,6 +61,13 @@ pub(crate) enum Ending {
     /// A reachable sample violates the property.
     Violated(Hit),
     Failed(Obstacle),
+}
+
+impl Ending {
+    /// Whether a property with this result is undecided.
+    pub(crate) fn is_open(ending: Option<&Ending>) -> bool {
+        matches!(ending, None | Some(Ending::Failed(_)))
+    }
 }
 
 /// The reason why the work on a duty ends before it is covered.
@@ -198,6 +203,24 @@ impl<'a> Search<'a> {
             .map(|id| &self.clauses[*id])
             .filter(|clause| clause.is_proved)
             .map(|clause| &clause.cube)
+    }
+
+    /// Returns the proved invariants.
+    pub(crate) fn proved_clauses(&self) -> impl Iterator<Item = (ClauseId, &Cube)> {
+        let all = self.live.iter().map(|id| (*id, &self.clauses[*id]));
+        all.filter(|(_, clause)| clause.is_proved && clause.role == Role::Invariant)
+            .map(|(id, clause)| (id, &clause.cube))
+    }
+
+    /// Returns the proof of some proved invariants. They are its first clauses.
+    pub(crate) fn proof_of(&self, invariants: &[ClauseId]) -> Proof {
+        let support = reachable(invariants.iter().copied(), |id| self.used_by(id)).into_iter().sorted();
+        let all =
+            invariants.iter().copied().chain(support).unique().map(|id| &self.clauses[id]).collect_vec();
+        let cubes = |role| {
+            all.iter().filter(|clause| clause.role == role).map(|clause| clause.cube.export()).collect()
+        };
+        Proof { clauses: cubes(Role::Invariant), starts: cubes(Role::Start), ..Proof::default() }
     }
 
     fn add(&mut self, role: Role, cube: Cube) -> ClauseId {
@@ -493,6 +516,7 @@ impl<'a> Search<'a> {
             clauses: invariants.into_iter().map(export).collect(),
             starts: with_role(Role::Start).map(export).collect(),
             splits: support.iter().filter_map(split).collect(),
+            induction: None,
         })
     }
 }

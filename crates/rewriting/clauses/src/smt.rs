@@ -3,11 +3,13 @@
 //! Each `check-sat` must be `unsat`. The script assumes that no instance starts in a start cube; the tree engine proves
 //! that. Values of finite types are integers, and all components have one sort.
 
+mod induction;
+
 use std::fmt::Write;
 
 use itertools::Itertools;
 use paramcheck_rewriting_model::logic::cube::{Cube, element};
-use paramcheck_rewriting_model::logic::formula::{Atom, Formula, Mask, NONE, Name, Update, Values};
+use paramcheck_rewriting_model::logic::formula::{Atom, Formula, Mask, NONE, Name, TRUE, Update, Values};
 use paramcheck_rewriting_model::logic::proof::Proof;
 use paramcheck_rewriting_model::logic::theory::{FieldId, Goal, Range, SortId, Step, Theory};
 use paramcheck_text::index::Idx;
@@ -21,12 +23,21 @@ struct Writer<'a> {
     after: Option<&'a Step>,
 }
 
+/// Claims that must be contradictory.
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Query {
+    title: String,
+    declarations: String,
+    claims: Vec<String>,
+}
+
 fn name(name: Name) -> String {
     match name {
         Name::Argument(number) => format!("x{number}"),
         Name::Local(number) => format!("y{number}"),
         Name::Element(number) => format!("e{number}"),
         Name::Witness(number) => format!("w{number}"),
+        Name::Constant(number) => format!("c{number}"),
     }
 }
 
@@ -61,8 +72,14 @@ impl Writer<'_> {
         if bound.is_empty() { body } else { format!("(forall ({declared}) (=> {members} {body}))") }
     }
 
+    /// Whether `step` may change a field. A threshold variable then gets an arbitrary value.
+    fn changes(&self, step: &Step, field: FieldId) -> bool {
+        self.theory.fields[field].witness().is_none()
+            && self.theory.affects(step, &self.generic(field).0.within(TRUE))
+    }
+
     fn function(&self, field: FieldId) -> String {
-        let is_new = self.after.is_some_and(|step| step.updates.contains_key(&field));
+        let is_new = self.after.is_some_and(|step| self.changes(step, field));
         format!("|{}{}|", self.theory.fields[field].name, if is_new { " after" } else { " " })
     }
 
@@ -191,6 +208,40 @@ impl Writer<'_> {
         )
     }
 
+    /// Returns the query that `step` leads from a state that satisfies `before` to one that violates `after`.
+    fn step(&self, step: &Step, before: Vec<String>, after: String) -> Query {
+        let next = Writer { theory: self.theory, after: Some(step) };
+        let constants = step
+            .parameters
+            .iter()
+            .map(|(own, sort)| format!("(declare-const {} {})\n", name(*own), self.sort(Some(*sort))));
+        let changed = self.theory.fields.indices().filter(|field| self.changes(step, *field));
+        let members = step.parameters.iter().map(|(own, sort)| self.member(&name(*own), Some(*sort)));
+        let updates = step.updates.iter().map(|(field, update)| {
+            let (atom, bound) = self.generic(*field);
+            self.forall(&bound, self.update(update, &atom, &next.term(&atom)))
+        });
+        Query {
+            title: step.name.clone(),
+            declarations: constants.chain(changed.map(|field| next.declare(field))).collect(),
+            claims: members
+                .chain(updates)
+                .chain(before)
+                .chain([self.formula(&step.guard), format!("(not {after})")])
+                .collect(),
+        }
+    }
+
+    /// Returns the query that `claims` hold, in a deadlock if `goal` is about deadlocks.
+    fn error(&self, goal: &Goal, mut claims: Vec<String>) -> Query {
+        for step in self.theory.steps.iter().filter(|_| goal.is_deadlock) {
+            let components = step.parameters.iter().filter(|(_, sort)| self.theory.is_component(*sort));
+            let components = components.map(|(own, sort)| (*own, Some(*sort))).collect_vec();
+            claims.push(self.forall(&components, format!("(not {})", self.formula(&step.enabled))));
+        }
+        Query { title: "the error".to_owned(), declarations: String::new(), claims }
+    }
+
     fn excluded(&self, cubes: &[Cube]) -> String {
         let clause = |cube: &Cube| {
             let bound = cube
@@ -224,47 +275,32 @@ pub fn obligations(theory: &Theory, goal: &Goal, proof: &Proof) -> String {
             .map(|(id, _)| now.declare(id)),
     );
     script += &format!("(define-fun invariant () Bool {})\n", now.excluded(&proof.clauses));
-    let mut query = |title: &str, declarations: String, claims: Vec<String>| {
+    for (at, lemma) in proof.lemmas().iter().enumerate() {
+        script += &format!("(define-fun lemma{at} () Bool {})\n", now.formula(&lemma.formula));
+    }
+    let mut queries = Vec::new();
+    if !proof.clauses.is_empty() {
+        queries.push(Query {
+            title: "the initial states, given the claims that the tree engine has proved".to_owned(),
+            declarations: String::new(),
+            claims: vec![
+                now.formula(&theory.initial),
+                now.excluded(&proof.starts),
+                "(not invariant)".to_owned(),
+            ],
+        });
+        for step in &theory.steps {
+            let next = Writer { theory, after: Some(step) };
+            queries.push(now.step(step, vec!["invariant".to_owned()], next.excluded(&proof.clauses)));
+        }
+    }
+    match &proof.induction {
+        Some(lemmas) => queries.extend(induction::queries(theory, goal, &proof.clauses, lemmas)),
+        None => queries.push(now.error(goal, vec!["invariant".to_owned(), now.formula(&goal.condition)])),
+    }
+    for Query { title, declarations, claims } in queries {
         let claims = claims.iter().map(|claim| format!("(assert {claim})\n")).format("");
         let _ = write!(script, "\n; {title}\n(push)\n{declarations}{claims}(check-sat)\n(pop)\n");
-    };
-    let claims =
-        vec![now.formula(&theory.initial), now.excluded(&proof.starts), "(not invariant)".to_owned()];
-    query("the initial states, given the claims that the tree engine has proved", String::new(), claims);
-    let parameters =
-        |step: &Step| step.parameters.iter().map(|(own, sort)| (*own, Some(*sort))).collect_vec();
-    for step in &theory.steps {
-        let next = Writer { theory, after: Some(step) };
-        let parameters = parameters(step);
-        let constants = parameters
-            .iter()
-            .map(|(own, sort)| format!("(declare-const {} {})\n", name(*own), now.sort(*sort)));
-        let updates = step.updates.iter().map(|(field, update)| {
-            let (atom, bound) = now.generic(*field);
-            now.forall(&bound, now.update(update, &atom, &next.term(&atom)))
-        });
-        let claims = parameters.iter().map(|(own, sort)| now.member(&name(*own), *sort)).chain(updates);
-        let claims = claims.chain([
-            "invariant".to_owned(),
-            now.formula(&step.guard),
-            format!("(not {})", next.excluded(&proof.clauses)),
-        ]);
-        query(
-            &step.name,
-            constants.chain(step.updates.keys().map(|field| next.declare(*field))).collect(),
-            claims.collect(),
-        );
     }
-    let disabled = theory.steps.iter().filter(|_| goal.is_deadlock).map(|step| {
-        let components = parameters(step)
-            .into_iter()
-            .filter(|(_, sort)| sort.is_some_and(|sort| theory.is_component(sort)));
-        now.forall(&components.collect_vec(), format!("(not {})", now.formula(&step.enabled)))
-    });
-    query(
-        "the error",
-        String::new(),
-        ["invariant".to_owned(), now.formula(&goal.condition)].into_iter().chain(disabled).collect(),
-    );
     script
 }

@@ -2,21 +2,24 @@
 
 use itertools::Itertools;
 use paramcheck_rewriting_model::error::structure::Relation;
-use paramcheck_rewriting_model::logic::formula::{TRUE, Update};
+use paramcheck_rewriting_model::logic::formula::{Formula, TRUE, Update};
 use paramcheck_rewriting_model::logic::theory::{FieldId, Meaning, StepId};
 use paramcheck_rewriting_variables::model::Domain;
 use paramcheck_rewriting_variables::theory::Translation;
 use paramcheck_text::limits::Stop;
 
 use crate::cube::{Cube, Literal};
+use crate::induction::{self, Diagnosis};
 use crate::search::{Attempt, Ending, Search};
-use crate::{Depth, Obstacle, witnesses};
+use crate::{Depth, Obstacle, Property, witnesses};
 
 /// The work of one attempt.
 const WORK: u64 = 300_000_000;
 
 /// The work of an attempt with one more witness variable, or of one at a deadlock.
 const SHORT_WORK: u64 = 10_000_000;
+/// The work of a proof by induction. It gets a fifth of that if the backward search was the more promising method.
+const INDUCTION_WORK: u64 = 100_000_000;
 
 /// The number of steps of the long walks, in all instances together.
 const LONG_WALK: usize = 200_000;
@@ -36,15 +39,25 @@ const WIDTH: usize = 4;
 /// The greatest width that a counter may cause.
 const COUNTER_WIDTH: usize = 8;
 
+/// Whether a property is an invariant that says that some element exists.
+fn is_existential(property: &Property<'_>) -> bool {
+    property.is_invariant()
+        && property.goal.condition.subformulas().any(|part| matches!(part, Formula::Forall(..)))
+}
+
 /// The attempts for all properties.
 pub(crate) struct Strategy<'a> {
     pub(crate) search: Search<'a>,
     /// The result of each property so far. A failure is the most informative one.
     pub(crate) endings: Vec<Option<Ending>>,
+    /// The diagnosis of each property that has stayed open.
+    pub(crate) diagnoses: Vec<Option<Diagnosis>>,
     /// The steps whose guards have been ignored to produce a ghost that mattered.
     blocked: Vec<StepId>,
     /// Whether to try the properties that are not wanted themselves.
     needs_lemmas: bool,
+    /// The number of undecided invariants after the last attempt by induction.
+    inferred: Option<usize>,
     depth: Depth,
 }
 
@@ -52,9 +65,11 @@ impl<'a> Strategy<'a> {
     pub(crate) fn new(search: Search<'a>, depth: Depth) -> Self {
         Strategy {
             endings: vec![None; search.properties.len()],
+            diagnoses: vec![None; search.properties.len()],
             search,
             blocked: Vec::new(),
             needs_lemmas: false,
+            inferred: None,
             depth,
         }
     }
@@ -62,10 +77,56 @@ impl<'a> Strategy<'a> {
     /// Makes all attempts, until every property is decided.
     pub(crate) fn run(&mut self) -> Result<(), Stop> {
         self.search.effort.allow(WORK);
-        match self.prepare() {
-            Err(Stop::Work) => return self.search.effort.budget.check(),
-            other => other?,
+        let prepared = self.prepare();
+        let has_samples = self.search.effort.unless_spent(prepared)?.is_some();
+        if matches!(self.depth, Depth::Broad | Depth::Thorough) {
+            self.phase(|strategy| induction::as_written(&strategy.search, &mut strategy.endings))?;
         }
+        // A threshold variable has no pre-image.
+        let theory = &self.search.theory;
+        let has_counts = theory
+            .steps
+            .iter()
+            .flat_map(|step| step.formulas().chain([&step.enabled]))
+            .chain([&theory.initial])
+            .any(|formula| theory.has_threshold(formula));
+        if has_samples && !has_counts {
+            self.search_backward()?;
+        }
+        self.infer()
+    }
+
+    fn open_invariants(&self) -> usize {
+        let all = self.search.properties.iter().zip(&self.endings);
+        all.filter(|(property, ending)| property.is_invariant() && Ending::is_open(ending.as_ref())).count()
+    }
+
+    /// Tries to prove the open properties by induction, unless nothing has changed since the last time.
+    fn infer(&mut self) -> Result<(), Stop> {
+        let mut all = self.search.properties.iter().zip(&self.endings);
+        let is_new = self.inferred != Some(self.open_invariants());
+        if matches!(self.depth, Depth::Broad | Depth::Thorough)
+            && is_new
+            && all.any(|(property, ending)| property.is_wanted && Ending::is_open(ending.as_ref()))
+        {
+            let has_counts = self.search.theory.fields.iter().any(|field| field.is_threshold());
+            let is_promising = has_counts || self.has_existential_lemma() || self.open_invariants() > 1;
+            let work = if is_promising { INDUCTION_WORK } else { INDUCTION_WORK / 5 };
+            let diagnoses = induction::infer(&mut self.search, &mut self.endings, work);
+            if let Some(diagnoses) = self.search.effort.unless_spent(diagnoses)? {
+                self.diagnoses = diagnoses;
+            }
+            self.inferred = Some(self.open_invariants());
+        }
+        self.search.effort.allow(WORK);
+        Ok(())
+    }
+
+    fn has_existential_lemma(&self) -> bool {
+        self.search.properties.iter().any(is_existential)
+    }
+
+    fn search_backward(&mut self) -> Result<(), Stop> {
         self.phase(Self::invariants)?;
         self.phase(Self::deadlocks)?;
         // The invariants that are only lemmas have not been tried yet if only deadlocks are wanted.
@@ -90,12 +151,14 @@ impl<'a> Strategy<'a> {
     fn prepare(&mut self) -> Result<(), Stop> {
         let Search { theory, samples, effort, properties, relations, .. } = &mut self.search;
         let conditions = theory.steps.iter().flat_map(|step| step.formulas()).chain([&theory.initial]);
+        let thresholds = theory.fields.indices().filter(|field| theory.fields[*field].is_threshold());
+        let counted =
+            thresholds.flat_map(|field| &theory.threshold(field).counts).map(|count| &count.condition);
         let tested = conditions
+            .chain(counted)
             .chain(properties.iter().map(|it| &it.goal.condition))
             .flat_map(|formula| formula.atoms());
-        let is_relation = |field: &FieldId| {
-            !matches!(theory.fields[*field].meaning, Meaning::Variable { .. } | Meaning::Less)
-        };
+        let is_relation = |field: &FieldId| theory.fields[*field].is_topological();
         *relations = tested.map(|atom| atom.field).filter(is_relation).sorted().dedup().collect();
         let is_link = |field: &FieldId| {
             matches!(theory.fields[*field].meaning, Meaning::Bound(_))
@@ -152,10 +215,12 @@ impl<'a> Strategy<'a> {
     }
 
     /// Returns the undecided deadlocks, or the other undecided properties, unless none of them is wanted.
-    pub(crate) fn open(&self, is_deadlock: bool) -> Vec<usize> {
+    fn open(&self, is_deadlock: bool) -> Vec<usize> {
         let is_open = |(position, ending): &(usize, &Option<Ending>)| {
-            matches!(ending, None | Some(Ending::Failed(_)))
-                && self.search.properties[*position].goal.is_deadlock == is_deadlock
+            let goal = &self.search.properties[*position].goal;
+            Ending::is_open(ending.as_ref())
+                && goal.is_deadlock == is_deadlock
+                && !self.search.theory.has_threshold(&goal.condition)
         };
         let open =
             self.endings.iter().enumerate().filter(is_open).map(|(position, _)| position).collect_vec();
@@ -280,15 +345,35 @@ impl<'a> Strategy<'a> {
         let witnesses = self.blockers(&[])?;
         let max_width = self.max_width()?;
         let first = Attempt { witnesses, max_guesses: 700, max_work: WORK, max_width, ..Attempt::default() };
-        if self.depth == Depth::Quick {
+        if matches!(self.depth, Depth::Quick | Depth::Broad) {
             self.with_blockers(&mut Attempt { max_work: 2 * SHORT_WORK, ..first.clone() })?;
             return self
                 .attempt(false, &Attempt { max_width: 2, is_bounded: true, max_work: SHORT_WORK, ..first })
                 .map(drop);
         }
+        if self.depth == Depth::Thorough && self.has_existential_lemma() {
+            // The witness variables of such lemmas make the search slow, so induction comes before a long one.
+            let mut universal = self.open(false);
+            universal.retain(|position| !is_existential(&self.search.properties[*position]));
+            self.attempt_for(
+                &universal,
+                &Attempt { witnesses: Vec::new(), max_work: SHORT_WORK, ..first.clone() },
+            )?;
+            self.with_blockers(&mut Attempt { max_work: SHORT_WORK / 4, ..first.clone() })?;
+            if !self.open(false).is_empty() {
+                self.infer()?;
+            }
+        }
         let mut second = first.clone();
-        let is_hard =
-            self.with_blockers(&mut second)?.iter().any(|obstacle| matches!(obstacle, Obstacle::Effort));
+        let obstacles = self.with_blockers(&mut second)?;
+        let is_hard = obstacles.iter().any(|obstacle| matches!(obstacle, Obstacle::Effort));
+        // The later attempts rarely help with this, and take long.
+        if obstacles.iter().any(|obstacle| matches!(obstacle, Obstacle::Start)) {
+            self.infer()?;
+            if self.open(false).is_empty() {
+                return Ok(());
+            }
+        }
         // A model with a bug is about to change, so its other properties are not worth a long search.
         if is_hard && self.endings.iter().any(|ending| matches!(ending, Some(Ending::Violated(_)))) {
             return Ok(());
@@ -346,6 +431,9 @@ impl<'a> Strategy<'a> {
 
     /// Tries to prove that there is no deadlock, with more and more witness variables.
     fn deadlocks(&mut self) -> Result<(), Stop> {
+        if self.has_existential_lemma() && self.open_invariants() > 0 && !self.open(true).is_empty() {
+            self.infer()?;
+        }
         if self.open(true).is_empty() {
             return Ok(());
         }
@@ -363,7 +451,7 @@ impl<'a> Strategy<'a> {
         for more in [Vec::new(), structural.clone(), candidates.clone(), [structural, candidates].concat()]
             .into_iter()
             .unique()
-            .take(if self.depth == Depth::Quick { 2 } else { usize::MAX })
+            .take(if matches!(self.depth, Depth::Quick | Depth::Broad) { 2 } else { usize::MAX })
         {
             let witnesses = [&blockers[..], &more].concat();
             self.attempt(

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
+use paramcheck_rewriting_model::error::structure::Relation;
 use paramcheck_rewriting_model::logic::cube::element;
 use paramcheck_rewriting_model::logic::formula::{Atom, Formula, Mask, Name, TRUE};
 use paramcheck_rewriting_model::logic::theory::{Field, FieldId, MAX_ARITY, Meaning, Range, SortId, Theory};
@@ -12,12 +13,14 @@ use paramcheck_rewriting_variables::model::Protocol;
 use paramcheck_rewriting_variables::theory::{Source, Translation};
 use paramcheck_text::limits::Stop;
 
-use crate::cube::{Cube, bits};
+use crate::cube::{Cube, bits, is_static};
 use crate::effort::Effort;
 use crate::preimage::{Expander, Scope};
 
 /// The maximum number of cubes in a definition.
 const MAX_CUBES: usize = 64;
+/// The number of witness variables at which [`holders`] stops.
+const MAX_HOLDERS: usize = 40;
 
 /// The maximum number of fields, including the witness variables.
 const MAX_FIELDS: usize = 10_000;
@@ -68,7 +71,8 @@ fn define(
     }))
 }
 
-fn names(formula: &Formula) -> Vec<Name> {
+/// Returns the names that a formula uses, free or bound.
+pub(crate) fn names(formula: &Formula) -> Vec<Name> {
     let own = formula.subformulas().flat_map(|part| match part {
         Formula::Test(atom, values) => [&atom.arguments[..], &values.names].concat(),
         Formula::Target(_, atom, _) => atom.arguments.to_vec(),
@@ -188,6 +192,52 @@ pub(crate) fn landmarks(theory: &mut Theory, effort: &Effort) -> Proposed {
         .map(|(sort, body)| define(theory, effort, &[], &Formula::exists(element(0), sort, body)))
         .flatten_ok()
         .collect()
+}
+
+/// Returns "some component has this value", and "some component refers to x", alone and with each such value.
+pub(crate) fn holders(translation: &Translation<'_>, theory: &mut Theory, effort: &Effort) -> Proposed {
+    let mut all = neighbors(theory, effort, &[])?;
+    for (field, owner, mask) in templates(translation).into_iter().flat_map(|template| template.0) {
+        let has_value = Atom::new(field, [element(1)]).within(mask);
+        all.extend(define(theory, effort, &[], &Formula::exists(element(1), owner, has_value.clone()))?);
+        for (id, reference) in
+            translation.theory.fields.enumerate().filter(|(_, other)| other.arguments == [Some(owner)])
+        {
+            if let Some(sort) = reference.range.sort().filter(|sort| theory.is_component(*sort)) {
+                let body =
+                    Formula::all([has_value.clone(), Atom::new(id, [element(1)]).points_to(element(0))]);
+                all.extend(define(theory, effort, &[sort], &Formula::exists(element(1), owner, body))?);
+            }
+        }
+        if all.len() >= MAX_HOLDERS {
+            break;
+        }
+    }
+    Ok(all.into_iter().unique().collect())
+}
+
+/// Returns the witness variables for facts about these relations of the architecture.
+pub(crate) fn topological(theory: &mut Theory, effort: &Effort, relations: &[FieldId]) -> Proposed {
+    let (links, others): (Vec<FieldId>, Vec<_>) =
+        relations.iter().partition(|field| matches!(theory.fields[**field].meaning, Meaning::Bound(_)));
+    let mut all = neighbors(theory, effort, &links)?;
+    for link in links {
+        match theory.fields[link].arguments.len() {
+            1 => all.extend(define(theory, effort, &[], &some(theory, 0, &related(link, [0])))?),
+            2 => {
+                for &above in &others {
+                    if matches!(
+                        theory.fields[above].meaning,
+                        Meaning::Closure(_) | Meaning::Tree(Relation::Above)
+                    ) {
+                        all.extend(ways(theory, effort, link, above)?);
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+    Ok(all.into_iter().filter(|witness| is_static(theory, *witness)).unique().collect())
 }
 
 /// Returns, for each parameter of each step, "some component passes the tests that are about it alone".

@@ -6,13 +6,17 @@
 //! - [`formula`]: guards, error conditions and updates;
 //! - [`theory`]: the sorts, the fields and the steps;
 //! - [`cube`]: sets of states, which clauses exclude;
-//! - [`proof`]: the clauses and case distinctions of a proof;
+//! - [`threshold`]: comparisons of counts, and pigeonhole splits;
+//! - [`obligation`]: the formulas that a proof by induction must refute, and those that it may assume;
+//! - [`proof`]: the clauses, case distinctions and refutations of a proof;
 //! - [`skeleton`]: the reduction of claims about initial states to the tree engine.
 //!
 //! All of it is part of the trusted base. `docs/internals/clauses.md` has the definitions and the soundness argument.
 
 pub mod cube;
 pub mod formula;
+pub mod obligation;
 pub mod proof;
 pub mod skeleton;
 pub mod theory;
+pub mod threshold;

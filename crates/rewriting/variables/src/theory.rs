@@ -3,19 +3,23 @@
 //!
 //! This file declares the fields. `expression` translates expressions, `conditions` the operands that only properties
 //! have, `steps` actions and blocks, and `interactions` the interactions of the rules. `tables` keeps the formulas for
-//! large automata small.
+//! large automata small. `counts` translates counts, and `intervals` abstracts variables with many values.
 //!
-//! The theory depends only on the protocol's behavior and patterns, so one certificate can use several properties.
+//! The theory does not depend on the property that is checked, so one certificate can use several properties. A property
+//! can only add threshold variables, which a certificate defines again.
 
 mod conditions;
+mod counts;
 mod expression;
 mod interactions;
+mod intervals;
 mod steps;
 mod tables;
 
 use std::sync::Arc;
 
 use expression::Cases;
+use intervals::{Interval, approximated};
 use itertools::Itertools;
 use paramcheck_rewriting_model::component::{PortId, TypeId};
 use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
@@ -26,6 +30,7 @@ use paramcheck_rewriting_model::logic::theory::{
 use paramcheck_rewriting_model::rule::{self, RuleId};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
 use crate::model::{ActionId, Domain, Initial, LocalId, NONE, Protocol, Relation, Type, VariableId};
@@ -43,6 +48,14 @@ pub enum NoTheory {
     /// A construct is not supported. The text is a clause that names it.
     #[error("{0}")]
     Unsupported(String),
+    /// The use of a count, a size or a parameter is not supported.
+    #[error("a count {problem}")]
+    Count {
+        /// Its position, if known.
+        span: Option<Span>,
+        /// The use, as a predicate.
+        problem: &'static str,
+    },
     /// The budget is exhausted.
     #[error("{0}")]
     Stopped(Stop),
@@ -72,6 +85,25 @@ pub struct Source {
     pub indices: Vec<Option<i64>>,
     /// The values of a finite type, in ascending order.
     pub values: Vec<i64>,
+    /// The greatest value of the type, if each of `values` stands for an interval that ends before the next one.
+    pub last: Option<i64>,
+}
+
+impl Source {
+    /// Returns the greatest value that the value at `position` stands for.
+    pub fn high(&self, position: usize) -> i64 {
+        self.last
+            .map_or(self.values[position], |last| self.values.get(position + 1).map_or(last, |next| next - 1))
+    }
+
+    fn interval(&self, position: usize) -> Interval {
+        Interval { low: self.values[position], high: self.high(position) }
+    }
+
+    /// Returns the values of the field that stand for some integer of `interval`.
+    fn mask(&self, interval: Interval) -> Mask {
+        (0..self.values.len()).filter(|bit| self.interval(*bit).overlaps(interval)).map(|bit| 1 << bit).sum()
+    }
 }
 
 /// The theory of a protocol, and its correspondence with the protocol.
@@ -86,6 +118,8 @@ pub struct Translation<'a> {
     pub relations: FxHashMap<Relation, FieldId>,
     /// The action that each step belongs to; `None` for an interaction of a rule.
     pub actions: IndexVec<StepId, Option<ActionId>>,
+    /// For each threshold variable, whether the model writes it with `>` rather than with `>=`.
+    pub is_strict: FxHashMap<FieldId, bool>,
     variables: FxHashMap<(VariableId, Vec<Option<i64>>), FieldId>,
     /// The relations of the links and the interactions, with the port and the possible types of each named participant.
     meetings: Vec<interactions::Meeting>,
@@ -133,12 +167,23 @@ impl<'a> Translation<'a> {
             architecture.types.iter().map(|ty| Sort { name: ty.name.clone(), order: Some(left) }).collect();
         let fields = IndexVec::new();
         let steps = IndexVec::new();
+        let parameters = protocol.parameters.variables.iter().map(|id| protocol.variables[*id].name.clone());
         let mut own = Translation {
             protocol,
-            theory: Theory { architecture, sorts, fields, left, initial: Formula::constant(true), steps },
+            theory: Theory {
+                architecture,
+                sorts,
+                fields,
+                left,
+                initial: Formula::constant(true),
+                steps,
+                parameters: parameters.collect(),
+                assumptions: protocol.parameters.assumptions.clone(),
+            },
             sources: FxHashMap::default(),
             relations: FxHashMap::default(),
             actions: IndexVec::new(),
+            is_strict: FxHashMap::default(),
             variables: FxHashMap::default(),
             meetings: Vec::new(),
             faults: Vec::new(),
@@ -148,15 +193,16 @@ impl<'a> Translation<'a> {
         };
         own.declare_relations()?;
         let mut initial = Vec::new();
-        for variable in protocol.variables.indices() {
+        for variable in protocol.variables.indices().filter(|id| !protocol.parameters.variables.contains(id))
+        {
             own.declare_variable(variable, &mut initial)?;
         }
-        for condition in &protocol.initial {
+        for condition in &protocol.initial[protocol.parameters.conditions..] {
             let condition = own.condition(condition)?;
             // An instance with a fault here is an error of the model, which must not be hidden.
             initial.push(Formula::any([condition.fault, condition.holds]));
         }
-        own.theory.initial = Formula::all(initial);
+        own.theory.initial = approximated(Formula::all(initial), true);
         for (id, action) in protocol.actions.enumerate() {
             own.action(id, action)?;
         }
@@ -169,12 +215,21 @@ impl<'a> Translation<'a> {
     /// # Errors
     /// The property has an unsupported construct, or the budget is exhausted.
     pub fn goal(&mut self, goal: Goal<'_>) -> Translated<theory::Goal> {
-        match goal {
-            Goal::Fault => {
-                Ok(theory::Goal { condition: Formula::any(self.faults.clone()), is_deadlock: false })
-            }
-            Goal::Condition(error) => self.error(error),
-        }
+        let goal = match goal {
+            Goal::Fault => theory::Goal { condition: Formula::any(self.faults.clone()), is_deadlock: false },
+            Goal::Condition(error) => self.error(error)?,
+        };
+        Ok(theory::Goal { condition: approximated(goal.condition, true), ..goal })
+    }
+
+    /// Returns the variables whose values are abstracted by intervals.
+    pub fn abstracted(&self) -> impl Iterator<Item = VariableId> {
+        self.sources
+            .values()
+            .filter(|source| source.last.is_some())
+            .map(|source| source.variable)
+            .sorted()
+            .dedup()
     }
 
     fn fresh(&mut self) -> Name {
@@ -265,12 +320,18 @@ impl<'a> Translation<'a> {
         Ok(())
     }
 
-    /// Declares one field for each combination of finite indices, unless the variable has too many values. Appends the
+    /// Declares one field for each combination of finite indices, unless the variable has no abstraction. Appends the
     /// constraints on their initial values to `initial`.
     fn declare_variable(&mut self, id: VariableId, initial: &mut Vec<Formula>) -> Translated<()> {
         let protocol = self.protocol;
         let variable = &self.protocol.variables[id];
-        let (range, values) = match (self.sort(&variable.ty), finite_values(&variable.ty, MAX_VALUES)) {
+        let mut values = finite_values(&variable.ty, MAX_VALUES);
+        let mut last = None;
+        if let (None, &Domain::Range { high, .. }) = (&values, &variable.ty.domain) {
+            values = intervals::cuts(protocol, id);
+            last = Some(high);
+        }
+        let (range, values) = match (self.sort(&variable.ty), values) {
             (Some(sort), _) => (Range::Reference { sort, is_optional: variable.ty.is_optional }, Vec::new()),
             (None, None) if protocol.is_state(id) => {
                 return unsupported(format!("a type has more than {MAX_VALUES} states"));
@@ -283,9 +344,10 @@ impl<'a> Translation<'a> {
                 values,
             ),
         };
+        let source = Source { variable: id, indices: Vec::new(), values, last };
         let mask = |initial: &Initial| match initial {
-            Initial::OneOf(all) if !values.is_empty() => {
-                all.iter().fold(0, |mask, own| mask | bit(&values, *own))
+            Initial::OneOf(all) if !source.values.is_empty() => {
+                all.iter().fold(0, |mask, own| mask | source.mask(Interval::point(*own)))
             }
             Initial::OneOf(all) if all[..] == [NONE] => formula::NONE,
             _ => range.all(),
@@ -328,7 +390,7 @@ impl<'a> Translation<'a> {
             let quantified = atom.arguments.iter().zip(&sorts);
             initial.push(quantified.rfold(body, |body, (name, sort)| Formula::forall(*name, *sort, body)));
             self.variables.insert((id, indices.clone()), field);
-            self.sources.insert(field, Source { variable: id, indices, values: values.clone() });
+            self.sources.insert(field, Source { indices, ..source.clone() });
         }
         Ok(())
     }

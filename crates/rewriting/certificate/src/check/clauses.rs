@@ -5,9 +5,15 @@
 //! 3. **Error.** The error states are covered. The splits help.
 //!
 //! `read` resolves names, `tableau` turns formulas into cubes, and `cover` decides whether clauses cover a cube.
+//!
+//! In place of the third condition, a certificate may have lemmas with explicit refutations. `induction` replays these,
+//! with the help of `ground` and `sat`.
 
 mod cover;
+mod ground;
+mod induction;
 mod read;
+mod sat;
 mod tableau;
 
 use cover::Clauses;
@@ -36,6 +42,7 @@ const MAX_SPLITS: usize = 2;
 /// Clauses that hold in every reachable state of every instance.
 pub struct Invariant {
     theory: Theory,
+    cubes: Vec<Cube>,
     clauses: Clauses,
     /// The certificate that has been accepted for them.
     certificate: ClauseCertificate,
@@ -100,7 +107,7 @@ impl Invariant {
                 })?;
         }
         let clauses = Checker { tableau: Tableau { theory: &theory, budget } }.induction(&proof)?;
-        Ok(Invariant { theory, clauses, certificate: certificate.clone() })
+        Ok(Invariant { theory, cubes: proof.clauses, clauses, certificate: certificate.clone() })
     }
 
     /// Checks the error, for a certificate that has the same clauses. Properties that are proved together share them.
@@ -124,6 +131,9 @@ impl Invariant {
         let other = certificate;
         if (&own.witnesses, &own.clauses, &own.start) != (&other.witnesses, &other.clauses, &other.start) {
             return reject("the certificate has other clauses than those that were checked");
+        }
+        if let Some(proof) = &certificate.induction {
+            return induction::check(&self.theory, &self.cubes, goal, proof, budget);
         }
         let splits: Vec<_> =
             certificate.splits.iter().map(|split| read::split(&self.theory, split)).try_collect()?;

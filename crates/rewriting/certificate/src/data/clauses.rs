@@ -10,6 +10,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::Certificate;
+use super::induction::Induction;
 
 /// The value of [`ClauseCertificate::kind`].
 pub const KIND: &str = "clauses";
@@ -40,6 +41,16 @@ pub struct ClauseCertificate {
     /// The cubes that contain no reachable error state. Each may rely on the earlier ones.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub splits: Vec<Split>,
+    /// Lemmas that exclude the error, if the clauses do not.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub induction: Option<Induction>,
+}
+
+impl ClauseCertificate {
+    /// Returns the number of clauses and lemmas.
+    pub fn size(&self) -> usize {
+        self.clauses.len() + self.induction.as_ref().map_or(0, |induction| induction.lemmas.len())
+    }
 }
 
 /// The states in which some distinct elements satisfy all literals.

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use itertools::Itertools;
 use paramcheck_dispatch::concrete::relevant_scope;
 use paramcheck_interface::{Certified, CheckResult, CheckedBy, Failure, Kind, Model, Proof, Property};
 use paramcheck_rewriting_certificate::check::Rejection;
@@ -15,7 +14,6 @@ use paramcheck_rewriting_model::live::print;
 use paramcheck_rewriting_variables::product::NoProduct;
 use paramcheck_rewriting_variables::theory::{NoTheory, Translation};
 use paramcheck_text::diagnostic::codes::input::BAD_CERTIFICATE;
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::printable;
 use paramcheck_text::source::SourceFile;
@@ -33,6 +31,7 @@ pub(super) enum Certificate {
     Clauses(ClauseCertificate),
     Sets(data::Certificate),
     Liveness(Box<data::live::LivenessCertificate>),
+    Ranking(data::ranking::RankingCertificate),
 }
 
 /// The verdict on a system without variables, whose invariants and potential counterexamples users can read.
@@ -76,8 +75,6 @@ pub(super) struct Evidence {
     pub(super) explanation: Vec<String>,
     /// The input for the explanation of a liveness proof.
     pub(super) liveness: Option<liveness::Proved>,
-    /// The picture of a counterexample to induction, in SVG.
-    pub(super) induction: Option<String>,
 }
 
 impl Evidence {
@@ -91,6 +88,7 @@ impl Evidence {
         let text = match self.certificate.as_ref().or(of_verdict.as_ref())? {
             Certificate::Clauses(certificate) => serde_json::to_string_pretty(certificate),
             Certificate::Liveness(certificate) => serde_json::to_string_pretty(certificate),
+            Certificate::Ranking(certificate) => serde_json::to_string_pretty(certificate),
             Certificate::Sets(certificate) => serde_json::to_string_pretty(certificate),
         };
         Some(text.ok()? + "\n")
@@ -117,12 +115,17 @@ pub(super) fn certify(
         Certificate::Sets(sets) => (sets.error.clone(), &sets.formula),
         Certificate::Clauses(clauses) => (clauses.error.clone(), &clauses.formula),
         Certificate::Liveness(liveness) => (liveness.live.clone(), &liveness.property),
+        Certificate::Ranking(ranking) => (ranking.live.clone(), &ranking.property),
     };
     // If the property was defined on the command line, take its definition from the certificate.
     let mut model = model.clone();
     let declared = model.find(&name);
     let definition = SourceFile::new(&file.name, format!("{name} = {formula}"));
-    let kind = if matches!(certificate, Certificate::Liveness(_)) { Kind::Liveness } else { Kind::Error };
+    let kind = if matches!(certificate, Certificate::Liveness(_) | Certificate::Ranking(_)) {
+        Kind::Liveness
+    } else {
+        Kind::Error
+    };
     let id = declared.or_else(|| model.define(&definition, Some(kind)).property);
     let (property, goal) = model.get(id.ok_or_else(|| undefined(&name))?)?;
     let mut scope = relevant_scope(model.scope(), property);
@@ -153,6 +156,15 @@ pub(super) fn certify(
             (check::live::check(system, live, &granted, &certificate, budget), liveness::proof(&certificate))
         }
         _ if is_plain => return Ok(Certified::Rejected(mismatch)),
+        (Certificate::Ranking(certificate), Goal::Temporal(temporal)) => {
+            let Some(goal) = temporal.goal() else { return Ok(Certified::Rejected(mismatch)) };
+            let granted = granted(model.core.settings.fairness, &model.protocol.fairness);
+            scope.settings.fairness = model.stated_fairness(temporal);
+            (
+                check::ranking::check(&model.protocol, goal, &granted, &certificate, budget),
+                super::ranking::proof(&certificate),
+            )
+        }
         (Certificate::Liveness(own), Goal::Temporal(temporal)) => {
             let Some(goal) = temporal.goal() else { return Ok(Certified::Rejected(mismatch)) };
             scope.settings.fairness = model.stated_fairness(temporal);
@@ -166,10 +178,9 @@ pub(super) fn certify(
             let translated = Translation::new(&model.protocol, budget)
                 .and_then(|mut it| Ok((it.goal(violation.goal())?, it.theory)));
             match translated {
-                Ok((goal, theory)) => (
-                    check::clauses::check(&theory, &name, &goal, &own, budget),
-                    by_clauses(own.clauses.len()),
-                ),
+                Ok((goal, theory)) => {
+                    (check::clauses::check(&theory, &name, &goal, &own, budget), by_clauses(own.size()))
+                }
                 Err(NoTheory::Stopped(stop)) => return Err(stop.into()),
                 Err(reason) => return Ok(Certified::Rejected(reason.to_string())),
             }
@@ -217,6 +228,7 @@ fn read(file: &SourceFile) -> Result<Certificate, Failure> {
     let json = printable::blank_json(&file.text);
     let document = match serde_json::from_str(&json) {
         Ok(Heading { clauses: Some(_), .. }) => serde_json::from_str(&json).map(Certificate::Clauses),
+        Ok(Heading { rankings: Some(_), .. }) => serde_json::from_str(&json).map(Certificate::Ranking),
         Ok(Heading { live: Some(_), .. }) => serde_json::from_str(&json).map(Certificate::Liveness),
         _ => serde_json::from_str(&json).map(Certificate::Sets),
     };

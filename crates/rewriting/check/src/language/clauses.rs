@@ -5,19 +5,21 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_driver::text::{grouped, plural};
 use paramcheck_interface::{Bug, CheckResult, Decided, Detail, Failure, Needs, Output, Property};
-use paramcheck_rewriting_clauses::induction::Induction;
+use paramcheck_rewriting_clauses::induction::Diagnosis;
 use paramcheck_rewriting_clauses::print::Printer;
 use paramcheck_rewriting_clauses::{Depth, Obstacle, Outcome, Outcomes, smt};
 use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_model::logic::cube::Cube;
 use paramcheck_rewriting_model::logic::formula::Formula;
+use paramcheck_rewriting_model::logic::proof::{Proof, Provenance};
 use paramcheck_rewriting_model::logic::theory::StepId;
+use paramcheck_rewriting_model::syntax::vocabulary::Rewriting;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_variables::semantics::Interpreter;
 use paramcheck_rewriting_variables::theory::{NoTheory, Translation};
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits;
 use paramcheck_text::limits::{Budget, Phase};
+use paramcheck_text::reading::excerpt;
 
 use super::certificate::{Certificate, Evidence, by_clauses, error_text};
 use super::emit::formula;
@@ -51,8 +53,12 @@ fn claims<'a>(
         let (Goal::Safety(violation), Some(is_wanted)) = (goal, select(&property.name)) else { continue };
         match translation.goal(violation.goal()) {
             Ok(goal) if is_wanted || !goal.is_deadlock && violation.condition().is_some() => {
-                let own =
-                    paramcheck_rewriting_clauses::Property { source: violation.goal(), goal, is_wanted };
+                let own = paramcheck_rewriting_clauses::Property {
+                    source: violation.goal(),
+                    goal,
+                    is_wanted,
+                    is_obligation: false,
+                };
                 claims.push(Claim { property: own, name: &property.name, formula: error_text(property) });
             }
             Ok(_) => {}
@@ -71,8 +77,14 @@ pub(super) fn prove(
     budget: &Budget,
 ) -> Result<(), Bug> {
     let unsupported = |reason: &NoTheory| {
-        let remarks = matches!(reason, NoTheory::Unsupported(_))
-            .then(|| format!("clauses were not tried, because {reason}"));
+        let reason = match reason {
+            NoTheory::Stopped(_) => None,
+            NoTheory::Count { span: Some(span), problem } => {
+                Some(format!("`{}` {problem}", excerpt(Rewriting, &sweep.model.core.source.text, *span)))
+            }
+            other => Some(other.to_string()),
+        };
+        let remarks = reason.map(|reason| format!("clauses were not tried, because {reason}"));
         Some(Attempt::Failed { remarks: remarks.into_iter().collect(), details: Vec::new() })
     };
     budget.progress.enter(Phase::Proving);
@@ -83,15 +95,13 @@ pub(super) fn prove(
             return Ok(());
         }
     };
-    let select = |name: &str| {
-        tasks
-            .iter()
-            .find(|task| task.property.name == name)
-            .map_or(Some(false), |task| is_new(task).then_some(true))
+    let select = |name: &str| match tasks.iter().find(|task| task.property.name == name) {
+        Some(task) if task.result.is_some() || matches!(task.attempt, Some(Attempt::Walk(..))) => None,
+        task => Some(task.is_some_and(is_new)),
     };
     let (claims, failures) = claims(sweep.model, &mut translation, select);
     let Searched { outcomes: Outcomes { theory, outcomes, enabled, size, samples }, certificates } =
-        search(&translation, &claims, Depth::Full, budget)?;
+        search(&translation, &claims, Depth::Thorough, budget)?;
     enabled.into_iter().for_each(|action| totals.was_enabled[action] = true);
     totals.has_initial_state |= samples > 0;
     let printer = Printer { translation: &translation, theory: &theory };
@@ -112,18 +122,19 @@ pub(super) fn prove(
         let failed = |remark: String, details| Attempt::Failed { remarks: vec![remark], details };
         task.attempt = Some(match (&outcomes[position], &certificates[position]) {
             (Outcome::Proved(proof), Some(Ok(certificate))) => {
-                let size =
-                    Detail::verbose("clauses", grouped(proof.clauses.len())).with_value(proof.clauses.len());
+                let count = proof.clauses.len() + proof.lemmas().len();
+                let size = Detail::verbose("clauses", grouped(count)).with_value(count);
                 let evidence = Evidence {
                     certificate: Some(Certificate::Clauses(certificate.clone())),
                     explanation: preface
                         .map(str::to_owned)
                         .into_iter()
                         .chain(printer.proof(proof, &mut numbers))
+                        .chain(stated_lemmas(proof, &claims))
                         .collect(),
                     ..Evidence::default()
                 };
-                let result = sweep.result(task, by_clauses(proof.clauses.len()).into());
+                let result = sweep.result(task, by_clauses(count).into());
                 Attempt::Proved(Box::new(CheckResult {
                     details: vec![size],
                     evidence: Some(Arc::new(evidence)),
@@ -134,41 +145,67 @@ pub(super) fn prove(
                 failed("a clause invariant was found, but a limit stopped its check".to_owned(), Vec::new())
             }
             (Outcome::Violated { tree, run }, _) => {
-                budget.progress.record(&task.property.name, limits::Outcome::Violated);
+                sweep.model.announce_violation(task.property, budget);
                 Attempt::Walk(tree.clone(), run.clone())
             }
-            (Outcome::Unknown(obstacle, induction), _) => {
+            (Outcome::Unknown(obstacle, diagnosis), _) => {
                 let sampled =
                     format!("{} with up to {}", plural(samples, "state"), plural(size, "component"));
-                if let Some(Induction::Counterexample(counterexample)) = induction {
-                    task.induction = Some(induction::picture(printer, counterexample));
+                let mut details = vec![Detail::verbose("samples", sampled)];
+                let mut remarks = false_lemmas(&claims, &outcomes);
+                match diagnosis {
+                    Some(Diagnosis::NotInductive(found)) => {
+                        details.extend(induction::detail(
+                            sweep.model,
+                            &claims[found.property],
+                            found,
+                            &budget.for_evidence(),
+                        ));
+                        task.advice = Some(induction::advice(found));
+                        if found.property != position {
+                            remarks.push(format!(
+                                "the proof relies on `{}`, which is not proved",
+                                claims[found.property].name
+                            ));
+                        }
+                    }
+                    Some(Diagnosis::NoCounterexample(size @ 1..)) => {
+                        remarks.push(induction::abstractions(&translation, *size))
+                    }
+                    _ => remarks.push(obstacle_text(printer, obstacle)),
                 }
-                let details = induction.iter().map(|induction| describe(printer, induction, &claims));
-                failed(
-                    obstacle_text(printer, obstacle, &claims[position].property.goal.condition),
-                    details
-                        .chain(induction::disabled_steps(printer, obstacle))
-                        .chain([Detail::verbose("samples", sampled)])
-                        .collect(),
-                )
+                Attempt::Failed { remarks, details }
             }
         });
     }
     Ok(())
 }
 
-/// Says what has stopped the search for clauses, and what lemma would help.
-fn obstacle_text(printer: Printer<'_>, obstacle: &Obstacle, error: &Formula) -> String {
-    let is_existential =
-        |part: &Formula| matches!(part, Formula::Exists(_, sort, _) if printer.theory.is_component(*sort));
-    if error
-        .subformulas()
-        .any(|part| matches!(part, Formula::Forall(..)) && part.subformulas().any(is_existential))
-    {
-        return "clauses cannot express a `forall` inside an `exists`; keep that component in a variable, and state \
-            the invariant about the variable"
-            .to_owned();
+/// Names the model's own invariants that a proof uses, as a comment.
+fn stated_lemmas(proof: &Proof, claims: &[Claim<'_>]) -> Option<String> {
+    let names = proof.lemmas().iter().filter_map(|lemma| match lemma.provenance {
+        Provenance::Property(position) => Some(format!("`{}`", claims[position].name)),
+        Provenance::Clause(_) => None,
+    });
+    let names = names.collect_vec();
+    let is_alone = names.len() == proof.clauses.len() + proof.lemmas().len();
+    let listed = words::listed(&names.iter().dedup().collect_vec());
+    match names[..] {
+        [] => None,
+        _ if is_alone => Some(format!("// inductive as written: {listed}")),
+        _ => Some(format!("// together with {listed}")),
     }
+}
+
+/// Returns a remark on each violated invariant whose own verdict is not reported.
+fn false_lemmas(claims: &[Claim<'_>], outcomes: &[Outcome]) -> Vec<String> {
+    let lemmas = claims.iter().zip(outcomes).filter(|(claim, _)| !claim.property.is_wanted);
+    let violated = lemmas.filter(|(_, outcome)| matches!(outcome, Outcome::Violated { .. }));
+    violated.map(|(claim, _)| format!("`{}` is violated, so it was not assumed", claim.name)).collect()
+}
+
+/// Says what has stopped the search for clauses, and what lemma would help.
+fn obstacle_text(printer: Printer<'_>, obstacle: &Obstacle) -> String {
     let cube = |cube: &Cube| {
         format!("`{}` for {}", printer.literals(cube, cube.sorts.len()), printer.components(cube))
     };
@@ -195,24 +232,12 @@ fn obstacle_text(printer: Printer<'_>, obstacle: &Obstacle, error: &Formula) -> 
         Obstacle::Width(widest) => {
             format!("the clauses kept growing, up to one that excludes {}", cube(widest))
         }
-        Obstacle::Deadlock { .. } => {
+        Obstacle::Deadlock => {
             "the proof needs to know that some component can move; an invariant with `exists` can say so"
                 .to_owned()
         }
         Obstacle::Start => "a clause could not be proved for the initial states of all instances".to_owned(),
         Obstacle::Effort => "the search for clauses reached its limit".to_owned(),
-    }
-}
-
-/// Describes why a property is not inductive.
-fn describe(printer: Printer<'_>, induction: &Induction, claims: &[Claim<'_>]) -> Detail {
-    match induction {
-        Induction::Counterexample(counterexample) => induction::detail(printer, counterexample),
-        Induction::Relative(others) => {
-            let names = others.iter().map(|position| claims[*position].name).collect_vec();
-            let quoted = names.iter().map(|name| format!("`{name}`")).collect_vec();
-            Detail::new("inductive-given", words::listed(&quoted)).with_value(names)
-        }
     }
 }
 
@@ -232,9 +257,11 @@ pub(super) fn violated(
     let interpreter = Interpreter::new(&instance, &budget);
     Some(walk::counterexample(&interpreter, &system, run, violation).ok()?.and_then(|run| {
         let mut result = Reference::new(model, interpreter).violated(task.property, violation, run)?;
-        result
-            .remarks
-            .push("a random walk found this counterexample, so there may be a smaller one".to_owned());
+        if result.trace().is_some() {
+            result
+                .remarks
+                .push("a random walk found this counterexample, so there may be a smaller one".to_owned());
+        }
         Ok(result)
     }))
 }
@@ -244,7 +271,7 @@ pub(super) fn emit(model: &RewritingModel, property: &Property, budget: &Budget)
     let failure = |reason: &dyn std::fmt::Display| formula::no_clauses(property, reason, budget);
     let mut translation = Translation::new(&model.protocol, budget).map_err(|reason| failure(&reason))?;
     let (claims, _) = claims(model, &mut translation, |name| Some(name == property.name));
-    let Outcomes { theory, outcomes, .. } = search(&translation, &claims, Depth::Full, budget)?.outcomes;
+    let Outcomes { theory, outcomes, .. } = search(&translation, &claims, Depth::Thorough, budget)?.outcomes;
     match claims.iter().zip(&outcomes).find(|(claim, _)| claim.property.is_wanted) {
         Some((claim, Outcome::Proved(proof))) => Ok(smt::obligations(&theory, &claim.property.goal, proof)),
         _ => Err(failure(&"none was found")),

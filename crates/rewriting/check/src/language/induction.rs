@@ -1,133 +1,273 @@
-//! A counterexample to induction, as text, as JSON and as a picture, and its counterpart for a deadlock.
+//! Presents the reason why a property has no proof by induction, as text and as JSON. The web page reads the JSON.
 
 use itertools::Itertools;
-use paramcheck_interface::Detail;
-use paramcheck_picture::canvas::{Anchor, Canvas};
-use paramcheck_picture::font::Font;
-use paramcheck_picture::geometry::{Area, Curve, point};
-use paramcheck_picture::palette::{CHANGED, FAINT, INK, WHITE};
+use paramcheck_driver::text::plural;
+use paramcheck_interface::{Advice, Detail};
 use paramcheck_rewriting_clauses::induction::Counterexample;
-use paramcheck_rewriting_clauses::print::{Facts, Printer};
-use paramcheck_rewriting_clauses::{Disabled, Obstacle};
-use paramcheck_rewriting_model::logic::cube::Cube;
-use paramcheck_rewriting_model::logic::theory::StepId;
-use paramcheck_text::index::Idx;
-use serde_json::json;
+use paramcheck_rewriting_instance::term::print_term;
+use paramcheck_rewriting_model::logic::theory::Meaning;
+use paramcheck_rewriting_model::syntax::vocabulary::Rewriting;
+use paramcheck_rewriting_variables::instance::{Instance, State};
+use paramcheck_rewriting_variables::model::{ActionId, Expr, ExprKind, NONE, Type};
+use paramcheck_rewriting_variables::product::Goal;
+use paramcheck_rewriting_variables::semantics::{Interpreter, Origin, Step, Unmet};
+use paramcheck_rewriting_variables::theory::Translation;
+use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::reading::excerpt;
+use paramcheck_text::source::Span;
+use serde_json::{Value, json};
 
-/// The title of the picture.
-pub(super) const TITLE: &str = "The counterexample to induction";
+use super::model::RewritingModel;
+use super::{instance, sizes, words};
+use crate::verdict::protocol::clauses::Claim;
 
-const TEXT: Font = Font::plain(11.0);
-const ROW: f64 = 15.0;
-/// The space inside a box, and between two boxes.
-const PADDING: f64 = 12.0;
-/// The length of the arrow between the two states.
-const ARROW: f64 = 44.0;
+/// The number of reasons for disabled steps that the text lists.
+const MAX_LISTED: usize = 16;
+/// The number of steps that are named for one reason.
+const MAX_NAMED: usize = 3;
 
-/// The number of disabled steps that the text lists.
-const MAX_LISTED: usize = 12;
-
-/// Writes a step whose arguments are elements of `cube`.
-fn call(printer: Printer<'_>, cube: &Cube, step: StepId, arguments: &[usize]) -> String {
-    let names = printer.names(cube, &[], 0);
-    format!("{}({})", printer.theory.steps[step].name, arguments.iter().map(|own| &names[*own]).format(", "))
+/// The variables of one component, or the shared ones.
+struct Row {
+    /// The component; `None` for the shared variables.
+    owner: Option<String>,
+    cells: Vec<Cell>,
 }
 
-fn step(printer: Printer<'_>, counterexample: &Counterexample) -> String {
-    call(printer, &counterexample.before, counterexample.step, &counterexample.arguments)
+struct Cell {
+    name: String,
+    value: String,
+    /// The value after the step, if it is another one.
+    after: Option<String>,
+    /// Whether it is an array element that is `false` or `none`. The text omits these.
+    is_blank: bool,
 }
 
-/// Describes a potential deadlock: its state, and the conjunct that fails for each step.
-pub(super) fn disabled_steps(printer: Printer<'_>, obstacle: &Obstacle) -> Option<Detail> {
-    let Obstacle::Deadlock { state, steps } = obstacle else { return None };
-    let describe = |(step, reason): &(StepId, Option<Disabled>)| match reason {
-        Some(Disabled { arguments, conjunct }) => {
-            (call(printer, state, *step, arguments), Some(printer.literals_in(conjunct, state)))
-        }
-        None => (printer.theory.steps[*step].name.clone(), None),
-    };
-    let steps = steps.iter().map(describe).unique().collect_vec();
-    let parts =
-        [("components", printer.components(state)), ("state", printer.literals(state, state.sorts.len()))];
-    let mut lines =
-        vec!["no step is enabled for these components, but the state may be unreachable".to_owned()];
-    lines.extend(parts.iter().map(|(key, text)| format!("{key}: {text}")));
-    lines.extend(steps.iter().take(MAX_LISTED).map(|(step, conjunct)| match conjunct {
-        Some(conjunct) => format!("{step} needs {conjunct}"),
-        None => format!("{step} needs another component"),
-    }));
-    lines.extend(
-        (steps.len() > MAX_LISTED)
-            .then(|| format!("and {} more, which --json lists", steps.len() - MAX_LISTED)),
-    );
-    let mut value = serde_json::Value::from_iter(parts);
-    value["steps"] =
-        steps.iter().map(|(step, conjunct)| json!({ "step": step, "needs": conjunct })).collect();
-    Some(Detail::new("potential-deadlock", lines.join("\n")).with_value(value))
+/// A line below the state.
+struct Fact {
+    label: &'static str,
+    text: String,
 }
 
-/// Describes the counterexample.
-pub(super) fn detail(printer: Printer<'_>, counterexample: &Counterexample) -> Detail {
-    let Counterexample { before, after, has_universals, .. } = counterexample;
-    let parts = [
-        ("components", printer.components(before)),
-        ("before", printer.literals(before, before.sorts.len())),
-        ("step", step(printer, counterexample)),
-        ("after", printer.literals(after, before.sorts.len())),
-    ];
-    let mut lines =
-        vec!["this step violates the property, but its first state may be unreachable".to_owned()];
-    lines.extend(
-        parts.iter().filter(|(_, text)| !text.is_empty()).map(|(key, text)| format!("{key}: {text}")),
-    );
-    lines.extend(
-        has_universals.then(|| "the universal guard was required of these components only".to_owned()),
-    );
-    lines.push("if no run reaches `before`, say why in another invariant".to_owned());
-    Detail::new("counterexample-to-induction", lines.join("\n"))
-        .with_value(serde_json::Value::from_iter(parts))
-}
-
-/// Draws the state before the step, and below it the violation, with one box per component. Returns SVG.
-pub(super) fn picture(printer: Printer<'_>, counterexample: &Counterexample) -> String {
-    let [before, after] = [&counterexample.before, &counterexample.after]
-        .map(|own| printer.facts(own, counterexample.before.sorts.len()));
-    let mut canvas = Canvas::default();
-    draw_state(&mut canvas, "Before: a state that may be unreachable", &before, &before, 0.0);
-    let from = point(PADDING, canvas.below(PADDING / 2.0).y);
-    let down = point(0.0, 1.0);
-    canvas.line(Curve::straight(from, from + down * (ARROW - 4.0)), 1.5, INK);
-    canvas.arrowhead(from + down * ARROW, down, INK);
-    canvas.text(
-        &step(printer, counterexample),
-        from + point(PADDING, ARROW / 2.0 + 4.0),
-        Anchor::Start,
-        Font::HEADING,
-    );
-    draw_state(&mut canvas, "After: the property is violated", &after, &before, from.y + ARROW + ROW + 4.0);
-    canvas.note("There may be other components and variables. New facts are highlighted.", PADDING);
-    canvas.finish(TITLE)
-}
-
-/// Draws a row of boxes below a caption whose baseline is `top`. Facts that are not in `known` are highlighted.
-fn draw_state(canvas: &mut Canvas, caption: &str, boxes: &[Facts], known: &[Facts], top: f64) {
-    canvas.text(caption, point(0.0, top), Anchor::Start, TEXT.colored(FAINT));
-    let mut left = 0.0;
-    let top = top + PADDING / 2.0;
-    for Facts { subject, literals } in boxes {
-        let width = TEXT.max_width(literals).max(Font::HEADING.width(subject)) + 2.0 * PADDING;
-        let height = ROW * (literals.len() + 1) as f64 + PADDING;
-        let center = left + width / 2.0;
-        canvas.rectangle(Area::new(point(center, top + height / 2.0), point(width, height)), 4.0, WHITE, 1.3);
-        canvas.text(subject, point(center, top + ROW + 1.0), Anchor::Middle, Font::HEADING);
-        for (literal, row) in literals.iter().zip(2..) {
-            let baseline = top + ROW * f64::from(row) + 3.0;
-            if !known.iter().any(|own| own.literals.contains(literal)) {
-                let area = Area::new(point(center, baseline - 4.0), point(width - 4.0, ROW));
-                canvas.framed(area, 0.0, CHANGED, 0.0, "none");
-            }
-            canvas.text(literal, point(left + PADDING, baseline), Anchor::Start, TEXT);
-        }
-        left += width + PADDING;
+impl Row {
+    fn title(&self) -> &str {
+        self.owner.as_deref().unwrap_or("shared")
     }
+
+    fn line(&self) -> String {
+        let values = self
+            .cells
+            .iter()
+            .filter(|cell| !cell.is_blank)
+            .map(|cell| format!("{} = {}", cell.name, cell.value))
+            .join(", ");
+        if values.is_empty() {
+            format!("  {}", self.title())
+        } else {
+            format!("  {}: {values}", self.title())
+        }
+    }
+
+    fn changes(&self) -> impl Iterator<Item = String> {
+        let prefix = self.owner.as_ref().map_or_else(String::new, |owner| format!("{owner}."));
+        self.cells
+            .iter()
+            .filter_map(move |cell| Some(format!("{prefix}{} := {}", cell.name, cell.after.as_ref()?)))
+    }
+
+    fn json(&self) -> Value {
+        let cells = self
+            .cells
+            .iter()
+            .map(|cell| json!({ "name": cell.name, "value": cell.value, "after": cell.after }));
+        json!({ "component": self.owner, "variables": cells.collect_vec() })
+    }
+}
+
+fn rows(instance: &Instance<'_>, before: &State, after: &State) -> Vec<Row> {
+    let components = instance.net.components();
+    let mut entries =
+        instance.entries().into_iter().into_group_map_by(|entry| instance.slots[entry.first].owner);
+    let rows = [None].into_iter().chain(components.indices().map(Some)).map(|owner| {
+        let cells = entries.remove(&owner).into_iter().flatten().map(|entry| {
+            let value = instance.entry_value(entry, before);
+            let after = Some(instance.entry_value(entry, after)).filter(|after| *after != value);
+            let ty = instance.slot_type(entry.first);
+            let is_element = !entry.is_set && !instance.slots[entry.first].indices.is_empty();
+            let is_default = ty.is_optional && before[entry.first] == NONE
+                || *ty == Type::BOOL && before[entry.first] == 0;
+            Cell { name: instance.entry_name(entry), value, after, is_blank: is_element && is_default }
+        });
+        Row { owner: owner.map(|owner| components[owner].name.clone()), cells: cells.collect() }
+    });
+    rows.filter(|row| row.owner.is_some() || !row.cells.is_empty()).collect()
+}
+
+/// Describes one state of an instance.
+struct Reporter<'a> {
+    model: &'a RewritingModel,
+    interpreter: Interpreter<'a>,
+    state: &'a State,
+}
+
+impl Reporter<'_> {
+    fn quoted(&self, span: Span) -> String {
+        format!("`{}`", excerpt(Rewriting, &self.model.core.source.text, span))
+    }
+
+    /// Describes a step that violates `claim`.
+    fn step(&self, step: &Step, claim: &Claim<'_>, rows: &[Row]) -> Result<Vec<Fact>, Stop> {
+        let instance = self.interpreter.instance;
+        let mut facts = vec![Fact { label: "step", text: instance.step_name(self.state, step) }];
+        // The state does not show the values of counts, so the reader needs their comparison.
+        if let Some(action) = step.origin.action().map(|action| &instance.protocol.actions[action])
+            && action.body.guard.contains(&|part: &Expr| matches!(part.kind, ExprKind::Sum(..)))
+        {
+            let span = action.arrow.as_ref().and_then(|arrow| arrow.guard).unwrap_or(action.body.guard.span);
+            facts.push(Fact { label: "guard", text: self.quoted(span) });
+        }
+        match (&step.target, claim.property.source) {
+            (Err(fault), _) => {
+                facts.push(Fact {
+                    label: "fault",
+                    text: format!("{}, but {}", self.quoted(fault.span), fault.problem),
+                });
+            }
+            (Ok(target), Goal::Condition(error)) => {
+                facts.push(Fact { label: "changes", text: rows.iter().flat_map(Row::changes).join(", ") });
+                facts.push(Fact {
+                    label: "violated for",
+                    text: self.interpreter.witnesses(error, target)?.join(", "),
+                });
+            }
+            (Ok(_), Goal::Fault) => unreachable!("a counterexample to `fault` has one"),
+        }
+        Ok(facts)
+    }
+
+    /// Explains why an action is disabled, once for each reason. Components in other states than its source are omitted.
+    fn reasons(&self, action: ActionId) -> Result<Vec<String>, Stop> {
+        let instance = self.interpreter.instance;
+        let unmet = self.interpreter.unmet(action, self.state)?;
+        let mut reasons = Vec::new();
+        for (position, (_, reason)) in unmet.iter().enumerate() {
+            let need = match reason {
+                _ if unmet[..position].iter().any(|(_, earlier)| earlier == reason) => continue,
+                Unmet::Source => continue,
+                Unmet::Conjunct(span) => self.quoted(*span),
+                Unmet::Ports => "distinct participants that can take their ports".to_owned(),
+            };
+            let alike = unmet.iter().filter(|(_, other)| other == reason).collect_vec();
+            let name = |arguments| instance.origin_name(Some(self.state), Origin::Action(action), arguments);
+            let mut names = alike.iter().take(MAX_NAMED).map(|(arguments, _)| name(arguments)).collect_vec();
+            if alike.len() == unmet.len() {
+                names = vec![instance.protocol.actions[action].name.clone()];
+            } else if alike.len() > MAX_NAMED {
+                names.push(format!("{} more", alike.len() - MAX_NAMED));
+            }
+            reasons.push(format!(
+                "{} {} {need}",
+                words::listed(&names),
+                if names.len() == 1 { "needs" } else { "need" }
+            ));
+        }
+        Ok(reasons)
+    }
+
+    /// Explains why no step is enabled.
+    fn deadlock(&self) -> Result<Vec<Fact>, Stop> {
+        let instance = self.interpreter.instance;
+        let reasons: Vec<_> =
+            instance.protocol.actions.indices().map(|action| self.reasons(action)).try_collect()?;
+        let mut texts = reasons.concat();
+        if reasons.iter().any(Vec::is_empty) {
+            texts.push("the other steps begin in states that no component is in".to_owned());
+        }
+        for interaction in instance.interactions.indices() {
+            let name = instance.origin_name(None, Origin::Interaction(interaction), &[]);
+            texts.push(format!("{name} has a participant that cannot take its port"));
+        }
+        Ok(texts.into_iter().map(|text| Fact { label: "disabled", text }).collect())
+    }
+}
+
+/// Describes a counterexample to induction for `claim`. Returns `None` if the budget is exhausted.
+pub(super) fn detail(
+    model: &RewritingModel,
+    claim: &Claim<'_>,
+    Counterexample { tree, state, step, .. }: &Counterexample,
+    budget: &Budget,
+) -> Option<Detail> {
+    let system = &*model.core.system;
+    let unfolded = instance::Instance::unfold(system, tree.clone(), budget).ok()?;
+    let instance = model.instance(&unfolded.net, budget).ok()?;
+    let reporter = Reporter { model, interpreter: Interpreter::new(&instance, budget), state };
+    let rows =
+        rows(&instance, state, step.as_ref().and_then(|step| step.target.as_ref().ok()).unwrap_or(state));
+    let links = instance.linked().map(|(link, arguments)| instance.link_name(link, arguments)).join(", ");
+    let mut facts = vec![Fact { label: "links", text: links }];
+    facts.extend(
+        step.as_ref().map_or_else(|| reporter.deadlock(), |step| reporter.step(step, claim, &rows)).ok()?,
+    );
+    facts.retain(|fact| !fact.text.is_empty());
+
+    let problem = match step {
+        None => "the invariants allow a deadlock".to_owned(),
+        Some(Step { target: Err(_), .. }) => "the invariants allow a runtime error".to_owned(),
+        Some(_) => format!("`{}` is not preserved", claim.name),
+    };
+    let summary = format!("{problem}, with {}", sizes::of_tree(system, tree));
+    let mut lines =
+        vec![summary.clone(), "this state satisfies all invariants, but may be unreachable:".to_owned()];
+    lines.extend(rows.iter().map(Row::line));
+    if rows.iter().flat_map(|row| &row.cells).any(|cell| cell.is_blank) {
+        lines.push("  all other array elements are false or none".to_owned());
+    }
+    lines.extend(facts.iter().take(MAX_LISTED).map(|Fact { label, text }| format!("{label}: {text}")));
+    if facts.len() > MAX_LISTED {
+        lines.push(format!("and {} more, which --json lists", facts.len() - MAX_LISTED));
+    }
+    let value = json!({
+        "property": claim.name,
+        "summary": summary,
+        "instance": print_term(system, tree),
+        "state": rows.iter().map(Row::json).collect_vec(),
+        "facts": facts.iter().map(|Fact { label, text }| json!({ "label": label, "text": text })).collect_vec(),
+    });
+    Some(Detail::new("counterexample-to-induction", lines.join("\n")).with_value(value))
+}
+
+/// Returns the next step toward a proof.
+pub(super) fn advice(counterexample: &Counterexample) -> Advice {
+    let text = match counterexample.step {
+        Some(_) => "add an invariant that is false in this state, and so says why no run reaches it",
+        None => {
+            "add an invariant that is false in this state; with `exists`, it can say which component can move"
+        }
+    };
+    Advice { text: text.to_owned(), command: Vec::new() }
+}
+
+/// Says that instances up to this size have no counterexample to induction, and what the prover has abstracted.
+pub(super) fn abstractions(translation: &Translation<'_>, size: usize) -> String {
+    let Translation { protocol, theory, .. } = translation;
+    let mut all = translation
+        .abstracted()
+        .map(|variable| format!("knows only bounds for `{}`", protocol.variables[variable].name))
+        .collect_vec();
+    if theory.fields.iter().any(|field| field.is_threshold()) {
+        all.push("combines at most four comparisons of counts at a time".to_owned());
+    }
+    if theory
+        .fields
+        .iter()
+        .any(|field| matches!(field.meaning, Meaning::Bound(_)) && field.arguments.len() > 1)
+    {
+        all.push("uses no induction along links".to_owned());
+    }
+    all.push("follows `exists` and references only four levels deep".to_owned());
+    format!(
+        "no counterexample to induction was found with up to {}; for all sizes, the prover {}",
+        plural(size, "component"),
+        words::listed(&all)
+    )
 }

@@ -5,7 +5,6 @@ use std::ops::ControlFlow;
 use itertools::Itertools;
 use paramcheck_driver::schedule::{Turn, take_turns};
 use paramcheck_interface::{Bug, CheckResult, Failure, Inclusion};
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Instant, Stop};
 
 use super::instance::Selected;
@@ -43,6 +42,7 @@ impl Sweep<'_> {
                 Method::Sets => turns.prove_each(turn, Prover::prove_by_control)?,
                 Method::Counter => turns.prove_each(turn, Prover::count)?,
                 Method::Product => turns.prove_each(turn, Prover::prove)?,
+                Method::Ranking => turns.prove_each(turn, Prover::prove_by_ranking)?,
                 Method::Linear => turns.prove_each(turn, Prover::prove_linear)?,
                 Method::SuspectInstances => turns.shorten_walks(),
                 // These methods need a model without variables.
@@ -130,7 +130,7 @@ impl<'s> Turns<'_, 's, '_> {
             } else if is_due(task) {
                 // The next turn will give a better reason.
                 task.attempt = None;
-                task.induction = None;
+                task.advice = None;
             }
             if let Some(Attempt::Failed { details, .. }) = earlier {
                 details.into_iter().for_each(|detail| task.fail(detail));

@@ -1,5 +1,8 @@
 //! The samples of one instance, and the random walks and constructions that produce them.
 
+pub(super) mod assignment;
+mod swarm;
+
 use std::cell::RefCell;
 use std::ops::{ControlFlow, Range};
 use std::rc::Rc;
@@ -89,11 +92,17 @@ pub(crate) struct Sampled {
     /// The sort of each component.
     pub(super) sorts: Vec<SortId>,
     /// For each sort, its components, or the ranks of the values that samples have.
-    pub(super) members: IndexVec<SortId, ElementSet>,
+    pub(crate) members: IndexVec<SortId, ElementSet>,
     /// The places at which a relation holds.
     pub(crate) relations: FxHashSet<Place>,
     pub(super) slots: IndexMap<Place, Slot, FxBuildHasher>,
     owners: IndexVec<SlotId, ElementSet>,
+    /// The slots of the parameters.
+    parameters: Vec<SlotId>,
+    /// The values of the parameters that the assumptions allow, each followed by the sizes of the types.
+    pub(crate) valuations: Vec<Vec<i64>>,
+    /// For each valuation, the column of the samples that have it.
+    pub(super) by_valuation: Vec<Vec<u64>>,
     pub(super) samples: IndexMap<Sample, Parent, FxBuildHasher>,
     pub(super) columns: Vec<Vec<u64>>,
     /// For each component, the column of the samples in which it is present.
@@ -242,7 +251,13 @@ impl Sampled {
         let mut owners: IndexVec<SlotId, ElementSet> =
             instance.slots.iter().map(|it| set_of(it.owner.map(|it| it.index() as Element))).collect();
         slots.iter().for_each(|(place, slot): (&Place, &Slot)| owners[slot.id] = set_of(place.arguments()));
+        let parameters = translation.protocol.parameters.variables.iter();
+        let valuations =
+            instance.parameter_values().iter().map(|values| instance.unknowns(values)).collect_vec();
         let mut sampled = Sampled {
+            parameters: parameters.filter_map(|variable| instance.slot(*variable, None, &[])).collect(),
+            by_valuation: vec![Vec::new(); valuations.len()],
+            valuations,
             relations: relations(translation, &instance, &whole),
             members: theory.sorts.indices().map(|sort| set_of(whole.of_sort(sort))).collect(),
             sorts: whole.sorts.to_vec(),
@@ -295,6 +310,11 @@ impl Sampled {
 
     pub(crate) fn is_ghost(&self, id: SampleId) -> bool {
         self.sample(id).0.ghost.is_some()
+    }
+
+    /// Returns the number of components.
+    pub(crate) fn size(&self) -> usize {
+        self.sorts.len()
     }
 
     /// Returns the number of reachable samples.
@@ -377,6 +397,7 @@ impl Sampled {
             self.columns
                 .iter_mut()
                 .chain(&mut self.present)
+                .chain(&mut self.by_valuation)
                 .chain([&mut self.valid, &mut self.ghosts])
                 .for_each(|column| column.push(0));
         }
@@ -392,13 +413,19 @@ impl Sampled {
         }
         let (sample, _) = self.samples.last().unwrap_or_else(|| unreachable!("it has just been added"));
         self.system.layout.unpack_values(sample.state.words(), &mut self.values);
+        for (valuation, column) in self.valuations.iter().zip(&mut self.by_valuation) {
+            if self.parameters.iter().zip(valuation).all(|(slot, value)| self.values[slot.index()] == *value)
+            {
+                column[word] |= bit;
+            }
+        }
         let mut features = Vec::with_capacity(self.slots.len());
         let mut changed = Vec::new();
         for slot in self.slots.values() {
             let value = self.values[slot.id.index()];
             let position = match slot.values.is_empty() {
                 true => ((value - NONE) as usize).min(slot.columns.len() - 1),
-                false => slot.values.partition_point(|own| *own < value),
+                false => slot.values[1..].partition_point(|low| *low <= value),
             };
             let feature = slot.columns.start + position;
             let from = parent.from.map(|(from, _)| from.index());
@@ -556,9 +583,9 @@ impl Sampled {
         None
     }
 
-    /// Takes random steps from a reachable sample. It prefers new states, and actions that have had few results.
+    /// Takes random steps of all components. It prefers new states, and actions that have had few results.
     pub(crate) fn walk(&mut self, mut at: SampleId, random: &mut Random, effort: &Effort) {
-        let ghost = None;
+        let ghost = self.sample(at).0.ghost;
         let mut repeats = 0;
         for _ in 0..WALK {
             self.steps += 1;
@@ -708,7 +735,7 @@ fn draw(
             options.extend((1..=ranks as i64).map(|rank| rank * UNIT));
         }
         let bit = |slot: &Slot, value: i64| match slot.sort {
-            _ if !slot.values.is_empty() => 1 << slot.values.partition_point(|own| *own < value),
+            _ if !slot.values.is_empty() => 1 << slot.values[1..].partition_point(|low| *low <= value),
             Some(_) if value % UNIT == 0 && value / UNIT <= ranks as i64 => {
                 target((value / UNIT - 1) as Element)
             }

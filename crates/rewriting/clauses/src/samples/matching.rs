@@ -10,6 +10,7 @@ use paramcheck_rewriting_model::logic::theory::{Meaning, Theory};
 use paramcheck_text::index::Idx;
 use smallvec::SmallVec;
 
+use super::algebra::{Algebra, Columns, Setting};
 use super::instance::{SampleId, Sampled};
 use crate::cube::{Cube, Element, ElementSet, Elements, Literal, Pattern, Place, bits};
 use crate::effort::Effort;
@@ -59,7 +60,7 @@ fn narrow(rows: &[Row], word: impl Fn(usize) -> u64) -> Vec<Row> {
 
 impl Sampled {
     /// Returns the samples from the word of sample `first` on that are set in `word`.
-    fn rows_from(&self, first: usize, word: impl Fn(usize) -> u64) -> Vec<Row> {
+    pub(super) fn rows_from(&self, first: usize, word: impl Fn(usize) -> u64) -> Vec<Row> {
         let words = first / 64..self.samples.len().div_ceil(64);
         words.map(|own| Row { word: own, bits: word(own) }).filter(|row| row.bits != 0).collect()
     }
@@ -100,7 +101,7 @@ impl Sampled {
     /// Returns the truth of a literal about a relation, or `None` if it is about something else.
     pub(crate) fn relation(&self, theory: &Theory, literal: Literal) -> Option<bool> {
         let holds = match theory.fields[literal.place.field()].meaning {
-            Meaning::Variable { .. } | Meaning::Witness(_) => return None,
+            Meaning::Variable { .. } | Meaning::Witness(_) | Meaning::Threshold(_) => return None,
             // The arguments are ascending ranks.
             Meaning::Less => true,
             _ => self.relations.contains(&literal.place),
@@ -118,8 +119,13 @@ impl Sampled {
     ) -> Vec<Row> {
         effort.count(2 + rows.len() / 2);
         let Some(slot) = self.slots.get(&place) else {
-            let column = self.witness_column(theory, place, effort);
-            return narrow(rows, |word| if mask & TRUE != 0 { column[word] } else { !column[word] });
+            let column = self.derived_column(theory, place, effort);
+            return narrow(rows, |word| match mask & (TRUE | FALSE) {
+                TRUE => column[word],
+                FALSE => !column[word],
+                0 => 0,
+                _ => u64::MAX,
+            });
         };
         let all = u64::MAX >> (64 - slot.columns.len());
         let columns = &self.columns[slot.columns.clone()];
@@ -132,7 +138,8 @@ impl Sampled {
         }
     }
 
-    fn witness_column(&self, theory: &Theory, place: Place, effort: &Effort) -> Rc<Vec<u64>> {
+    /// Returns the column of a witness variable or a threshold variable.
+    pub(super) fn derived_column(&self, theory: &Theory, place: Place, effort: &Effort) -> Rc<Vec<u64>> {
         let mut cache = self.witnesses.borrow_mut();
         let column = cache.entry(place).or_default();
         if column.count < self.samples.len() {
@@ -140,6 +147,11 @@ impl Sampled {
             let anchors = place.arguments().collect::<Elements>();
             let words = Rc::make_mut(&mut column.words);
             words.truncate(column.count / 64);
+            if theory.fields[place.field()].is_threshold() {
+                let mut columns =
+                    Columns { setting: Setting { theory, instance: self, effort }, first: words.len() };
+                words.extend(columns.threshold(Literal { place, mask: TRUE }));
+            }
             words.resize(self.samples.len().div_ceil(64), 0);
             for cube in theory.fields[place.field()].witness().into_iter().flatten() {
                 let pattern = Pattern::new(theory, &Cube::import(theory, cube));
@@ -148,7 +160,10 @@ impl Sampled {
                     ControlFlow::Continue(())
                 });
             }
-            column.count = self.samples.len();
+            // If the work has run out, the new words are incomplete.
+            if effort.spend(0).is_ok() {
+                column.count = self.samples.len();
+            }
         }
         Rc::clone(&column.words)
     }

@@ -6,29 +6,24 @@
 use std::ops::ControlFlow;
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::cube::{element, position};
-use paramcheck_rewriting_model::logic::formula::{FALSE, TRUE};
+use paramcheck_rewriting_model::logic::cube::element;
+use paramcheck_rewriting_model::logic::formula::TRUE;
 use paramcheck_rewriting_model::logic::proof::Cases;
-use paramcheck_rewriting_model::logic::theory::{Meaning, StepId};
+use paramcheck_rewriting_model::logic::theory::Meaning;
 use paramcheck_text::limits::Stop;
 
 use super::discharge::Context;
 use super::generalize::Leaf;
 use super::{Interrupt, Role, Search};
-use crate::cube::{
-    Cube, Element, ElementSet, Elements, Literal, OTHER, Pattern, Place, is_static, set_of, target,
-};
+use crate::Obstacle;
+use crate::cube::{Cube, Element, ElementSet, Elements, Literal, OTHER, Pattern, Place, set_of, target};
 use crate::samples::{Among, Hit};
-use crate::{Disabled, Obstacle};
 
 /// The maximum number of nested splits.
 pub(super) const MAX_SPLITS: usize = 7;
 
 /// The maximum number of components of a cube that is split.
 const MAX_WIDTH: usize = 6;
-
-/// The number of ways to place an enabled cube that are compared to explain a failure.
-const MAX_PLACINGS: usize = 10_000;
 
 impl Search<'_> {
     /// Adds the cubes in which a step is enabled, unless the attempt has them.
@@ -132,43 +127,6 @@ impl Search<'_> {
             (!is_shared, is_useless, found.iter().filter_map(helps).min().unwrap_or(u32::MAX))
         };
         let best = candidates.into_iter().min_by_key(cost).filter(|_| context.depth > 0 && width < MAX_WIDTH);
-        best.map(|(literal, _)| literal).ok_or_else(|| self.stuck(leaf).into())
-    }
-
-    /// Describes a leaf in which no step is known to be enabled.
-    fn stuck(&self, leaf: &Leaf) -> Obstacle {
-        // The pairs that are not related are many, and tell a reader little.
-        let is_shown = |it: &Literal| {
-            it.mask != FALSE || it.place.arguments().count() < 2 || !is_static(&self.theory, it.place.field())
-        };
-        let steps = self.theory.steps.indices().map(|step| (step, self.disabled(step, &leaf.cube)));
-        Obstacle::Deadlock { state: leaf.cube.filtered(is_shown).export(), steps: steps.collect() }
-    }
-
-    /// Returns the conjunct that fails for those components of `cube` that come closest to enabling `step`.
-    fn disabled(&self, step: StepId, cube: &Cube) -> Option<Disabled> {
-        let enabled =
-            self.splits.iter().map(|id| &self.clauses[*id]).filter_map(|clause| match &clause.role {
-                Role::Split(Cases::Disabled(own, arguments), _) if *own == step => {
-                    Some((&clause.cube, arguments))
-                }
-                _ => None,
-            });
-        let placed = enabled.flat_map(|(enabled, arguments)| {
-            let maps = enabled.sorts.iter().map(|sort| cube.of_sort(*sort)).multi_cartesian_product();
-            maps.take(MAX_PLACINGS).filter(|map| map.iter().all_unique()).filter_map(move |map| {
-                let literals = enabled.literals.iter().map(|literal| literal.renamed(&map));
-                // Clauses never say that a witness variable is true, so an open one counts as true.
-                let is_witness = |it: &Literal| self.theory.fields[it.place.field()].witness().is_some();
-                let failing = literals
-                    .filter(|it| cube.decides(*it).map_or(is_witness(it), |truth| !truth))
-                    .collect_vec();
-                let conjunct = Cube { sorts: cube.sorts.clone(), literals: vec![*failing.first()?] }.export();
-                let arguments = arguments.iter().map(|name| map[position(*name)].into()).collect();
-                let unrelated = failing.iter().filter(|it| is_static(&self.theory, it.place.field())).count();
-                Some(([unrelated, failing.len()], Disabled { arguments, conjunct }))
-            })
-        });
-        placed.min_by_key(|(distance, _)| *distance).map(|(_, disabled)| disabled)
+        best.map(|(literal, _)| literal).ok_or_else(|| Obstacle::Deadlock.into())
     }
 }

@@ -18,7 +18,7 @@ use crate::witnesses::landmarks;
 use crate::{Obstacle, Start};
 
 /// The maximum number of nested splits on witness variables. The checker searches as deep.
-pub(super) const MAX_SPLITS: usize = 2;
+const MAX_SPLITS: usize = 2;
 
 /// The number of variables of an error state whose values a split may name.
 const MAX_NAMED: usize = 6;
@@ -214,7 +214,7 @@ impl Search<'_> {
 
     /// Sets the witness variables to false, except for those that the clauses then force to be true. Returns the new
     /// escape and those variables. Only the first `anchors` elements count as their arguments.
-    pub(super) fn without_witnesses(
+    fn without_witnesses(
         &self,
         anchors: usize,
         cube: &Cube,
@@ -253,7 +253,7 @@ impl Search<'_> {
     }
 
     /// Returns the cases of `region` in which `literal` holds, each with a name for the witness or the target.
-    pub(super) fn cases(&self, region: &Region, literal: Literal) -> Result<Vec<Region>, Stop> {
+    fn cases(&self, region: &Region, literal: Literal) -> Result<Vec<Region>, Stop> {
         let mut region = region.clone();
         let atom = literal.place.atom();
         let expander = self.expander();
@@ -373,7 +373,7 @@ impl Search<'_> {
     }
 
     /// Whether a reachable sample violates a property, according to the reference semantics.
-    fn violates(&self, position: usize, hit: &Hit) -> Result<bool, Stop> {
+    pub(crate) fn violates(&self, position: usize, hit: &Hit) -> Result<bool, Stop> {
         let own = &self.samples.instances[hit.instance];
         if self.properties[position].goal.is_deadlock && !own.is_dead(hit.sample) {
             return Ok(false);

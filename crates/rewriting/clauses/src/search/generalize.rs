@@ -156,6 +156,17 @@ impl Search<'_> {
         Ok(Some(Leaf { cube, elements, duty, implied }))
     }
 
+    /// Proves that no instance has a shape, or opens one that may have it. Returns whether either has succeeded.
+    pub(crate) fn decide_shape(&mut self, shape: &Cube) -> Result<bool, Stop> {
+        match self.exclude(shape.clone()) {
+            Ok(Some(start)) => self.add_shape(shape.clone(), start),
+            Ok(None) => {}
+            Err(Interrupt::Stopped(stop)) => return Err(stop),
+            Err(Interrupt::Refuted | Interrupt::Ends(_)) => return Ok(false),
+        }
+        Ok(true)
+    }
+
     /// Adds a clause that has only relations, and so is proved by `start`.
     fn add_shape(&mut self, cube: Cube, start: crate::cover::ClauseId) {
         let owner = self.add(Role::Invariant, cube.clone());

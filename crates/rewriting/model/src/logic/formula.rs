@@ -19,6 +19,8 @@ pub enum Name {
     Element(u32),
     /// A name that the definition of a witness variable binds, or a split on a reference.
     Witness(u32),
+    /// A constant of a refutation: a parameter of its step, or a witness that it has named.
+    Constant(u32),
 }
 
 impl Name {

@@ -11,15 +11,17 @@ use paramcheck_text::index::{Idx, IndexVec};
 
 use crate::component::TypeId;
 use crate::error::structure::Relation;
+use crate::linear::Inequality;
 use crate::logic::cube::Cube;
 use crate::logic::formula::{Formula, Mask, NONE, Name, Update};
+use crate::logic::threshold::Threshold;
 use crate::rule::{PredicateId, RuleId, VariableId};
 use crate::system::System;
 
 define_index! {
     /// A sort of elements. The component types come first, with the indices that they have in the architecture.
     pub struct SortId;
-    /// A field: a variable of the model, a relation, or a witness variable.
+    /// A field: a variable of the model, a relation, a witness variable or a threshold variable.
     pub struct FieldId;
     /// A step.
     pub struct StepId;
@@ -43,6 +45,11 @@ pub struct Theory {
     pub initial: Formula,
     /// The steps. Each step of the model is one of these.
     pub steps: IndexVec<StepId, Step>,
+    /// The names of the symbolic parameters.
+    pub parameters: Vec<String>,
+    /// Inequalities that hold in every instance. Their *unknowns* are the parameters, and then the size of each
+    /// component type.
+    pub assumptions: Vec<Inequality>,
 }
 
 /// A component type, or an opaque or ordered type.
@@ -81,7 +88,7 @@ pub enum Range {
     },
 }
 
-/// The definition of a field. Only variables and witness variables can change.
+/// The definition of a field. Only variables, and the fields derived from them, can change.
 #[derive(Clone, Debug)]
 pub enum Meaning {
     /// A variable of the model. A reference whose initial value may be an element has all bits set in these masks.
@@ -104,6 +111,8 @@ pub enum Meaning {
     /// A *witness variable*. It is true if the state is in one of the cubes, whose first elements are the arguments.
     /// The cubes mention no witness variable.
     Witness(Vec<Cube>),
+    /// A *threshold variable*, which compares counts.
+    Threshold(Threshold),
 }
 
 /// A step, which fires for any values of its parameters that satisfy the guard.
@@ -160,6 +169,19 @@ impl Field {
     pub fn is_irreflexive(&self) -> bool {
         matches!(self.meaning, Meaning::Tree(Relation::Above) | Meaning::Bound(_) | Meaning::Witness(_))
             || self.is_order()
+    }
+
+    /// Whether the field is a threshold variable.
+    pub fn is_threshold(&self) -> bool {
+        matches!(self.meaning, Meaning::Threshold(_))
+    }
+
+    /// Whether the field is a relation of the architecture.
+    pub fn is_topological(&self) -> bool {
+        matches!(
+            self.meaning,
+            Meaning::Tree(_) | Meaning::CreatedBy(_) | Meaning::Bound(_) | Meaning::Closure(_)
+        )
     }
 
     /// Returns the definition of a witness variable.

@@ -66,7 +66,7 @@ impl Translation<'_> {
     }
 
     /// Returns the formula that the state of a component satisfies `test`.
-    fn state_in(&self, (name, ty): Typed, test: impl Fn(StateId) -> bool) -> Formula {
+    pub(super) fn state_in(&self, (name, ty): Typed, test: impl Fn(StateId) -> bool) -> Formula {
         let states = &self.protocol.architecture.types[ty].states;
         let chosen = states.indices().filter(|state| test(*state)).collect_vec();
         let field = self.protocol.states[ty]

@@ -7,8 +7,11 @@ use itertools::Itertools;
 use paramcheck_rewriting_model::logic::formula::{self, Atom, Formula, Mask, Name, TRUE, Update};
 use paramcheck_rewriting_model::logic::theory::{FieldId, Range, SortId};
 use paramcheck_text::comparison::Comparison;
+use paramcheck_text::index::Idx;
 
 use super::conditions::Weights;
+use super::counts::Linear;
+use super::intervals::{Interval, inexact};
 use super::{MAX_ITEMS, Translated, Translation, finite_values, unsupported};
 use crate::model::{Arithmetic, Expr, ExprKind, Local, NONE, Place, Quantifier, Type};
 
@@ -31,6 +34,21 @@ pub(super) enum Term {
     New(usize),
     /// A weighted count of components, plus a constant.
     Count(Weights, i64),
+    /// A linear combination of counts, parameters and sizes.
+    Linear(Linear),
+    /// An unknown value of an interval.
+    Interval(Interval),
+}
+
+impl Term {
+    /// Returns the bounds of a number that is a constant or an interval.
+    fn interval(&self) -> Option<Interval> {
+        match self {
+            Term::Constant(value) => Some(Interval::point(*value)),
+            Term::Interval(interval) => Some(*interval),
+            _ => None,
+        }
+    }
 }
 
 /// A part of the condition of a case.
@@ -69,7 +87,7 @@ pub(super) fn only<T>(result: T) -> Cases<T> {
 }
 
 /// Returns the cases for some results, each with its condition.
-fn when<T>(all: impl IntoIterator<Item = (Formula, Option<T>)>) -> Cases<T> {
+pub(super) fn when<T>(all: impl IntoIterator<Item = (Formula, Option<T>)>) -> Cases<T> {
     let possible = all.into_iter().filter(|(condition, _)| !condition.is(false));
     let premises =
         |condition: Formula| if condition.is(true) { Vec::new() } else { vec![Premise::Holds(condition)] };
@@ -171,7 +189,7 @@ impl Translation<'_> {
     }
 
     /// Splits a term that reads a field into the cases in which it does not.
-    fn resolved(&mut self, term: Term) -> Cases {
+    pub(super) fn resolved(&mut self, term: Term) -> Cases {
         match term {
             Term::Table(atom, table) => {
                 when(table.iter().unique().map(|&value| {
@@ -198,6 +216,8 @@ impl Translation<'_> {
             let is_outside = match &term {
                 Term::Constant(value) => Formula::constant(!ty.contains(*value)),
                 Term::Table(atom, table) => own.select(atom, table, |value| !ty.contains(value)),
+                Term::Interval(interval) if !ty.includes(&expression.ty) => interval.leaves(ty),
+                Term::Linear(linear) => return linear.declined("is stored, or used as an index"),
                 Term::Reference(atom) if !ty.is_optional => own.is_none(atom),
                 _ => Formula::constant(false),
             };
@@ -217,7 +237,12 @@ impl Translation<'_> {
                     let is_inside = |case: &Case<Term>| matches!(case.result, Some(Term::Constant(it)) if ty.contains(it));
                     Ok(own.resolved(term).into_iter().filter(is_inside).collect())
                 }
-                Term::Count(..) => unsupported("a count is used as an index"),
+                Term::Interval(interval) => {
+ let Some(mut values) = finite_values(ty, MAX_ITEMS) else { return unsupported("an array is too large") };
+ values.retain(|value| interval.overlaps(Interval::point(*value)));
+ Ok(when(values.into_iter().map(|value| (inexact(), Some(Term::Constant(value))))))
+}
+Term::Count(..) => unsupported("a count is used as an index"),
                 other => Ok(only(other)),
             })?;
             cases = self.then(cases, |own, before: Vec<Term>| {
@@ -250,21 +275,28 @@ impl Translation<'_> {
     }
 
     fn read(&mut self, place: &Place) -> Translated<Cases> {
+        if let Some(position) = self.protocol.parameters.variables.iter().position(|id| *id == place.variable)
+        {
+            return Ok(self.unknown(position, place.span));
+        }
         let address = self.address(place)?;
         self.then(address, |own, (field, arguments)| {
             let Some(field) = field else {
-                let name = &own.protocol.variables[place.variable].name;
-                return unsupported(format!(
-                    "the variable `{name}` has more than {} values",
-                    super::MAX_VALUES
-                ));
+                return Ok(only(Interval::of(&own.protocol.variables[place.variable].ty).term()));
             };
             // The address has excluded `none`.
             let mut names = own.elements(arguments)?;
             names.retain(|case| !matches!(case.result, Some(None)));
             own.then(names, |own, names| {
                 let atom = Atom::new(field, names.into_iter().flatten());
-                let values = &own.sources[&field].values;
+                let source = &own.sources[&field];
+                let values = &source.values;
+                if source.last.is_some() {
+                    return Ok(when(
+                        (0..values.len())
+                            .map(|bit| (atom.within(1 << bit), Some(source.interval(bit).term()))),
+                    ));
+                }
                 Ok(only(if values.is_empty() {
                     Term::Reference(atom)
                 } else {
@@ -289,6 +321,10 @@ impl Translation<'_> {
             ExprKind::Constant(value) => Ok(only(Term::Constant(*value))),
             ExprKind::Local(local) => Ok(self.locals[local].clone()),
             ExprKind::Read(place) => self.read(place),
+            ExprKind::Sum(local, body) => self.sum(expression, local, body),
+            ExprKind::Size(ty) => {
+                Ok(self.unknown(self.theory.parameters.len() + ty.index(), expression.span))
+            }
             ExprKind::Count(places) => {
                 Ok(only(Term::Count(places.iter().map(|&(ty, state)| (ty, state, 1)).collect(), 0)))
             }
@@ -314,7 +350,12 @@ impl Translation<'_> {
         Ok(when([case(true), case(false), (fault.clone(), None)]))
     }
 
-    fn arithmetic(&mut self, operator: Arithmetic, left: &Term, right: &Term) -> Translated<Cases> {
+    pub(super) fn arithmetic(
+        &mut self,
+        operator: Arithmetic,
+        left: &Term,
+        right: &Term,
+    ) -> Translated<Cases> {
         let apply = |left, right| {
             operator.apply(left, right).map_or_else(|| unsupported("a number is too large"), Ok)
         };
@@ -337,7 +378,10 @@ impl Translation<'_> {
             | (Term::Constant(left), Term::Count(weights, right), Arithmetic::Add) => {
                 Term::Count(weights.clone(), apply(*left, *right)?)
             }
-            _ => return unsupported("the property multiplies or subtracts a count"),
+            _ => match left.interval().zip(right.interval()) {
+                Some((left, right)) => left.apply(operator, right)?.term(),
+                None => Term::Linear(self.linear_arithmetic(operator, left, right)?),
+            },
         }))
     }
 
@@ -388,7 +432,13 @@ impl Translation<'_> {
             (Constant(bound), Count(weights, offset)) => {
                 self.count(weights, bound.saturating_sub(*offset), |ordering| holds(ordering.reverse()))?
             }
-            (Count(..), _) | (_, Count(..)) => return unsupported("the property compares two counts"),
+            (Count(..) | Term::Linear(_) | Term::Interval(_), _)
+            | (_, Count(..) | Term::Linear(_) | Term::Interval(_)) => {
+                match left.interval().zip(right.interval()) {
+                    Some((left, right)) => left.compare(right, holds),
+                    None => self.compare_linear(left, right, holds)?,
+                }
+            }
             (Reference(atom), Constant(_)) => by(self.is_none(atom), [Ordering::Equal, Ordering::Greater]),
             (Constant(_), Reference(atom)) => by(self.is_none(atom), [Ordering::Equal, Ordering::Less]),
             (other, Element(name)) | (Element(name), other) if is_equality => {

@@ -9,11 +9,16 @@ use paramcheck_rewriting_model::logic::theory::{FieldId, SortId, Step};
 use paramcheck_text::index::Idx;
 
 use super::expression::{self, Condition, Term, denotes, only, quantify};
-use super::{MAX_ITEMS, Translated, Translation, argument, bit, component_sort, finite_values, unsupported};
+use super::intervals::{Interval, approximated, widened};
+use super::{
+    MAX_ITEMS, MAX_VALUES, Translated, Translation, argument, component_sort, finite_values, unsupported,
+};
 use crate::model::{Action, ActionId, Expr, Local, LocalId, Place, Statement};
 
 /// The maximum number of assignments to one field in a step. It bounds the depth of an update.
 const MAX_ASSIGNMENTS: usize = 100;
+/// The number of combinations of finite parameters up to which each gets a step of its own.
+const MAX_UNROLLED: usize = 256;
 
 /// The update of each assigned field, with the number of its assignments.
 type Updates = BTreeMap<FieldId, (Update, usize)>;
@@ -88,13 +93,19 @@ impl Translation<'_> {
     pub(super) fn action(&mut self, id: ActionId, action: &Action) -> Translated<()> {
         let mut parameters = Vec::new();
         let mut choices = Vec::new();
+        let finite = action.parameters.iter().filter(|parameter| self.sort(&parameter.ty).is_none());
+        let sizes = finite
+            .map(|parameter| finite_values(&parameter.ty, MAX_ITEMS).map_or(MAX_ITEMS, |all| all.len()));
+        // If there are many combinations, a parameter with many values is an unknown value of its type.
+        let limit =
+            if sizes.fold(1, usize::saturating_mul) <= MAX_UNROLLED { MAX_UNROLLED } else { MAX_VALUES };
         for parameter in &action.parameters {
             let element = self.sort(&parameter.ty).map(|sort| (self.fresh(), sort));
             parameters.extend(element);
-            choices.push(match (element, finite_values(&parameter.ty, MAX_ITEMS)) {
+            choices.push(match (element, finite_values(&parameter.ty, limit)) {
                 (Some((name, _)), _) => vec![Term::Element(name)],
                 (None, Some(values)) => values.into_iter().map(Term::Constant).collect(),
-                (None, None) => return unsupported(format!("`{}` has too many values", parameter.name)),
+                (None, None) => vec![Interval::of(&parameter.ty).term()],
             });
         }
         for (count, terms) in choices.into_iter().multi_cartesian_product().enumerate() {
@@ -214,12 +225,12 @@ impl Translation<'_> {
         let fault = self.bounded(Formula::any([guard.fault, Formula::all(ready)]))?;
         self.faults
             .push(parameters.iter().rfold(fault, |body, &(name, sort)| Formula::exists(name, sort, body)));
-        let guard = self.bounded(Formula::all(fires))?;
-        let enabled = self.bounded(Formula::all(enabled))?;
+        let guard = approximated(self.bounded(Formula::all(fires))?, true);
+        let enabled = approximated(self.bounded(Formula::all(enabled))?, false);
         if self.actions.len() == MAX_ITEMS {
             return unsupported("the model has too many steps");
         } else if !guard.is(false) {
-            let updates = updates.into_iter().map(|(field, (update, _))| (field, update)).collect();
+            let updates = updates.into_iter().map(|(field, (update, _))| (field, widened(update))).collect();
             self.theory.steps.push(Step { name, parameters, guard, enabled, updates });
             self.actions.push(action);
         }
@@ -254,6 +265,7 @@ impl Translation<'_> {
                     faults.push(Formula::all([self.fault(otherwise)?, holds.negated()]));
                     faults.extend([Formula::all([self.fault(then)?, holds]), fault]);
                 }
+                Statement::Fail(_) => faults.push(Formula::constant(true)),
                 Statement::For(local, body) => {
                     let (bound, rounds) = self.for_each(local, |own| own.fault(body))?;
                     faults.push(quantify(false, bound, rounds));
@@ -285,6 +297,7 @@ impl Translation<'_> {
                 Statement::If(test, then, otherwise) => {
                     vec![(Frame::If(test, true), then), (Frame::If(test, false), otherwise)]
                 }
+                Statement::Fail(_) => continue,
                 Statement::For(local, body) => vec![(Frame::For(local), body)],
             };
             for (frame, body) in inner {
@@ -346,16 +359,22 @@ impl Translation<'_> {
                 ),
                 _ => Formula::constant(false),
             });
-            let values = &self.sources[&field].values;
+            let source = &self.sources[&field];
             let leaf = |term: &Term| match term {
-                Term::Constant(_) if values.is_empty() => Update::Constant(formula::NONE),
-                Term::Constant(value) => Update::Constant(bit(values, *value)),
+                Term::Constant(_) if source.values.is_empty() => Update::Constant(formula::NONE),
+                Term::Constant(value) => Update::Constant(source.mask(Interval::point(*value))),
+                Term::Interval(interval) => {
+                    let bits =
+                        (0..source.values.len()).filter(|bit| source.interval(*bit).overlaps(*interval));
+                    Update::Choice(bits.map(|bit| Update::Constant(1 << bit)).collect())
+                }
                 Term::Element(name) => Update::Element(*name),
                 Term::Reference(atom) => Update::Copy(atom.clone()),
-                Term::Table(atom, table) => {
-                    Update::Table(atom.clone(), table.iter().map(|own| bit(values, *own)).collect())
-                }
-                Term::New(_) | Term::Count(..) => unreachable!("no block has such a term"),
+                Term::Table(atom, table) => Update::Table(
+                    atom.clone(),
+                    table.iter().map(|own| source.mask(Interval::point(*own))).collect(),
+                ),
+                Term::New(_) | Term::Count(..) | Term::Linear(_) => unreachable!("no such term is assigned"),
             };
             let update = value.as_ref().map_or(Update::Any, |cases| expression::update(cases, leaf));
             let is_hit = self.bounded(Formula::all([path.clone(), is_hit]))?;

@@ -6,6 +6,7 @@ use std::cell::Cell;
 use itertools::Itertools;
 use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_instance::structure::{Relations, Signature};
+use paramcheck_rewriting_model::logic::cube::element;
 use paramcheck_rewriting_model::logic::formula::{self, Atom, Formula, Mask, Name, Update};
 use paramcheck_rewriting_model::logic::theory::{self, FieldId, Meaning, SortId, Theory};
 use paramcheck_text::graph::reachable;
@@ -41,6 +42,7 @@ pub(super) fn compare(
     let instance = samples.interpreter.instance;
     let theory = &translation.theory;
     let relations = &relations(theory, instance);
+    let facts = [vec![theory.axiom()], theory.laws()].concat();
     for sample in &samples.all {
         let mut values = samples.interpreter.known(&sample.state).iter().flatten().copied().collect_vec();
         for step in &sample.steps {
@@ -61,6 +63,9 @@ pub(super) fn compare(
         };
         if sample.source == Source::Initial && !structure.is_initial()? {
             return samples.mismatch(sample, "lacks an initial state");
+        }
+        if sample.source != Source::Arbitrary && !all(&facts, |fact| structure.holds(fact, &[]))? {
+            return samples.mismatch(sample, "has an axiom or a law that is false");
         }
         for Property { name, source, image } in properties {
             let is_possible = !image.is_deadlock || sample.steps.is_empty();
@@ -138,7 +143,7 @@ fn relations(theory: &Theory, instance: &Instance<'_>) -> IndexVec<FieldId, Tupl
                     reachable(next(from), next).into_iter().for_each(|to| add(&[from, to]));
                 }
             }
-            Meaning::Variable { .. } | Meaning::Less | Meaning::Witness(_) => {}
+            Meaning::Variable { .. } | Meaning::Less | Meaning::Witness(_) | Meaning::Threshold(_) => {}
         }
         all.push(tuples);
     }
@@ -219,7 +224,11 @@ impl Structure<'_> {
         let slot = self.instance.slot(source.variable, owner, &indices);
         let value =
             state[slot.unwrap_or_else(|| unreachable!("the theory has an argument of the wrong sort"))];
-        source.values.binary_search(&value).map_or(value, |position| position as i64)
+        if source.values.is_empty() {
+            value
+        } else {
+            source.values.partition_point(|low| *low <= value) as i64 - 1
+        }
     }
 
     /// Whether `mask` lists a value of `field`. It cannot list an element.
@@ -236,6 +245,34 @@ impl Structure<'_> {
         (value != NONE).then(|| [names, &[(name, value)]].concat())
     }
 
+    /// Returns the values of the parameters and the sizes.
+    fn unknowns(&self) -> Vec<i64> {
+        let slots = self
+            .instance
+            .protocol
+            .parameters
+            .variables
+            .iter()
+            .filter_map(|id| self.instance.slot(*id, None, &[]));
+        self.instance.unknowns(&slots.map(|slot| self.state[slot]).collect_vec())
+    }
+
+    /// Returns the value of a threshold variable, by counting.
+    fn threshold(&self, atom: &Atom, names: &Names) -> Result<bool, Stop> {
+        let threshold = self.translation.theory.threshold(atom.field);
+        let anchors =
+            (0..).map(element).zip(atom.arguments.iter().map(|name| lookup(names, *name))).collect_vec();
+        let mut sum = threshold.constant;
+        for names in self.bindings(&anchors, &[(element(anchors.len()), threshold.sort)]) {
+            for count in &threshold.counts {
+                sum += threshold.scale * count.weight * i64::from(self.holds(&count.condition, &names)?);
+            }
+        }
+        let terms =
+            threshold.coefficients.iter().zip_eq(self.unknowns()).map(|(factor, value)| factor * value);
+        Ok(sum + terms.sum::<i64>() >= 0)
+    }
+
     fn holds(&self, formula: &Formula, names: &Names) -> Result<bool, Stop> {
         if self.work.replace(self.work.get() + 1).is_multiple_of(1_024) {
             self.budget.check()?;
@@ -243,6 +280,9 @@ impl Structure<'_> {
         match formula {
             Formula::And(parts) => all(parts.iter(), |part| self.holds(part, names)),
             Formula::Or(parts) => any(parts.iter(), |part| self.holds(part, names)),
+            Formula::Test(atom, values) if self.translation.theory.fields[atom.field].is_threshold() => {
+                Ok(self.lists(atom.field, values.bits(), self.threshold(atom, names)?.into()))
+            }
             Formula::Test(atom, values) => {
                 let value = self.value(self.state, atom, names);
                 let is_named = values.names.iter().any(|name| lookup(names, *name) == value);
@@ -277,7 +317,7 @@ impl Structure<'_> {
         })
     }
 
-    /// Whether the state satisfies the initial formula, and has the initial values of the fields.
+    /// Whether the state satisfies the assumptions and the initial formula, and has the initial values of the fields.
     fn is_initial(&self) -> Result<bool, Stop> {
         let theory = &self.translation.theory;
         let has_initial_value = |atom: &Atom, names: &Names| {
@@ -292,7 +332,8 @@ impl Structure<'_> {
             let value = self.value(self.state, atom, names);
             Ok(mask == field.range.all() || self.lists(atom.field, mask, value))
         };
-        Ok(self.holds(&theory.initial, &[])? && self.everywhere(&[], has_initial_value)?)
+        let is_assumed = theory.assumptions.iter().all(|row| row.value(&self.unknowns()) >= Some(0));
+        Ok(is_assumed && self.holds(&theory.start(), &[])? && self.everywhere(&[], has_initial_value)?)
     }
 
     /// Whether `update` allows the value `new` for `atom`.

@@ -3,6 +3,8 @@
 //! The tree engine decides the engine's claims about initial states. Its certificates become a part of the
 //! certificate of the proof, which the crate `certificate` checks before the proof is reported.
 
+mod induction;
+
 use itertools::Itertools;
 use paramcheck_interface::Bug;
 use paramcheck_rewriting_certificate::check::FORMAT;
@@ -11,7 +13,7 @@ use paramcheck_rewriting_certificate::data::clauses::{self as data, ClauseCertif
 use paramcheck_rewriting_certificate::data::{Certificate, VERSION};
 use paramcheck_rewriting_clauses::{Depth, Outcome, Outcomes, Property, Start, TreeEngine};
 use paramcheck_rewriting_model::logic::cube::{Cube, position};
-use paramcheck_rewriting_model::logic::formula::{Atom, NONE};
+use paramcheck_rewriting_model::logic::formula::{Atom, NONE, Values};
 use paramcheck_rewriting_model::logic::proof::{Cases, Proof, Split};
 use paramcheck_rewriting_model::logic::skeleton::Skeleton;
 use paramcheck_rewriting_model::logic::theory::{Range, Theory};
@@ -110,7 +112,12 @@ pub fn search(
         proofs.clone().flatten().flat_map(|(_, proof)| part(proof)).unique().cloned().collect()
     };
     let splits = proofs.clone().flatten().flat_map(|(_, proof)| proof.splits.clone()).collect();
-    let union = Proof { clauses: all(|proof| &proof.clauses), starts: all(|proof| &proof.starts), splits };
+    let union = Proof {
+        clauses: all(|proof| &proof.clauses),
+        starts: all(|proof| &proof.starts),
+        splits,
+        induction: None,
+    };
     let shared = write(&outcomes.theory, &union, &starts.certificates);
     // The proofs of a search that has reached a limit still get a short time for their check.
     let budget = match budget.check() {
@@ -129,6 +136,7 @@ pub fn search(
             error: (*name).to_owned(),
             formula: formula.clone(),
             splits,
+            induction: induction::write(&outcomes.theory, proof, &union.clauses),
             ..shared.clone()
         };
         let checked = invariant
@@ -151,27 +159,29 @@ fn write_atom(theory: &Theory, atom: &Atom) -> String {
     )
 }
 
+fn write_literal(theory: &Theory, atom: &Atom, values: &Values) -> Vec<String> {
+    let words = match &theory.fields[atom.field].range {
+        Range::Finite(names) => names
+            .iter()
+            .enumerate()
+            .filter(|(bit, _)| values.bits() >> bit & 1 == 1)
+            .map(|(_, name)| name.clone())
+            .collect_vec(),
+        Range::Reference { .. } => {
+            let words = [values.is_complement.then_some(NOT), (values.mask == NONE).then_some("none")];
+            words
+                .into_iter()
+                .flatten()
+                .map(str::to_owned)
+                .chain(values.names.iter().map(|name| format!("#{}", position(*name))))
+                .collect()
+        }
+    };
+    [write_atom(theory, atom)].into_iter().chain(words).collect()
+}
+
 fn write_cube(theory: &Theory, cube: &Cube) -> data::Cube {
-    let literals = cube.literals.iter().map(|(atom, values)| {
-        let words = match &theory.fields[atom.field].range {
-            Range::Finite(names) => names
-                .iter()
-                .enumerate()
-                .filter(|(bit, _)| values.bits() >> bit & 1 == 1)
-                .map(|(_, name)| name.clone())
-                .collect_vec(),
-            Range::Reference { .. } => {
-                let words = [values.is_complement.then_some(NOT), (values.mask == NONE).then_some("none")];
-                words
-                    .into_iter()
-                    .flatten()
-                    .map(str::to_owned)
-                    .chain(values.names.iter().map(|name| format!("#{}", position(*name))))
-                    .collect()
-            }
-        };
-        [write_atom(theory, atom)].into_iter().chain(words).collect()
-    });
+    let literals = cube.literals.iter().map(|(atom, values)| write_literal(theory, atom, values));
     data::Cube {
         elements: cube.sorts.iter().map(|sort| theory.sorts[*sort].name.clone()).collect(),
         literals: literals.collect(),
@@ -212,5 +222,6 @@ fn write(theory: &Theory, proof: &Proof, starts: &FxHashMap<Cube, Certificate>) 
         clauses: proof.clauses.iter().map(|cube| write_cube(theory, cube)).collect(),
         start: proof.starts.iter().map(start).collect(),
         splits: Vec::new(),
+        induction: None,
     }
 }

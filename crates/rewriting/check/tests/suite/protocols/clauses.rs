@@ -23,7 +23,7 @@ use crate::suite::support::random::protocol::Fragment;
 
 /// Checks the default properties for all sizes. The search of instances stops at once, so that the engines also get
 /// the properties that are violated. Returns nothing for an invalid model.
-fn prove(model: &mut dyn Model, budget: &Budget) -> Vec<CheckResult> {
+pub(super) fn prove(model: &mut dyn Model, budget: &Budget) -> Vec<CheckResult> {
     let properties = paramcheck_driver::select(model, &[]).properties;
     let options = Options::default();
     match check_with_defaults(model, &properties, &Options { max_states: Some(1), ..options }, budget) {
@@ -32,12 +32,12 @@ fn prove(model: &mut dyn Model, budget: &Budget) -> Vec<CheckResult> {
     }
 }
 
-fn case(name: &str) -> String {
+pub(super) fn case(name: &str) -> String {
     corpus::read(&format!("tests/cases/rewriting/variables/{name}.rws")).text
 }
 
 /// The properties whose names begin with `prefix`.
-fn named(model: &dyn Model, prefix: &str) -> Vec<PropertyId> {
+pub(super) fn named(model: &dyn Model, prefix: &str) -> Vec<PropertyId> {
     model
         .properties()
         .iter()
@@ -46,19 +46,19 @@ fn named(model: &dyn Model, prefix: &str) -> Vec<PropertyId> {
         .collect()
 }
 
-fn result(model: &dyn Model, property: &str) -> CheckResult {
+pub(super) fn result(model: &dyn Model, property: &str) -> CheckResult {
     let options = Options { max_states: Some(1), ..Options::default() };
     check_with_defaults(model, &named(model, property), &options, &Budget::unlimited()).unwrap().remove(0)
 }
 
-fn certificate(text: &str, property: &str) -> ClauseCertificate {
+pub(super) fn certificate(text: &str, property: &str) -> ClauseCertificate {
     let model = load(&source(text));
     let result = result(&*model, property);
     serde_json::from_str(&model.family().unwrap().certificate(&result).unwrap()).unwrap()
 }
 
 /// Returns the reason why a certificate is rejected, if it is.
-fn rejection(text: &str, certificate: &ClauseCertificate) -> Option<String> {
+pub(super) fn rejection(text: &str, certificate: &ClauseCertificate) -> Option<String> {
     let file = SourceFile::new("proof.json", serde_json::to_string(certificate).unwrap());
     match load(&source(text)).family().unwrap().certify(&file, &Budget::unlimited()).unwrap() {
         Certified::Accepted(_) => None,
@@ -124,8 +124,13 @@ fn no_proof_in_the_whole_language_has_a_counterexample() {
     compare_random(Fragment::Whole, seeds(90, 2_000));
 }
 
+#[test]
+fn no_proof_with_sets_and_counts_has_a_counterexample() {
+    compare_random(Fragment::Notation, seeds(130, 2_000));
+}
+
 /// Returns the texts that differ from `text` in one line: it is missing, or it has one other operator or constant.
-fn mutations(text: &str) -> Vec<String> {
+pub(super) fn mutations(text: &str) -> Vec<String> {
     let lines = text.lines().collect_vec();
     let edits = [
         ("==", "!="),
@@ -325,42 +330,6 @@ fn a_large_counter_is_weighed_by_its_value() {
     for wrong in [text(50), twice] {
         assert_ne!(result(&*load(&source(&wrong)), "crowd").verdict(), Verdict::Proved);
     }
-}
-
-#[test]
-fn an_open_invariant_has_a_counterexample_to_induction() {
-    let model = load(&source(&case("quorum-vote")));
-    let results = prove(&mut *load(&source(&case("quorum-vote"))), &Budget::unlimited());
-    let is_open =
-        |result: &&CheckResult| result.details.iter().any(|own| own.key == "counterexample-to-induction");
-    let open = results.iter().find(is_open).unwrap();
-    let why = model.family().unwrap().explain(open, &Selection::Typical, true, &Budget::unlimited()).unwrap();
-    assert!(why.pictures[0].svg.as_ref().is_some_and(|svg| svg.contains("After: the property is violated")));
-}
-
-fn detail(result: &CheckResult, key: &str) -> serde_json::Value {
-    let found = result.details.iter().find(|own| own.key == key);
-    found.unwrap_or_else(|| panic!("{result:#?}")).value.clone()
-}
-
-#[test]
-fn an_invariant_with_exists_has_a_counterexample_to_induction() {
-    let head = "invariant head = tail != none => exists t in Thread: t.state in {inside, detach, await, wake}
-        | t.state == spin & !t.locked;";
-    let found =
-        detail(&result(&*load(&source(&(case("mcs") + head))), "head"), "counterexample-to-induction");
-    assert_eq!(found["step"], "wake -> idle(x)");
-    assert!(found["after"].as_str().unwrap().contains("!((exists y in Thread"), "{found}");
-}
-
-#[test]
-fn an_open_deadlock_names_the_conjunct_that_fails_for_each_step() {
-    let found = detail(&result(&*load(&source(&case("tickets"))), "deadlock"), "potential-deadlock");
-    let needs =
-        found["steps"].as_array().unwrap().iter().map(|step| step["needs"].as_str().unwrap()).collect_vec();
-    assert!(
-        matches!(needs[..], ["x.state == idle", least, "x.state == inside"] if least.contains("x.ticket >"))
-    );
 }
 
 #[test]

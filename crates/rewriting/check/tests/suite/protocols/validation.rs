@@ -5,9 +5,13 @@ use paramcheck_rewriting_model::live::Strength;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_variables::lower::load;
 use paramcheck_rewriting_variables::model::{Expr, ExprKind, Protocol};
+use paramcheck_rewriting_variables::monitor::Monitor;
 use paramcheck_rewriting_variables::plain::Exact;
 use paramcheck_rewriting_variables::product::{Goal, LiveGoal, LiveProduct};
-use paramcheck_rewriting_variables::validation::{Coverage, Projected, Properties, Safety, Validator};
+use paramcheck_rewriting_variables::temporal::Response;
+use paramcheck_rewriting_variables::validation::{
+    Coverage, Monitored, Projected, Properties, Safety, Validator,
+};
 use paramcheck_test_support::scale::{assert_enough, count, every, seeds};
 use paramcheck_text::limits::Budget;
 
@@ -37,8 +41,20 @@ pub(super) fn validate(protocol: &Protocol, random: &mut Random, product_work: u
         .map(|(name, goal)| Safety::new(protocol, name, goal, &budget.with_work(product_work)))
         .collect();
     let states = protocol.architecture.lives.iter().map(|live| (&live.name, LiveGoal::States(&live.form)));
-    let responses = protocol.responses.iter().map(|response| (&response.name, LiveGoal::Response(response)));
-    let liveness = states.chain(responses).filter_map(|(name, goal)| {
+    let once =
+        protocol.responses.iter().map(|response| Response { from: None, ..response.clone() }).collect_vec();
+    let responses =
+        protocol.responses.iter().chain(&once).map(|response| (&response.name, LiveGoal::Response(response)));
+    let goals = states.chain(responses).collect_vec();
+    // The monitors of one protocol have most parts in common, so one property suffices.
+    let monitored = goals
+        .iter()
+        .cycle()
+        .skip(protocol.variables.len() + protocol.actions.len())
+        .take(1)
+        .filter_map(|(name, goal)| Monitored::new(protocol, name, *goal))
+        .collect();
+    let liveness = goals.into_iter().filter_map(|(name, goal)| {
         let mut omitted = LiveProduct::omissible(protocol, goal, budget).unwrap();
         let percent = *random.pick(&[0, 60, 100]);
         omitted.retain(|_| random.chance(percent));
@@ -48,7 +64,8 @@ pub(super) fn validate(protocol: &Protocol, random: &mut Random, product_work: u
             product: LiveProduct::omitting(protocol, goal, &omitted, &budget.with_work(product_work)).ok()?,
         })
     });
-    let properties = Properties { safety, liveness: liveness.collect(), fairness: &protocol.fairness };
+    let properties =
+        Properties { safety, liveness: liveness.collect(), monitored, fairness: &protocol.fairness };
     let mut validator = validator(budget);
     validator.protocol(protocol, &properties).unwrap_or_else(|mismatch| panic!("{mismatch}"));
     validator.coverage
@@ -63,8 +80,55 @@ fn the_translations_of_random_protocols_are_valid() {
         translations.extend(validate(&protocol, &mut Random::new(!seed), PRODUCT_WORK).translations);
     }
     let counts = translations.into_iter().counts();
-    for name in ["the theory", "the product for `deadlock`", "the product for `l0`"] {
+    for name in ["the theory", "the product for `deadlock`", "the product for `l0`", "the monitor for `l0`"] {
         assert_enough!(counts.get(name) >= Some(&10), "{counts:?}");
+    }
+}
+
+#[test]
+fn the_theories_of_random_protocols_with_counts_are_valid() {
+    for fragment in [Fragment::Notation, Fragment::Thresholds] {
+        let mut theories = 0;
+        for seed in seeds(20, 1_000) {
+            let (text, protocol) = protocol(seed, fragment);
+            let _context = Context(seed, &text);
+            let coverage = validate(&protocol, &mut Random::new(!seed), PRODUCT_WORK);
+            theories += usize::from(coverage.translations.contains("the theory"));
+        }
+        assert_enough!(theories >= 5, "{theories}");
+    }
+}
+
+#[test]
+fn the_abstraction_of_variables_with_many_values_is_valid() {
+    let terms = [
+        "n",
+        "p.m",
+        "n + 1",
+        "p.m - 2",
+        "n + p.m",
+        "2 * n",
+        "n % 3",
+        "70 - n",
+        "0",
+        "5",
+        "69",
+        "(if seen[n % 2] then n else 1)",
+    ];
+    for seed in seeds(30, 1_000) {
+        let random = &mut Random::new(seed);
+        let [a, b, c, d, e, f, g] = [(); 7].map(|()| *random.pick(&terms));
+        let [first, second] = [(); 2].map(|()| *random.pick(&["<", "<=", "==", "!=", ">"]));
+        let text = format!("var n: 0..70 = 0; var seen[0..1]: bool = false; component P {{ var m: 0..70 = 5; }} system many P;
+            action go(p: P) when {a} {first} {b} {{ if {d} {second} {e} {{ n := {c}; }} else {{ p.m := {f}; }} }}
+            action see(p: P) when !({d} {first} {g}) {{ seen[p.m % 2] := {a} {second} {g}; }}
+            invariant it = forall p in P: {b} {second} {f};");
+        let _context = Context(seed, &text);
+        assert!(
+            validate(&load(&text).protocol.unwrap(), random, PRODUCT_WORK)
+                .translations
+                .contains("the theory")
+        );
     }
 }
 
@@ -128,6 +192,7 @@ fn each_kind_of_mismatch_is_found() {
         let properties = Properties {
             safety: Vec::new(),
             liveness,
+            monitored: Vec::new(),
             fairness: &protocol.fairness.throughout(Strength::Weak),
         };
         let mismatch =
@@ -179,5 +244,44 @@ fn a_wrong_exact_protocol_is_noticed() {
     for (old, new, problem) in changes {
         let mismatch = validate(&right.replace(old, new)).expect_err(new).to_string();
         assert!(mismatch.contains(problem) && mismatch.contains("P#1 = "), "{new}: {mismatch}");
+    }
+}
+
+/// Parts of the monitor of a slightly different model simulate a faulty translation.
+#[test]
+fn a_wrong_monitor_is_noticed() {
+    let right = "type Stamp ordered; var clock: Stamp? = none; system many P;
+        component P { states a, b, c; init a; var x: bool = any; }
+        action go(p: P, s: Stamp) when p.state == a & p.x & s > clock { p.state := b; clock := s; }
+        action stop(p: P) when p.state == b { p.state := c; } action flip(p: P) { p.x := !p.x; }
+        fair weak *; live it = a ~> c;";
+    let monitor = |text: &str| {
+        let protocol = load(text).protocol.unwrap();
+        Monitor::all(&protocol, LiveGoal::States(&protocol.architecture.lives[0].form)).unwrap().remove(0)
+    };
+    let protocol = load(right).protocol.unwrap();
+    let validate = |monitors| {
+        let goal = LiveGoal::States(&protocol.architecture.lives[0].form);
+        let monitored = vec![Monitored { name: "it", goal, monitors }];
+        let properties =
+            Properties { safety: Vec::new(), liveness: Vec::new(), monitored, fairness: &protocol.fairness };
+        Validator::new(20, &Budget::unlimited()).protocol(&protocol, &properties)
+    };
+    validate(vec![monitor(right)]).unwrap();
+    let changed = |old, new| vec![monitor(&right.replace(old, new))];
+    let mut forgetful = monitor(right);
+    forgetful.steps = changed("p.x := !p.x;", "").remove(0).steps;
+    let wrong = [
+        (changed("p.state == b", "p.state == b & p.x"), "lacks the step `stop"),
+        (changed("a & p.x", "a"), "assumes fairness for `go`"),
+        (changed("weak *", "weak go | flip"), "assumes fairness for `go | flip`"),
+        (changed("a ~> c", "b ~> c"), "lacks the beginning of a wait"),
+        (changed("a ~> c", "a ~> b"), "ends a wait too early"),
+        (vec![forgetful], "has a wrong precondition for `flip"),
+        (Vec::new(), "lacks the waits of a type"),
+    ];
+    for (monitors, problem) in wrong {
+        let mismatch = validate(monitors).expect_err(problem).to_string();
+        assert!(mismatch.contains(problem), "{problem}: {mismatch}");
     }
 }

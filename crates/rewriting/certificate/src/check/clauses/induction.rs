@@ -1,0 +1,196 @@
+//! Checks a proof by induction: reads its lemmas, and replays the refutation of each obligation. Nothing is searched.
+
+use std::sync::Arc;
+
+use itertools::Itertools;
+use paramcheck_rewriting_model::logic::cube::{Cube, element, position};
+use paramcheck_rewriting_model::logic::formula::Formula;
+use paramcheck_rewriting_model::logic::obligation::{Obligation, constant};
+use paramcheck_rewriting_model::logic::theory::{Goal, MAX_ARITY, Meaning, SortId, Theory};
+use paramcheck_rewriting_model::logic::threshold::{
+    Bound, Count, MAX_BOUNDS, MAX_COUNTS, MAX_WEIGHT, Pigeonhole, Subject, Threshold, Time,
+};
+use paramcheck_text::limits::{Budget, Stop};
+
+use super::ground::Ground;
+use super::read::{self, Read, Vocabulary, reject};
+use crate::data::induction::{self as data, Inference};
+
+/// The maximum number of nested targets in a formula. Each multiplies the size of a weakest precondition.
+const MAX_TARGETS: usize = 12;
+
+/// Checks that no reachable state is in `goal`, given that none is in one of `clauses`.
+pub(super) fn check(
+    theory: &Theory,
+    clauses: &[Cube],
+    goal: &Goal,
+    proof: &data::Induction,
+    budget: &Budget,
+) -> Read<()> {
+    let mut extended = theory.clone();
+    let mut derived = Vec::new();
+    for written in &proof.thresholds {
+        budget.check()?;
+        let anchors = read::sorts(theory, &written.anchors)?;
+        let field = extended.define_threshold(&anchors, threshold(theory, &anchors, written)?);
+        derived.push((written.name.as_str(), field));
+    }
+    let theory = &extended;
+    let vocabulary = Vocabulary { theory, derived };
+    let lemmas: Vec<_> =
+        proof.lemmas.iter().map(|lemma| formula(&vocabulary, &[], &lemma.formula, 0)).try_collect()?;
+    let clauses = clauses.iter().map(|cube| theory.clause(cube)).collect();
+    let checker = Checker { vocabulary, axiom: theory.axiom(), laws: theory.laws(), clauses, budget };
+
+    for (index, (lemma, written)) in lemmas.iter().zip(&proof.lemmas).enumerate() {
+        if !checker.refutes(&Obligation::start(theory, lemma), &[], Some(&written.start))? {
+            return reject(format!("lemma {index} may be false in an initial state"));
+        }
+        for (at, step) in theory.steps.iter().filter(|step| theory.affects(step, lemma)).enumerate() {
+            if !checker.refutes(&Obligation::step(theory, lemma, step), &lemmas, written.steps.get(at))? {
+                return reject(format!("`{}` may violate lemma {index}", step.name));
+            }
+        }
+    }
+    for (at, case) in goal.cases().iter().enumerate() {
+        if !checker.refutes(&Obligation::error(theory, goal, case), &lemmas, proof.error.get(at))? {
+            return reject("the lemmas do not exclude the error");
+        }
+    }
+    Ok(())
+}
+
+struct Checker<'a> {
+    vocabulary: Vocabulary<'a>,
+    axiom: Formula,
+    laws: Vec<Formula>,
+    clauses: Vec<Formula>,
+    budget: &'a Budget,
+}
+
+impl Checker<'_> {
+    /// Whether `refutation`, which may assume `lemmas`, shows that no reachable state satisfies `obligation`.
+    fn refutes(
+        &self,
+        obligation: &Obligation<'_>,
+        lemmas: &[Formula],
+        refutation: Option<&data::Refutation>,
+    ) -> Read<bool> {
+        let Some(refutation) = refutation else { return Ok(false) };
+        let mut ground = Ground::new(obligation.theory, obligation.constants().collect(), self.budget);
+        ground.assume(&obligation.formula, &[])?;
+        for inference in refutation {
+            match inference {
+                Inference::Axiom => ground.assume(&self.axiom, &[])?,
+                Inference::Law(index) => ground.assume(premise(&self.laws, *index, "law")?, &[])?,
+                Inference::Clause(index) => ground.assume(premise(&self.clauses, *index, "clause")?, &[])?,
+                Inference::Lemma(index) => ground.assume(premise(lemmas, *index, "lemma")?, &[])?,
+                Inference::Instance(quantifier, constant) => ground.instance(*quantifier, *constant)?,
+                Inference::Witness(quantifier) => ground.witness(*quantifier)?,
+                Inference::Split { over, bounds, above } => {
+                    let sort = counted_sort(obligation.theory, over)?;
+                    let bounds =
+                        bounds.iter().map(|bound| self.bound(&ground.sorts, sort, bound)).try_collect()?;
+                    let split = Pigeonhole { sort, bounds, above: (*above).into() };
+                    if split.bounds.len() > MAX_BOUNDS || !obligation.theory.justifies(&split) {
+                        return reject("the assumptions do not imply the side condition of a split");
+                    }
+                    ground.assume(&obligation.split(&split), &split.arguments().collect_vec())?;
+                }
+            }
+        }
+        Ok(ground.is_contradictory()?)
+    }
+
+    /// Reads a bound on the weights of the components of `sort`. `constants` has the sorts of the constants.
+    fn bound(&self, constants: &[SortId], sort: SortId, written: &data::Bound) -> Read<Bound> {
+        let (text, time, is_positive) = match *written {
+            data::Bound::Before(ref text, is_positive) => (text, Time::Before, is_positive),
+            data::Bound::After(ref text, is_positive) => (text, Time::After, is_positive),
+            data::Bound::Singleton(member, is_positive) if constants.get(member) == Some(&sort) => {
+                return Ok(Bound { subject: Subject::Singleton(constant(member)), is_positive });
+            }
+            data::Bound::Singleton(member, _) => {
+                return reject(format!("constant {member} does not have the type of its split"));
+            }
+        };
+        let atom = self.vocabulary.atom(constants, text)?.renamed(&|name| constant(position(name)));
+        match &self.vocabulary.theory.fields[atom.field].meaning {
+            Meaning::Threshold(threshold) if threshold.weighs(sort) => {
+                Ok(Bound { subject: Subject::Threshold(atom, time), is_positive })
+            }
+            _ => reject(format!("`{text}` does not count the type of its split")),
+        }
+    }
+}
+
+fn premise<'a>(all: &'a [Formula], index: usize, kind: &str) -> Read<&'a Formula> {
+    all.get(index).map_or_else(|| reject(format!("{kind} {index} cannot be assumed here")), Ok)
+}
+
+fn counted_sort(theory: &Theory, name: &str) -> Read<SortId> {
+    let sort = read::sort(theory, name)?;
+    if theory.is_component(sort) { Ok(sort) } else { reject(format!("`{name}` is not a component type")) }
+}
+
+fn threshold(theory: &Theory, anchors: &[SortId], written: &data::Threshold) -> Read<Threshold> {
+    let is_well_formed = anchors.len() <= MAX_ARITY
+        && written.scale > 0
+        && written.coefficients.len() == theory.unknowns()
+        && written.counts.len() <= MAX_COUNTS
+        && written.counts.iter().all(|(weight, _)| (-MAX_WEIGHT..=MAX_WEIGHT).contains(weight));
+    if !is_well_formed {
+        return reject(format!("the threshold variable `{}` is not well-formed", written.name));
+    }
+    let sort = counted_sort(theory, &written.over)?;
+    let vocabulary = Vocabulary { theory, derived: Vec::new() };
+    let mut counts = Vec::new();
+    for (weight, condition) in &written.counts {
+        let condition = formula(&vocabulary, &[anchors, &[sort]].concat(), condition, 0)?;
+        counts.push(Count { weight: *weight, condition });
+    }
+    let coefficients = written.coefficients.clone();
+    Ok(Threshold { sort, counts, scale: written.scale, coefficients, constant: written.constant })
+}
+
+/// Reads a formula whose free names have the sorts `scope`, and that is inside this many `targets`.
+fn formula(
+    vocabulary: &Vocabulary<'_>,
+    scope: &[SortId],
+    written: &data::Formula,
+    targets: usize,
+) -> Read<Formula> {
+    let theory = vocabulary.theory;
+    let name = element(scope.len());
+    let part = |part| formula(vocabulary, scope, part, targets);
+    let below =
+        |sort, body, targets| formula(vocabulary, &[scope, &[sort]].concat(), body, targets).map(Arc::new);
+    Ok(match written {
+        data::Formula::And(parts) => Formula::And(parts.iter().map(part).try_collect()?),
+        data::Formula::Or(parts) => Formula::Or(parts.iter().map(part).try_collect()?),
+        data::Formula::Test(words) => {
+            let (atom, values) = vocabulary.literal(scope, words)?;
+            Formula::Test(atom, values)
+        }
+        &data::Formula::Same(left, right, is_equal) if left.max(right) < scope.len() => {
+            Formula::Same(element(left), element(right), is_equal)
+        }
+        data::Formula::Same(..) => return reject("a formula has a free name"),
+        data::Formula::Target(..) if targets == MAX_TARGETS => return Err(Stop::Work.into()),
+        data::Formula::Target(text, body) => {
+            let atom = vocabulary.atom(scope, text)?;
+            let Some(sort) = theory.fields[atom.field].range.sort() else {
+                return reject(format!("`{text}` is not a reference"));
+            };
+            Formula::Target(name, atom, below(sort, body, targets + 1)?)
+        }
+        data::Formula::Exists(sort, body) => {
+            let sort = read::sort(theory, sort)?;
+            Formula::Exists(name, sort, below(sort, body, targets)?)
+        }
+        data::Formula::Forall(sort, body) => {
+            let sort = read::sort(theory, sort)?;
+            Formula::Forall(name, sort, below(sort, body, targets)?)
+        }
+    })
+}

@@ -1,0 +1,116 @@
+//! The format of a proof by induction: lemmas, and a refutation of each of their obligations.
+//!
+//! Names are positions. In a formula, each binder binds the next position. Fields and literals are written as in a
+//! [cube](super::clauses::Cube). `docs/internals/induction.md` gives the rules and the soundness argument.
+
+use serde::{Deserialize, Serialize};
+
+/// Lemmas that are inductive together, given the clauses, and that exclude the error.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Induction {
+    /// The threshold variables that the lemmas and the splits name.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub thresholds: Vec<Threshold>,
+    /// The lemmas.
+    pub lemmas: Vec<Lemma>,
+    /// A refutation of each case of the error.
+    pub error: Vec<Refutation>,
+}
+
+/// A derived Boolean, which says `scale * (weighted sum of the counts) + coefficients · unknowns + constant >= 0`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Threshold {
+    /// The name.
+    pub name: String,
+    /// The types of the arguments.
+    pub anchors: Vec<String>,
+    /// The type of the counted components.
+    pub over: String,
+    /// Each weight with its condition, which is about the arguments and then the counted component.
+    pub counts: Vec<(i64, Formula)>,
+    /// The factor of the counts.
+    pub scale: i64,
+    /// The factor of each parameter, and then of the size of each component type.
+    pub coefficients: Vec<i64>,
+    /// The constant.
+    pub constant: i64,
+}
+
+/// A formula in negation normal form.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Formula {
+    /// A conjunction.
+    And(Vec<Formula>),
+    /// A disjunction.
+    Or(Vec<Formula>),
+    /// A literal.
+    Test(Vec<String>),
+    /// Two names, and whether they are equal.
+    Same(usize, usize, bool),
+    /// This reference has a target, which satisfies the body.
+    Target(String, Box<Formula>),
+    /// Some element of this type satisfies the body.
+    Exists(String, Box<Formula>),
+    /// Every element of this type satisfies the body.
+    Forall(String, Box<Formula>),
+}
+
+/// A formula that holds in every reachable state.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Lemma {
+    /// The formula.
+    pub formula: Formula,
+    /// The refutation of an initial state that violates it.
+    pub start: Refutation,
+    /// A refutation for each step that changes one of its fields, in the order of the steps.
+    pub steps: Vec<Refutation>,
+}
+
+/// Inferences whose results contradict an obligation.
+///
+/// *Quantifiers* are numbered in the order in which they appear outside other quantifiers: in the obligation, and then
+/// in each result. A `target` counts as one. *Constants* are the step's parameters, and then the witnesses.
+pub type Refutation = Vec<Inference>;
+
+/// A step of a [`Refutation`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, rename_all = "snake_case")]
+pub enum Inference {
+    /// Assumes the part of the initial condition that no step changes.
+    Axiom,
+    /// Assumes the law at this position.
+    Law(usize),
+    /// Assumes the clause at this position.
+    Clause(usize),
+    /// Assumes the lemma at this position.
+    Lemma(usize),
+    /// Applies a `forall` or a `target` to a constant.
+    Instance(usize, usize),
+    /// Names the element of an `exists` or a `target` by a new constant.
+    Witness(usize),
+    /// If all bounds hold, then some component has a combined weight greater than `above`.
+    Split {
+        /// The type of the component.
+        over: String,
+        /// The bounds.
+        bounds: Vec<Bound>,
+        /// The weight that is exceeded.
+        above: i32,
+    },
+}
+
+/// A lower bound on a total weight. The weights are negated if the Boolean is false.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Bound {
+    /// A threshold variable at some constants has this value before the step.
+    Before(String, bool),
+    /// It has this value after the step.
+    After(String, bool),
+    /// Exactly one component equals this constant.
+    Singleton(usize, bool),
+}

@@ -1,0 +1,329 @@
+//! Proofs by induction: inductive sets, axioms and counts, their certificates, and counterexamples to induction.
+
+use itertools::Itertools;
+use paramcheck_driver::check_with_defaults;
+use paramcheck_interface::{About, CheckResult, Model, Options, PropertyId, Selection, Verdict};
+use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
+use paramcheck_rewriting_certificate::data::induction::{Induction, Inference, Refutation};
+use paramcheck_test_support::corpus;
+use paramcheck_test_support::scale::{assert_enough, every, seeds};
+use paramcheck_test_support::tools::Session;
+use paramcheck_text::limits::Budget;
+use serde_json::{Value, json};
+
+use super::clauses::{case, certificate, mutations, named, rejection, result};
+use super::differential::Context;
+use super::{load, sized, source, try_load};
+use crate::suite::support::random::protocol::{Fragment, protocol};
+
+fn read(name: &str) -> String {
+    corpus::read(&format!("tests/cases/rewriting/{name}.rws")).text
+}
+
+fn decide(text: &str, property: &str) -> CheckResult {
+    result(&*load(&source(text)), property)
+}
+
+/// Returns the output of `--why` for a property that must be proved.
+fn why(text: &str, property: &str) -> String {
+    let model = load(&source(text));
+    let result = result(&*model, property);
+    assert_eq!(result.verdict(), Verdict::Proved, "{result:#?}");
+    let family = model.family().unwrap();
+    family.explain(&result, &Selection::Typical, false, &Budget::unlimited()).unwrap().remarks.join("\n")
+}
+
+fn refutations(proof: &mut Induction) -> impl Iterator<Item = &mut Refutation> {
+    let lemmas = proof.lemmas.iter_mut().flat_map(|lemma| lemma.steps.iter_mut().chain([&mut lemma.start]));
+    lemmas.chain(&mut proof.error)
+}
+
+fn is_split(inference: &Inference) -> bool {
+    matches!(inference, Inference::Split { .. })
+}
+
+/// Returns the verdicts of an exhaustive search of the instances up to `size`.
+fn explore(model: &dyn Model, properties: &[PropertyId], size: usize) -> Vec<Verdict> {
+    let instances = sized(model, 1..=size).unwrap();
+    let results = check_with_defaults(&*instances, properties, &Options::default(), &Budget::unlimited());
+    results.unwrap().iter().map(CheckResult::verdict).collect()
+}
+
+#[test]
+fn an_inductive_set_is_proved_as_written_in_any_order() {
+    let text = read("induction/clh-lemmas");
+    let (mut lemmas, model): (Vec<_>, Vec<_>) = text.lines().partition(|line| line.starts_with("invariant"));
+    for _ in 0..3 {
+        let why = why(&[&model[..], &lemmas].concat().join("\n"), "mutex");
+        assert!(why.starts_with("// inductive as written"), "{why}");
+        lemmas.reverse();
+        lemmas[2..].rotate_left(3);
+    }
+}
+
+#[test]
+fn init_is_an_axiom_only_for_the_variables_that_no_step_changes() {
+    let text =
+        "component S { var vote: Q? = none; } component Q { var has[S]: bool = any; var won: bool = any; }
+        system many S, many Q;
+        init forall p, q in Q: !p.won & exists s in S: p.has[s] & q.has[s];
+        action cast(s: S, q: Q) when s.vote == none { s.vote := q; }
+        action win(q: Q) when forall s in S: q.has[s] => s.vote == q { q.won := true; }
+        invariant one = forall p, q in Q: p.won & q.won => p == q;";
+    let honest = certificate(text, "one");
+    assert_eq!(rejection(text, &honest), None);
+    let shrinking = text.replace("s.vote := q;", "s.vote := q; for r in Q { r.has[s] := false; }");
+    assert!(rejection(&shrinking, &honest).is_some());
+    assert_eq!(decide(&shrinking, "one").verdict(), Verdict::Violated);
+}
+
+#[test]
+fn a_variable_with_many_values_keeps_its_bounds() {
+    let text = read("induction/byte-counter").replace("uses < MAX", "uses < 200");
+    assert_eq!(decide(&format!("{text} invariant low = uses <= 200;"), "low").verdict(), Verdict::Proved);
+    assert_ne!(decide(&format!("{text} invariant low = uses <= 199;"), "low").verdict(), Verdict::Proved);
+}
+
+#[test]
+fn explanations_use_comparisons_and_counts_and_can_be_pasted() {
+    for (name, property, expected) in [
+        ("../../../examples/variables/chain-replication", "durable", "= clock >= acked;"),
+        ("induction/futex", "no_lost_wakeup", "exists"),
+        ("quorums/majority-vote", "agreement", "x.chosen => 2 * count(j in Node: j.vote == x) > #Node;"),
+        ("quorums/bracha", "agreement", "count(j in Node: j.faulty | j.echo == x) >= #Node - T"),
+    ] {
+        let inferred = why(&read(name), property);
+        assert!(inferred.contains(expected), "{inferred}");
+        let pasted = why(&(read(name) + &inferred), "why1");
+        // The facts about the topology are not printed.
+        assert!(pasted.starts_with("// inductive as written") || inferred.contains("topology"), "{pasted}");
+    }
+}
+
+#[test]
+fn a_certificate_is_rejected_with_a_stronger_split_or_without_splits() {
+    for (name, property) in
+        [("majority-vote", "agreement"), ("bracha", "agreement"), ("k-exclusion", "bounded")]
+    {
+        let text = read(&format!("quorums/{name}"));
+        let mut honest = certificate(&text, property);
+        assert_eq!(rejection(&text, &honest), None);
+        let count =
+            refutations(honest.induction.as_mut().unwrap()).flatten().filter(|step| is_split(step)).count();
+        assert!(count >= 3, "{name}");
+        for position in 0..count {
+            let mut forged = honest.clone();
+            let steps = refutations(forged.induction.as_mut().unwrap()).flatten();
+            if let Some(Inference::Split { above, .. }) = steps.filter(|step| is_split(step)).nth(position) {
+                *above += 1;
+            }
+            assert!(rejection(&text, &forged).unwrap().contains("side condition"), "{name}");
+        }
+        refutations(honest.induction.as_mut().unwrap())
+            .for_each(|steps| steps.retain(|step| !is_split(step)));
+        assert!(rejection(&text, &honest).is_some(), "{name}");
+    }
+}
+
+#[test]
+fn a_certificate_is_rejected_for_a_weaker_threshold_or_assumption() {
+    let text = read("quorums/bracha");
+    let honest = certificate(&text, "agreement");
+    assert!(rejection(&text.replace("#Node > 3", "#Node >= 3"), &honest).unwrap().contains("side condition"));
+    for (strong, weak) in [(">= T + 1", ">= T"), ("#Node - T", "#Node - T - 1"), ("<= T", "<= T + 1")] {
+        assert!(rejection(&text.replace(strong, weak), &honest).is_some(), "{weak}");
+    }
+    // Here the certificate agrees with the model, so only the arithmetic is wrong.
+    let mut forged = certificate(&read("quorums/majority-vote"), "agreement");
+    forged.induction.as_mut().unwrap().thresholds[0].constant += 1;
+    assert!(rejection(&read("quorums/majority-vote-half"), &forged).unwrap().contains("side condition"));
+}
+
+#[test]
+fn forged_refutations_are_rejected_for_their_reason() {
+    let text = "component P { var on: bool = false; } component Rare { } var flag: bool = false;
+        S() <- new p . (P(p)) | new p, r . (P(p), Rare(r), S());
+        init forall r in Rare: flag;
+        action go(p: P) when 2 * count(j in P: !j.on) > #P { p.on := true; }
+        error some = exists p in P: p.on;";
+    let never = json!({ "or": [] });
+    let off = json!({ "forall": ["P", { "test": ["P.on(0)", "false"] }] });
+    let flagged = json!({ "and": [{ "test": ["flag()", "true"] }, { "forall": ["Rare", never] }] });
+    let split =
+        |over: &str, bounds: Value| json!([{ "split": { "over": over, "bounds": bounds, "above": -1 } }]);
+    for (formula, start, reason) in [
+        (&never, json!([]), "may be false in an initial state"),
+        (&never, json!([{ "lemma": 0 }]), "cannot be assumed here"),
+        (&never, json!([{ "clause": 0 }]), "cannot be assumed here"),
+        (&off, json!([{ "witness": 0 }, { "instance": [1, 0] }]), "`go` may violate lemma 0"),
+        (&off, json!([{ "witness": 1 }]), "has no witness"),
+        (&off, json!([{ "witness": 0 }, { "instance": [0, 0] }]), "does not apply"),
+        (&off, json!([{ "witness": 0 }, { "instance": [2, 0] }]), "does not apply"),
+        (&off, json!([{ "witness": 9 }]), "there is no quantifier"),
+        // There may be no `Rare`, so the witness of a false quantifier must not count as one.
+        (&flagged, json!([{ "witness": 0 }, { "instance": [2, 0] }]), "may be false in an initial state"),
+        (&never, split("Rare", json!([])), "side condition"),
+        (&never, split("P", json!([{ "singleton": [0, true] }])), "does not have the type"),
+        (&never, split("P", json!([{ "before": ["flag()", true] }])), "does not count"),
+        (&json!({ "same": [0, 0, true] }), json!([]), "free name"),
+        (&json!({ "target": ["flag()", never] }), json!([]), "not a reference"),
+        (&json!({ "and": [] }), json!([]), "do not exclude the error"),
+    ] {
+        let induction =
+            json!({ "lemmas": [{ "formula": formula, "start": start, "steps": [] }], "error": [] });
+        let found = rejection(text, &forgery(&json!([]), &induction));
+        assert!(found.as_ref().is_some_and(|found| found.contains(reason)), "{induction}: {found:?}");
+    }
+    // The checker of clauses would take a threshold variable to be constant.
+    let clauses = json!([{ "elements": [], "literals": [["threshold 1()", "false"]] }]);
+    assert!(rejection(text, &forgery(&clauses, &Value::Null)).unwrap().contains("unknown field"));
+}
+
+fn forgery(clauses: &Value, induction: &Value) -> ClauseCertificate {
+    let forged = json!({
+        "format": "paramcheck-certificate", "version": 2, "kind": "clauses", "error": "some", "formula": "",
+        "witnesses": [], "clauses": clauses, "start": [], "induction": induction,
+    });
+    serde_json::from_value(forged).unwrap()
+}
+
+/// The search never offers a wrong proof, so this tests the checker on its own.
+#[test]
+fn no_certificate_is_accepted_for_a_mutant_with_a_counterexample() {
+    let mut accepted = 0;
+    for (name, property) in [("quorums/raft-election", "oneLeader"), ("induction/majority-lock", "agreement")]
+    {
+        let honest = certificate(&read(name), property);
+        for text in mutations(&read(name).replace("; ", ";\n").replace(" & ", "\n & ")) {
+            let Some(model) = try_load(&source(&text)).model else { continue };
+            let properties = named(&*model, property);
+            if !properties.is_empty() && rejection(&text, &honest).is_none() {
+                assert_eq!(explore(&*model, &properties, 4), [Verdict::Proved], "{text}");
+                accepted += 1;
+            }
+        }
+    }
+    assert!(accepted >= 5, "{accepted}");
+}
+
+#[test]
+#[expect(clippy::print_stdout, reason = "long runs report their statistics")]
+fn no_proof_with_counts_has_a_counterexample_with_seven_nodes() {
+    let mut proofs = 0;
+    let mut with_splits = 0;
+    for seed in seeds(4, 3_000) {
+        let (text, _) = protocol(seed, Fragment::Thresholds);
+        let _context = Context(seed, &text);
+        let model = load(&source(&text));
+        let properties = ["agreement", "validity", "supported"].map(|name| named(&*model, name)[0]);
+        let options = Options { max_states: Some(1), ..Options::default() };
+        let results =
+            check_with_defaults(&*model, &properties, &options, &Budget::unlimited().with_work(2_000));
+        let mut proved = Vec::new();
+        for (property, result) in properties.into_iter().zip(results.unwrap()) {
+            if result.verdict() == Verdict::Proved {
+                proved.push(property);
+                with_splits +=
+                    usize::from(model.family().unwrap().certificate(&result).unwrap().contains("\"split\""));
+            }
+        }
+        if !proved.is_empty() {
+            assert_eq!(explore(&*model, &proved, 7), vec![Verdict::Proved; proved.len()]);
+        }
+        proofs += proved.len();
+    }
+    println!("{proofs} proofs, of which {with_splits} have a split");
+    assert_enough!(with_splits >= 2, "{with_splits}");
+}
+
+fn counterexample(result: &CheckResult) -> &Value {
+    let found = result.details.iter().find(|detail| detail.key == "counterexample-to-induction");
+    &found.unwrap_or_else(|| panic!("{result:#?}")).value
+}
+
+fn facts<'a>(counterexample: &'a Value, label: &str) -> Vec<&'a str> {
+    let facts = counterexample["facts"].as_array().unwrap().iter().filter(|fact| fact["label"] == label);
+    facts.map(|fact| fact["text"].as_str().unwrap()).collect()
+}
+
+#[test]
+fn a_counterexample_to_induction_is_a_step_of_a_real_instance() {
+    let result = decide(&read("induction/echo"), "covered");
+    let found = counterexample(&result);
+    let variables = found["state"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .flat_map(|row| row["variables"].as_array().unwrap())
+        .collect_vec();
+    assert_eq!(
+        variables.iter().filter(|variable| variable["name"] == "root" && variable["value"] == "true").count(),
+        1
+    );
+    assert_eq!(facts(found, "step"), ["answer(Node#1)"]);
+    assert_eq!(facts(found, "changes"), ["Node#1.state := done"]);
+    assert!(result.advice[0].text.starts_with("add an invariant"));
+}
+
+#[test]
+fn a_counterexample_to_induction_shows_a_count_as_written() {
+    let result = decide(&read("quorums/read-write-no-lemma"), "fresh");
+    assert_eq!(facts(counterexample(&result), "guard"), ["`count(j in Node: j.replied) >= R`"]);
+}
+
+/// The proof needs an induction along the line.
+#[test]
+fn the_lack_of_a_counterexample_to_induction_is_reported() {
+    let result = decide(&case("sorting-line"), "unsorted");
+    assert!(
+        result.remarks.iter().any(|remark| remark.starts_with("no counterexample to induction")),
+        "{result:#?}"
+    );
+}
+
+#[test]
+fn an_unsupported_count_is_quoted() {
+    let text = read("quorums/majority-vote").replace(
+        "2 * count(j in Node: j.vote == v) > #Node",
+        "count(j in Node: j.vote == v) * #Node == #Node * #Node",
+    );
+    let remarks = decide(&text, "agreement").remarks.concat();
+    assert!(
+        remarks.contains("`count(j in Node: j.vote == v)` is in an expression that is not linear"),
+        "{remarks}"
+    );
+}
+
+#[test]
+#[ignore = "runs Z3"]
+fn z3_confirms_the_obligations_and_the_side_conditions() {
+    let proofs = [
+        ("quorums/bracha", "agreement"),
+        ("quorums/majority-vote", "agreement"),
+        ("quorums/leader-decides", "agreement"),
+        ("quorums/paxos", "agreement"),
+        ("quorums/k-exclusion", "bounded"),
+        ("quorums/raft-election", "oneLeader"),
+        ("quorums/srikanth-toueg", "relay"),
+        ("quorums/read-write", "fresh"),
+        ("induction/raft-lemmas", "one_leader"),
+        ("quorums/one-third", "agreement"),
+        ("quorums/bosco", "consistent"),
+        ("induction/stealing", "deadlock"),
+    ];
+    for (name, property) in every(4, 1, proofs) {
+        let model = load(&source(&read(name)));
+        let about = About { properties: &named(&*model, property), ..About::default() };
+        let script = String::from_utf8(model.emit("smt", &about, &Budget::unlimited()).unwrap()).unwrap();
+        let answers = |script: &str| {
+            let mut session = Session::new();
+            session.write("proof.smt", script);
+            session.output("z3", &["-smt2", "proof.smt"])
+        };
+        assert_eq!(answers(&script), "unsat\n".repeat(script.matches("(check-sat)").count()), "{name}");
+        if name == "quorums/bracha" {
+            let weaker = script.replace("(* (- 3) unknown0)", "(* (- 2) unknown0)");
+            assert!(answers(&weaker).lines().any(|answer| answer == "sat"));
+        }
+    }
+}

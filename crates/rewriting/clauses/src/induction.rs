@@ -1,0 +1,347 @@
+//! Proves the properties by induction as they are written, and infers the clauses that this needs.
+//!
+//! This is the Houdini algorithm (Flanagan and Leino, FME 2001), with candidates that are created on demand. Each
+//! property is a *claim*, which may assume all others. A claim is first tested in small instances (`finite`). A
+//! counterexample to induction there yields a guess that excludes its first state (`views`), or else refutes the claim.
+//! A claim without one goes to the [refuter](crate::refute), whose proof says which other claims are needed.
+//!
+//! This file does the bookkeeping, and `infer` the work on one obligation. `counterexample` explains a failure.
+
+mod counterexample;
+mod counts;
+mod finite;
+mod infer;
+mod instances;
+mod topology;
+mod views;
+
+pub use counterexample::{Counterexample, Diagnosis};
+pub(crate) use infer::infer;
+use itertools::Itertools;
+use paramcheck_rewriting_model::logic::formula::Formula;
+use paramcheck_rewriting_model::logic::obligation::Obligation;
+use paramcheck_rewriting_model::logic::proof::{Induction, Inference, Lemma, Proof, Provenance, Refutation};
+use paramcheck_rewriting_model::logic::theory::{FieldId, Meaning, StepId};
+use paramcheck_text::graph::reachable;
+use paramcheck_text::limits::Stop;
+use rustc_hash::FxHashSet;
+
+use crate::cover::ClauseId;
+use crate::cube::{Cube, Pattern};
+use crate::refute::{Arithmetic, Premise, Refuter};
+use crate::search::{Ending, Search};
+
+/// The work for one obligation of properties that are tried as they are written.
+const WORK: u64 = 1_000_000;
+/// The generation of the elements that most refutations stay within.
+const GENERATION: usize = 2;
+
+/// The result of each property so far.
+type Endings = [Option<Ending>];
+
+/// The origin of a [`Claim`].
+enum Source {
+    /// The lemmas exclude the error of the property at this position.
+    Error(usize),
+    /// One case of that error is unreachable.
+    Property(usize),
+    /// No reachable state is in the cube.
+    Guess(Cube, Box<Pattern>),
+}
+
+/// The kind of an obligation.
+#[derive(Clone)]
+enum Duty {
+    Start,
+    Step(StepId),
+    /// This case of the error of the property at this position.
+    Error(usize, Formula),
+}
+
+/// A lemma, or the claim that the lemmas exclude an error.
+struct Claim {
+    source: Source,
+    /// The lemma, or the negation of the error.
+    formula: Formula,
+    /// The obligations. Their refutations name claims and clauses by their positions in [`Claims`].
+    duties: Vec<(Duty, Option<Refutation>)>,
+    /// The number of small instances that are known to have no counterexample.
+    tested: usize,
+    is_dropped: bool,
+}
+
+/// The claims, and what they may assume.
+struct Claims {
+    all: Vec<Claim>,
+    /// The clauses that have been proved without them.
+    clauses: Vec<(ClauseId, Formula)>,
+    axiom: Formula,
+    laws: Vec<Formula>,
+    arithmetic: Arithmetic,
+}
+
+/// An obligation without a refutation.
+#[derive(Clone, Copy)]
+struct Task {
+    claim: usize,
+    duty: usize,
+}
+
+/// Returns `left of` if the closure of a link matters. The laws about extreme components are stated in that order.
+fn closure_order(search: &Search<'_>) -> Option<FieldId> {
+    let is_closure = |field: &FieldId| matches!(search.theory.fields[*field].meaning, Meaning::Closure(_));
+    search.relations.iter().any(is_closure).then_some(search.theory.left)
+}
+
+fn lemmas_of(refutation: &Refutation) -> impl Iterator<Item = usize> {
+    refutation.iter().filter_map(|step| if let Inference::Lemma(claim) = step { Some(*claim) } else { None })
+}
+
+impl Claim {
+    fn refutations(&self) -> impl Iterator<Item = &Refutation> {
+        self.duties.iter().filter_map(|(_, refutation)| refutation.as_ref())
+    }
+
+    fn property(&self) -> Option<usize> {
+        if let Source::Error(position) | Source::Property(position) = self.source {
+            Some(position)
+        } else {
+            None
+        }
+    }
+
+    fn is_lemma(&self) -> bool {
+        !matches!(self.source, Source::Error(_))
+    }
+}
+
+impl Claims {
+    /// Creates the claims of the properties that are not violated.
+    fn new(search: &Search<'_>, endings: &Endings) -> Claims {
+        let theory = &search.theory;
+        let mut claims = Claims {
+            all: Vec::new(),
+            clauses: Vec::new(),
+            axiom: theory.axiom(),
+            laws: theory.laws(),
+            arithmetic: Arithmetic::default(),
+        };
+        claims.import_clauses(search);
+        for (position, (property, ending)) in search.properties.iter().zip(endings).enumerate() {
+            let cases = property.goal.cases();
+            if property.is_invariant() && !matches!(ending, Some(Ending::Violated(_))) {
+                for case in &cases {
+                    claims.add_lemma(
+                        search,
+                        Source::Property(position),
+                        theory.normalized(&case.negated(), &[]),
+                    );
+                }
+            }
+            if property.is_wanted && Ending::is_open(ending.as_ref()) {
+                let formula =
+                    Obligation::error(theory, &property.goal, &property.goal.condition).formula.negated();
+                let duties = cases.into_iter().map(|case| (Duty::Error(position, case), None)).collect();
+                claims.all.push(Claim {
+                    source: Source::Error(position),
+                    formula,
+                    duties,
+                    tested: 0,
+                    is_dropped: false,
+                });
+            }
+        }
+        claims
+    }
+
+    fn import_clauses(&mut self, search: &Search<'_>) {
+        for (id, cube) in search.proved_clauses() {
+            if self.clauses.iter().all(|(known, _)| *known != id) {
+                self.clauses.push((id, search.theory.clause(&cube.export())));
+            }
+        }
+    }
+
+    fn add_lemma(&mut self, search: &Search<'_>, source: Source, formula: Formula) {
+        let steps = search.theory.steps.enumerate().filter(|(_, step)| search.theory.affects(step, &formula));
+        let duties =
+            steps.map(|(id, _)| Duty::Step(id)).chain([Duty::Start]).map(|duty| (duty, None)).collect();
+        self.all.push(Claim { source, formula, duties, tested: 0, is_dropped: false });
+    }
+
+    /// Returns the lemmas that may be assumed, with their positions.
+    fn lemmas(&self) -> impl Iterator<Item = (usize, &Claim)> {
+        self.all.iter().enumerate().filter(|(_, claim)| claim.is_lemma() && !claim.is_dropped)
+    }
+
+    /// Returns the claims about errors that have not failed.
+    fn roots(&self) -> impl Iterator<Item = usize> {
+        self.all.iter().positions(|claim| !claim.is_lemma() && !claim.is_dropped)
+    }
+
+    /// Returns `roots` and the claims that they rely on, in ascending order.
+    fn support(&self, roots: impl IntoIterator<Item = usize>) -> Vec<usize> {
+        reachable(roots, |claim| self.all[claim].refutations().flat_map(lemmas_of))
+            .into_iter()
+            .sorted()
+            .collect()
+    }
+
+    /// Returns the first open obligation of these claims.
+    fn task(&self, claims: &[usize]) -> Option<Task> {
+        claims.iter().find_map(|&claim| {
+            Some(Task {
+                claim,
+                duty: self.all[claim].duties.iter().position(|(_, refutation)| refutation.is_none())?,
+            })
+        })
+    }
+
+    /// Gives up a claim, with the others of its property, and reopens the obligations that have assumed them.
+    fn drop(&mut self, dropped: usize) {
+        let property = self.all[dropped].property();
+        let is_related = |claim: &Claim| property.is_some() && claim.property() == property;
+        let dropped = self.all.iter().positions(is_related).chain([dropped]).collect_vec();
+        for (position, claim) in self.all.iter_mut().enumerate() {
+            claim.is_dropped |= dropped.contains(&position);
+            claim.tested = 0;
+            for (_, refutation) in &mut claim.duties {
+                refutation.take_if(|steps| lemmas_of(steps).any(|lemma| dropped.contains(&lemma)));
+            }
+        }
+    }
+
+    fn duty(&self, task: Task) -> &Duty {
+        &self.all[task.claim].duties[task.duty].0
+    }
+
+    fn record(&mut self, task: Task, refutation: Refutation) {
+        self.all[task.claim].duties[task.duty].1 = Some(refutation);
+    }
+
+    fn obligation<'a>(&self, search: &'a Search<'_>, task: Task) -> Obligation<'a> {
+        let theory = &search.theory;
+        let lemma = &self.all[task.claim].formula;
+        match self.duty(task) {
+            Duty::Start => Obligation::start(theory, lemma),
+            Duty::Step(step) => Obligation::step(theory, lemma, &theory.steps[*step]),
+            Duty::Error(position, case) => {
+                Obligation::error(theory, &search.properties[*position].goal, case)
+            }
+        }
+    }
+
+    /// Returns the premises for an obligation. Those that are least likely to fail, or to bring new obligations, are the
+    /// cheapest.
+    fn premises(&self, search: &Search<'_>, task: Task, obligation: &Formula) -> Vec<Premise> {
+        let needed = self.support(self.roots());
+        let premise =
+            |inference, formula: &Formula, price| Premise { inference, formula: formula.clone(), price };
+        let mut premises = vec![premise(Inference::Axiom, &self.axiom, 1)];
+        for (position, lemma) in self.lemmas() {
+            let price = match self.duty(task) {
+                Duty::Start => continue,
+                Duty::Error(property, _) if lemma.property() == Some(*property) => 0,
+                Duty::Error(property, _) if search.properties[*property].is_invariant() => continue,
+                _ if position == task.claim => 0,
+                _ if lemma.property().is_some() => 2,
+                _ if needed.contains(&position) => 3,
+                _ => 4,
+            };
+            premises.push(premise(Inference::Lemma(position), &lemma.formula, price));
+        }
+        for (position, (_, clause)) in self.clauses.iter().enumerate() {
+            premises.push(premise(Inference::Clause(position), clause, 1));
+        }
+        let formulas = premises.iter().map(|premise| &premise.formula).chain([obligation]);
+        let fields: FxHashSet<_> = formulas.flat_map(Formula::atoms).map(|atom| atom.field).collect();
+        let has_counts = search.theory.fields.iter().any(|field| field.is_threshold());
+        for (position, law) in self.laws.iter().enumerate() {
+            let is_relevant = |field| {
+                fields.contains(&field)
+                    || search.relations.contains(&field)
+                    || closure_order(search) == Some(field)
+                    || has_counts && field != search.theory.left
+            };
+            if law.atoms().all(|atom| is_relevant(atom.field)) {
+                premises.push(premise(Inference::Law(position), law, 5));
+            }
+        }
+        premises.sort_by_key(|premise| premise.price);
+        premises
+    }
+
+    /// Records the proof of each property whose obligations are all refuted.
+    fn conclude(&self, search: &Search<'_>, endings: &mut Endings) {
+        for root in self.roots() {
+            let support = self.support([root]);
+            if let (None, Some(position)) = (self.task(&support), self.all[root].property()) {
+                endings[position] = Some(Ending::Proved(self.proof(search, root, &support)));
+            }
+        }
+    }
+
+    fn proof(&self, search: &Search<'_>, root: usize, support: &[usize]) -> Proof {
+        let inferences = support.iter().flat_map(|claim| self.all[*claim].refutations()).flatten();
+        let clauses =
+            inferences.filter_map(|step| if let Inference::Clause(at) = step { Some(*at) } else { None });
+        let clauses = clauses.sorted().dedup().collect_vec();
+        let lemmas = support.iter().copied().filter(|claim| *claim != root).collect_vec();
+        let renumbered = |step: &Inference| match step {
+            Inference::Clause(old) => Inference::Clause(clauses.partition_point(|other| other < old)),
+            Inference::Lemma(old) => Inference::Lemma(lemmas.partition_point(|other| other < old)),
+            other => other.clone(),
+        };
+        let refutations = |claim: &Claim| -> Vec<Refutation> {
+            claim.refutations().map(|steps| steps.iter().map(renumbered).collect()).collect()
+        };
+        let exported = lemmas.iter().map(|claim| &self.all[*claim]).map(|claim| {
+            let provenance = match &claim.source {
+                Source::Guess(cube, _) => Provenance::Clause(cube.export()),
+                Source::Error(position) | Source::Property(position) => Provenance::Property(*position),
+            };
+            let mut steps = refutations(claim);
+            let start = steps.pop().unwrap_or_else(|| unreachable!("the start is the last obligation"));
+            Lemma { formula: claim.formula.clone(), provenance, start, steps }
+        });
+        let induction = Induction { lemmas: exported.collect(), error: refutations(&self.all[root]) };
+        let assumed = clauses.iter().map(|position| self.clauses[*position].0).collect_vec();
+        Proof { induction: Some(induction), ..search.proof_of(&assumed) }
+    }
+}
+
+/// Proves the wanted invariants if they are inductive together with some of the others, without samples or guesses. It
+/// ends as soon as one of them fails, so that it costs little if a search is needed.
+pub(crate) fn as_written(search: &Search<'_>, endings: &mut Endings) -> Result<(), Stop> {
+    if !search.properties.iter().any(|property| property.is_invariant()) {
+        return Ok(());
+    }
+    let mut claims = Claims::new(search, endings);
+    let invariants = claims
+        .roots()
+        .filter(|root| {
+            claims.all[*root].property().is_some_and(|position| search.properties[position].is_invariant())
+        })
+        .collect_vec();
+    while let Some(task) = claims
+        .task(&claims.support(invariants.clone()))
+        .or_else(|| claims.task(&claims.support(claims.roots())))
+    {
+        let obligation = claims.obligation(search, task);
+        let premises = claims.premises(search, task, &obligation.formula);
+        let refute = || {
+            Ok(Refuter::new(&obligation, &premises, &claims.arithmetic, &search.effort)?
+                .run(GENERATION)?
+                .ok())
+        };
+        match search.effort.at_most(WORK, refute)?.flatten() {
+            Some(refutation) => claims.record(task, refutation),
+            None => claims.drop(task.claim),
+        }
+        if invariants.iter().any(|root| claims.all[*root].is_dropped) {
+            return Ok(());
+        }
+    }
+    claims.conclude(search, endings);
+    Ok(())
+}

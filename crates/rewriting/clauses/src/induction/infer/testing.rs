@@ -1,0 +1,177 @@
+//! Tests claims in instances: on samples, and with the SAT solver.
+
+use itertools::Itertools;
+use paramcheck_rewriting_model::logic::threshold::Time;
+use paramcheck_text::limits::Stop;
+
+use super::{CONFLICTS, Encoded, Failure, PATIENCE, Prover};
+use crate::cube::Elements;
+use crate::induction::finite::Finite;
+use crate::induction::{Source, instances};
+use crate::samples::algebra::Setting;
+use crate::samples::{Among, Hit, Standing};
+use crate::sat::Lit;
+use crate::search::{Ending, Search};
+
+/// The work for encoding the steps of one instance.
+const ENCODING_WORK: u64 = 5_000_000;
+/// The number of steps of each kind of walk in each instance, at a time.
+const STEPS: usize = 600;
+/// The number of walks from a state that refutes a guess.
+const WALKS: usize = 3;
+/// The number of samples of an instance in which the reference semantics tests a property.
+const MAX_SUSPECTS: usize = 20;
+
+impl Prover<'_, '_> {
+    /// Opens instances, and walks in them.
+    pub(super) fn sample(&mut self) -> Result<(), Stop> {
+        for tree in instances::trees(self.search)? {
+            self.search.samples.open(&tree, &self.search.effort)?;
+        }
+        self.encode_instances()?;
+        self.walk()
+    }
+
+    /// Adds samples, and drops the guesses that they refute.
+    pub(super) fn walk(&mut self) -> Result<(), Stop> {
+        let ordered = instances::ordered_sorts(self.search);
+        let Search { samples, effort, .. } = &mut *self.search;
+        let before = effort.spent();
+        for instance in &mut samples.instances {
+            instance.swarm(samples.translation, &ordered, 2 * STEPS, &mut samples.random, effort)?;
+        }
+        samples.explore(|_| STEPS, effort)?;
+        self.next_walk = effort.spent() + self.patience * (1 + effort.spent() - before);
+        let count = self.claims.lemmas().count();
+        self.purge();
+        self.patience = if self.claims.lemmas().count() < count { PATIENCE } else { 2 * self.patience };
+        Ok(())
+    }
+
+    /// Encodes the new instances. The solver finds an initial state where random choices have not.
+    pub(in crate::induction) fn encode_instances(&mut self) -> Result<(), Stop> {
+        let Search { theory, samples, effort, .. } = &mut *self.search;
+        for (position, instance) in samples.instances.iter_mut().enumerate().skip(self.considered) {
+            self.considered = position + 1;
+            let setting = Setting { theory, instance, effort };
+            let Some(mut finite) = effort.at_most(ENCODING_WORK, || Finite::new(setting))? else { continue };
+            let is_initial = finite.encode(setting, &self.start, Time::Before)?;
+            if instance.count() == 0 && finite.sat.solve(&[is_initial], CONFLICTS[1], effort)? == Some(true) {
+                instance.adopt(
+                    samples.translation,
+                    &finite.assignment(instance, Time::Before),
+                    Standing::Initial,
+                    effort,
+                )?;
+            }
+            if instance.count() > 0 {
+                self.encoded.push(Encoded { instance: position, finite });
+            }
+        }
+        self.encoded.sort_by_key(|encoded| samples.instances[encoded.instance].size());
+        Ok(())
+    }
+
+    /// Ends the properties that a reachable sample violates.
+    pub(super) fn find_violations(&mut self) -> Result<(), Stop> {
+        let Search { theory, samples, effort, .. } = &*self.search;
+        for (instance, sampled) in
+            samples.instances.iter().enumerate().sorted_by_key(|(_, sampled)| sampled.size())
+        {
+            for position in 0..self.claims.all.len() {
+                let claim = &self.claims.all[position];
+                let is_open = |property: &usize| Ending::is_open(self.endings[*property].as_ref());
+                let Some(property) = claim.property().filter(is_open) else { continue };
+                let suspects = sampled.satisfying(theory, &claim.formula.negated(), effort);
+                for sample in suspects.into_iter().take(MAX_SUSPECTS) {
+                    let hit = Hit { instance, sample, image: Elements::new() };
+                    if self.search.violates(property, &hit)? {
+                        self.endings[property] = Some(Ending::Violated(hit));
+                        self.claims.drop(position);
+                        break;
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the assumptions under which the models of an instance are counterexamples to a claim. They begin with one
+    /// for each of `lemmas`.
+    pub(in crate::induction) fn assumptions(
+        &mut self,
+        encoded: usize,
+        claim: usize,
+        failure: Failure,
+        lemmas: &[usize],
+    ) -> Result<Vec<Lit>, Stop> {
+        let Search { theory, samples, effort, .. } = &*self.search;
+        let Encoded { instance, finite } = &mut self.encoded[encoded];
+        let setting = Setting { theory, instance: &samples.instances[*instance], effort };
+        let lemmas = lemmas.iter().map(|lemma| &self.claims.all[*lemma].formula);
+        let clauses = self.claims.clauses.iter().map(|(_, clause)| clause);
+        let initial = if failure == Failure::Initial { &self.start } else { &self.claims.axiom };
+        let given = lemmas.chain(clauses).chain([initial]);
+        let mut assumptions: Vec<_> =
+            given.map(|formula| finite.encode(setting, formula, Time::Before)).try_collect()?;
+        let violation = self.claims.all[claim].formula.negated();
+        if let Failure::After(step) = failure {
+            assumptions.push(step.map_or(finite.moves, |step| finite.steps[step]));
+            assumptions.push(finite.encode(setting, &violation, Time::After)?);
+        } else {
+            assumptions.push(finite.encode(setting, &violation, Time::Before)?);
+        }
+        Ok(assumptions)
+    }
+
+    /// Whether the solver finds a counterexample in an instance. It is then the last model.
+    pub(super) fn has_counterexample(
+        &mut self,
+        encoded: usize,
+        claim: usize,
+        failure: Failure,
+        conflicts: usize,
+    ) -> Result<bool, Stop> {
+        let lemmas =
+            self.claims.lemmas().map(|(position, _)| position).filter(|_| failure != Failure::Initial);
+        let assumptions = self.assumptions(encoded, claim, failure, &lemmas.collect_vec())?;
+        Ok(self.encoded[encoded].finite.sat.solve(&assumptions, conflicts, &self.search.effort)?
+            == Some(true))
+    }
+
+    /// Adds a state of the last model of an instance to the samples.
+    pub(super) fn adopt(
+        &mut self,
+        encoded: usize,
+        time: Time,
+        standing: Standing,
+    ) -> Result<Option<Hit>, Stop> {
+        let Search { samples, effort, .. } = &mut *self.search;
+        let Encoded { instance, finite } = &self.encoded[encoded];
+        let sampled = &mut samples.instances[*instance];
+        let assignment = finite.assignment(sampled, time);
+        let Some(sample) = sampled.adopt(samples.translation, &assignment, standing, effort)? else {
+            return Ok(None);
+        };
+        if standing != Standing::Unlisted {
+            sampled.retest(sample);
+            (0..WALKS).for_each(|_| sampled.walk(sample, &mut samples.random, effort));
+        }
+        Ok(Some(Hit { instance: *instance, sample, image: Elements::new() }))
+    }
+
+    /// Drops the guesses that new samples refute.
+    pub(in crate::induction) fn purge(&mut self) {
+        let Search { theory, samples, effort, .. } = &mut *self.search;
+        for instance in &mut samples.instances {
+            let rows = instance.rows(Among::Untested);
+            instance.set_tested();
+            let refuted = self.claims.lemmas().filter(|(_, lemma)| {
+                matches!(&lemma.source, Source::Guess(_, pattern) if instance.contains(theory, pattern, &rows, effort))
+            });
+            for claim in refuted.map(|(position, _)| position).collect_vec() {
+                self.claims.drop(claim);
+            }
+        }
+    }
+}

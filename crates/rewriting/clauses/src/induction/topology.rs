@@ -1,0 +1,68 @@
+//! Finds a fact about the architecture that a refutation lacks: a shape clause that its last structure violates.
+
+use itertools::Itertools;
+use paramcheck_rewriting_model::logic::cube::element;
+use paramcheck_rewriting_model::logic::formula::{FALSE, TRUE};
+use paramcheck_rewriting_model::logic::theory::FieldId;
+use paramcheck_text::limits::Stop;
+
+use crate::cover::Cover;
+use crate::cube::{Cube, Literal, Pattern};
+use crate::preimage::Scope;
+use crate::refute::Structure;
+use crate::samples::Among;
+use crate::search::Search;
+
+/// The number of components of a structure that are examined.
+const MAX_EXAMINED: usize = 9;
+/// The maximum number of components of a shape clause.
+const MAX_WIDTH: usize = 4;
+
+/// Returns a small cube over `fields` that contains `structure` but no open instance, and is not inside a `rejected` one.
+pub(super) fn impossible_shape(
+    search: &Search<'_>,
+    structure: &Structure<'_>,
+    fields: &[FieldId],
+    rejected: &[Pattern],
+) -> Result<Option<Cube>, Stop> {
+    let Search { theory, samples, effort, .. } = search;
+    let oldest =
+        structure.oldest().filter(|named| theory.is_component(named.sort)).take(MAX_EXAMINED).collect_vec();
+    let occurs = |cube: &Cube| samples.intersect(theory, cube, Among::Shapes, effort);
+    for chosen in (0..=MAX_WIDTH).flat_map(|width| oldest.iter().combinations(width)) {
+        let mut cube = Cube::default();
+        let mut scope = Scope::default();
+        for (position, named) in chosen.into_iter().enumerate() {
+            cube.sorts.push(named.sort);
+            scope = scope.with(element(position), named.element);
+        }
+        for place in fields.iter().flat_map(|field| cube.places(theory, *field)).collect_vec() {
+            let mask = match theory.definition(&place.atom()) {
+                // A clause can only say that a witness variable is false.
+                Some(definition) if structure.holds(&definition, &mut scope) => continue,
+                None if structure.holds(&place.atom().within(TRUE), &mut scope) => TRUE,
+                _ => FALSE,
+            };
+            cube.restrict(theory, Literal { place, mask });
+        }
+        effort.spend(200 + 100 * cube.literals.len())?;
+        if occurs(&cube) {
+            continue;
+        }
+        for literal in cube.literals.clone().into_iter().rev().sorted_by_key(|literal| literal.mask) {
+            let larger = cube.filtered(|other| *other != literal);
+            if !occurs(&larger) {
+                cube = larger;
+            }
+        }
+        // The structure may violate a known clause, if its witness would exceed the limit on generations.
+        let mut known = search
+            .proved_clauses()
+            .map(|(_, clause)| Pattern::new(theory, clause))
+            .chain(rejected.iter().cloned());
+        if !known.any(|pattern| Cover::includes(&pattern, &cube, effort)) {
+            return Ok(Some(cube));
+        }
+    }
+    Ok(None)
+}

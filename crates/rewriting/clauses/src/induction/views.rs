@@ -1,0 +1,356 @@
+//! Finds a smallest cube that contains a given state and no sample.
+//!
+//! A *view* has the values of all *features* of a few elements of a state. A feature is a finite place, or the comparison
+//! of a reference with one value. The cube's literals must tell the state's view
+//! from the view of every sample, so they are a hitting set. Views of samples are computed only where a candidate
+//! fails, as in the implicit hitting set method (Moreno-Centeno and Karp, 2013), and are kept for later states.
+
+use indexmap::{IndexMap, IndexSet};
+use itertools::Itertools;
+use paramcheck_rewriting_model::logic::cube::element;
+use paramcheck_rewriting_model::logic::formula::Mask;
+use paramcheck_rewriting_model::logic::theory::{FieldId, Meaning, SortId};
+use paramcheck_text::limits::Stop;
+use rustc_hash::{FxBuildHasher, FxHashMap};
+
+use crate::cover::Cover;
+use crate::cube::{Cube, Element, Elements, Literal, Pattern, Place, SortedElement};
+use crate::effort::Effort;
+use crate::preimage::Scope;
+use crate::refute::Structure;
+use crate::samples::{Among, SampleId};
+use crate::search::Search;
+
+/// The value of each feature.
+type View = Box<[u8]>;
+
+/// The number of literals that the use of threshold or witness variables counts as. They make refutations long.
+const PENALTY: usize = 2;
+/// The value of a feature that does not matter in an unwanted state. No literal is about it.
+const ARBITRARY: u8 = u8::MAX;
+/// The number of elements of a structure that are examined.
+const MAX_EXAMINED: usize = 9;
+
+/// A state that a guess should exclude.
+#[derive(Clone, Copy)]
+pub(super) enum Unwanted<'a> {
+    Sample {
+        instance: usize,
+        sample: SampleId,
+    },
+    /// A structure of the refuter. Its derived fields are ignored.
+    Structure(&'a Structure<'a>),
+}
+
+#[derive(Clone, Copy)]
+struct Feature {
+    place: Place,
+    /// The value that a reference is compared with.
+    compared: Option<Mask>,
+    /// Whether a literal can only say that the feature is false.
+    is_witness: bool,
+}
+
+/// The identity of a [`Table`].
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Signature {
+    sorts: Vec<SortId>,
+    has_derived: bool,
+}
+
+/// The clauses that may be guessed.
+#[derive(Clone, Default)]
+pub(super) struct Template {
+    /// The variables and the relations.
+    pub(super) fields: Vec<FieldId>,
+    /// The threshold variables and the witness variables.
+    pub(super) derived: Vec<FieldId>,
+    /// The component types whose document order matters.
+    pub(super) ordered: Vec<SortId>,
+    pub(super) max_elements: usize,
+    pub(super) max_literals: usize,
+}
+
+/// The known views of samples, for elements of some sorts.
+struct Table {
+    /// The elements, without literals.
+    blank: Cube,
+    features: Vec<Feature>,
+    views: IndexSet<View, FxBuildHasher>,
+}
+
+/// The views of the samples. They are valid until ghosts are forgotten.
+#[derive(Default)]
+pub(super) struct Views {
+    template: Template,
+    tables: FxHashMap<Signature, Table>,
+}
+
+impl Template {
+    fn allows(&self, search: &Search<'_>, blank: &Cube, place: Place) -> bool {
+        match &search.theory.fields[place.field()].meaning {
+            // A guess about a count and several further components tends to hold only in small instances.
+            Meaning::Threshold(threshold) if !threshold.counts.is_empty() => {
+                place.arguments().all_unique()
+                    && blank
+                        .of_sort(threshold.sort)
+                        .filter(|element| !place.arguments().contains(element))
+                        .count()
+                        <= 1
+            }
+            _ if place.field() == search.theory.left => {
+                place.arguments().all(|element| self.ordered.contains(&blank.sort(element)))
+            }
+            _ => true,
+        }
+    }
+}
+
+impl Views {
+    pub(super) fn new(template: Template) -> Views {
+        Views { template, tables: FxHashMap::default() }
+    }
+
+    fn table(&mut self, search: &Search<'_>, signature: &Signature) -> &mut Table {
+        self.tables.entry(signature.clone()).or_insert_with(|| Table::new(search, &self.template, signature))
+    }
+
+    /// Returns a cube with few elements and literals that contains a state but no sample, and that is not inside a
+    /// `rejected` one.
+    pub(super) fn separate(
+        &mut self,
+        search: &Search<'_>,
+        state: Unwanted<'_>,
+        rejected: &[Pattern],
+    ) -> Result<Option<Cube>, Stop> {
+        let Template { max_elements, max_literals, .. } = self.template;
+        let elements = state.elements(search);
+        let may_derive = !self.template.derived.is_empty() && matches!(state, Unwanted::Sample { .. });
+        // Each view has the least cost of a cube for it, which has one literal.
+        let mut unseen = IndexMap::<(Signature, View), usize, FxBuildHasher>::default();
+        for cost in 0..max_elements + max_literals + PENALTY {
+            for (has_derived, count) in
+                [(false, Some(cost)), (true, cost.checked_sub(PENALTY).filter(|_| may_derive))]
+            {
+                let Some(count) = count.filter(|count| *count <= max_elements) else { continue };
+                for chosen in elements.iter().combinations(count) {
+                    let (sorts, image): (Vec<_>, Elements) =
+                        chosen.into_iter().map(|chosen| (chosen.sort, chosen.element)).unzip();
+                    if has_spare_components(search, &sorts) {
+                        let signature = Signature { sorts, has_derived };
+                        let view = self.table(search, &signature).view(search, state, &image)?;
+                        unseen.insert((signature, view), cost);
+                    }
+                }
+            }
+            let due = unseen.iter().filter(|(_, least)| cost - **least < max_literals);
+            for ((signature, view), least) in due.sorted_by_key(|((signature, _), _)| signature.has_derived) {
+                if let Some(cube) =
+                    self.table(search, signature).separate(search, view, 1 + cost - least, rejected)?
+                {
+                    return Ok(Some(widened(search, cube)));
+                }
+            }
+        }
+        Ok(None)
+    }
+}
+
+impl Unwanted<'_> {
+    /// Returns the elements, in the order of their sorts.
+    fn elements(self, search: &Search<'_>) -> Vec<SortedElement> {
+        match self {
+            Unwanted::Sample { instance, sample } => {
+                search.samples.instances[instance].elements(&search.theory, sample, &search.effort)
+            }
+            Unwanted::Structure(structure) => {
+                structure.oldest().take(MAX_EXAMINED).sorted_by_key(|element| element.sort).collect()
+            }
+        }
+    }
+}
+
+impl Feature {
+    /// Returns the literal that the feature has this value.
+    fn literal(self, value: u8) -> Literal {
+        let mask = self.compared.map_or(1 << value, |mask| if value == 1 { mask } else { !mask });
+        Literal { place: self.place, mask }
+    }
+}
+
+/// Whether some instance has a further component of each of these types. Otherwise, a wrong guess could not show.
+fn has_spare_components(search: &Search<'_>, sorts: &[SortId]) -> bool {
+    let components =
+        sorts.iter().filter(|sort| search.theory.is_component(**sort)).dedup_with_count().collect_vec();
+    components.iter().filter(|(count, _)| *count > 2).all(|(count, sort)| {
+        let mut sampled = search.samples.instances.iter().filter(|instance| instance.count() > 0);
+        sampled.any(|instance| instance.members[**sort].count_ones() as usize > *count)
+    })
+}
+
+fn is_admissible(search: &Search<'_>, cube: &Cube, rejected: &[Pattern]) -> bool {
+    let theory = &search.theory;
+    let thresholds =
+        || cube.literals.iter().filter(|literal| theory.fields[literal.place.field()].is_threshold());
+    // The samples have only a few of the values that no variable holds.
+    let is_tied = |element: Element| {
+        theory.is_component(cube.sort(element))
+            || cube.holds(element)
+            || thresholds().any(|literal| literal.place.arguments().contains(&element))
+    };
+    cube.elements().all(is_tied)
+        && !rejected.iter().any(|pattern| Cover::includes(pattern, cube, &search.effort))
+}
+
+/// Adds values to the literals of a cube while it contains no sample.
+fn widened(search: &Search<'_>, mut cube: Cube) -> Cube {
+    let Search { theory, samples, effort, .. } = search;
+    for position in 0..cube.literals.len() {
+        let Literal { place, mask } = cube.literals[position];
+        if place.is_reference() {
+            continue;
+        }
+        for value in cube.values(theory, place).into_iter().filter(|value| value & mask == 0) {
+            let mut wider = cube.clone();
+            wider.literals[position].mask |= value;
+            let is_proper = wider.literals[position].mask != theory.fields[place.field()].range.all();
+            if is_proper && !samples.intersect(theory, &wider, Among::All, effort) {
+                cube = wider;
+            }
+        }
+    }
+    cube
+}
+
+impl Table {
+    fn new(search: &Search<'_>, template: &Template, signature: &Signature) -> Table {
+        let theory = &search.theory;
+        let blank = Cube { sorts: signature.sorts[..].into(), literals: Vec::new() };
+        let fields = template.fields.iter().chain(template.derived.iter().filter(|_| signature.has_derived));
+        let mut features = Vec::new();
+        for place in fields.flat_map(|field| blank.places(theory, *field)) {
+            let feature = Feature {
+                place,
+                compared: None,
+                is_witness: theory.fields[place.field()].witness().is_some(),
+            };
+            if place.is_reference() {
+                // The first value stands for the unnamed targets, and the last is `none`.
+                let named = blank.values(theory, place).into_iter().skip(1).rev();
+                features.extend(named.map(|mask| Feature { compared: Some(mask), ..feature }));
+            } else if template.allows(search, &blank, place) {
+                features.push(feature);
+            }
+        }
+        Table { blank, features, views: IndexSet::default() }
+    }
+
+    fn view(&self, search: &Search<'_>, state: Unwanted<'_>, image: &[Element]) -> Result<View, Stop> {
+        let Search { theory, samples, effort, .. } = search;
+        effort.spend(20 + 4 * self.features.len())?;
+        Ok(match state {
+            Unwanted::Sample { instance, sample } => {
+                let values = self.features.iter().map(|feature| {
+                    let literal = feature.literal(1).renamed(image);
+                    let bit = samples.instances[instance].bit(theory, literal, sample, effort);
+                    if feature.compared.is_some() { (literal.mask >> bit & 1) as u8 } else { bit }
+                });
+                values.collect()
+            }
+            Unwanted::Structure(structure) => {
+                let scope = image
+                    .iter()
+                    .enumerate()
+                    .fold(Scope::default(), |scope, (at, constant)| scope.with(element(at), *constant));
+                let values = self.features.iter().map(|feature| {
+                    if structure.is_arbitrary(&feature.place.atom(), &scope) {
+                        return ARBITRARY;
+                    }
+                    let mask = structure.mask(&feature.place.atom(), &scope, image);
+                    feature.compared.map_or(mask.trailing_zeros() as u8, |compared| (compared == mask).into())
+                });
+                values.collect()
+            }
+        })
+    }
+
+    /// Returns a cube with at most `limit` literals that contains `view` and no sample.
+    fn separate(
+        &mut self,
+        search: &Search<'_>,
+        view: &[u8],
+        limit: usize,
+        rejected: &[Pattern],
+    ) -> Result<Option<Cube>, Stop> {
+        let Search { theory, samples, effort, .. } = search;
+        if self.views.contains(view) {
+            return Ok(None);
+        }
+        effort.spend(self.views.len() * (3 + view.len() / 16))?;
+        let distance = |other: &View| other.iter().zip(view).filter(|(left, right)| left != right).count();
+        let mut nearest =
+            (0..self.views.len()).sorted_by_cached_key(|known| distance(&self.views[*known])).collect_vec();
+        let mut choice = Choice { view, limit, effort, chosen: Vec::new(), barred: Vec::new() };
+        while choice.hits(self, &nearest)? {
+            let chosen = std::mem::take(&mut choice.chosen);
+            let mut cube = self.blank.clone();
+            for &position in &chosen {
+                cube.restrict(theory, self.features[position].literal(view[position]));
+            }
+            let Some(hit) = samples.hits(theory, &Pattern::new(theory, &cube), Among::All, 1, effort).pop()
+            else {
+                effort.spend(0)?;
+                if is_admissible(search, &cube, rejected) {
+                    return Ok(Some(cube));
+                }
+                choice.barred.push(chosen);
+                continue;
+            };
+            let wanted = chosen.into_iter().chain(view.iter().positions(|value| *value != ARBITRARY));
+            let wanted =
+                wanted.map(|position| self.features[position].literal(view[position]).renamed(&hit.image));
+            let sample = samples.instances[hit.instance].closest(theory, wanted, effort);
+            let new = self.view(search, Unwanted::Sample { instance: hit.instance, sample }, &hit.image)?;
+            let rank = nearest.partition_point(|known| distance(&self.views[*known]) < distance(&new));
+            nearest.insert(rank, self.views.insert_full(new).0);
+        }
+        Ok(None)
+    }
+}
+
+/// The search for at most `limit` features that tell one view from others.
+struct Choice<'a> {
+    view: &'a [u8],
+    limit: usize,
+    effort: &'a Effort,
+    chosen: Vec<usize>,
+    /// The sets of features that `chosen` must not include.
+    barred: Vec<Vec<usize>>,
+}
+
+impl Choice<'_> {
+    /// Chooses further features until each of the views `others` differs in one. Returns whether that is possible.
+    fn hits(&mut self, table: &Table, others: &[usize]) -> Result<bool, Stop> {
+        let Some(&first) = others.first() else {
+            return Ok(!self
+                .barred
+                .iter()
+                .any(|barred| barred.iter().all(|feature| self.chosen.contains(feature))));
+        };
+        for (feature, &value) in self.view.iter().enumerate() {
+            let has_literal = value != ARBITRARY && !(table.features[feature].is_witness && value == 1);
+            let mut alike = others.iter().copied().filter(|other| table.views[*other][feature] == value);
+            let is_last = self.chosen.len() + 1 == self.limit;
+            if table.views[first][feature] == value || !has_literal || is_last && alike.next().is_some() {
+                continue;
+            }
+            self.effort.spend(self.view.len() + others.len() / 2)?;
+            self.chosen.push(feature);
+            if self.hits(table, &alike.collect_vec())? {
+                return Ok(true);
+            }
+            self.chosen.pop();
+        }
+        Ok(false)
+    }
+}

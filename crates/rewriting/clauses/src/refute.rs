@@ -1,0 +1,428 @@
+//! Refutes an obligation for all instances, by model-based quantifier instantiation (Ge and de Moura, CAV 2009).
+//!
+//! A SAT solver finds a model of the ground formulas so far (`ground`), which is a finite structure (`structure`). The
+//! refuter adds the instances that the structure violates. If there are none, it names one more element: the witness of
+//! an existential quantifier, or the component of a split (`pigeonhole`). A limit on the *generation* of these elements
+//! makes the search end. The unsatisfiable core becomes the refutation.
+
+mod ground;
+mod pigeonhole;
+mod structure;
+
+use std::ops::Range;
+
+use ground::{Declaration, Ground};
+use itertools::Itertools;
+use paramcheck_rewriting_model::logic::formula::Formula;
+use paramcheck_rewriting_model::logic::obligation::{Obligation, constant};
+use paramcheck_rewriting_model::logic::proof::{Inference, Refutation};
+use paramcheck_rewriting_model::logic::theory::Theory;
+use paramcheck_rewriting_model::logic::threshold::{Bound, Pigeonhole, Subject, Weight};
+use paramcheck_text::graph::reachable;
+use paramcheck_text::limits::Stop;
+pub(crate) use pigeonhole::Arithmetic;
+use rustc_hash::{FxHashMap, FxHashSet};
+pub(crate) use structure::Structure;
+use structure::{Constant, Key, Value};
+
+use crate::effort::Effort;
+use crate::preimage::Scope;
+use crate::sat::Lit;
+
+/// The maximum number of constants.
+const MAX_CONSTANTS: usize = 150;
+/// The maximum number of conflicts of one call of the solver.
+const MAX_CONFLICTS: usize = 20_000;
+/// The number of generations that the witness of a law is younger than its arguments. Few proofs need one.
+const LAW_DELAY: usize = 2;
+
+/// A formula that a refutation may assume.
+pub(crate) struct Premise {
+    /// The inference that assumes it.
+    pub(crate) inference: Inference,
+    pub(crate) formula: Formula,
+    /// A premise is assumed only once those with a lower price hold.
+    pub(crate) price: usize,
+}
+
+/// The generation of the witnesses of a quantifier.
+#[derive(Clone, Copy)]
+struct Age {
+    generation: usize,
+    /// The number of generations that they are younger than the constants of the instances around them.
+    delay: usize,
+}
+
+/// A quantifier or a target in a ground formula.
+struct Quantifier {
+    holds: Lit,
+    formula: Formula,
+    scope: Scope,
+    age: Age,
+    /// The fact that it appears in; `None` for the obligation.
+    fact: Option<usize>,
+    instances: Vec<Constant>,
+    has_witness: bool,
+}
+
+/// The result of an inference.
+struct Fact {
+    inference: Inference,
+    /// The assumption that enables its clauses.
+    switch: Lit,
+    quantifiers: Range<usize>,
+}
+
+/// The search for the refutation of one obligation.
+pub(crate) struct Refuter<'a> {
+    obligation: &'a Obligation<'a>,
+    /// The premises, by ascending price.
+    premises: &'a [Premise],
+    is_assumed: Vec<bool>,
+    arithmetic: &'a Arithmetic,
+    effort: &'a Effort,
+    ground: Ground<'a>,
+    facts: Vec<Fact>,
+    quantifiers: Vec<Quantifier>,
+    /// The fact that has introduced each constant; `None` for a parameter.
+    origins: Vec<Option<usize>>,
+    splits: FxHashSet<Pigeonhole>,
+    weights: FxHashMap<Bound, Weight>,
+}
+
+impl<'a> Refuter<'a> {
+    pub(crate) fn new(
+        obligation: &'a Obligation<'a>,
+        premises: &'a [Premise],
+        arithmetic: &'a Arithmetic,
+        effort: &'a Effort,
+    ) -> Result<Self, Stop> {
+        let mut ground = Ground::new(obligation.theory);
+        let is_present = ground.sat.constant(true);
+        ground.constants.extend(obligation.constants().map(|sort| Declaration {
+            sort,
+            is_present,
+            generation: 0,
+        }));
+        if ground.constants.len() > MAX_CONSTANTS {
+            return Err(Stop::Work);
+        }
+        let mut refuter = Refuter {
+            obligation,
+            premises,
+            is_assumed: vec![false; premises.len()],
+            arithmetic,
+            effort,
+            origins: vec![None; ground.constants.len()],
+            ground,
+            facts: Vec::new(),
+            quantifiers: Vec::new(),
+            splits: FxHashSet::default(),
+            weights: FxHashMap::default(),
+        };
+        let holds = refuter.encode(&obligation.formula, &Scope::default(), Age { generation: 0, delay: 1 });
+        refuter.ground.sat.add([holds]);
+        Ok(refuter)
+    }
+
+    fn theory(&self) -> &'a Theory {
+        self.obligation.theory
+    }
+
+    /// Returns a refutation, or a structure that no inference up to this generation excludes.
+    pub(crate) fn run(&mut self, max_generation: usize) -> Result<Result<Refutation, Structure<'a>>, Stop> {
+        loop {
+            if let Some(core) = self.core(&(0..self.facts.len()).collect_vec())? {
+                let core = self.reduced(core)?;
+                return Ok(Ok(self.refutation(core)));
+            }
+            let Some(mut structure) = self.ground.structure(self.effort) else { continue };
+            // The end of an unfinished chain is the last element of the structure, but of no instance.
+            if max_generation > LAW_DELAY {
+                let young = self
+                    .ground
+                    .constants
+                    .iter()
+                    .positions(|constant| constant.generation + LAW_DELAY > max_generation);
+                structure.frontier.extend(young.map(|constant| constant as Constant));
+            }
+            if !self.refine(&structure, max_generation)? {
+                self.effort.spend(0)?;
+                structure.frontier.clear();
+                return Ok(Err(structure));
+            }
+        }
+    }
+
+    /// Makes the cheapest inferences that exclude `structure`. Returns whether there are any.
+    fn refine(&mut self, structure: &Structure<'_>, max_generation: usize) -> Result<bool, Stop> {
+        let before = self.facts.len();
+        let is_active = |quantifier: &Quantifier| {
+            self.ground.sat.holds(quantifier.holds)
+                && quantifier.scope.elements().all(|constant| self.ground.is_present(constant))
+        };
+        let mut active = self.quantifiers.iter().positions(is_active).collect_vec();
+        active.iter().for_each(|number| self.instantiate(structure, *number));
+        if self.facts.len() > before {
+            return Ok(true);
+        }
+        active.retain(|number| self.lacks_witness(structure, *number));
+        let mut bounds = Vec::new();
+        for generation in 0..=max_generation {
+            if let Some(number) =
+                active.iter().find(|number| self.quantifiers[**number].age.generation == generation)
+            {
+                self.add_witness(*number)?;
+                return Ok(true);
+            }
+            if generation == 0 {
+                if self.assume(structure, 1) {
+                    return Ok(true);
+                }
+                bounds = self.needed_bounds(structure);
+            } else if let Some(split) = self.violated_split(structure, &bounds, generation)? {
+                self.add_split(split, generation);
+                return Ok(true);
+            } else if generation == LAW_DELAY && self.assume(structure, LAW_DELAY) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Assumes the cheapest premises with this delay that `structure` violates. Returns whether there are any.
+    fn assume(&mut self, structure: &Structure<'_>, delay: usize) -> bool {
+        let mut paid = None;
+        for (position, premise) in self.premises.iter().enumerate() {
+            let is_due = matches!(premise.inference, Inference::Law(_)) == (delay == LAW_DELAY)
+                && !self.is_assumed[position]
+                && paid.is_none_or(|price| price == premise.price);
+            let is_extreme = self.names_an_extreme(&premise.inference, &premise.formula);
+            if is_due && (is_extreme || !structure.holds(&premise.formula, &mut Scope::default())) {
+                self.is_assumed[position] = true;
+                paid = Some(premise.price);
+                let delay = if is_extreme { 1 } else { delay };
+                let age = Age { generation: delay, delay };
+                let new =
+                    self.add_fact(premise.inference.clone(), &[], &premise.formula, &Scope::default(), age);
+                new.for_each(|number| self.instantiate(structure, number));
+            }
+        }
+        paid.is_some()
+    }
+
+    /// Adds the instances of a universal quantifier or a target that `structure` violates.
+    fn instantiate(&mut self, structure: &Structure<'_>, number: usize) {
+        let formula = self.quantifiers[number].formula.clone();
+        let (Formula::Forall(name, _, body) | Formula::Target(name, _, body)) = &formula else { return };
+        for &element in structure.range(&formula, &self.quantifiers[number].scope) {
+            let Quantifier { holds, scope, age, instances, .. } = &mut self.quantifiers[number];
+            if instances.contains(&element)
+                || scope.within(*name, element, |scope| structure.holds(body, scope))
+            {
+                continue;
+            }
+            instances.push(element);
+            let scope = scope.with(*name, element);
+            let delay = if matches!(formula, Formula::Forall(..)) { age.delay } else { 0 };
+            let age = Age {
+                generation: age.generation.max(self.ground.constant(element).generation + delay),
+                ..*age
+            };
+            let conditions = [*holds, self.ranges_over(number, element)];
+            let inference = Inference::Instance { quantifier: number, constant: element.into() };
+            let new = self.add_fact(inference, &conditions, body, &scope, age);
+            new.for_each(|inner| self.instantiate(structure, inner));
+        }
+    }
+
+    /// Returns the claim that a quantifier ranges over a constant.
+    fn ranges_over(&mut self, number: usize, constant: Constant) -> Lit {
+        match &self.quantifiers[number] {
+            Quantifier { formula: Formula::Target(_, atom, _), scope, .. } => {
+                self.ground.has(Key::new(atom, |name| scope.get(name)), Value::Target(constant))
+            }
+            _ => self.ground.constant(constant).is_present,
+        }
+    }
+
+    /// Whether a formula from `source` says that some components have a first or a last one. Every finite
+    /// structure satisfies such a law, but only a constant for that component keeps a chain of witnesses from growing.
+    fn names_an_extreme(&self, source: &Inference, formula: &Formula) -> bool {
+        let has_atom =
+            |is_order| formula.atoms().any(|atom| self.theory().fields[atom.field].is_order() == is_order);
+        matches!(source, Inference::Law(_))
+            && self.obligation.step.is_none()
+            && has_atom(true)
+            && has_atom(false)
+    }
+
+    fn lacks_witness(&self, structure: &Structure<'_>, number: usize) -> bool {
+        let Quantifier { formula, scope, has_witness, fact, .. } = &self.quantifiers[number];
+        match formula {
+            _ if *has_witness => false,
+            Formula::Target(_, atom, _) => structure.value(atom, scope) == Value::Unnamed,
+            Formula::Exists(..) => {
+                !structure.holds(formula, &mut scope.clone())
+                    || fact.is_some_and(|fact| self.names_an_extreme(&self.facts[fact].inference, formula))
+            }
+            _ => false,
+        }
+    }
+
+    fn add_witness(&mut self, number: usize) -> Result<(), Stop> {
+        if self.origins.len() == MAX_CONSTANTS {
+            return Err(Stop::Work);
+        }
+        let witness = self.origins.len() as Constant;
+        let quantifier = &mut self.quantifiers[number];
+        quantifier.has_witness = true;
+        quantifier.instances.push(witness);
+        let Quantifier { holds, age, .. } = *quantifier;
+        let sort = self.obligation.theory.bound_sort(&quantifier.formula);
+        let (Formula::Exists(name, _, body) | Formula::Target(name, _, body)) = quantifier.formula.clone()
+        else {
+            unreachable!("only these have witnesses")
+        };
+        let scope = quantifier.scope.with(name, witness);
+        let is_present = self.ground.sat.fresh(false);
+        self.ground.constants.push(Declaration { sort, is_present, generation: age.generation });
+        let fact = self.facts.len();
+        self.origins.push(Some(fact));
+        self.add_fact(Inference::Witness(number), &[holds], &body, &scope, age);
+        let is_in_range = self.ranges_over(number, witness);
+        self.ground.sat.add([!self.facts[fact].switch, !holds, is_in_range]);
+        Ok(())
+    }
+
+    fn add_split(&mut self, split: Pigeonhole, generation: usize) {
+        let scope = Scope::default();
+        let conditions =
+            split.arguments().map(|name| self.ground.constant(scope.get(name)).is_present).collect_vec();
+        let formula = self.obligation.split(&split);
+        self.splits.insert(split.clone());
+        self.add_fact(Inference::Split(split), &conditions, &formula, &scope, Age { generation, delay: 1 });
+    }
+
+    /// Records that `formula` holds under some conditions. Returns the numbers of its quantifiers.
+    fn add_fact(
+        &mut self,
+        inference: Inference,
+        conditions: &[Lit],
+        formula: &Formula,
+        scope: &Scope,
+        age: Age,
+    ) -> Range<usize> {
+        let first = self.quantifiers.len();
+        let switch = self.ground.sat.fresh(false);
+        let mut clause = conditions.iter().chain([&switch]).map(|condition| !*condition).collect_vec();
+        let disjuncts = if let Formula::Or(parts) = formula { parts } else { std::slice::from_ref(formula) };
+        clause.extend(disjuncts.iter().map(|part| self.encode(part, scope, age)));
+        self.ground.sat.add(clause);
+        self.quantifiers[first..].iter_mut().for_each(|quantifier| quantifier.fact = Some(self.facts.len()));
+        self.facts.push(Fact { inference, switch, quantifiers: first..self.quantifiers.len() });
+        first..self.quantifiers.len()
+    }
+
+    /// Returns a literal that implies `formula`, and numbers its outermost quantifiers.
+    fn encode(&mut self, formula: &Formula, scope: &Scope, age: Age) -> Lit {
+        self.effort.count(30);
+        match formula {
+            Formula::And(parts) | Formula::Or(parts) => {
+                let parts = parts.iter().map(|part| self.encode(part, scope, age)).collect();
+                self.ground.sat.junction(matches!(formula, Formula::And(_)), parts)
+            }
+            Formula::Same(left, right, true) => self.ground.equal(scope.get(*left), scope.get(*right)),
+            Formula::Same(left, right, false) => !self.ground.equal(scope.get(*left), scope.get(*right)),
+            Formula::Test(atom, values) => self.ground.test(atom, values, scope),
+            Formula::Target(..) | Formula::Exists(..) | Formula::Forall(..) => {
+                let holds = self.ground.sat.fresh(false);
+                if let Formula::Target(_, atom, _) = formula {
+                    let is_none = self.ground.has(Key::new(atom, |name| scope.get(name)), Value::NONE);
+                    self.ground.sat.add([!holds, !is_none]);
+                }
+                self.quantifiers.push(Quantifier {
+                    holds,
+                    formula: formula.clone(),
+                    scope: scope.clone(),
+                    age,
+                    fact: None,
+                    instances: Vec::new(),
+                    has_witness: false,
+                });
+                holds
+            }
+        }
+    }
+
+    /// Returns some of `facts` that contradict the obligation, or `None` if the solver finds a model.
+    fn core(&mut self, facts: &[usize]) -> Result<Option<Vec<usize>>, Stop> {
+        let sat = &mut self.ground.sat;
+        let switches = facts.iter().map(|fact| self.facts[*fact].switch).collect_vec();
+        if sat.solve(&switches, MAX_CONFLICTS, self.effort)?.ok_or(Stop::Work)? {
+            return Ok(None);
+        }
+        Ok(Some(facts.iter().copied().filter(|fact| sat.has_used(self.facts[*fact].switch)).collect()))
+    }
+
+    /// Removes the lemmas and the splits that a core does not need. Each lemma brings obligations of its own.
+    fn reduced(&mut self, mut core: Vec<usize>) -> Result<Vec<usize>, Stop> {
+        let price = |fact: &usize| {
+            self.premises.iter().position(|premise| premise.inference == self.facts[*fact].inference)
+        };
+        for fact in core.iter().copied().sorted_by_key(price).rev() {
+            if matches!(self.facts[fact].inference, Inference::Lemma(_) | Inference::Split(_))
+                && core.contains(&fact)
+            {
+                let others = core.iter().copied().filter(|other| *other != fact).collect_vec();
+                core = self.core(&others)?.unwrap_or(core);
+            }
+        }
+        Ok(core)
+    }
+
+    /// Returns the facts that introduce the quantifier and the constants of a fact.
+    fn parents(&self, fact: usize) -> Vec<usize> {
+        let parents = match self.facts[fact].inference {
+            Inference::Instance { quantifier, constant } => {
+                vec![self.quantifiers[quantifier].fact, self.origins[constant]]
+            }
+            Inference::Witness(quantifier) => vec![self.quantifiers[quantifier].fact],
+            Inference::Split(ref split) => {
+                split.arguments().map(|name| self.origins[usize::from(Scope::default().get(name))]).collect()
+            }
+            Inference::Axiom | Inference::Law(_) | Inference::Clause(_) | Inference::Lemma(_) => Vec::new(),
+        };
+        parents.into_iter().flatten().collect()
+    }
+
+    /// Returns the inferences that lead to `core`, with their quantifiers and constants renumbered.
+    fn refutation(&self, core: Vec<usize>) -> Refutation {
+        let kept = reachable(core, |fact| self.parents(fact)).into_iter().sorted().collect_vec();
+        let own = self.quantifiers.iter().positions(|quantifier| quantifier.fact.is_none());
+        let quantifiers =
+            own.chain(kept.iter().flat_map(|fact| self.facts[*fact].quantifiers.clone())).collect_vec();
+        let constants =
+            self.origins.iter().positions(|fact| fact.is_none_or(|fact| kept.contains(&fact))).collect_vec();
+        let among = |kept: &[usize], old: usize| kept.partition_point(|other| *other < old);
+        let rename = |name| constant(among(&constants, Scope::default().get(name).into()));
+        let inferences = kept.iter().map(|fact| match self.facts[*fact].inference.clone() {
+            Inference::Instance { quantifier, constant } => Inference::Instance {
+                quantifier: among(&quantifiers, quantifier),
+                constant: among(&constants, constant),
+            },
+            Inference::Witness(quantifier) => Inference::Witness(among(&quantifiers, quantifier)),
+            Inference::Split(mut split) => {
+                for bound in &mut split.bounds {
+                    match &mut bound.subject {
+                        Subject::Threshold(atom, _) => *atom = atom.renamed(&rename),
+                        Subject::Singleton(member) => *member = rename(*member),
+                    }
+                }
+                Inference::Split(split)
+            }
+            premise => premise,
+        });
+        inferences.collect()
+    }
+}

@@ -1,0 +1,137 @@
+//! Converts between samples and the values of their places.
+
+use paramcheck_rewriting_model::logic::formula::{Formula, Mask, NONE as NONE_BIT, TRUE};
+use paramcheck_rewriting_model::logic::theory::Theory;
+use paramcheck_rewriting_variables::instance::{Instance, State};
+use paramcheck_rewriting_variables::model::{Initial, NONE};
+use paramcheck_rewriting_variables::semantics::{Interpreter, UNIT};
+use paramcheck_rewriting_variables::theory::Translation;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Stop;
+
+use super::{Parent, Sample, SampleId, Sampled};
+use crate::cube::{ElementSet, Literal, Place, SortedElement, bits, set_of};
+use crate::effort::Effort;
+use crate::preimage::Scope;
+use crate::samples::Among;
+use crate::samples::algebra::{Algebra, Columns, Setting};
+
+/// A state of the theory in one instance.
+pub(crate) struct Assignment {
+    /// For each of [`Sampled::places`], the bit of its value in a mask.
+    pub(crate) bits: Vec<u8>,
+    /// The position in [`Sampled::valuations`].
+    pub(crate) valuation: usize,
+}
+
+/// The role of a sample that does not come from a walk.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Standing {
+    Initial,
+    /// A ghost in which all components are present.
+    Ghost,
+    /// The sample can be inspected, but does not count.
+    Unlisted,
+}
+
+impl Sampled {
+    /// Returns the places of the variables.
+    pub(crate) fn places(&self) -> impl Iterator<Item = Place> {
+        self.slots.keys().copied()
+    }
+
+    /// Returns a state of `instance` that the assignment represents. An interval stands for its least value.
+    pub(crate) fn concrete(&self, instance: &Instance<'_>, assignment: &Assignment) -> State {
+        let values = instance.slots.enumerate().map(|(id, slot)| match &slot.initial {
+            Initial::OneOf(values) => values.first().copied(),
+            _ => instance.values(instance.slot_type(id)).next(),
+        });
+        // The slots that have no such value have a place.
+        let mut state: State = values.map(|value| value.unwrap_or(NONE)).collect();
+        for (slot, &bit) in self.slots.values().zip(&assignment.bits) {
+            state[slot.id] = match slot.sort {
+                _ if !slot.values.is_empty() => slot.values[usize::from(bit)],
+                Some(_) if bit > 0 => i64::from(bit) * UNIT,
+                _ => i64::from(bit) + NONE,
+            };
+        }
+        for (slot, value) in self.parameters.iter().zip(&self.valuations[assignment.valuation]) {
+            state[*slot] = *value;
+        }
+        state
+    }
+
+    /// Adds a sample, unless it is claimed to be initial and is not.
+    pub(crate) fn adopt(
+        &mut self,
+        translation: &Translation<'_>,
+        assignment: &Assignment,
+        standing: Standing,
+        effort: &Effort,
+    ) -> Result<Option<SampleId>, Stop> {
+        let instance = self.instance(translation, effort)?;
+        let interpreter = Interpreter::new(&instance, &effort.budget);
+        let state = self.concrete(&instance, assignment);
+        if standing == Standing::Initial && interpreter.is_initial(&state) != Ok(true) {
+            return Ok(None);
+        }
+        let Some(state) = self.system.pack(&interpreter.canonical(&state)) else { return Ok(None) };
+        let everything = set_of(0..self.sorts.len() as u8);
+        let sample = Sample { state, ghost: (standing != Standing::Initial).then_some(everything) };
+        self.add_if(sample.clone(), Parent::default(), &|_, _| standing != Standing::Unlisted);
+        Ok(self.samples.get_index_of(&sample).map(SampleId::new))
+    }
+
+    /// Returns the bit of the value of a place in a sample. For a relation, it is 1 if `literal` holds.
+    pub(crate) fn bit(&self, theory: &Theory, literal: Literal, sample: SampleId, effort: &Effort) -> u8 {
+        let is_set = |column: &Vec<u64>| column[sample.index() / 64] >> (sample.index() % 64) & 1 == 1;
+        match (self.relation(theory, literal), self.slots.get(&literal.place)) {
+            (Some(truth), _) => truth.into(),
+            (None, None) => is_set(&self.derived_column(theory, literal.place, effort)).into(),
+            (None, Some(slot)) => {
+                self.columns[slot.columns.clone()].iter().take_while(|column| !is_set(column)).count() as u8
+            }
+        }
+    }
+
+    /// Returns the components of a sample, its opaque and ordered values, and one more value of each such type.
+    pub(crate) fn elements(&self, theory: &Theory, sample: SampleId, effort: &Effort) -> Vec<SortedElement> {
+        let mut all = Vec::new();
+        for (sort, &members) in self.members.enumerate() {
+            let holders = self.slots.iter().filter(|(_, slot)| slot.sort == Some(sort));
+            let held = holders
+                .map(|(&place, _)| 1 << self.bit(theory, Literal { place, mask: TRUE }, sample, effort));
+            // The bit of a value is its rank plus one, and the ranks have no gaps.
+            let ranks = held.fold(NONE_BIT, |all: Mask, bit: Mask| all | bit) as ElementSet;
+            let chosen = if theory.is_component(sort) { members } else { members & ranks };
+            all.extend(bits(chosen.into()).map(|element| SortedElement { sort, element }));
+        }
+        all
+    }
+
+    /// Returns the reachable samples that satisfy a closed formula.
+    pub(crate) fn satisfying(&self, theory: &Theory, formula: &Formula, effort: &Effort) -> Vec<SampleId> {
+        let mut columns = Columns { setting: Setting { theory, instance: self, effort }, first: 0 };
+        let words = columns.formula(formula, &mut Scope::default());
+        let rows = self.rows(Among::Reachable).into_iter();
+        rows.flat_map(|row| bits(row.bits & words[row.word]).map(move |bit| SampleId::at(row.word, bit)))
+            .collect()
+    }
+
+    /// Returns a sample that satisfies as many of `literals` as possible, the first ones first.
+    pub(crate) fn closest(
+        &self,
+        theory: &Theory,
+        literals: impl Iterator<Item = Literal>,
+        effort: &Effort,
+    ) -> SampleId {
+        let mut rows = self.rows(Among::All);
+        for literal in literals.filter(|literal| self.relation(theory, *literal).is_none()) {
+            let narrowed = self.filter(theory, literal, &rows, effort);
+            if !narrowed.is_empty() {
+                rows = narrowed;
+            }
+        }
+        SampleId::at(rows[0].word, rows[0].bits.trailing_zeros() as u8)
+    }
+}

@@ -1,0 +1,79 @@
+/** A counterexample to induction: its state as one table for each component type, and then its step. */
+import type { Detail } from "../api";
+import { Prose } from "../parts/Prose";
+import { capitalized } from "../util/words";
+
+interface Row {
+  component: string | null;
+  variables: { name: string; value: string; after: string | null }[];
+}
+
+/** The value of the detail, as `docs/reference/json.md` describes it. */
+interface Counterexample {
+  summary: string;
+  state: Row[];
+  facts: { label: string; text: string }[];
+}
+
+export function counterexampleOf(details: Detail[]) {
+  const detail = details.find(({ key }) => key === "counterexample-to-induction");
+  return detail?.value as Counterexample | undefined;
+}
+
+/** Groups the rows that have the same variables. */
+function tables(state: Row[]) {
+  const groups = new Map<string, Row[]>();
+  for (const row of state) {
+    const names = row.variables.map(({ name }) => name).join();
+    groups.set(names, [...(groups.get(names) ?? []), row]);
+  }
+  return [...groups.values()];
+}
+
+function Table({ rows }: { rows: Row[] }) {
+  return (
+    <div class="table" tabIndex={0}>
+      <table>
+        <thead>
+          <tr>
+            <td />
+            {rows[0]?.variables.map(({ name }) => (
+              <th scope="col">{name}</th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map(({ component, variables }) => (
+            <tr>
+              <th scope="row">{component ?? "shared"}</th>
+              {variables.map(({ value, after }) => (
+                <td>{after === null ? value : <mark>{`${value} → ${after}`}</mark>}</td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}
+
+export function Induction({ summary, state, facts }: Counterexample) {
+  return (
+    <div class="induction stack">
+      <h3>Counterexample to induction</h3>
+      <p>
+        <Prose text={capitalized(summary)} />. This state satisfies all invariants, but may be unreachable.
+      </p>
+      {tables(state).map((rows) => (
+        <Table rows={rows} />
+      ))}
+      <ul>
+        {facts.map(({ label, text }) => (
+          <li>
+            <b>{capitalized(label)}:</b> <Prose text={text} />
+          </li>
+        ))}
+      </ul>
+    </div>
+  );
+}
