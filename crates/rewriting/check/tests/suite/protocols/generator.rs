@@ -230,6 +230,7 @@ fn exceeds(protocol: &Protocol, limit: Limit) -> bool {
     let budget = &Budget::unlimited();
     let has_no_theory =
         |why| Translation::new(protocol, budget).is_err_and(|reason| reason.to_string().contains(why));
+    let theory = || Translation::new(protocol, budget).ok().map(|translation| translation.theory);
     let has_no_product = |why| {
         Product::new(protocol, &[], Variables::Cone, budget)
             .is_err_and(|reason| reason.to_string().contains(why))
@@ -238,12 +239,22 @@ fn exceeds(protocol: &Protocol, limit: Limit) -> bool {
         |name| protocol.variables.indices().find(|id| protocol.variables[*id].name == name).unwrap();
     let goal = LiveGoal::States(&Liveness::Terminates);
     match limit {
-        Limit::Values => has_no_theory("64 values"),
+        Limit::Values => Translation::new(protocol, budget)
+            .is_ok_and(|translation| translation.abstracted().contains(&variable("big"))),
         Limit::ControlStates => has_no_theory("64 states"),
         Limit::Arity => has_no_theory("4 components"),
         Limit::Assignments => has_no_theory("too many assignments"),
         Limit::Lets => has_no_theory("too many `let`"),
-        Limit::Unrolling | Limit::ParameterValues => has_no_theory("`t` has too many values"),
+        // Two values of the parameter would get a step each.
+        Limit::ParameterValues => theory()
+            .is_some_and(|theory| theory.steps.iter().filter(|step| step.name == "raise").count() == 1),
+        Limit::Intervals => theory().is_some_and(|theory| {
+            theory
+                .fields
+                .iter()
+                .any(|field| field.name == "big" && (12..20).contains(&field.range.all().count_ones()))
+        }),
+        Limit::Unrolling => has_no_theory("`t` has too many values"),
         Limit::FormulaSize | Limit::FormulaDepth => has_no_theory("an expression is too large"),
         Limit::Fields => has_no_theory("too many variables"),
         Limit::Steps => has_no_theory("too many steps"),
@@ -266,23 +277,26 @@ fn exceeds(protocol: &Protocol, limit: Limit) -> bool {
 /// For each limit, extends a random protocol so that it exceeds the limit, and validates its translations.
 fn validate_beyond(limits: &[Limit]) {
     let has_small_product = |protocol: &Protocol| {
-        Product::new(protocol, &[], Variables::All, &Budget::unlimited().with_work(2)).is_ok()
+        Product::new(protocol, &[], Variables::All, &Budget::unlimited().with_work(6)).is_ok()
     };
     let models = (0..400).map(|seed| (seed, protocol(seed, Fragment::Whole)));
-    let mut models =
-        models.filter(|(_, (text, protocol))| !text.contains("exceed") && has_small_product(protocol));
+    let models = models
+        .filter(|(_, (text, protocol))| !text.contains("exceed") && has_small_product(protocol))
+        .take(4)
+        .collect_vec();
     for &limit in limits {
         // In some models, the step `exceed` is dead, or another limit is reached first.
-        let is_exceeded = models.by_ref().take(3).any(|(seed, (text, _))| {
-            let _context = Context(seed, &format!("{limit:?}\n{text}"));
-            let [within, beyond] = [2, limit.beyond()].map(|scale| {
-                let loaded = load(&format!("{text}{}", limit.items(scale)));
-                loaded.protocol.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics))
+        let is_exceeded =
+            models.iter().cycle().skip(limit as usize).take(models.len()).any(|&(seed, (ref text, _))| {
+                let _context = Context(seed, &format!("{limit:?}\n{text}"));
+                let [within, beyond] = [2, limit.beyond()].map(|scale| {
+                    let loaded = load(&format!("{text}{}", limit.items(scale)));
+                    loaded.protocol.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics))
+                });
+                // A translation that does not decline must be right.
+                validate(&beyond, &mut Random::new(seed), u64::MAX);
+                !exceeds(&within, limit) && exceeds(&beyond, limit)
             });
-            // A translation that does not decline must be right.
-            validate(&beyond, &mut Random::new(seed), u64::MAX);
-            !exceeds(&within, limit) && exceeds(&beyond, limit)
-        });
         assert!(is_exceeded, "{limit:?}");
     }
 }
@@ -290,7 +304,7 @@ fn validate_beyond(limits: &[Limit]) {
 #[test]
 fn the_translations_are_valid_beyond_the_limits_of_fields_and_steps() {
     use Limit::*;
-    validate_beyond(&[Values, ControlStates, Arity, Fields, Steps, ParameterValues, ParameterCombinations]);
+    validate_beyond(&[Values, Intervals, ControlStates, Arity, Fields, ParameterValues]);
 }
 
 #[test]
@@ -302,11 +316,21 @@ fn the_translations_are_valid_beyond_the_limits_of_expressions() {
 #[test]
 fn the_translations_are_valid_beyond_the_limits_of_the_product() {
     use Limit::*;
-    validate_beyond(&[Cells, Range, InitialStates, States, Picked, Combinations]);
+    validate_beyond(&[Cells, Picked]);
 }
 
 #[test]
-#[ignore = "it builds large products"]
+#[ignore = "it builds large translations"]
 fn slow_the_translations_are_valid_beyond_the_limits_of_work() {
-    validate_beyond(&[Limit::Work, Limit::Valuations, Limit::Kept]);
+    validate_beyond(&[
+        Limit::Steps,
+        Limit::ParameterCombinations,
+        Limit::Range,
+        Limit::InitialStates,
+        Limit::States,
+        Limit::Combinations,
+        Limit::Work,
+        Limit::Valuations,
+        Limit::Kept,
+    ]);
 }

@@ -7,6 +7,8 @@ use itertools::Itertools;
 pub(crate) enum Limit {
     /// The values of a field.
     Values,
+    /// The intervals that abstract a variable with more values.
+    Intervals,
     /// The states of a type.
     ControlStates,
     /// The arguments of a field.
@@ -71,6 +73,7 @@ impl Limit {
     pub(crate) fn beyond(self) -> usize {
         match self {
             Limit::Values => 64,
+            Limit::Intervals => 20,
             Limit::ControlStates => 65,
             Limit::Arity => 5,
             Limit::Assignments => 101,
@@ -79,7 +82,7 @@ impl Limit {
             Limit::FormulaSize => 120,
             Limit::FormulaDepth => 55,
             Limit::Fields => 2_000,
-            Limit::Steps => 1_100,
+            Limit::Steps => 32,
             Limit::Cases => 63,
             Limit::Premises => 27,
             Limit::ParameterValues => 2_000,
@@ -115,6 +118,11 @@ impl Limit {
             Limit::Values => {
                 excess(format!("var big: 0..{n} = {n} - 1;"), format!("big >= {n} - 1"), "big := big + 1;")
             }
+            Limit::Intervals => excess(
+                "var big: 0..99 = 56;",
+                list(" & ", &|i| format!("big != {}", 3 * i)),
+                "big := big + 1;",
+            ),
             Limit::ControlStates => excess(
                 format!("component C {{ states {}; init c0; }}", list(", ", &|i| format!("c{i}"))),
                 format!("(forall t in C: t.state == c{last})"),
@@ -153,7 +161,8 @@ impl Limit {
                 format!("big[{n}] := true;"),
             ),
             Limit::Steps => {
-                let action = |name| format!("action {name}(t: 0..{n}) when big == t % 64 {{ big := 1; }}");
+                let action =
+                    |name| format!("action {name}(s, t: 0..{n}) when big == s + t % 2 {{ big := 1; }}");
                 excess(format!("var big: 0..63 = 0; {} {}", action("raise"), action("lift")), "big == 1", "")
             }
             Limit::Cases => {
@@ -164,7 +173,7 @@ impl Limit {
                 "hop(hop(hop(hop(y)))) == y",
                 "",
             ),
-            Limit::ParameterValues | Limit::Range => raised_by(&format!("(t: 0..{n}) when t == {n}")),
+            Limit::ParameterValues | Limit::Range => raised_by(&format!("(t: 0..{n}) when t >= {last}")),
             Limit::ParameterCombinations => raised_by(&format!("(s, t: 0..{n}) when s == {n} & t == {n}")),
             Limit::InitialStates => {
                 excess(format!("var big, wide, tall: 0..{n} = any;"), "big + wide + tall > 0", "")
