@@ -48,6 +48,7 @@ pub mod network;
 mod premises;
 mod quantified_interaction;
 mod query;
+pub mod ranking;
 pub mod rejection;
 mod resolve;
 mod table;

@@ -196,3 +196,20 @@ fn a_live_property_is_checked_under_the_fairness_that_is_granted() {
     assert_eq!(bare.run(&["served = terminates", "--fairness", "weak"]).0, 1);
     assert_eq!(Call::new(MODEL, CERTIFICATE).run(&["--fairness", "weak"]).0, 2);
 }
+
+#[test]
+fn a_ranking_is_accepted_under_the_fairness_that_it_needs() {
+    let model = "component P { var done: bool = false; } system many P; action go(p: P) { p.done := true; }
+        fair weak go; live served = forall p in P: true ~> p.done;";
+    // Both obligations are valid without any invariant.
+    let proof = r#"{"format": "paramcheck-certificate", "version": 2, "kind": "clauses", "error": "", "formula": "",
+        "witnesses": [], "clauses": [], "start": []}"#;
+    let certificate = r#"{"format": "paramcheck-certificate", "version": 1, "live": "served", "property": "",
+        "rankings": [{"proofs": [PROOF, PROOF], "argument": {"helpful": [0], "lemmas": [{"premises": [], "claim":
+        {"disabled": {"action": 0, "by": "weak", "set": {"names": ["x in P", "y in P"], "condition": "y == x"}}}}]}}]}"#;
+    let call = Call::new(model, &certificate.replace("PROOF", proof));
+    let (code, output, errors) = call.run::<&str>(&[]);
+    assert!(code == 0 && output.starts_with("accepted: `served`"), "{output}{errors}");
+    let (code, output, _) = call.run(&["--fairness", "none"]);
+    assert!(code == 1 && output.contains("more fairness than is granted"), "{output}");
+}

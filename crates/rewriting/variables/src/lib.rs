@@ -11,6 +11,8 @@ pub mod codes;
 pub mod instance;
 pub mod lower;
 pub mod model;
+pub mod monitor;
+pub mod numbers;
 pub mod plain;
 pub mod product;
 pub mod semantics;

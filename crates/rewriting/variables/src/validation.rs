@@ -14,6 +14,7 @@
 mod embedding;
 mod exact;
 mod liveness;
+mod monitor;
 mod product;
 mod sample;
 mod theory;
@@ -33,8 +34,10 @@ use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_text::limits::{Budget, Stop};
 
 use self::sample::Samples;
+pub use self::sample::initial_state;
 use crate::instance::{Instance, NotBuilt, signature};
 use crate::model::{Expr, Protocol};
+use crate::monitor::Monitor;
 use crate::plain::{Exact, embed};
 use crate::product::{Goal, LiveGoal, LiveProduct, Product, Variables};
 use crate::theory::Translation;
@@ -108,8 +111,10 @@ fn unfold(system: &System, tree: &RewritingTree, budget: &Budget) -> Compared<Ne
 pub struct Properties<'a> {
     /// The safety properties.
     pub safety: Vec<Safety<'a>>,
-    /// The liveness properties.
+    /// The liveness properties that have products.
     pub liveness: Vec<Projected<'a>>,
+    /// The liveness properties that have monitors.
+    pub monitored: Vec<Monitored<'a>>,
     /// The fairness that is granted for the protocol. A proof may assume a lower level, so these are validated too.
     pub fairness: &'a Fairness,
 }
@@ -136,6 +141,23 @@ pub struct Projected<'a> {
     pub goal: LiveGoal<'a>,
     /// The product, which may omit variables.
     pub product: LiveProduct,
+}
+
+/// A liveness property with its monitors.
+pub struct Monitored<'a> {
+    /// The name of the property.
+    pub name: &'a str,
+    /// The property.
+    pub goal: LiveGoal<'a>,
+    /// The monitors.
+    pub monitors: Vec<Monitor>,
+}
+
+impl<'a> Monitored<'a> {
+    /// Builds the monitors of a property, if it has any.
+    pub fn new(protocol: &Protocol, name: &'a str, goal: LiveGoal<'a>) -> Option<Self> {
+        Some(Monitored { name, goal, monitors: Monitor::all(protocol, goal).ok()? })
+    }
 }
 
 /// The extent of a validation. It counts only the comparisons that were completed.
@@ -204,8 +226,12 @@ impl<'a> Validator<'a> {
                 goal: Goal::Condition(embedded),
                 product: None,
             });
-            let properties =
-                Properties { safety: safety.collect(), liveness: Vec::new(), fairness: &system.fairness };
+            let properties = Properties {
+                safety: safety.collect(),
+                liveness: Vec::new(),
+                monitored: Vec::new(),
+                fairness: &system.fairness,
+            };
             self.protocol(&embedding.protocol, &properties)?;
         }
         Ok(())
@@ -243,6 +269,11 @@ impl<'a> Validator<'a> {
                     product::compare(product, *goal, samples, budget)
                 })?;
             }
+            for monitored in &properties.monitored {
+                self.record(&format!("the monitor for `{}`", monitored.name), system, tree, &|budget| {
+                    monitor::compare(monitored, properties.fairness, samples, &signature, budget)
+                })?;
+            }
             for projected in &properties.liveness {
                 let name = format!("the product for `{}`", projected.name);
                 self.record(&name, system, tree, &|budget| {
@@ -252,6 +283,13 @@ impl<'a> Validator<'a> {
                         .try_for_each(|level| liveness::compare(projected, level, samples, budget))
                 })?;
             }
+        }
+        // The lemmas of a ranking are proved in the theory of its monitor.
+        let monitors = properties.monitored.iter().flat_map(|monitored| &monitored.monitors);
+        let none =
+            Properties { safety: Vec::new(), liveness: Vec::new(), monitored: Vec::new(), ..*properties };
+        for monitor in monitors.filter(|monitor| monitor.history.is_some()) {
+            self.protocol(&monitor.protocol, &none)?;
         }
         self.budget.check().map_err(NotValidated::Stopped)
     }
@@ -300,6 +338,8 @@ impl<'a> Properties<'a> {
             Goal::Condition(error) => Some(*error),
             Goal::Fault => None,
         });
-        safety.chain(self.liveness.iter().flat_map(|projected| projected.goal.conditions()))
+        let projected = self.liveness.iter().map(|projected| projected.goal);
+        let monitored = self.monitored.iter().map(|monitored| monitored.goal);
+        safety.chain(projected.chain(monitored).flat_map(LiveGoal::conditions))
     }
 }

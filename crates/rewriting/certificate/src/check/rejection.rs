@@ -76,6 +76,9 @@ pub enum Rejection {
     /// A proof by clauses is malformed or fails.
     #[error("{0}")]
     Clauses(String),
+    /// A proof by rankings is malformed or fails.
+    #[error("{0}")]
+    Ranking(String),
     /// A network invariant is malformed or fails.
     #[error("network invariant: {0}")]
     Network(String),

@@ -77,6 +77,8 @@ pub struct Heading {
     pub live: Option<serde::de::IgnoredAny>,
     /// Present if the certificate is a proof by clauses.
     pub clauses: Option<serde::de::IgnoredAny>,
+    /// Present if the certificate is a liveness proof by rankings.
+    pub rankings: Option<serde::de::IgnoredAny>,
 }
 
 /// An item of a fairness declaration, with its strength.

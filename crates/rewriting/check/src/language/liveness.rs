@@ -19,7 +19,6 @@ use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_variables::product::{LiveGoal, LiveProduct, NoProduct, Product};
 use paramcheck_rewriting_variables::temporal::Assumption;
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::certificate::{Certificate, Evidence};
@@ -89,7 +88,9 @@ pub(super) fn prove(
         Ok(product) => product,
         Err(NoProduct::Stopped(_)) => return Ok(()),
         Err(reason) => {
-            task.fail(Detail::new("liveness", format!("no proof was attempted, because {reason}")));
+            // If rankings are tried too, their reason is the one that helps.
+            let detail = if tuning.invariants.clauses { Detail::verbose } else { Detail::new };
+            task.fail(detail("product", format!("not tried, because {reason}")));
             return Ok(());
         }
     };

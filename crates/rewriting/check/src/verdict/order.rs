@@ -21,6 +21,8 @@ pub(crate) enum Method {
     Clauses,
     /// Sets of states of the product, in which the variables are multiplied out. This includes liveness proofs.
     Product,
+    /// Rankings and helpful actions, for liveness with variables. Clause invariants prove their lemmas.
+    Ranking,
     /// Sets of control states, with clauses as lemmas. The model must have no variables.
     SetsWithLemmas,
     /// A network invariant. The model must have no variables.
@@ -32,7 +34,7 @@ pub(crate) enum Method {
 }
 
 /// The turns for all sizes. A prover's second turn is only for the properties on which its first ran out of work.
-pub(crate) const TURNS: [Turn<Method>; 12] = [
+pub(crate) const TURNS: [Turn<Method>; 13] = [
     Turn::limited(Method::Sets, 200_000),
     Turn::limited(Method::Instances, 3_000),
     Turn::full(Method::Counter),
@@ -41,6 +43,7 @@ pub(crate) const TURNS: [Turn<Method>; 12] = [
     Turn::full(Method::SetsWithLemmas),
     Turn::full(Method::Network),
     Turn::full(Method::Clauses),
+    Turn::full(Method::Ranking),
     Turn::full(Method::Product),
     Turn::full(Method::Linear),
     Turn::full(Method::Instances),

@@ -143,7 +143,7 @@ impl Query<'_, '_> {
                 }
                 Method::Network => accepted = self.by_network(&budget)?,
                 // These methods are for variables.
-                Method::Counter | Method::Product | Method::Linear => {}
+                Method::Counter | Method::Product | Method::Ranking | Method::Linear => {}
                 // The long searches follow in `settle`, which MONA's results pass through too.
                 Method::Instances if turn.work.is_none() => {}
                 Method::SuspectInstances => {}

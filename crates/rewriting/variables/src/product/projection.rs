@@ -20,6 +20,9 @@ use crate::model::{ActionId, Body, Domain, Expr, ExprKind, LocalId, NONE, Protoc
 /// The maximum number of valuations for which one case is tested.
 const MAX_VALUATIONS: usize = 1 << 16;
 
+/// The first of the opaque or ordered values that are greater than all values of a state.
+pub(super) const FRESH: i64 = 2;
+
 /// The values that one valuation gives to the omitted variables read so far. Each has its component and its cell, and is
 /// the first of the positions that remain to be tried.
 pub(super) type Assumed = Vec<((usize, Cell), Range<i64>)>;
@@ -109,6 +112,12 @@ impl Run<'_, '_> {
     pub(super) fn can_act(&mut self, id: ActionId, takers: &[Taker]) -> Running<bool> {
         let protocol = self.splitter.layout.protocol;
         let arguments = self.locals.clone();
+        // Such a value always exists, so a guard that asks only for a new or a greater one holds.
+        for parameter in
+            protocol.actions[id].parameters.iter().filter(|parameter| parameter.ty.sort().is_some())
+        {
+            self.locals.insert(parameter.id, FRESH + parameter.id.index() as i64);
+        }
         let mut fires = self.can_fire(&protocol.actions[id].body, None)?;
         for taker in takers {
             fires = fires && self.can_take(taker)?;

@@ -226,7 +226,7 @@ impl<'a> Samples<'a> {
 }
 
 /// Searches for an initial state: the first one if `number` is 0, and otherwise a random one.
-fn initial_state(interpreter: &Interpreter<'_>, number: usize) -> Option<State> {
+pub fn initial_state(interpreter: &Interpreter<'_>, number: usize) -> Option<State> {
     let mut random = Random::new(number as u64);
     let mut partial = interpreter.partial();
     for slot in interpreter.instance.slots.indices().filter(|_| number > 0) {

@@ -24,7 +24,7 @@ use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
 use paramcheck_rewriting_certificate::data::live::{Heading, LivenessCertificate};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::error::print::print_formula;
-use paramcheck_rewriting_model::live::{NamedLiveness, Strength};
+use paramcheck_rewriting_model::live::{Fairness, NamedLiveness, Strength};
 use paramcheck_rewriting_model::lower::{Constants, lower_error, lower_live};
 use paramcheck_rewriting_model::syntax::ast::Item;
 use paramcheck_rewriting_model::syntax::parse;
@@ -190,6 +190,21 @@ fn safety_certificate<C: serde::de::DeserializeOwned>(
     Ok(certificate)
 }
 
+/// Returns the fairness that the option `--fairness` grants.
+fn granted(written: &Fairness, fairness: Option<&OsStr>) -> Result<Fairness, String> {
+    Ok(match fairness.map(OsStr::to_string_lossy).as_deref() {
+        None | Some("as-written" | "weakest") => written.clone(),
+        Some("none") => written.at_most(Strength::Progress),
+        Some("weak") => written.throughout(Strength::Weak),
+        Some("strong") => written.throughout(Strength::Strong),
+        Some(other) => {
+            return Err(format!(
+                "error: `--fairness` must be as-written, none, weak or strong, not `{other}`"
+            ));
+        }
+    })
+}
+
 /// Like [`certify`], for a liveness property.
 fn certify_live(
     system: &System,
@@ -197,17 +212,7 @@ fn certify_live(
     definition: Option<&str>,
     fairness: Option<&OsStr>,
 ) -> Result<(u8, String), String> {
-    let granted = match fairness.map(OsStr::to_string_lossy).as_deref() {
-        None | Some("as-written" | "weakest") => system.fairness.clone(),
-        Some("none") => system.fairness.at_most(Strength::Progress),
-        Some("weak") => system.fairness.throughout(Strength::Weak),
-        Some("strong") => system.fairness.throughout(Strength::Strong),
-        Some(other) => {
-            return Err(format!(
-                "error: `--fairness` must be as-written, none, weak or strong, not `{other}`"
-            ));
-        }
-    };
+    let granted = granted(&system.fairness, fairness)?;
     let name = &certificate.live;
     let (property, whose) = match (definition, system.live_named(name)) {
         (Some(text), _) => (define_live(system, text)?, ""),

@@ -2,19 +2,21 @@
 
 use std::ffi::OsStr;
 
-use paramcheck_rewriting_certificate::check::{check, clauses};
+use paramcheck_rewriting_certificate::check::{check, clauses, ranking};
 use paramcheck_rewriting_certificate::data::Certificate;
+use paramcheck_rewriting_certificate::data::live::Heading;
+use paramcheck_rewriting_certificate::data::ranking::RankingCertificate;
 use paramcheck_rewriting_model::error::print::print_formula;
 use paramcheck_rewriting_model::syntax::parser::parse_safety;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_variables::lower::{FAULT, load, lower_safety};
 use paramcheck_rewriting_variables::model::{Protocol, Safety, SafetyKind};
-use paramcheck_rewriting_variables::product::{Goal, Product, Variables};
+use paramcheck_rewriting_variables::product::{Goal, LiveGoal, Product, Variables};
 use paramcheck_rewriting_variables::theory::Translation;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
-use super::{Document, reported, show, undefined, verdict, warn};
+use super::{ACCEPTED, Document, REJECTED, granted, reported, show, undefined, unreadable, verdict, warn};
 
 /// Checks a certificate. Returns the exit code and the verdict with the rules or the product, or a message about invalid input.
 pub(crate) fn certify(
@@ -23,11 +25,16 @@ pub(crate) fn certify(
     definition: Option<&str>,
     fairness: Option<&OsStr>,
 ) -> Result<((u8, String), System), String> {
-    let document = Document::read(text, fairness)?;
     let loaded = load(&model.text);
-    let (name, formula) = document.property();
     let protocol = loaded.protocol.ok_or_else(|| show(model, &loaded.diagnostics))?;
     warn(model, &loaded.diagnostics)?;
+    if matches!(serde_json::from_str(&text.text), Ok(Heading { rankings: Some(_), .. })) {
+        let certificate = serde_json::from_str(&text.text).map_err(|error| unreadable(text, &error))?;
+        let verdict = certify_ranking(&protocol, &certificate, definition, fairness)?;
+        return Ok((verdict, System::clone(&protocol.architecture)));
+    }
+    let document = Document::read(text, fairness)?;
+    let (name, formula) = document.property();
     let declared = protocol.properties.iter().find(|property| property.name == name);
     let is_built_in = ["deadlock", FAULT].contains(&name);
     let property = match (definition, declared) {
@@ -85,4 +92,36 @@ fn define(protocol: &Protocol, text: &str) -> Result<Safety, String> {
             (_, diagnostics) => Err(diagnostics),
         };
     reported(&SourceFile::new("ERROR", text), lowered)
+}
+
+/// Checks a proof by rankings, of a liveness property that the model declares.
+fn certify_ranking(
+    protocol: &Protocol,
+    certificate: &RankingCertificate,
+    definition: Option<&str>,
+    fairness: Option<&OsStr>,
+) -> Result<(u8, String), String> {
+    let name = &certificate.live;
+    let on_states = protocol.architecture.live_named(name);
+    let response = protocol.responses.iter().find(|response| response.name == *name);
+    let (goal, text) = match (definition, &on_states, response) {
+        (None, _, Some(response)) => (LiveGoal::Response(response), &response.text),
+        (None, Some(live), None) => (LiveGoal::States(&live.form), &live.text),
+        _ => {
+            return Err(format!(
+                "error: the model itself must define `{name}`; otherwise use `paramcheck certify`"
+            ));
+        }
+    };
+    let granted = granted(&protocol.fairness, fairness)?;
+    let assumed = fairness
+        .map_or("the declared fairness".to_owned(), |level| format!("`--fairness {}`", level.display()));
+    let system = protocol.architecture.name();
+    Ok(match ranking::check(protocol, goal, &granted, certificate, &Budget::unlimited()) {
+        Ok(()) => (
+            ACCEPTED,
+            format!("accepted: `{name}` ({text}) holds in every instance of {system}, under {assumed}"),
+        ),
+        Err(reason) => (REJECTED, format!("rejected: {reason}")),
+    })
 }

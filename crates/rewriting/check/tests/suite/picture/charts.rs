@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use itertools::Itertools;
 use paramcheck_picture::ChartStyle;
 use paramcheck_test_support::picture::{
     chart, check_chart, check_frame, check_texts, groups, title, walk, words,

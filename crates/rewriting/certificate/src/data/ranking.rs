@@ -1,0 +1,132 @@
+//! The format of a liveness proof by rankings. `docs/internals/rankings.md` gives the rule and its soundness argument.
+//!
+//! The lemmas are about a fair run in which some subjects wait forever, and each holds from some point on. Kinds of
+//! steps and fair actions are given by their positions in the property's monitor.
+
+use serde::{Deserialize, Serialize};
+
+use super::clauses::ClauseCertificate;
+
+/// The format version.
+pub const VERSION: u32 = 1;
+
+/// A certificate: no fair run of any instance has a wait that never ends.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RankingCertificate {
+    /// Always `paramcheck-certificate`.
+    pub format: String,
+    /// Always [`VERSION`].
+    pub version: u32,
+    /// The name of the property.
+    pub live: String,
+    /// Its definition, which applies only if the model has none.
+    pub property: String,
+    /// A proof for each monitor of the property.
+    pub rankings: Vec<Ranking>,
+}
+
+/// An argument with the proofs of its obligations.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Ranking {
+    /// The argument.
+    pub argument: Argument,
+    /// A proof of each obligation. They share their witness variables, clauses and start cubes, which only the first
+    /// one lists.
+    pub proofs: Vec<ClauseCertificate>,
+}
+
+/// Lemmas that lead to a contradiction.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Argument {
+    /// The lemmas. Each may rely on the earlier ones.
+    pub lemmas: Vec<Lemma>,
+    /// The positions of some [`Claim::Disabled`] lemmas, of which one is false in each state of a wait.
+    pub helpful: Vec<usize>,
+}
+
+/// A claim with the earlier lemmas that its obligations assume.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Lemma {
+    /// The claim.
+    pub claim: Claim,
+    /// The assumptions.
+    pub premises: Vec<Premise>,
+}
+
+/// A statement that holds from some point on. `S` is the form of its sets.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, rename_all = "snake_case")]
+pub enum Claim<S = Set> {
+    /// No step of this kind fires.
+    Stops(usize),
+    /// The set is constant, because it changes in only one direction.
+    Constant {
+        /// The set.
+        set: S,
+        /// Whether no step removes a member. Otherwise, none adds one.
+        grows: bool,
+    },
+    /// A fair action is disabled for the components in a set.
+    Disabled {
+        /// The action.
+        action: usize,
+        /// The set.
+        set: S,
+        /// The fairness by which the action would fire otherwise.
+        by: Assumed,
+    },
+}
+
+/// The fairness that a [`Claim::Disabled`] relies on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Assumed {
+    /// All steps stop, so the run ends.
+    Progress,
+    /// The action does not fire for a member of the set. Once it is enabled for a member, both remain so.
+    Weak,
+    /// The action does not fire for a member of the set, and no step removes a member.
+    Strong,
+}
+
+/// A set of tuples of components, in the model's language.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Set {
+    /// The names of the subjects that are components, and then those of a tuple, as in `y in Node`.
+    pub names: Vec<String>,
+    /// The condition for membership. A fault counts as false.
+    pub condition: String,
+}
+
+/// The assumption of an earlier lemma in the obligation for one kind of steps.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Premise {
+    /// The kind of steps.
+    pub step: usize,
+    /// The position of the lemma.
+    pub lemma: usize,
+    /// Whether a [`Claim::Disabled`] is assumed after the step, and not before it.
+    pub is_after: bool,
+}
+
+impl<S> Claim<S> {
+    /// Converts the set.
+    ///
+    /// # Errors
+    /// The error of `convert`.
+    pub fn try_map<T, E>(&self, convert: impl FnOnce(&S) -> Result<T, E>) -> Result<Claim<T>, E> {
+        Ok(match self {
+            Claim::Stops(step) => Claim::Stops(*step),
+            Claim::Constant { set, grows } => Claim::Constant { set: convert(set)?, grows: *grows },
+            Claim::Disabled { action, set, by } => {
+                Claim::Disabled { action: *action, set: convert(set)?, by: *by }
+            }
+        })
+    }
+}

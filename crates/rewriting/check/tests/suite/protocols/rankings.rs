@@ -1,0 +1,271 @@
+//! Liveness proofs by rankings: true properties are proved, and wrong arguments and forged certificates are rejected.
+
+use paramcheck_driver::{Request, check_with_defaults, select};
+use paramcheck_interface::{Options, Verdict};
+use paramcheck_rewriting_certificate::check::{FORMAT, Rejection, ranking};
+use paramcheck_rewriting_certificate::data::ranking::{
+    Argument, Assumed, Claim, Lemma, Premise, Ranking, RankingCertificate, Set, VERSION,
+};
+use paramcheck_rewriting_check::verdict::protocol::ranking::{NoRanking, RankingProver};
+use paramcheck_rewriting_clauses::Depth;
+use paramcheck_rewriting_variables::lower;
+use paramcheck_rewriting_variables::model::Protocol;
+use paramcheck_rewriting_variables::monitor::Monitor;
+use paramcheck_rewriting_variables::product::LiveGoal;
+use paramcheck_test_support::corpus;
+use paramcheck_test_support::scale::{assert_enough, seeds};
+use paramcheck_text::limits::Budget;
+
+use super::differential::Context;
+use super::{load, sized, source};
+use crate::suite::support::random::protocol::{Fragment, protocol};
+
+/// A model with the name of one liveness property.
+struct Subject<'a> {
+    text: String,
+    protocol: Protocol,
+    name: &'a str,
+}
+
+impl<'a> Subject<'a> {
+    fn new(text: &str, name: &'a str) -> Self {
+        let loaded = lower::load(text);
+        let protocol = loaded.protocol.unwrap_or_else(|| panic!("{:?}\n{text}", loaded.diagnostics));
+        Subject { text: text.to_owned(), protocol, name }
+    }
+
+    fn case(model: &str, name: &'a str) -> Self {
+        Subject::new(&corpus::read_case(&format!("rewriting/rankings/{model}.rws")).text, name)
+    }
+
+    fn goal(&self) -> LiveGoal<'_> {
+        match self.protocol.architecture.lives.iter().find(|live| live.name == self.name) {
+            Some(live) => LiveGoal::States(&live.form),
+            None => {
+                LiveGoal::Response(self.protocol.responses.iter().find(|it| it.name == self.name).unwrap())
+            }
+        }
+    }
+
+    /// Searches for a proof, or proves the obligations of a given argument. The checker must accept the result.
+    fn prove(&self, argument: Option<&Argument>, work: u64) -> Option<RankingCertificate> {
+        let budget = &Budget::unlimited().with_work(work);
+        let fairness = &self.protocol.fairness;
+        let mut rankings = Vec::new();
+        for monitor in &Monitor::all(&self.protocol, self.goal()).ok()? {
+            let mut prover = RankingProver::new(monitor, Depth::Broad, budget).ok()?;
+            let proved = match argument {
+                Some(argument) => prover.discharge(argument, fairness),
+                None => prover.prove(fairness),
+            };
+            assert!(!matches!(proved, Err(NoRanking::Bug(_))), "{proved:?}");
+            rankings.push(proved.ok()?);
+        }
+        let live = self.name.to_owned();
+        let certificate = RankingCertificate {
+            format: FORMAT.to_owned(),
+            version: VERSION,
+            live,
+            property: String::new(),
+            rankings,
+        };
+        self.check(&certificate).unwrap();
+        Some(certificate)
+    }
+
+    fn proof(&self) -> RankingCertificate {
+        self.prove(None, u64::MAX).unwrap_or_else(|| panic!("no proof of {}:\n{}", self.name, self.text))
+    }
+
+    fn check(&self, certificate: &RankingCertificate) -> Result<(), Rejection> {
+        ranking::check(
+            &self.protocol,
+            self.goal(),
+            &self.protocol.fairness,
+            certificate,
+            &Budget::unlimited(),
+        )
+    }
+
+    /// Whether a search of the instances with up to three components finds a counterexample.
+    fn is_violated(&self) -> bool {
+        let Ok(mut model) = sized(&*load(&source(&self.text)), 1..=3) else { return false };
+        let properties =
+            select(&mut *model, &[Request { text: self.name.to_owned(), kind: None }]).properties;
+        let options = Options { max_states: Some(10_000), ..Options::default() };
+        let results = check_with_defaults(&*model, &properties, &options, &Budget::unlimited());
+        results
+            .iter()
+            .flatten()
+            .any(|result| result.property.name == self.name && result.verdict() == Verdict::Violated)
+    }
+
+    /// Asserts that the property is proved, and that the proof does not carry over to any of some faulty variants.
+    fn assert_proof_needs(&self, changes: &[[&str; 2]]) {
+        let certificate = self.proof();
+        for [old, new] in changes {
+            let faulty = Subject::new(&self.text.replace(old, new), self.name);
+            assert!(faulty.is_violated(), "{old} -> {new}");
+            assert!(faulty.check(&certificate).is_err(), "{old} -> {new}");
+            assert!(faulty.prove(Some(&certificate.rankings[0].argument), 500).is_none(), "{old} -> {new}");
+        }
+    }
+}
+
+/// Each process takes some steps, while a light keeps blinking.
+const STEPS: &str = "var light: bool = false; system many P;
+    component P { states a, b, c; init a; var left: 0..2 = 2; var peer: P? = none; }
+    action blink() { light := !light; }
+    action begin(p, q: P) when p.state == a { p.state := b; p.peer := q; }
+    action work(p: P) when p.state == b & p.left > 0 { p.left := p.left - 1; }
+    action end(p: P) when p.state == b & p.left == 0 { p.state := c; p.peer := none; }
+    fair weak *; live it = a ~> c;";
+
+#[test]
+fn a_proof_needs_its_ranking_and_its_fairness() {
+    Subject::new(STEPS, "it").assert_proof_needs(&[
+        ["p.left - 1", "3 - p.left"],
+        ["p.left - 1", "any"],
+        ["light := !light;", "for p in P { p.left := 2; }"],
+        ["p.left == 0", "p.left == 0 & light"],
+        ["fair weak *", "fair weak begin, work"],
+        ["fair weak *", "unfair end; fair weak *"],
+    ]);
+}
+
+/// `blink` is always enabled, so none of the variants has a deadlock.
+#[test]
+fn a_helpful_action_must_be_enabled_and_have_no_fault() {
+    let text = STEPS.replace("a ~> c", "eventually forall p in P: p.state == c");
+    Subject::new(&text, "it").assert_proof_needs(&[
+        ["p.left > 0", "p.left > 1"],
+        ["p.left - 1", "p.left * 2 - 3"],
+        ["{ p.state := c;", "{ assert p.peer == p; p.state := c;"],
+        ["p.left == 0", "p.left == 0 & (p.peer.peer.left < 2 | true)"],
+    ]);
+}
+
+#[test]
+fn only_a_new_or_greater_value_always_exists() {
+    Subject::case("fresh-stamp", "served")
+        .assert_proof_needs(&[["s > clock", "s < clock"], ["s > clock", "s == clock"]]);
+    Subject::case("fencing", "served")
+        .assert_proof_needs(&[["fair strong", "fair weak"], ["fair weak expire,", "unfair expire,"]]);
+}
+
+#[test]
+fn any_member_satisfies_the_fairness_of_a_union() {
+    let text = "var light: bool = false; component P { states a, b; init a; } system many P;
+        action blink() { light := !light; }
+        action day(p: P, q: P) when light & p.state == a { p.state := b; }
+        action night(v: bool, p: P) when !light & v & p.state == a { p.state := b; /**/ }
+        fair weak day | night; live it = a ~> b;";
+    Subject::new(text, "it").assert_proof_needs(&[["p.state := b; /**/", ""], ["day | night", "day, night"]]);
+}
+
+#[test]
+fn eventually_is_only_about_the_first_wait() {
+    let text = STEPS.replace("a ~> c", "forall p in P: eventually p.left == 1");
+    Subject::new(&text, "it").assert_proof_needs(&[["eventually", "true ~>"], ["0..2 = 2", "0..2 = any"]]);
+}
+
+#[test]
+fn termination_and_possibility_are_proved() {
+    let text = STEPS.replace("a ~> c", "terminates").replace("blink()", "blink() when !light");
+    Subject::new(&text, "it").assert_proof_needs(&[["when !light", ""]]);
+    let text = STEPS.replace("a ~> c", "possible c").replace("fair weak *", "unfair work");
+    Subject::new(&text, "it").assert_proof_needs(&[["p.left > 0", "p.left > 1"]]);
+}
+
+#[test]
+fn an_interaction_may_undo_progress() {
+    let text = "component P { states a; init a; var done, other_flag: bool = false; a -reset-> a { other_flag := false; } }
+        S() <- new x . <reset(x)> (P(x)) | new x . <reset(x)> (P(x), S());
+        action go(p: P) when !p.done { p.done := true; }
+        fair weak *; live it = eventually forall p in P: p.done;";
+    Subject::new(text, "it").assert_proof_needs(&[["other_flag := false", "done := false"]]);
+}
+
+#[test]
+fn forged_certificates_are_rejected() {
+    let subject = Subject::new(STEPS, "it");
+    let certificate = subject.proof();
+    let rejects = |reason: &str, forge: &dyn Fn(&mut Ranking)| {
+        let mut forged = certificate.clone();
+        forge(&mut forged.rankings[0]);
+        let rejection = subject.check(&forged).expect_err(reason).to_string();
+        assert!(rejection.contains(reason), "{reason}: {rejection}");
+    };
+    rejects("number of proofs", &|it| it.proofs.truncate(1));
+    rejects("a helpful action is enabled", &|it| it.argument.helpful.truncate(1));
+    rejects("not about a fair action", &|it| it.argument.helpful.push(99));
+    rejects("lemma", &|it| it.argument.lemmas.iter_mut().for_each(|lemma| lemma.premises.clear()));
+    rejects("cannot be a premise", &|it| {
+        it.argument.lemmas[0].premises.push(Premise { step: 0, lemma: 0, is_after: true })
+    });
+
+    let set = |names: &[&str], condition: &str| Set {
+        names: names.iter().map(|name| (*name).to_owned()).collect(),
+        condition: condition.to_owned(),
+    };
+    let disabled = |action, names, by| Claim::Disabled { action, set: set(names, "true"), by };
+    let constant = |names, condition| Claim::Constant { set: set(names, condition), grows: true };
+    let claims = [
+        ("for `blink`", Claim::Stops(0)),
+        ("for `blink`", constant(&["x in P"], "light")),
+        ("for `blink`", disabled(0, &["x in P"], Assumed::Weak)),
+        ("more fairness", disabled(0, &["x in P"], Assumed::Strong)),
+        ("may fire forever", disabled(0, &["x in P"], Assumed::Progress)),
+        ("no action 9", disabled(9, &["x in P"], Assumed::Weak)),
+        ("the components of `work`", disabled(2, &["x in P"], Assumed::Weak)),
+        ("not a condition", constant(&[], "light")),
+        ("not a condition", constant(&["x in P", "y in bool"], "y")),
+        ("not a condition", constant(&["x in P"], "y.left == 0")),
+        ("`deadlock`", constant(&["x in P"], "deadlock")),
+    ];
+    for (reason, claim) in claims {
+        rejects(reason, &|it| {
+            it.argument.lemmas.push(Lemma { claim: claim.clone(), premises: Vec::new() });
+            it.proofs.insert(it.proofs.len() - 1, it.proofs[0].clone());
+        });
+    }
+    assert!(subject.check(&RankingCertificate { rankings: Vec::new(), ..certificate }).is_err());
+}
+
+#[test]
+#[ignore = "few random liveness properties hold"]
+fn slow_no_ranking_of_a_random_protocol_has_a_counterexample() {
+    let mut proofs = 0;
+    for seed in seeds(100, 2_000) {
+        let (text, _) = protocol(seed, Fragment::Whole);
+        let _context = Context(seed, &text);
+        for subject in ["l0", "l1"].map(|name| Subject::new(&text, name)) {
+            if subject.prove(None, 3_000).is_some() {
+                assert!(!subject.is_violated(), "{}", subject.name);
+                proofs += 1;
+            }
+        }
+    }
+    assert_enough!(proofs >= 10, "{proofs}");
+}
+
+#[test]
+#[ignore = "each proof takes seconds"]
+fn slow_the_liveness_of_everyday_protocols_is_proved() {
+    for (model, property) in [
+        ("raft", "catches_up"),
+        ("stealing", "completes"),
+        ("saga", "ends"),
+        ("chain", "first_ack"),
+        ("tickets", "served"),
+        ("retransmission", "answered"),
+    ] {
+        Subject::case(model, property).proof();
+    }
+    for response in ["c.request == own ~> c.state == E", "c.request == share ~> c.state == S"] {
+        let german = corpus::read_case("rewriting/variables/german.rws").text;
+        let text =
+            format!("{german} fair strong accept; fair weak *; live it = forall c in Cache: {response};");
+        Subject::new(&text, "it").assert_proof_needs(&[["strong accept", "weak accept"]]);
+    }
+}

@@ -1,0 +1,350 @@
+//! Proposes the sets of an argument. Any set is sound, so these are only heuristics.
+
+use std::slice;
+
+use itertools::Itertools;
+use paramcheck_rewriting_certificate::data::ranking::Set;
+use paramcheck_rewriting_variables::model::{
+    Action, Domain, Expr, ExprKind, Local, LocalId, Protocol, Statement, Type, VariableId,
+};
+use paramcheck_rewriting_variables::monitor::build::{
+    all, any, compare, constant, equal, exists, having, none, not, read, value,
+};
+use paramcheck_rewriting_variables::monitor::{FairAction, Monitor};
+use paramcheck_text::comparison::Comparison;
+use paramcheck_text::index::Idx;
+
+use crate::print::{Level, Printer, name};
+
+/// The maximum number of values of a type, and of elements of an array, that get a set each.
+const MAX_VALUES: usize = 32;
+
+/// The maximum number of values of an enumeration whose subsets are all tried.
+const MAX_SUBSET_VALUES: usize = 6;
+
+/// The maximum number of components in a member of a set.
+const MAX_ARITY: usize = 3;
+
+/// The maximum number of sets of one kind.
+const MAX_SETS: usize = 600;
+
+/// The condition of the set of all tuples.
+pub(crate) const ALL: &str = "true";
+
+/// A condition on some components.
+struct Template {
+    names: Vec<Local>,
+    body: Expr,
+}
+
+fn finite_values(ty: &Type) -> Vec<Expr> {
+    let values = match &ty.domain {
+        Domain::Bool => vec![0, 1],
+        Domain::Range { low, high } => (*low..=*high).take(MAX_VALUES).collect(),
+        Domain::Enumeration(symbols) => symbols.iter().copied().take(MAX_VALUES).collect(),
+        Domain::Component(_) | Domain::Sort(_) | Domain::Empty => Vec::new(),
+    };
+    values.into_iter().map(|value| constant(value, ty)).collect()
+}
+
+/// Adds a name of a type, and returns its value.
+fn add_name(names: &mut Vec<Local>, ty: Type) -> Expr {
+    names.push(Local { id: LocalId::new(names.len()), name: String::new(), ty });
+    value(&names[names.len() - 1])
+}
+
+/// Returns a read of each element of a variable, with names for the operands that are components.
+fn elements(protocol: &Protocol, id: VariableId) -> Vec<Template> {
+    let variable = &protocol.variables[id];
+    let owner = variable.owner.map(|owner| Type::from(Domain::Component(owner)));
+    let mut names = Vec::new();
+    let operands = owner.iter().chain(&variable.indices).map(|ty| match ty.component() {
+        Some(_) => vec![add_name(&mut names, ty.clone())],
+        None => finite_values(ty),
+    });
+    let choices = operands.multi_cartesian_product().take(MAX_VALUES);
+    choices.map(|operands| Template { names: names.clone(), body: read(protocol, id, operands) }).collect()
+}
+
+/// Returns the comparisons of an element with one value.
+fn value_tests(Template { names, body }: &Template) -> Vec<Template> {
+    let test =
+        |comparison, other| Template { names: names.clone(), body: compare(body.clone(), comparison, other) };
+    let values = finite_values(&body.ty).into_iter();
+    let mut tests = Vec::new();
+    if body.ty.is_optional {
+        tests.push(test(Comparison::Equal, none()));
+    }
+    match &body.ty.domain {
+        Domain::Bool => tests.push(Template { names: names.clone(), body: body.clone() }),
+        Domain::Range { .. } => tests.extend(values.skip(1).map(|bound| test(Comparison::AtLeast, bound))),
+        Domain::Enumeration(_) => tests.extend(values.map(|symbol| test(Comparison::Equal, symbol))),
+        Domain::Component(_) => {
+            let mut names = names.clone();
+            let target = add_name(&mut names, body.ty.domain.clone().into());
+            tests.push(Template { names, body: equal(body.clone(), target) });
+        }
+        Domain::Sort(_) | Domain::Empty => {}
+    }
+    tests
+}
+
+/// Returns the tests of an enumeration for several values, which may form a loop that is left for good.
+fn subset_tests(Template { names, body }: &Template) -> Vec<Template> {
+    let Domain::Enumeration(symbols) = &body.ty.domain else { return Vec::new() };
+    let tests = finite_values(&body.ty).into_iter().map(|symbol| equal(body.clone(), symbol)).collect_vec();
+    let subsets = if symbols.len() <= MAX_SUBSET_VALUES {
+        (2..=tests.len() / 2).flat_map(|size| tests.iter().cloned().combinations(size)).collect_vec()
+    } else {
+        (2..tests.len() - 1).map(|size| tests[..size].to_vec()).collect()
+    };
+    subsets.into_iter().map(|subset| Template { names: names.clone(), body: any(subset) }).collect()
+}
+
+/// Returns the comparisons between the values of two variables of an opaque or ordered type. They find the components
+/// that are ahead of another, or that have not yet caught up with a version.
+fn order_tests(protocol: &Protocol, [left, right]: [VariableId; 2]) -> Vec<Template> {
+    let variables = [left, right].map(|id| &protocol.variables[id]);
+    let Ok(Some(sort)) = variables
+        .iter()
+        .map(|variable| variable.ty.sort().filter(|_| variable.indices.is_empty()))
+        .all_equal_value()
+    else {
+        return Vec::new();
+    };
+    let mut names = Vec::new();
+    let [first, second] = [left, right].map(|id| {
+        let owner =
+            protocol.variables[id].owner.map(|owner| add_name(&mut names, Domain::Component(owner).into()));
+        read(protocol, id, Vec::from_iter(owner))
+    });
+    let test = |body| Template { names: names.clone(), body };
+    if !protocol.sorts[sort].is_ordered {
+        return if left <= right { vec![test(equal(first, second))] } else { Vec::new() };
+    }
+    let is_less = compare(first.clone(), Comparison::Less, second);
+    let mut tests = vec![test(is_less.clone())];
+    if first.ty.is_optional {
+        tests.push(test(all([compare(first, Comparison::NotEqual, none()), is_less.clone()])));
+    }
+    for (free, bound) in names.iter().zip(names.iter().rev()).filter(|_| names.len() == 2) {
+        tests.push(Template {
+            names: vec![free.clone()],
+            body: exists(slice::from_ref(bound), is_less.clone()),
+        });
+    }
+    tests
+}
+
+/// Removes the comparisons between constants, which switch parts of a model on and off.
+fn folded(condition: &Expr) -> Expr {
+    match &condition.kind {
+        ExprKind::Not(inner) => not(folded(inner)),
+        ExprKind::And(operands) => all(operands.iter().map(folded)),
+        ExprKind::Or(operands) => any(operands.iter().map(folded)),
+        ExprKind::Compare(comparison, sides) => compare(sides[0].clone(), *comparison, sides[1].clone()),
+        _ => condition.clone(),
+    }
+}
+
+/// Adds `path`, and its extensions by the tests that lead to each branch of `block`.
+fn add_paths(path: Vec<Expr>, block: &[Statement], paths: &mut Vec<Vec<Expr>>) {
+    paths.push(path.clone());
+    for statement in block {
+        let (test, then, otherwise) = match statement {
+            Statement::If(test, then, otherwise) => (test, &then[..], &otherwise[..]),
+            Statement::Assign { value: Some(Expr { kind: ExprKind::If(parts), .. }), .. } => {
+                (&parts[0], &[][..], &[][..])
+            }
+            _ => continue,
+        };
+        add_paths([&path[..], slice::from_ref(test)].concat(), then, paths);
+        add_paths([&path[..], &[not(test.clone())]].concat(), otherwise, paths);
+    }
+}
+
+/// Returns the conjuncts of the guard of an action, and the conditions under which it takes each branch.
+fn branch_tests(protocol: &Protocol, action: &Action) -> Vec<Template> {
+    let guard = all([action.body.guard.clone()]);
+    let conjuncts = if let ExprKind::And(parts) = guard.kind { parts } else { vec![guard] };
+    let mut paths = conjuncts.iter().map(|conjunct| vec![conjunct.clone()]).collect();
+    add_paths(conjuncts, &action.body.block, &mut paths);
+    let components = || action.parameters.iter().filter(|name| name.ty.component().is_some());
+    let mut printer = Printer { protocol, numbers: components().map(|name| (name.id, 0)).collect(), next: 0 };
+    paths
+        .into_iter()
+        .map(|path| {
+            let body = all(path.iter().map(folded).filter(|part| printer.text(part, Level::And).is_some()));
+            let names =
+                components().filter(|name| body.contains(&|part| part.is_local(name.id))).cloned().collect();
+            Template { names, body }
+        })
+        .collect()
+}
+
+/// The sets for one monitor.
+pub(crate) struct Candidates<'a> {
+    monitor: &'a Monitor,
+    values: Vec<Template>,
+    /// The comparisons of opaque or ordered values.
+    orders: Vec<Template>,
+    /// The tests of branches and of subsets.
+    compounds: Vec<Template>,
+}
+
+impl<'a> Candidates<'a> {
+    pub(crate) fn new(monitor: &'a Monitor) -> Self {
+        let protocol = &monitor.protocol;
+        let variables = protocol.variables.indices().filter(|id| Some(*id) != monitor.history);
+        let elements = variables.flat_map(|id| elements(protocol, id)).collect_vec();
+        let branches = protocol.actions.iter().flat_map(|action| branch_tests(protocol, action));
+        let unbounded = protocol
+            .variables
+            .indices()
+            .filter(|id| protocol.variables[*id].ty.sort().is_some())
+            .take(MAX_VALUES)
+            .collect_vec();
+        let pairs = unbounded.iter().cartesian_product(&unbounded);
+        let is_narrow = |template: &Template| template.names.len() <= MAX_ARITY;
+        Candidates {
+            monitor,
+            values: elements.iter().flat_map(value_tests).filter(is_narrow).take(MAX_SETS).collect(),
+            orders: pairs
+                .flat_map(|(left, right)| order_tests(protocol, [*left, *right]))
+                .take(MAX_SETS)
+                .collect(),
+            compounds: branches
+                .chain(elements.iter().flat_map(subset_tests))
+                .filter(is_narrow)
+                .take(MAX_SETS)
+                .collect(),
+        }
+    }
+
+    fn set(&self, tuple: &[Local], condition: String) -> Set {
+        let protocol = &self.monitor.protocol;
+        let names = self.monitor.waiters().iter().chain(tuple).enumerate();
+        let names = names.map(|(number, local)| {
+            format!("{} in {}", name(protocol, number), protocol.type_name(&local.ty))
+        });
+        Set { names: names.collect(), condition }
+    }
+
+    /// Writes a template in every way in which its names can be distinct waiters or components of `tuple`.
+    fn placings(&self, template: &Template, tuple: &[Local]) -> Vec<String> {
+        let scope = [self.monitor.waiters(), tuple].concat();
+        let choices = template
+            .names
+            .iter()
+            .map(|name| scope.iter().positions(|other| other.ty == name.ty).collect_vec());
+        let choices = choices.multi_cartesian_product().filter(|numbers| numbers.iter().all_unique());
+        choices.filter_map(|numbers| self.text(template, numbers, scope.len())).collect()
+    }
+
+    fn text(
+        &self,
+        template: &Template,
+        numbers: impl IntoIterator<Item = usize>,
+        next: usize,
+    ) -> Option<String> {
+        let numbers = template.names.iter().map(|name| name.id).zip(numbers).collect();
+        Printer { protocol: &self.monitor.protocol, numbers, next }.text(&template.body, Level::And)
+    }
+
+    /// Returns the sets of all components that pass a test, the tests of the waiters themselves, and the sets of
+    /// components that pass a test together with a waiter.
+    fn ranks_of(&self, templates: &[Template]) -> Vec<Set> {
+        let waiters = self.monitor.waiters().len();
+        let general = templates.iter().filter_map(|template| {
+            Some(self.set(&template.names, self.text(template, waiters.., waiters + template.names.len())?))
+        });
+        let special = templates.iter().flat_map(|template| self.placings(template, &[]));
+        let mut sets = general.chain(special.map(|condition| self.set(&[], condition))).collect_vec();
+        for template in templates.iter().filter(|template| template.names.len() == 2) {
+            for tuple in template.names.chunks(1) {
+                sets.extend(
+                    self.placings(template, tuple).into_iter().map(|condition| self.set(tuple, condition)),
+                );
+            }
+        }
+        sets.into_iter().unique().collect()
+    }
+
+    /// Returns the sets that may be monotone and test one value.
+    pub(crate) fn simple_ranks(&self) -> Vec<Set> {
+        self.ranks_of(&self.values)
+    }
+
+    /// Returns the other sets that may be monotone. Among them are the phases of a wait: two facts, of which one is about
+    /// a waiter.
+    pub(crate) fn compound_ranks(&self) -> Vec<Set> {
+        let (shared, local): (Vec<_>, Vec<_>) =
+            self.values.iter().partition(|template| template.names.is_empty());
+        let [shared, local] = [shared, local].map(|templates| {
+            templates.iter().flat_map(|template| self.placings(template, &[])).collect_vec()
+        });
+        let pairs = local.iter().cartesian_product(&shared).take(MAX_SETS);
+        let mut sets = self.ranks_of(&self.compounds);
+        sets.extend(pairs.map(|(first, second)| self.set(&[], format!("{first} & {second}"))));
+        // A single comparison can decrease only once, which may suffice in small instances by coincidence.
+        sets.extend(
+            self.ranks_of(&self.orders)
+                .into_iter()
+                .sorted_by_key(|set| set.names.len() == self.monitor.waiters().len()),
+        );
+        sets
+    }
+
+    /// Returns the equations between a component of `tuple` and a waiter.
+    fn equations(&self, tuple: &[Local]) -> Vec<String> {
+        let protocol = &self.monitor.protocol;
+        let waiters = self.monitor.waiters();
+        let pairs = (0..tuple.len())
+            .cartesian_product(0..waiters.len())
+            .filter(|&(component, waiter)| tuple[component].ty == waiters[waiter].ty);
+        pairs
+            .map(|(component, waiter)| {
+                format!("{} == {}", name(protocol, waiters.len() + component), name(protocol, waiter))
+            })
+            .collect()
+    }
+
+    /// Returns the choices of components for an action in which some are waiters, and then the set of all choices.
+    pub(crate) fn simple_choices(&self, action: &FairAction) -> Vec<Set> {
+        let tuple = &action.enabled.names;
+        let equations = self.equations(tuple);
+        let both = equations
+            .iter()
+            .array_combinations()
+            .map(|[first, second]| format!("{first} & {second}"))
+            .collect_vec();
+        both.into_iter()
+            .chain(equations)
+            .chain([ALL.to_owned()])
+            .map(|condition| self.set(tuple, condition))
+            .collect()
+    }
+
+    /// Returns the choices of components for an action that pass or fail one test, and those of them with a waiter.
+    pub(crate) fn compound_choices(&self, action: &FairAction) -> Vec<Set> {
+        let tuple = &action.enabled.names;
+        let templates = self.values.iter().chain(&self.orders).cartesian_product([true, false]);
+        let tests = templates
+            .flat_map(|(Template { names, body }, value)| {
+                self.placings(&Template { names: names.clone(), body: having(value, body.clone()) }, tuple)
+            })
+            .collect_vec();
+        let with_waiter = self
+            .equations(tuple)
+            .into_iter()
+            .cartesian_product(&tests)
+            .map(|(equation, test)| format!("{equation} & {test}"));
+        tests
+            .iter()
+            .cloned()
+            .chain(with_waiter)
+            .take(MAX_SETS)
+            .map(|condition| self.set(tuple, condition))
+            .collect()
+    }
+}

@@ -1,0 +1,18 @@
+//! Conjectures liveness proofs by rankings and helpful actions, from the runs of small instances.
+//!
+//! A ranking is a list of finite sets that change in only one direction, as in McMillan's relational rankings (*Toward
+//! liveness proofs at scale*, CAV 2024). Nothing here is trusted: the crate `certificate` turns an argument into safety
+//! properties, which the clause engine must prove. `docs/internals/rankings.md` describes the method.
+//!
+//! `samples` explores instances, `waits` evaluates sets on their waits, `candidates` proposes sets, which `print` writes
+//! in the model's language, `search` selects lemmas, and [`explain`] puts them into words.
+
+mod candidates;
+pub mod explain;
+mod print;
+mod samples;
+mod search;
+mod waits;
+
+pub use samples::Samples;
+pub use search::{Gap, Hints, conjecture};

@@ -1,0 +1,171 @@
+//! The sampled states and steps during which some subjects wait, and the members of sets in these states.
+
+use std::cell::{Cell, RefCell};
+
+use itertools::Itertools;
+use paramcheck_rewriting_variables::instance::State;
+use paramcheck_rewriting_variables::model::Local;
+use paramcheck_rewriting_variables::monitor::{Condition, Monitor};
+use paramcheck_rewriting_variables::semantics::Interpreter;
+use paramcheck_text::limits::Stop;
+use paramcheck_text::random::Random;
+use rustc_hash::FxHashMap;
+
+use crate::samples::Samples;
+
+/// The maximum number of choices of subjects in one instance.
+const MAX_SUBJECTS: usize = 9;
+
+/// Some tuples of components, as bits. The tuples beyond the last bit are ignored.
+pub(crate) type Members = u64;
+
+/// A state in which some subjects wait.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(crate) struct Point {
+    instance: usize,
+    state: usize,
+    /// The position of the subjects among the tuples of their types.
+    subjects: usize,
+}
+
+/// A step in the middle of a wait.
+pub(crate) struct Move<'a> {
+    /// Its position in [`Monitor::steps`].
+    pub(crate) kind: usize,
+    components: &'a [i64],
+    pub(crate) source: Point,
+    pub(crate) target: Point,
+}
+
+/// A set, with the members that have been computed so far.
+pub(crate) struct Table {
+    condition: Condition,
+    /// The number of its names that are subjects.
+    waiters: usize,
+    pub(crate) depends_on_subjects: bool,
+    /// Whether each kind of steps may change it.
+    pub(crate) is_affected: Vec<bool>,
+    /// The possible members in each instance.
+    tuples: Vec<Vec<Vec<i64>>>,
+    members: RefCell<FxHashMap<Point, Members>>,
+}
+
+impl Table {
+    /// Returns the tuple that the components of a step begin with.
+    pub(crate) fn tuple_of(&self, step: &Move<'_>) -> Members {
+        let mut tuples = self.tuples[step.source.instance].iter();
+        tuples.position(|tuple| step.components.starts_with(tuple)).map_or(0, |position| 1 << position)
+    }
+}
+
+fn tuples(interpreter: &Interpreter<'_>, names: &[Local]) -> Vec<Vec<i64>> {
+    let values = names.iter().map(|name| interpreter.instance.values(&name.ty));
+    values.multi_cartesian_product().take(Members::BITS as usize).collect()
+}
+
+/// The waits of all samples.
+pub(crate) struct Waits<'a> {
+    pub(crate) monitor: &'a Monitor,
+    samples: &'a Samples<'a>,
+    interpreters: Vec<Interpreter<'a>>,
+    /// The choices of subjects in each instance.
+    subjects: Vec<Vec<Vec<i64>>>,
+    pub(crate) points: Vec<Point>,
+    /// The steps, in a random order so that a wrong guess fails early.
+    pub(crate) moves: Vec<Move<'a>>,
+    /// The limit that has stopped an evaluation. All later ones are meaningless.
+    stop: Cell<Option<Stop>>,
+}
+
+impl<'a> Waits<'a> {
+    pub(crate) fn new(samples: &'a Samples<'a>, interpreters: Vec<Interpreter<'a>>) -> Self {
+        let monitor = samples.monitor;
+        let subjects =
+            interpreters.iter().map(|interpreter| tuples(interpreter, monitor.subjects())).collect();
+        let mut waits = Waits {
+            monitor,
+            samples,
+            interpreters,
+            subjects,
+            points: Vec::new(),
+            moves: Vec::new(),
+            stop: Cell::new(None),
+        };
+        for (instance, (_, graph)) in samples.instances.iter().enumerate() {
+            let count = waits.subjects[instance].len();
+            for subjects in (0..count).step_by(count.div_ceil(MAX_SUBJECTS).max(1)) {
+                let point = |state| Point { instance, state, subjects };
+                let is_on = (0..graph.states.len()).map(|state| waits.is_on(point(state))).collect_vec();
+                waits.points.extend(is_on.iter().positions(|is_on| *is_on).map(point));
+                for step in graph.steps.iter().filter(|step| is_on[step.source] && is_on[step.target]) {
+                    waits.moves.push(Move {
+                        kind: step.kind,
+                        components: &step.components,
+                        source: point(step.source),
+                        target: point(step.target),
+                    });
+                }
+            }
+        }
+        let mut random = Random::new(0);
+        for last in 1..waits.moves.len() {
+            waits.moves.swap(last, random.below(last as u64 + 1) as usize);
+        }
+        waits
+    }
+
+    /// Fails if an evaluation has been stopped.
+    pub(crate) fn check(&self) -> Result<(), Stop> {
+        self.stop.get().map_or(Ok(()), Err)
+    }
+
+    fn holds(&self, condition: &Condition, arguments: &[i64], point: Point) -> bool {
+        let state: &State = &self.samples.instances[point.instance].1.states[point.state];
+        let value = self
+            .check()
+            .and_then(|()| self.interpreters[point.instance].holds_for(&condition.body, arguments, state));
+        self.stop.set(value.as_ref().err().copied());
+        value == Ok(Ok(true))
+    }
+
+    fn is_on(&self, point: Point) -> bool {
+        let subjects = &self.subjects[point.instance][point.subjects];
+        self.holds(&self.monitor.has_begun, subjects, point)
+            && self.holds(&self.monitor.goes_on, subjects, point)
+    }
+
+    /// Returns an empty table for a set whose first `waiters` names are subjects.
+    pub(crate) fn table(&self, condition: Condition, waiters: usize) -> Table {
+        Table {
+            waiters,
+            depends_on_subjects: condition.mentions_first(waiters),
+            is_affected: self.monitor.steps.iter().map(|step| step.affects(&condition)).collect(),
+            tuples: self
+                .interpreters
+                .iter()
+                .map(|interpreter| tuples(interpreter, &condition.names[waiters..]))
+                .collect(),
+            members: RefCell::default(),
+            condition,
+        }
+    }
+
+    pub(crate) fn members(&self, table: &Table, point: Point) -> Members {
+        let key = if table.depends_on_subjects { point } else { Point { subjects: 0, ..point } };
+        *table.members.borrow_mut().entry(key).or_insert_with(|| {
+            let mut arguments = self.subjects[point.instance][point.subjects].clone();
+            let members = table.tuples[point.instance].iter().positions(|tuple| {
+                arguments.truncate(table.waiters);
+                arguments.extend(tuple);
+                self.holds(&table.condition, &arguments, point)
+            });
+            members.fold(0, |members, position| members | 1 << position)
+        })
+    }
+
+    /// Whether a step changes the membership of some tuple from the value `from`.
+    pub(crate) fn changes(&self, table: &Table, from: bool, step: &Move<'_>) -> bool {
+        let [inside, outside] = if from { [step.source, step.target] } else { [step.target, step.source] };
+        table.is_affected[step.kind] && self.members(table, inside) & !self.members(table, outside) != 0
+    }
+}
