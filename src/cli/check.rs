@@ -49,6 +49,9 @@ struct Arguments {
     list: bool,
     #[command(flatten)]
     modulo: Modulo,
+    /// With --modulo, turn these actions into tau in both systems
+    #[arg(long, value_name = "LIST", requires = "modulo")]
+    hide: Vec<String>,
     #[command(flatten)]
     scope: ScopeOptions,
     #[command(flatten)]
@@ -61,7 +64,7 @@ struct Arguments {
     search: SearchOptions,
     #[command(flatten)]
     presentation: Presentation,
-    /// Explain each proof for all sizes by showing its invariants
+    /// Show the invariants of each proof for all sizes, or the bisimulation of a comparison
     #[arg(long, conflicts_with = "quiet", help_heading = options::OUTPUT)]
     why: bool,
     #[command(flatten)]
@@ -106,8 +109,14 @@ impl Arguments {
         let inputs = self.models.inputs(session.languages)?;
         if let Some(relation) = &self.modulo.modulo {
             supervisor::enforce(self.limits)?;
-            let subject =
-                comparison::load(session, &inputs, relation, &self.scope, self.search.options(None))?;
+            let subject = comparison::load(
+                session,
+                &inputs,
+                relation,
+                &self.hide,
+                &self.scope,
+                self.search.options(None),
+            )?;
             return self.decide(session, &inputs[0], &subject, &[PropertyId::new(0)], None, &mut None);
         }
         for (option, path) in [("--trace", &self.trace.trace), ("--certificate", &self.certificate)] {
@@ -142,9 +151,6 @@ impl Arguments {
         trace_path: &mut Option<&Path>,
     ) -> Result<(), Error> {
         let mut subject = Subject::load(session, input)?.narrow(&self.scope)?;
-        if self.why {
-            subject.family("--why")?;
-        }
         let mut requests = self.properties.clone();
         if self.scope.marking.is_some() && requests.is_given() {
             requests.errors.push("marking".to_owned());
@@ -154,6 +160,11 @@ impl Arguments {
             return Err(Error::Reported);
         }
         let properties = selected.properties;
+        let is_comparison =
+            |id: &PropertyId| subject.model.properties()[id.index()].kind == Kind::Equivalence;
+        if self.why && !properties.iter().any(is_comparison) {
+            subject.family("--why")?;
+        }
         if self.list {
             return list(session, &subject);
         }
@@ -240,7 +251,14 @@ impl Arguments {
         if !self.why || result.verdict() == Verdict::Violated {
             return Ok(None);
         }
-        match subject.family("--why")?.explain(result, &Selection::Typical, false, budget) {
+        let explained = match subject.model.family() {
+            Some(family) => family.explain(result, &Selection::Typical, false, budget),
+            None => subject
+                .model
+                .explain_comparison(result, &self.search.options(None), budget)
+                .map(|remarks| Explanation { remarks, ..Explanation::default() }),
+        };
+        match explained {
             Ok(explanation) => Ok(Some(explanation)),
             // The verdict is valid even without an explanation.
             Err(Failure::Stopped(stop)) => Ok(Some(Explanation {

@@ -16,6 +16,7 @@ pub(super) fn load(
     session: &mut Session,
     inputs: &[Input],
     relation: &str,
+    hidden: &[String],
     scope: &ScopeOptions,
     options: Options<'_>,
 ) -> Result<Subject, Error> {
@@ -52,8 +53,9 @@ pub(super) fn load(
     let [(source, first), (other, second)] = [graph(first)?, graph(second)?];
     let names = [source.name.clone(), other.name.clone()];
     let sides = first.and_then(|first| Ok([first, second?]));
-    let mut models = (session.languages.iter())
-        .filter_map(|language| Some((language.info(), language.comparison(&names, &sides, relation)?)));
+    let mut models = (session.languages.iter()).filter_map(|language| {
+        Some((language.info(), language.comparison(&names, &sides, relation, hidden)?))
+    });
     let (info, model) = models.next().ok_or_else(|| Error::usage("this program cannot compare systems"))?;
     Ok(Subject { info, source, model: model? })
 }

@@ -18,6 +18,9 @@ use super::session::Session;
 use super::trace::Traced;
 use super::{png, supervisor};
 
+/// The picture of a transition graph. A property is optional, and selects the processes to draw.
+const GRAPH: &str = "lts";
+
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("draw", "Draw a model, an instance, a proof or a trace");
 
@@ -151,7 +154,7 @@ impl Arguments {
             ("--as dot", about.as_dot && needs == Needs::Trace),
             ("--marking", self.scope.marking.is_some() && needs == Needs::CheckResult),
             ("an instance", self.scope.is_given() && needs == Needs::Nothing),
-            ("a property", self.properties.is_given() && needs == Needs::Nothing),
+            ("a property", self.properties.is_given() && needs == Needs::Nothing && name != GRAPH),
         ];
         match unused.into_iter().find(|&(_, is_unused)| is_unused) {
             Some((option, _)) => Err(Error::usage(format!(

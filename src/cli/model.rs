@@ -171,14 +171,27 @@ impl Subject {
         // again.
         let previous = session.source.take().filter(|source| source.name == files::name(&input.path));
         let is_repeated = previous.is_some() && !input.settings.parameters.is_empty();
+        let mut rest = None;
         let source = match previous.filter(|_| is_repeated) {
             Some(source) => source,
-            None => Arc::new(files::read(&input.path, files::MODEL_BYTES)?),
+            None => {
+                let head = files::read_head(&input.path)?;
+                rest = head.rest;
+                Arc::new(head.source)
+            }
+        };
+        let budget = supervisor::budget();
+        let loaded = match rest {
+            None => {
+                driver::load(session.languages, input.language, Arc::clone(&source), &input.settings, &budget)
+            }
+            Some(mut rest) => {
+                driver::validate_settings(session.languages, input.language.info(), &input.settings)?;
+                let loaded = input.language.load_stream(&source, &mut rest, &budget);
+                loaded.ok_or_else(|| files::too_large(&source.name, files::MODEL_BYTES))?
+            }
         };
         session.source = Some(Arc::clone(&source));
-        let budget = supervisor::budget();
-        let loaded =
-            driver::load(session.languages, input.language, Arc::clone(&source), &input.settings, &budget);
         if loaded.model.is_none() && is_json(&source.text) {
             let message = format!("`{}` is a JSON document, not a model", source.name);
             let help = "the model comes first, as in `paramcheck replay MODEL TRACE`";

@@ -141,7 +141,7 @@ scenario("a counterexample to induction is a table", async (page) => {
   );
   await open(page, "fresh", "unknown");
   await see(page, ".induction th", "Node#1");
-  assert.deepEqual(await texts(page, ".induction mark"), ["false → true"]);
+  await see(page, ".induction mark", "false → true");
   await see(page, ".induction li", "answer()");
   await shoot(page, "protocol-induction");
 });

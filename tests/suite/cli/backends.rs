@@ -336,14 +336,14 @@ fn all_engines_agree() {
 
 /// Tests of the binary use no recorded outputs, so this one calls every verifier on every run.
 #[test]
-#[ignore = "runs Spin, NuSMV, ESBMC and Z3"]
+#[ignore = "runs Spin, NuSMV, ESBMC, CBMC and Z3"]
 fn every_installed_verifier_is_called() {
     let text = "A = a.A; system A; check runs = always !terminated;";
     let path = super::file(&super::folder("all-engines"), "loop.ccs", text);
     let all = run_with_all(&["check", &path, "-p", "runs", "--engine", "all", "--json"]);
     let all = document_of("check", &all, 0);
     let backends = all["results"][0]["engines"].as_array().unwrap();
-    for name in ["explicit", "bdd", "ic3", "spin", "nusmv", "esbmc", "z3"] {
+    for name in ["explicit", "bdd", "ic3", "spin", "nusmv", "esbmc", "cbmc", "z3"] {
         assert!(backends.iter().any(|one| one["engine"] == name && one["verdict"] == "proved"), "{name}");
     }
 }
@@ -363,11 +363,11 @@ fn spin_finds_shortest_counterexamples() {
 }
 
 #[test]
-#[ignore = "runs Spin, NuSMV, ESBMC and Z3"]
+#[ignore = "runs Spin, NuSMV, ESBMC, CBMC and Z3"]
 fn each_verifier_proves_an_rcheck_property_and_finds_a_lasso() {
     let path = super::file(&super::folder("rcheck-engines"), "choice.rcp", super::rcheck::CHOICE);
     // ESBMC takes six seconds.
-    for engine in ["spin", "nusmv", "z3"].into_iter().chain(is_long().then_some("esbmc")) {
+    for engine in ["spin", "nusmv", "z3", "cbmc"].into_iter().chain(is_long().then_some("esbmc")) {
         let document = document_of("check", &run_with_all(&[&path, "--engine", engine, "--json"]), 1);
         let [safe, live] = [0, 1].map(|at| &document["results"][at]);
         assert_eq!(

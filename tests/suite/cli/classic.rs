@@ -56,9 +56,9 @@ fn coins(name: &str, others: &str) -> String {
 }
 
 #[test]
-fn steps_beyond_counting_are_not_counted() {
+fn a_state_with_too_many_steps_ends_at_a_limit() {
     let printed = run_with(&["step", &coins("many-choices", "all throw"), "--size", "70"], "").output_of(0);
-    assert!(printed.contains("more than can be counted") && !printed.contains("1844674407"), "{printed}");
+    assert!(printed.contains("the work limit was reached"), "{printed}");
 }
 
 #[test]

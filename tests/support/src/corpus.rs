@@ -13,7 +13,7 @@ use super::scale;
 use crate::root;
 
 /// The extensions of the models of all languages.
-pub const EXTENSIONS: [&str; 8] = ["rws", "rs", "ccs", "chor", "labs", "rcp", "cub", "aut"];
+pub const EXTENSIONS: [&str; 9] = ["rws", "rs", "ccs", "cwb", "chor", "labs", "rcp", "cub", "aut"];
 
 /// Cases with more recorded states or stores are left to the long run.
 const MAX_SHORT_STATES: u64 = 3_000;

@@ -50,7 +50,7 @@ fn abridge(tool: &str, text: &str) -> String {
     let kept: Vec<String> = match tool {
         "spin" => lines.filter_map(spin_line).map(str::to_owned).collect(),
         "NuSMV" => lines.filter_map(nusmv_line).collect(),
-        "esbmc" => lines.filter_map(esbmc_line).map(str::to_owned).collect(),
+        "esbmc" | "cbmc" => lines.filter_map(c_verifier_line).map(str::to_owned).collect(),
         "z3" => z3_lines(text),
         "mona" => mona_lines(text),
         _ if tool.starts_with("./") => lines.filter_map(pan_line).map(str::to_owned).collect(),
@@ -99,8 +99,10 @@ fn nusmv_line(line: &str) -> Option<String> {
 }
 
 /// Keeps the verdict and the choices of a trace, without their binary notation.
-fn esbmc_line(line: &str) -> Option<&str> {
-    line.split(" (").next().filter(|line| starts_with_any(line, &["VERIFICATION ", "choice = ", "saves = "]))
+fn c_verifier_line(line: &str) -> Option<&str> {
+    line.split(" (").next().filter(|line| {
+        starts_with_any(line, &["VERIFICATION ", "choice = ", "saves = ", "choice=", "saves="])
+    })
 }
 
 /// Keeps the verdicts and, of a refutation, the reachable states.

@@ -3,11 +3,13 @@
 mod check;
 mod editor;
 mod emit;
+mod graph;
 mod judge;
 mod model;
 mod pictures;
 mod positions;
 mod semantics;
+mod text;
 
 use std::sync::Arc;
 
@@ -33,7 +35,7 @@ pub static CCS: Processes = Processes {
     info: &Info {
         name: "ccs",
         title: "CCS",
-        extensions: &["ccs"],
+        extensions: &["ccs", "cwb"],
         formats: emit::FORMATS.split_at(emit::FORMATS.len() - 1).0,
         pictures: pictures::PICTURES,
         templates: &[paramcheck_dispatch::template!(
@@ -81,10 +83,10 @@ impl Language for Processes {
     }
 
     fn index(&self, source: &SourceFile) -> Index {
-        editor::index(self.syntax, source)
+        editor::index(self.syntax.dialect_of(&source.text), source)
     }
 
     fn complete(&self, source: &SourceFile, offset: usize) -> Vec<Completion> {
-        editor::complete(self.syntax, source, offset)
+        editor::complete(self.syntax.dialect_of(&source.text), source, offset)
     }
 }

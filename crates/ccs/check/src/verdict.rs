@@ -13,7 +13,7 @@
 //! - *Proved* by another verifier: its unchecked claim, which is reported as such.
 
 pub use checker::ProcessChecker;
-pub use comparison::of_processes;
+pub use comparison::{of_formula, of_processes};
 pub use language::ProcessChecks;
 pub use offered::ActionLabels;
 use paramcheck_ccs_model::semantics::check::Execution;

@@ -20,6 +20,8 @@ pub struct Model {
 pub enum Item {
     /// `NAME = P;`
     Definition(Definition),
+    /// `set NAME = {a, b};`
+    Set(ActionSet),
     /// `system P;`
     System(SystemItem),
     /// `check …;`
@@ -31,6 +33,7 @@ impl Item {
     pub fn span(&self) -> Span {
         match self {
             Item::Definition(definition) => definition.span,
+            Item::Set(set) => set.span,
             Item::System(system) => system.span,
             Item::Check(check) => check.span,
         }
@@ -40,11 +43,24 @@ impl Item {
 /// `NAME = P;`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Definition {
+    /// Whether the word `agent` precedes the name.
+    pub(crate) has_keyword: bool,
     /// The name of the constant.
     pub name: Ident,
     /// The process that the constant denotes.
     pub(crate) body: Process,
     /// The span of the definition, without the `;`.
+    pub span: Span,
+}
+
+/// `set NAME = {a, b};`
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ActionSet {
+    /// The name of the set.
+    pub name: Ident,
+    /// The actions.
+    pub(crate) members: Vec<Ident>,
+    /// The span of the item, without the `;`.
     pub span: Span,
 }
 
@@ -81,6 +97,28 @@ pub(crate) enum Goal {
     Ltl(Formula),
     /// `P ~ Q`, or another relation. An absent process stands for `system`.
     Comparison(Relation, [Option<Process>; 2]),
+    /// `P |= φ`. An absent process stands for `system`.
+    Satisfaction {
+        process: Option<Process>,
+        formula: Modal,
+        /// The formula as written, on one line.
+        text: String,
+    },
+}
+
+/// A Hennessy-Milner formula; see [`paramcheck_reference::modal::Part`]. The other operators are abbreviations.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Modal {
+    Not(Box<Modal>),
+    And(Vec<Modal>),
+    /// `<a, b>φ` or `<<a, b>>φ`. No list of actions stands for all of them.
+    Diamond {
+        is_weak: bool,
+        actions: Option<Vec<Action>>,
+        inner: Box<Modal>,
+    },
+    Until(Box<Modal>, Action, Box<Modal>),
+    Diverges(Box<Modal>),
 }
 
 /// An atom of a temporal formula.
@@ -147,6 +185,22 @@ pub(crate) struct Process {
     pub(crate) span: Span,
 }
 
+impl Process {
+    /// Returns the names of the constants in the process.
+    pub(crate) fn constants(&self) -> Vec<&str> {
+        match &self.kind {
+            ProcessKind::Nil | ProcessKind::Action(_) => Vec::new(),
+            ProcessKind::Constant(name) => vec![name],
+            ProcessKind::Prefix(_, inside) | ProcessKind::Loop(inside) | ProcessKind::Postfix(inside, _) => {
+                inside.constants()
+            }
+            ProcessKind::Sequence(parts) | ProcessKind::Choice(parts) | ProcessKind::Parallel(parts, _) => {
+                parts.iter().flat_map(Process::constants).collect()
+            }
+        }
+    }
+}
+
 /// The constructs of both languages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum ProcessKind {
@@ -154,7 +208,7 @@ pub(crate) enum ProcessKind {
     Nil,
     /// `NAME`
     Constant(String),
-    /// `a.b.P` (CCS), with at least one action. The continuation is not itself a prefix.
+    /// `a.b.P` (CCS), with at least one action.
     Prefix(Vec<Action>, Box<Process>),
     /// `a@x`, `a@[x, y]`, `tau` (choreographies)
     Action(Action),
@@ -195,6 +249,8 @@ pub(crate) struct Postfix {
 pub(crate) enum PostfixKind {
     /// `\ {a, b}`
     Restrict(Vec<Ident>),
+    /// `\ NAME`
+    RestrictSet(Ident),
     /// `[b/a, …]`
     Relabel(Vec<Renaming>),
     /// `^ n`

@@ -48,5 +48,6 @@ pub mod meaning {
         IDLE_OPERATOR = "W0402";
         RESTRICTED_ACTION = "W0403";
         CONSTANT_FORMULA = "W0404";
+        SKIPPED_COMMAND = "W0405";
     }
 }

@@ -17,7 +17,7 @@ use super::{Language, print};
 /// The diagnostics of a text with syntax errors. Formatting such a text would lose the parts that were not
 /// parsed.
 pub fn format(text: &str, language: Language) -> Result<String, Vec<Diagnostic>> {
-    let parsed = parse(text, language);
+    let parsed = parse(text, language.dialect_of(text));
     if parsed.diagnostics.iter().any(Diagnostic::is_error) {
         return Err(parsed.diagnostics);
     }

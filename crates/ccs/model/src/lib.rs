@@ -42,12 +42,15 @@ pub mod print;
 pub mod semantics;
 pub mod show;
 pub(crate) mod vocabulary;
+pub mod workbench;
 
 /// The language of a process file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Language {
     /// CCS and CSP-style processes, `.ccs`
     Ccs,
+    /// CCS in the notation of CAAL and the Concurrency Workbench; see [`workbench`]. It is lowered to [`Language::Ccs`].
+    Workbench,
     /// Choreographies, `.chor`
     Chor,
 }
@@ -65,7 +68,7 @@ impl Language {
     /// Returns the file extension of the language, without the dot.
     pub fn extension(self) -> &'static str {
         match self {
-            Language::Ccs => "ccs",
+            Language::Ccs | Language::Workbench => "ccs",
             Language::Chor => "chor",
         }
     }
@@ -74,6 +77,7 @@ impl Language {
 /// Parses and lowers `text`. A text with syntax errors is not lowered, because the definitions that failed to
 /// parse would be reported as unknown.
 pub fn load(text: &str, language: Language) -> lower::Lowered {
+    let language = language.dialect_of(text);
     let parsed = parser::parse(text, language);
     if parsed.diagnostics.iter().any(Diagnostic::is_error) {
         return lower::Lowered { system: None, diagnostics: parsed.diagnostics };

@@ -9,15 +9,17 @@
 //! Every pass takes nearly linear time in the size of its input and output. Passes recurse only over the
 //! syntax tree, whose depth is bounded by the parser.
 
+use itertools::Itertools;
 use paramcheck_text::diagnostic::Diagnostic;
-use reach::Reach;
-use report::{Report, compared};
 
+use self::reach::Reach;
+use self::report::{Report, compared};
 use crate::ast::{Goal, Model, Process};
-use crate::model::{Comparison, System};
+use crate::model::{Comparison, Satisfaction, System};
 use crate::{Language, print};
 
 mod arena;
+mod modal;
 mod projection;
 mod property;
 mod reach;
@@ -50,7 +52,15 @@ fn system(model: &Model, language: Language, report: &mut Report) -> Option<Syst
     let scope = reach::Scope::new(model, report);
     let compared = compared(model).filter(|side| scope.system.is_none_or(|system| system.span != side.span));
     let roots: Vec<_> = scope.system.into_iter().chain(compared).collect();
-    let all = terms::lower(&scope, &roots, &scope.all_positions(), &[], language, report);
+    // A Workbench file is a library of processes, of which some may be infinite or incomplete.
+    let is_library = language == Language::Workbench;
+    let language = if is_library { Language::Ccs } else { language };
+    let checked = if is_library {
+        roots.iter().flat_map(|root| reach::from(&scope, root).definitions).sorted().dedup().collect()
+    } else {
+        scope.all_positions()
+    };
+    let all = terms::lower(&scope, &roots, &checked, &[], language, report);
     recursion::check(&all, language, report);
     property::names(model, report);
     let reach = reach::from_system(&scope, report)?;
@@ -63,26 +73,29 @@ fn system(model: &Model, language: Language, report: &mut Report) -> Option<Syst
     };
     let lowered = projection::project(terms(roots[0], &reach), &reach, language, report)?;
     let mut comparisons = Vec::new();
-    let mut used = reach.definitions.clone();
+    let mut satisfactions = Vec::new();
+    let mut used = if is_library { scope.all_positions() } else { reach.definitions.clone() };
+    let mut lower_side = |side: &Option<Process>| {
+        let Some(process) = side else { return Some(lowered.clone()) };
+        let reach = reach::from(&scope, process);
+        used.extend(&reach.definitions);
+        projection::project(terms(process, &reach), &reach, Language::Ccs, report)
+    };
     for check in property::checks(model) {
-        let Goal::Comparison(relation, sides) = &check.goal else { continue };
-        let [left, right] = sides.each_ref().map(|side| {
-            let Some(process) = side else { return Some(lowered.clone()) };
-            let reach = reach::from(&scope, process);
-            used.extend(&reach.definitions);
-            projection::project(terms(process, &reach), &reach, Language::Ccs, report)
-        });
-        let texts = sides.each_ref().map(|side| side.as_ref().map_or("system".to_owned(), print::process));
         let (name, span) = property::name_of(check);
-        comparisons.push(Comparison {
-            name: name.to_owned(),
-            span,
-            relation: *relation,
-            texts,
-            sides: [left?, right?],
-        });
+        let name = name.to_owned();
+        if let Goal::Comparison(relation, sides) = &check.goal {
+            let texts = sides.each_ref().map(|side| print::side(side.as_ref()));
+            let sides = [lower_side(&sides[0])?, lower_side(&sides[1])?];
+            comparisons.push(Comparison { name, span, relation: *relation, texts, sides });
+        } else if let Goal::Satisfaction { process, formula, text } = &check.goal {
+            let text = format!("{} |= {text}", print::side(process.as_ref()));
+            let process = lower_side(process)?;
+            let (formula, absent) = modal::lower(formula, &process);
+            satisfactions.push(Satisfaction { name, span, text, process, formula, absent });
+        }
     }
-    let system = property::with_checks(System { comparisons, ..lowered }, model, report);
+    let system = property::with_checks(System { comparisons, satisfactions, ..lowered }, model, report);
     if !report.has_errors() {
         used.sort_unstable();
         unused::warn(model, &scope, &reach, &used, &system, report);

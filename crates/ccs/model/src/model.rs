@@ -65,6 +65,25 @@ pub struct System {
     pub checks: Vec<Check>,
     /// The properties that compare two processes, in source order.
     pub comparisons: Vec<Comparison>,
+    /// The Hennessy-Milner properties, in source order.
+    pub satisfactions: Vec<Satisfaction>,
+}
+
+/// The property that a process satisfies a Hennessy-Milner formula.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Satisfaction {
+    /// The name, which is unique among all properties.
+    pub name: String,
+    /// The span of the name.
+    pub span: Span,
+    /// The property in source syntax.
+    pub text: String,
+    /// The process.
+    pub process: System,
+    /// The formula, over the labels of the process.
+    pub formula: paramcheck_reference::modal::Formula,
+    /// The actions of the formula that do not occur in the process.
+    pub absent: Vec<String>,
 }
 
 /// A property that relates two processes.

@@ -18,6 +18,7 @@ mod expression;
 mod input;
 mod item;
 mod merge;
+mod modal;
 mod property;
 
 #[cfg(test)]
@@ -49,5 +50,6 @@ pub fn parse(text: &str, language: Language) -> Parsed {
     if read.diagnostics.iter().any(Diagnostic::is_error) {
         read.diagnostics = merge::merged(text, language, read.diagnostics);
     }
+    read.diagnostics.extend(crate::workbench::skipped_commands(text, &read.comments));
     Parsed { model: Model { items: read.value }, comments: read.comments, diagnostics: read.diagnostics }
 }

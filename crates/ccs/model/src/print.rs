@@ -42,9 +42,17 @@ pub(crate) fn item(item: &Item) -> String {
     let mut writer = Writer::default();
     match item {
         Item::Definition(definition) => {
+            if definition.has_keyword {
+                writer.text("agent ");
+            }
             writer.text(&definition.name.text);
             writer.text(" = ");
             writer.process(&definition.body, Level::Parallel);
+        }
+        Item::Set(set) => {
+            writer.text(&format!("set {} = {{", set.name.text));
+            writer.names(&set.members, |name| name.text.clone());
+            writer.text("}");
         }
         Item::System(system) => {
             writer.text("system ");
@@ -61,6 +69,11 @@ pub(crate) fn process(process: &Process) -> String {
     let mut writer = Writer::default();
     writer.process(process, Level::Parallel);
     itertools::join(writer.finish().split_whitespace(), " ")
+}
+
+/// Returns the text of a process that a property names.
+pub(crate) fn side(side: Option<&Process>) -> String {
+    side.map_or("system".to_owned(), process)
 }
 
 /// Returns the text of an action.
@@ -144,7 +157,9 @@ impl Writer {
                 self.text(")");
             }
             ProcessKind::Postfix(inside, operators) => {
-                self.process(inside, Level::Prefix);
+                // The notations for CCS disagree on `a.P \ {a}`.
+                let is_power = matches!(operators[0].kind, PostfixKind::Power(_));
+                self.process(inside, if is_power { Level::Prefix } else { Level::Atom });
                 for operator in operators.iter() {
                     self.postfix(operator);
                 }
@@ -160,6 +175,9 @@ impl Writer {
             }
             ProcessKind::Choice(parts) => self.joined(parts, "+", Level::Sequence),
             ProcessKind::Parallel(parts, operator) => {
+                // They also disagree on `P + Q | R`.
+                let least =
+                    if *operator == ParallelOperator::Interleave { Level::Choice } else { Level::Sequence };
                 let operator = match operator {
                     ParallelOperator::Synchronize => "|".to_owned(),
                     ParallelOperator::Interleave => "||".to_owned(),
@@ -168,7 +186,7 @@ impl Writer {
                         format!("|[{}]|", actions.join(", "))
                     }
                 };
-                self.joined(parts, &operator, Level::Choice);
+                self.joined(parts, &operator, least);
             }
         }
         if is_enclosed {
@@ -194,6 +212,7 @@ impl Writer {
                 self.names(names, |name| name.text.clone());
                 self.text("}");
             }
+            PostfixKind::RestrictSet(name) => self.text(&format!(" \\ {}", name.text)),
             PostfixKind::Relabel(renamings) => {
                 self.text("[");
                 self.names(renamings, |renaming| format!("{}/{}", renaming.new.text, renaming.old.text));
@@ -230,6 +249,9 @@ impl Writer {
                 self.formula(formula, 0);
             }
             Goal::Ltl(formula) => self.text(&format!("ltl {formula}")),
+            Goal::Satisfaction { process, text, .. } => {
+                self.text(&format!("{} |= {text}", side(process.as_ref())))
+            }
             Goal::Comparison(relation, sides) => {
                 for (position, side) in sides.iter().enumerate() {
                     if position > 0 {

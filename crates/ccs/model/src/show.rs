@@ -149,7 +149,7 @@ pub fn expand<T>(system: &System, id: TermId, wrap: fn(TermId) -> T) -> (Level, 
             let action = label(system, *action);
             match system.language {
                 super::Language::Chor => (Level::Atom, vec![Todo::Text(action)]),
-                super::Language::Ccs => {
+                super::Language::Ccs | super::Language::Workbench => {
                     (Level::Prefix, vec![Todo::Text(action + "."), part(rest, Level::Prefix)])
                 }
             }

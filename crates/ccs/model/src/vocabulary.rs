@@ -1,10 +1,10 @@
 //! The keywords and symbols of processes and choreographies.
 
-use paramcheck_text::define_spellings;
-use paramcheck_text::reading::{self, Codes, Vocabulary};
+use paramcheck_text::reading::{Codes, Irregular, Vocabulary};
+use paramcheck_text::{define_spellings, reading};
 
-use super::Language;
 use crate::codes::syntax as codes;
+use crate::{Language, workbench};
 
 /// A token of a process file.
 pub(crate) type Token = reading::Token<Language>;
@@ -49,8 +49,15 @@ impl Vocabulary for Language {
         })
     }
 
+    fn irregular(self, rest: &str, previous: Option<TokenKind>) -> Option<Irregular> {
+        if self == Language::Workbench { workbench::irregular(rest, previous) } else { None }
+    }
+
     /// Turns a reserved word before `@` into an action name in choreographies, as in `check@mk`.
     fn revise(self, tokens: &mut [Token]) {
+        if self == Language::Workbench {
+            workbench::free_action_names(tokens);
+        }
         if self != Language::Chor {
             return;
         }
@@ -87,6 +94,10 @@ define_spellings! {
 define_spellings! {
     /// Punctuation.
     pub enum Symbol {
+        SomeWeakStep = "<<->>",
+        AllWeakSteps = "[[-]]",
+        AllSteps = "[-]",
+        Satisfies = "|=" | "⊨",
         DoubleArrow = "<->",
         Arrow = "->",
         DoubleTilde = "~~" | "≈",
@@ -94,6 +105,8 @@ define_spellings! {
         AtMost = "<=",
         LeftAngles = "<<",
         RightAngles = ">>",
+        Less = "<",
+        Greater = ">",
         DoubleBar = "||",
         DoubleAmpersand = "&&",
         Semicolon = ";",

@@ -274,7 +274,6 @@ impl<'a> Interpreter<'a> {
                 &self.margins.indented(2 + digits - number.len()).wrap(&format!("{number}. {}", step.label));
         }
         Ok(match enabled.count {
-            u64::MAX => text + "  … and more than can be counted; `random` chooses among the first 2^64\n",
             count if count > limit => format!("{text}  … and {} more\n", count - limit),
             _ => text,
         })

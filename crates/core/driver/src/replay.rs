@@ -8,7 +8,7 @@ use paramcheck_interface::{
     End, Failure, Halt, Mismatch, Model, Property, Run, Selection, Semantics, Start, Step, Trace, Truth,
 };
 use paramcheck_text::diagnostic::codes::input::BAD_TRACE;
-use paramcheck_text::limits::Budget;
+use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
 use rustc_hash::FxHashSet;
 
@@ -192,6 +192,8 @@ pub(crate) fn end_in<S: Semantics>(semantics: &mut S, state: &S::State) -> Resul
         Ok(_) if semantics.is_terminated(state) => Ok(End::Terminated),
         Ok(_) => Ok(End::Deadlock),
         Err(Halt::Fault(message)) => Ok(End::Fault { message }),
+        // The steps are too many to list. An open end claims nothing.
+        Err(Halt::Stopped(Stop::Work)) => Ok(End::Open),
         Err(halt) => Err(halt),
     }
 }

@@ -2,6 +2,7 @@
 //! text.
 
 use std::collections::BTreeMap;
+use std::io::BufRead;
 use std::sync::Arc;
 
 use paramcheck_text::diagnostic::Diagnostic;
@@ -19,6 +20,12 @@ pub trait Language: Sync {
     /// Parses and validates a model. The driver has already validated `settings` against [`Info`].
     fn load(&self, source: Arc<SourceFile>, settings: &Settings, budget: &Budget) -> Loaded;
 
+    /// Like [`Language::load`], for a file that is too long to be kept as text. `head` has its first lines, and `rest`
+    /// yields the others. Returns `None` unless the language is a format for generated data.
+    fn load_stream(&self, _head: &SourceFile, _rest: &mut dyn BufRead, _budget: &Budget) -> Option<Loaded> {
+        None
+    }
+
     /// Formats the source in canonical form, preserving comments.
     ///
     /// # Errors
@@ -33,12 +40,13 @@ pub trait Language: Sync {
 
     /// Returns a model whose only property is that two transition systems are related by the relation `modulo`. Each
     /// is given in the format `lts`, unless a limit prevented that. It is absent unless this is the language of that
-    /// format.
+    /// format. The `hidden` actions become invisible on both sides.
     fn comparison(
         &self,
         _names: &[String; 2],
         _sides: &Result<[String; 2], crate::Unknown>,
         _modulo: &str,
+        _hidden: &[String],
     ) -> Option<Result<Box<dyn Model>, Failure>> {
         None
     }

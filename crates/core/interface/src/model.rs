@@ -61,6 +61,16 @@ pub trait Model: Send + Sync {
     /// Draws one of [`Info::pictures`](crate::Info::pictures), as SVG unless [`About::as_dot`] is set.
     fn draw(&self, picture: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure>;
 
+    /// Explains a result of the kind [`Kind::Equivalence`] by the relation that proves it, in paragraphs.
+    fn explain_comparison(
+        &self,
+        _result: &CheckResult,
+        _options: &Options<'_>,
+        _budget: &Budget,
+    ) -> Result<Vec<String>, Failure> {
+        Ok(Vec::new())
+    }
+
     /// Returns the number of agents or components of a concrete system. It estimates the cost of one state.
     fn agents(&self) -> usize {
         1

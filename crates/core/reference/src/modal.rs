@@ -32,7 +32,7 @@ pub enum Part {
 }
 
 /// A formula whose subformulas are shared.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Formula {
     /// The subformulas. Operands come first.
     pub parts: IndexVec<PartId, Part>,

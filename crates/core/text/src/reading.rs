@@ -19,7 +19,7 @@ mod vocabulary;
 pub use input::{Failure, Input, ParseResult, SyntaxError, items};
 pub use lexer::{Comment, Lexed, lex};
 pub use token::{Ident, Spelled, Token, TokenKind, shortened};
-pub use vocabulary::{Codes, Comments, MAX_DIAGNOSTICS, Vocabulary};
+pub use vocabulary::{Codes, Comments, Irregular, MAX_DIAGNOSTICS, Vocabulary};
 
 /// Declares an enum that implements [`Spelled`], from lines such as `New = "new" | "ν",`. The lexer tries
 /// the spellings of symbols in this order.

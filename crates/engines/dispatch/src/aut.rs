@@ -1,8 +1,11 @@
 //! Labeled transition systems in the Aldébaran format of CADP and mCRL2. The format has no termination, so every state
 //! without a transition is a deadlock.
 
+mod labels;
 mod parser;
 
+use std::io;
+use std::io::BufRead;
 use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,15 +17,14 @@ use paramcheck_interface::{
     Kind, Language, Loaded, Model, Options, Participant, Property, PropertyId, Run, Scope, Semantics,
     Settings, Start, StateSpace, Summary, Trace, Truth, Unknown, Value, Variable, WithSimulator,
 };
-use paramcheck_reference::graph::Graph;
 use paramcheck_reference::lts::{Lts, Transition};
 use paramcheck_reference::relation::Relation;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::syntax::UNEXPECTED;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::{SourceFile, Span};
-use parser::{Parsed, parse};
 
+use self::parser::{Parsed, parse};
 use crate::concrete::to_result;
 use crate::verifiers::{ENGINES, EXPLICIT};
 use crate::{Finding, Proof, Status, comparison, export};
@@ -47,19 +49,17 @@ impl Language for Aldebaran {
         &INFO
     }
 
-    fn load(&self, source: Arc<SourceFile>, _: &Settings, _: &Budget) -> Loaded {
-        let property = Property::new("deadlock", Kind::Error, "deadlock", Inclusion::Default);
-        match parse(&source.text) {
-            Ok(graph) => Loaded {
-                model: Some(Box::new(GraphModel { graph, property, other: None })),
-                ..Loaded::default()
-            },
-            Err(diagnostic) => Loaded { diagnostics: vec![diagnostic], ..Loaded::default() },
-        }
+    fn load(&self, source: Arc<SourceFile>, _: &Settings, budget: &Budget) -> Loaded {
+        GraphModel::load(&source, &mut io::empty(), budget)
+    }
+
+    fn load_stream(&self, head: &SourceFile, rest: &mut dyn BufRead, budget: &Budget) -> Option<Loaded> {
+        Some(GraphModel::load(head, rest, budget))
     }
 
     fn format(&self, source: &SourceFile, _: &Settings) -> Result<String, Vec<Diagnostic>> {
-        parse(&source.text).map(|_| source.text.clone()).map_err(|diagnostic| vec![diagnostic])
+        let loaded = GraphModel::load(source, &mut io::empty(), &Budget::unlimited());
+        loaded.model.map(|_| source.text.clone()).ok_or(loaded.diagnostics)
     }
 
     fn comparison(
@@ -67,8 +67,12 @@ impl Language for Aldebaran {
         names: &[String; 2],
         sides: &Result<[String; 2], Unknown>,
         modulo: &str,
+        hidden: &[String],
     ) -> Option<Result<Box<dyn Model>, Failure>> {
-        Some(GraphModel::comparing(names, sides, modulo).map(|model| Box::new(model) as Box<dyn Model>))
+        Some(
+            GraphModel::comparing(names, sides, modulo, hidden)
+                .map(|model| Box::new(model) as Box<dyn Model>),
+        )
     }
 }
 
@@ -86,20 +90,40 @@ struct Other {
 }
 
 impl GraphModel {
+    fn load(head: &SourceFile, rest: &mut dyn BufRead, budget: &Budget) -> Loaded {
+        let property = Property::new("deadlock", Kind::Error, "deadlock", Inclusion::Default);
+        match parse(&head.text, rest, budget) {
+            Ok(graph) => Loaded {
+                model: Some(Box::new(GraphModel { graph, property, other: None })),
+                ..Loaded::default()
+            },
+            Err(Failure::Input(diagnostic)) => Loaded { diagnostics: vec![diagnostic], ..Loaded::default() },
+            // The caller finds the budget exhausted.
+            Err(Failure::Stopped(_) | Failure::Bug(_)) => Loaded::default(),
+        }
+    }
+
     fn comparing(
         names: &[String; 2],
         sides: &Result<[String; 2], Unknown>,
         modulo: &str,
+        hidden: &[String],
     ) -> Result<Self, Failure> {
         let relation = comparison::relation(modulo)?;
         let read = |text: &str| {
-            parse(text).map_err(|it| Bug::new(format!("an exported graph is malformed: {}", it.message)))
+            parse(text, &mut io::empty(), &Budget::unlimited())
+                .map_err(|why| Bug::new(format!("an exported graph is malformed: {why}")))
         };
-        let (graph, lts) = match sides {
+        let (mut graph, mut lts) = match sides {
             Ok([first, second]) => (read(first)?, Ok(read(second)?.lts)),
             // Only the initial state is known.
             Err(why) => (read("des (0, 0, 1)")?, Err(why.clone())),
         };
+        if let Ok(other) = &mut lts
+            && !hidden.is_empty()
+        {
+            [graph.lts, *other] = labels::hide([&graph.lts, other], hidden)?;
+        }
         let formula = names.join(&format!(" {relation} "));
         let property = Property::new("comparison", Kind::Equivalence, formula, Inclusion::Default);
         Ok(GraphModel { graph, property, other: Some(Other { lts, relation, names: names.clone() }) })
@@ -110,14 +134,20 @@ impl GraphModel {
     }
 
     /// Returns a shortest run to a state.
-    fn run_to(&self, state: usize, end: End) -> Result<Run<u32, Transition>, Bug> {
-        let graph = Graph::of([0], |state| {
-            self.graph.lts.transitions(*state).iter().map(|step| (*step, step.target))
-        });
-        let position =
-            graph.states.get_index_of(&(state as u32)).ok_or_else(|| Bug::new("a state is unreachable"))?;
-        let steps = graph.path_to(position).into_iter().map(|(source, at)| graph.transitions[source][at].0);
-        Ok(Run { initial: 0, steps: steps.collect(), end })
+    fn run_to(&self, mut state: usize, end: End) -> Result<Run<u32, Transition>, Bug> {
+        // The states are in breadth-first order, so the first transition into a state lies on a shortest run.
+        let mut parents = vec![None; self.graph.lts.states()];
+        for (source, step) in self.graph.lts.edges(|_, _| true) {
+            parents[step.target as usize].get_or_insert((source, *step));
+        }
+        let mut steps = Vec::new();
+        while state != 0 {
+            let (source, step) = parents[state].ok_or_else(|| Bug::new("a state is unreachable"))?;
+            steps.push(step);
+            state = source as usize;
+        }
+        steps.reverse();
+        Ok(Run { initial: 0, steps, end })
     }
 }
 
@@ -173,7 +203,11 @@ impl Model for GraphModel {
 
     fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<Vec<u8>, Failure> {
         export::is_lts(format).then_some(()).ok_or_else(|| INFO.no_such_output(format))?;
-        export::lts(format, &self.graph.lts, about, budget).map(Vec::from)
+        if about.hidden.is_empty() {
+            return export::lts(format, &self.graph.lts, about, budget).map(Vec::from);
+        }
+        let [lts] = labels::hide([&self.graph.lts], about.hidden)?;
+        export::lts(format, &lts, &About { hidden: &[], ..*about }, budget).map(Vec::from)
     }
 
     fn draw(&self, picture: &str, _: &About<'_>, _: &Budget) -> Result<String, Failure> {

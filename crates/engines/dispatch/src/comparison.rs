@@ -31,6 +31,13 @@ pub fn unknown(error: Error, meter: &Meter<'_>) -> Result<Unknown, Bug> {
         }
         Error::Stopped(stop) => stop.into(),
         Error::States => Unknown::state_limit(meter.max_states),
+        Error::Values => {
+            let text = format!(
+                "the components exchange too many different values; raise --max-states, which is {}",
+                meter.max_states
+            );
+            return Ok(Unknown::new(Reason::StateLimit, text));
+        }
         Error::Unsupported(why) => return Ok(Unknown::new(Reason::Unsupported, why)),
         Error::Rejected(what) => return Err(Bug::new(format!("{what} was rejected"))),
     };
@@ -79,7 +86,7 @@ pub fn of_graphs(
 }
 
 /// Spells the communications of `lts` as `other` does, since `a@[x,y]` and `a@[y,x]` are the same action.
-fn respelled<'a>(lts: &'a Lts, other: &Lts) -> Cow<'a, Lts> {
+pub fn respelled<'a>(lts: &'a Lts, other: &Lts) -> Cow<'a, Lts> {
     let swapped = |label: &str| {
         let (name, peers) = label.strip_suffix(']')?.split_once("@[")?;
         let (first, second) = peers.split_once(',')?;

@@ -130,9 +130,6 @@ fn proof(found: crate::Proof, search: String, details: &mut Vec<Detail>) -> Proo
             Proof::new(format!("simulation of {}", plural(pairs, "pair")), CheckedBy::Bisimulation)
         }
         crate::Proof::NoFailingStep => Proof::new("no step can fail", CheckedBy::None),
-        crate::Proof::Verifier(title, is_tested) => {
-            let untested = if is_tested { "" } else { ", untested" };
-            Proof::new(format!("by {title}{untested}"), CheckedBy::OtherVerifier)
-        }
+        crate::Proof::Verifier(title) => Proof::new(format!("by {title}"), CheckedBy::OtherVerifier),
     }
 }

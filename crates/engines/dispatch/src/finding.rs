@@ -103,8 +103,8 @@ pub enum Proof {
     Simulation(usize),
     /// No step of the program can cause a runtime error.
     NoFailingStep,
-    /// The unchecked claim of the verifier with this title. The flag is whether its back end is tested.
-    Verifier(&'static str, bool),
+    /// The unchecked claim of the verifier with this title.
+    Verifier(&'static str),
 }
 
 impl<V> Finding<V> {

@@ -32,7 +32,7 @@ pub const EXPLICIT: &str = "explicit";
 pub const COMPOSITIONAL: &str = "compositional";
 
 /// The engines for concrete systems: the built-in ones, then the other verifiers.
-pub const ENGINES: [Choice; 12] = [
+pub const ENGINES: [Choice; 10] = [
     Choice { name: EXPLICIT, help: "Built-in explicit-state search" },
     Choice { name: "bdd", help: "Built-in binary decision diagrams with saturation" },
     Choice { name: "ic3", help: "Built-in search for an inductive invariant by SAT solving" },
@@ -45,9 +45,7 @@ pub const ENGINES: [Choice; 12] = [
     Choice { name: "nusmv", help: "NuSMV: symbolic model checking with BDDs" },
     Choice { name: "esbmc", help: "ESBMC: k-induction by SMT solving" },
     Choice { name: "z3", help: "Z3 (Spacer): invariants of constrained Horn clauses" },
-    Choice { name: "cbmc", help: "CBMC: k-induction by SAT solving (untested)" },
-    Choice { name: "cpachecker", help: "CPAchecker: a portfolio of analyses (untested)" },
-    Choice { name: "2ls", help: "2LS: k-induction with template invariants (untested)" },
+    Choice { name: "cbmc", help: "CBMC: k-induction by SAT solving" },
 ];
 
 /// The time limit for one program if the budget has none. Some verifiers never finish.
@@ -152,7 +150,7 @@ impl<'a> Verifier<'a> {
 
     /// Whether the engine computes with mathematical integers, so that a variable needs no bounds.
     pub fn has_integers(&self) -> bool {
-        matches!(&self.0, Kind::External(external) if external.backend.about().name == "z3")
+        matches!(&self.0, Kind::External(external) if external.backend.has_integers())
     }
 
     /// The proof that a program has no runtime error because it has no step that could fail.
@@ -216,7 +214,7 @@ impl External<'_> {
     /// A proof that rests on this verifier's claim.
     fn proved<V>(&self) -> Finding<V> {
         let about = self.backend.about();
-        Finding::new(Ok(Status::Proved(Proof::Verifier(about.title, about.is_tested))))
+        Finding::new(Ok(Status::Proved(Proof::Verifier(about.title))))
     }
 
     /// Runs the jobs that the back end requests until it has a result, and records them in `log`.

@@ -11,12 +11,12 @@
 //! Source: the TOSEM paper, Section 3.2 (programs for off-the-shelf verifiers) and Section 4.3 (comparing
 //! their verdicts).
 
+pub mod cbmc;
 mod dialogue;
 pub mod esbmc;
 mod induction;
 pub mod nusmv;
 pub mod spin;
-pub(crate) mod untested;
 pub mod z3;
 
 pub use dialogue::{About, Backend, CheckResult, Command, Job, Next, Output, Tool, Unknown};
@@ -24,15 +24,7 @@ pub use dialogue::{About, Backend, CheckResult, Command, Job, Next, Output, Tool
 pub use super::replay::Counterexample;
 
 /// All back ends, in display order.
-pub const ALL: &[&dyn Backend] = &[
-    &spin::Spin,
-    &nusmv::NuSmv,
-    &esbmc::Esbmc,
-    &z3::Z3,
-    &untested::Cbmc,
-    &untested::CpaChecker,
-    &untested::TwoLs,
-];
+pub const ALL: &[&dyn Backend] = &[&spin::Spin, &nusmv::NuSmv, &esbmc::Esbmc, &z3::Z3, &cbmc::Cbmc];
 
 /// Looks up a back end by name.
 pub fn named(name: &str) -> Option<&'static dyn Backend> {

@@ -86,15 +86,56 @@ pub fn reduce(lts: &Lts, equivalence: Equivalence, meter: &Meter<'_>) -> Result<
         return Ok(reduced);
     }
     // The quotient gets the original steps, which are far fewer than the weak ones.
-    let Minimized { blocks, .. } = minimize_weakly(&reduced, meter)?;
+    let Minimized { lts: weak, blocks } = minimize_weakly(&reduced, meter)?;
     let mut result = Lts::new(lts.labels.clone(), Vec::new());
     for (block, members) in blocks.iter().zip(0..).into_group_map().into_iter().sorted() {
         let steps = members.iter().flat_map(|state| reduced.transitions(*state));
         let steps = steps.map(|step| Transition::new(step.label, blocks[step.target as usize]));
         let is_terminated = members.iter().any(|state| reduced.is_terminated(*state));
-        result.push(is_terminated, steps.filter(|step| *step != Transition::new(TAU, *block)));
+        let steps = steps.filter(|step| *step != Transition::new(TAU, *block)).sorted().dedup().collect_vec();
+        let mut needed = Vec::new();
+        for step in &steps {
+            meter.budget.check()?;
+            if !steps.iter().any(|first| first != step && implies(&weak, first, step)) {
+                needed.push(*step);
+            }
+        }
+        result.push(is_terminated, needed);
     }
     Ok(result)
+}
+
+/// Whether `first`, followed by a step of `weak`, has the effect of `step`. A weak quotient has no cycle of `tau`
+/// steps, so all implied steps can be removed together (Eloranta, BIT 1991).
+fn implies(weak: &Lts, first: &Transition, step: &Transition) -> bool {
+    let rest = if first.label == TAU {
+        step.label
+    } else if first.label == step.label {
+        TAU
+    } else {
+        return false;
+    };
+    weak.transitions(first.target).binary_search(&Transition::new(rest, step.target)).is_ok()
+}
+
+/// Returns the class of each state of two complete systems, under `equivalence` if it is a bisimilarity, and
+/// otherwise under the [`finer`] one. The partition is checked.
+///
+/// # Errors
+/// A limit is reached.
+pub fn classes(
+    sides: [&Lts; 2],
+    equivalence: Equivalence,
+    meter: &Meter<'_>,
+) -> Result<[Vec<u32>; 2], Error> {
+    let (both, initial) = side_by_side(sides);
+    let Minimized { lts, mut blocks } = minimize_uncolored(&both, finer(equivalence), meter.budget)?;
+    if equivalence == Equivalence::Weak {
+        let coarser = minimize_weakly(&lts, meter)?.blocks;
+        blocks.iter_mut().for_each(|block| *block = coarser[*block as usize]);
+    }
+    let second = blocks.split_off(initial[1] as usize);
+    Ok([blocks, second])
 }
 
 /// Returns the disjoint union, and the initial state of each system in it.

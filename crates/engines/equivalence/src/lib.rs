@@ -24,6 +24,8 @@ pub enum Error {
     Stopped(Stop),
     /// A graph would have more states than allowed.
     States,
+    /// The components exchange more combinations of values than the limit on states allows.
+    Values,
     /// The method does not apply. The text is a clause.
     Unsupported(&'static str),
     /// This evidence has failed its check, which is a bug.

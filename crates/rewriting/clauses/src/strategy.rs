@@ -56,7 +56,7 @@ pub(crate) struct Strategy<'a> {
     blocked: Vec<StepId>,
     /// Whether to try the properties that are not wanted themselves.
     needs_lemmas: bool,
-    /// The number of undecided invariants after the last attempt by induction.
+    /// The number of undecided invariants when induction was last tried, or ruled out.
     inferred: Option<usize>,
     depth: Depth,
 }
@@ -376,6 +376,7 @@ impl<'a> Strategy<'a> {
         }
         // A model with a bug is about to change, so its other properties are not worth a long search.
         if is_hard && self.endings.iter().any(|ending| matches!(ending, Some(Ending::Violated(_)))) {
+            self.inferred = Some(self.open_invariants());
             return Ok(());
         } else if is_hard {
             self.walk()?;

@@ -19,8 +19,10 @@ mod vocabulary;
 #[cfg(test)]
 mod tests;
 
+use itertools::Itertools;
 use paramcheck_rewriting_model::syntax::ast::{Item, Model};
 use paramcheck_rewriting_model::syntax::print::with_comments;
+use paramcheck_rewriting_variables::numbers::Numbers;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::document::Source;
 use paramcheck_text::reading::{Comment, read};
@@ -37,9 +39,40 @@ pub const EXTENSION: &str = "cub";
 pub struct Imported {
     /// The model. Its spans refer to the Cubicle text.
     pub model: Model,
+    /// The exact meaning of the numbers that the model over-approximates.
+    pub numbers: Numbers,
+    /// The `invariant` declarations.
+    pub assumed: Vec<Assumed>,
     /// The Cubicle text with `/*` and `*/` around its comments. All offsets are unchanged.
     text: String,
     comments: Vec<(Section, Comment)>,
+}
+
+/// An `invariant` declaration. Cubicle assumes it, while the translation has it as a property.
+#[derive(Clone, Debug)]
+pub struct Assumed {
+    /// The position of the declaration, which is also that of its property.
+    pub span: Span,
+    /// A conjunct for `init` that excludes the same states, unless the condition would have another meaning there.
+    pub restriction: Option<String>,
+}
+
+impl Assumed {
+    fn of(declaration: &Declaration, text: &str) -> Option<Assumed> {
+        let DeclarationKind::Property(keyword, condition) = &declaration.kind else { return None };
+        let span = declaration.span;
+        let header_end = condition.parameters.last().unwrap_or(keyword).span.end;
+        let (_, body) = text[header_end..span.end - 1].split_once('{')?;
+        let body = body.split_whitespace().join(" ");
+        let names = condition.parameters.iter().map(|name| &name.text).join(" <> ");
+        let restriction = if names.is_empty() {
+            format!("not ({body})")
+        } else {
+            format!("(forall {names}. not ({body}))")
+        };
+        let restriction = (!condition.body.may_exclude_parameters()).then_some(restriction);
+        (keyword.text == "invariant").then_some(Assumed { span, restriction })
+    }
 }
 
 /// The parts of a printed model. Arrays move into the component type, and their comments move with them.
@@ -76,13 +109,14 @@ impl Section {
 /// Parses, type-checks and translates a Cubicle file. This function is total.
 ///
 /// # Errors
-/// The text is not valid Cubicle, or it uses a construct that has no exact translation.
+/// The text is not valid Cubicle, or it uses a construct that has no translation.
 pub fn import(text: &str) -> Result<Imported, Vec<Diagnostic>> {
     let parsed = read(vocabulary::Cubicle, text, parser::file);
     if !parsed.diagnostics.is_empty() {
         return Err(parsed.diagnostics);
     }
-    let model = translate::translate(&parsed.value)?;
+    let (model, numbers) = translate::translate(&parsed.value)?;
+    let assumed = parsed.value.iter().filter_map(|declaration| Assumed::of(declaration, text)).collect();
     let source = Source { text, comments: &parsed.comments };
     let mut converted = String::new();
     let mut comments = Vec::new();
@@ -93,7 +127,7 @@ pub fn import(text: &str) -> Result<Imported, Vec<Diagnostic>> {
         comments.push((Section::of_comment(comment.span, &parsed.value, source), comment));
     }
     converted += &text[converted.len()..];
-    Ok(Imported { model, text: converted, comments })
+    Ok(Imported { model, numbers, assumed, text: converted, comments })
 }
 
 impl Imported {
@@ -131,4 +165,13 @@ fn unsupported(construct: &str, span: Span, help: &str) -> Diagnostic {
 /// Creates the diagnostic for a construct that exceeds one of the limits of the importer.
 fn too_large(construct: &str, span: Span) -> Diagnostic {
     unsupported(construct, span, "simplify it, or split it into several parts")
+}
+
+/// Creates the diagnostic for a constant with which counterexamples cannot be replayed.
+fn out_of_range(span: Span) -> Diagnostic {
+    unsupported(
+        "this number",
+        span,
+        "with arithmetic, a number has at most nine digits on each side of the point",
+    )
 }

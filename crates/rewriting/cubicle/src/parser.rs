@@ -4,6 +4,7 @@
 //! predicates and parameters with a lowercase letter.
 
 use paramcheck_rewriting_model::syntax::ast::data::{Operator, Quantifier};
+use paramcheck_rewriting_variables::numbers::Number;
 use paramcheck_text::comparison::Comparison;
 use paramcheck_text::reading::operators::{Next, Start, Unclosed, operators};
 use paramcheck_text::reading::{self, Ident, TokenKind, items};
@@ -11,11 +12,11 @@ use paramcheck_text::source::Span;
 
 use crate::codes::CUBICLE_UNSUPPORTED;
 use crate::syntax::{
-    Access, Arm, Binder, Condition, Declaration, DeclarationKind, Formula, FormulaKind, Term, Transition,
-    Update, Value, Variable,
+    Access, Arm, Binder, Condition, Declaration, DeclarationKind, Formula, FormulaKind, Sum, Term,
+    Transition, Update, Value, Variable,
 };
 use crate::vocabulary::{Cubicle, Keyword, Symbol};
-use crate::{invalid, too_large, unsupported};
+use crate::{invalid, out_of_range, too_large, unsupported};
 
 type Input<'a> = reading::Input<'a, Cubicle>;
 type ParseResult<'a, T> = reading::ParseResult<'a, Cubicle, T>;
@@ -28,6 +29,8 @@ const STARTS: [&str; 9] =
     ["type", "var", "const", "array", "predicate", "init", "unsafe", "invariant", "transition"];
 
 const FIXED_SIZE: &str = "use parameters instead, and select a number of processes with `--size`";
+
+const SUMS: &str = "a term has the form `X + 1`, `X - Y` or `X + 2 * Y`";
 
 pub(crate) fn file(input: Input<'_>) -> Vec<Declaration> {
     items(input, declaration, |input| input.skip_to(|input| STARTS.contains(&input.word())))
@@ -212,29 +215,59 @@ fn access(input: Input<'_>) -> ParseResult<'_, Access> {
 }
 
 fn term(input: Input<'_>) -> ParseResult<'_, Term> {
+    let (mut rest, mut term) = summand(input)?;
+    if rest.at(Symbol::Plus) || rest.at(Symbol::Minus) {
+        let sign = if rest.at(Symbol::Plus) { 1 } else { -1 };
+        let (after, (factor, increment)) = multiple(rest.advance())?;
+        let span = after.span_from(input.peek().span);
+        term = Term::Sum(Box::new(Sum { base: term, factor: sign * factor, increment, span }));
+        rest = after;
+    }
+    if [Symbol::Plus, Symbol::Minus, Symbol::Times].into_iter().any(|sign| rest.at(sign)) {
+        return rest.fail(unsupported("this arithmetic", rest.peek().span, SUMS));
+    }
+    Ok((rest, term))
+}
+
+/// Parses `X`, `2 * X` or `X * 2`, and returns the factor with the term.
+fn multiple(input: Input<'_>) -> ParseResult<'_, (i64, Term)> {
+    let (operator, left) = summand(input)?;
+    if !operator.at(Symbol::Times) {
+        return Ok((operator, (1, left)));
+    }
+    let (rest, right) = summand(operator.advance())?;
+    match (left, right) {
+        (Term::Number(factor, _), term) | (term, Term::Number(factor, _)) => Ok((rest, (factor, term))),
+        _ => operator.fail(unsupported("this arithmetic", operator.peek().span, SUMS)),
+    }
+}
+
+fn summand(input: Input<'_>) -> ParseResult<'_, Term> {
     let start = input.peek().span;
     let digits = input.skip(Symbol::Minus);
-    let (rest, term) = match digits.kind() {
+    let is_negative = input.at(Symbol::Minus);
+    match digits.kind() {
         TokenKind::Number if digits.is_ahead(1, Symbol::Dot) => {
-            return input.fail(unsupported("a real number", start, "use `int` or an enumeration"));
+            let mut text = format!("{}{}.", if is_negative { "-" } else { "" }, digits.word());
+            let mut rest = digits.advance().advance();
+            if rest.kind() == TokenKind::Number {
+                text += rest.word();
+                rest = rest.advance();
+            }
+            match Number::parse(&text) {
+                Some(number) => Ok((rest, Term::Real(number, rest.span_from(start)))),
+                None => input.fail(out_of_range(rest.span_from(start))),
+            }
         }
         TokenKind::Number => {
             let (rest, number) = digits.integer(&CUBICLE_UNSUPPORTED);
-            (
-                rest,
-                Term::Number(if input.at(Symbol::Minus) { -number } else { number }, rest.span_from(start)),
-            )
+            Ok((rest, Term::Number(if is_negative { -number } else { number }, rest.span_from(start))))
         }
         TokenKind::Name | TokenKind::Symbol(Symbol::Hash) => {
-            access(input).map(|(rest, access)| (rest, Term::Access(access)))?
+            access(input).map(|(rest, access)| (rest, Term::Access(access)))
         }
-        _ => return input.expected("a variable or a value"),
-    };
-    if [Symbol::Plus, Symbol::Minus, Symbol::Times].into_iter().any(|sign| rest.at(sign)) {
-        let help = "use an enumeration for a bounded counter; for tickets and clocks, port the model to an `ordered` type";
-        return rest.fail(unsupported("arithmetic", rest.peek().span, help));
+        _ => input.expected("a variable or a value"),
     }
-    Ok((rest, term))
 }
 
 /// Parses `{ formula }`.

@@ -1,6 +1,7 @@
 //! The syntax tree of Cubicle files. Names are unresolved, and parentheses are dropped.
 
 use paramcheck_rewriting_model::syntax::ast::data::{Operator, Quantifier};
+use paramcheck_rewriting_variables::numbers::Number;
 use paramcheck_text::comparison::Comparison;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
@@ -81,6 +82,16 @@ pub(crate) struct Access {
 pub(crate) enum Term {
     Access(Access),
     Number(i64, Span),
+    Real(Number, Span),
+    Sum(Box<Sum>),
+}
+
+/// `base + increment`, `base - increment` or `base + 2 * increment`. Neither summand is a sum.
+pub(crate) struct Sum {
+    pub(crate) base: Term,
+    pub(crate) factor: i64,
+    pub(crate) increment: Term,
+    pub(crate) span: Span,
 }
 
 impl Term {
@@ -127,6 +138,20 @@ impl Formula {
         match &self.kind {
             FormulaKind::And(parts) => parts.iter().flat_map(Formula::conjuncts).collect(),
             _ => vec![self],
+        }
+    }
+
+    /// Whether the formula has `forall_other` or `exists_other`, or a predicate that may have one.
+    pub(crate) fn may_exclude_parameters(&self) -> bool {
+        let any = |parts: &[Formula]| parts.iter().any(Formula::may_exclude_parameters);
+        match &self.kind {
+            FormulaKind::Constant(_) | FormulaKind::Compare(..) => false,
+            FormulaKind::Call(..) => true,
+            FormulaKind::Not(inner) => inner.may_exclude_parameters(),
+            FormulaKind::And(parts) | FormulaKind::Or(parts) => any(parts),
+            FormulaKind::Arrow(_, sides) => any(&sides[..]),
+            FormulaKind::If(parts) => any(&parts[..]),
+            FormulaKind::Quantified(binder, body) => binder.is_other || body.may_exclude_parameters(),
         }
     }
 

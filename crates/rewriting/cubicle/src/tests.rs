@@ -201,7 +201,8 @@ fn integers_get_a_type_that_loses_no_behavior() {
     assert_eq!(int("init { N = 1 }  unsafe { K > 3 }"), "type int = 0..4");
     assert_eq!(int("init { N = 1 && K = 2 }  transition t () { N := . }"), "type int = 0..3");
     assert_eq!(int("init { N < K }"), "type int ordered");
-    check_error("var N : int  var K : int  init { N = 1 }  unsafe { @N = K }", "E1202", "unbounded integers");
+    assert_eq!(int("init { N = 1 }  unsafe { N = K }"), "type int ordered");
+    assert_eq!(int("init { N = 1 && K = 1 }  transition t () { N := N - 2 * K }"), "type int ordered");
 }
 
 #[test]
@@ -246,8 +247,13 @@ fn errors_have_positions() {
     let unsupported = [
         ("@number_procs 2", "number_procs"),
         ("unsafe { A[@#1] = P }", "process number"),
-        ("var N : int  transition t () { N := N @+ 1 }", "arithmetic"),
-        ("var R : real  unsafe { R = @0.5 }", "real number"),
+        ("var N : int  transition t () { N := N + 1 @+ 1 }", "arithmetic"),
+        ("var N : int  transition t () { N := N + N @* N }", "arithmetic"),
+        ("var N : int  unsafe { @N + 1 = 2 }", "outside a transition"),
+        ("var N : int  transition t () { let n = N in N := @n + 1 }", "depends on `n`"),
+        ("array N[proc] : int  transition t () { N[j] := case | _ : N[@j] + 1 }", "depends on `j`"),
+        ("array N[proc] : int  transition t (j) requires { forall j. N[@j] + 1 = 2 } { }", "depends on `j`"),
+        ("var R : real  unsafe { R = @0.0000000005 }", "this number"),
     ];
     for (code, cases) in [("E1201", &invalid[..]), ("E1202", &unsupported)] {
         for (text, message) in cases {

@@ -2,16 +2,18 @@
 //!
 //! Variables are translated last, because their types and initial values depend on the rest of the file.
 
+mod arithmetic;
 mod formula;
 mod transition;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use formula::{Predicate, within_limit};
 use itertools::Itertools;
 use paramcheck_rewriting_model::syntax::ast::data::{self, Quantifier, SafetyKind, Topology, Type, TypeBody};
 use paramcheck_rewriting_model::syntax::ast::{Component, ComponentItem, Item, Model};
 use paramcheck_rewriting_model::syntax::vocabulary::Keyword;
+use paramcheck_rewriting_variables::numbers::{Number, NumberType, Numbers};
 use paramcheck_text::comparison::Comparison;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::names::Names;
@@ -77,10 +79,10 @@ enum Global<'a> {
 #[derive(Default)]
 struct Integers {
     constants: BTreeSet<i64>,
-    /// A place at which a variable gets an arbitrary integer.
-    arbitrary: Option<Span>,
-    /// A comparison in which neither side is a number.
-    comparison: Option<Span>,
+    /// Whether some variable gets an arbitrary integer.
+    are_arbitrary: bool,
+    /// Whether there is a comparison in which neither side is a number.
+    are_compared: bool,
 }
 
 /// The symbol tables, and the facts that the translation of the variables needs.
@@ -100,6 +102,9 @@ struct Translator<'a> {
     /// An array index that may be the value of a variable, and hence the outsider.
     variable_index: Option<Span>,
     integers: Integers,
+    /// The types of numbers that ordered values over-approximate, with their constants.
+    approximated: BTreeMap<NumberType, BTreeSet<Number>>,
+    numbers: Numbers,
     /// The number of definitions that predicates have become.
     definitions: usize,
     /// The work that is not linear in the size of the file: pairs of local names, and copies at uses of predicates.
@@ -109,12 +114,29 @@ struct Translator<'a> {
 }
 
 /// Translates a file that has no syntax errors.
-pub(crate) fn translate(file: &[Declaration]) -> Result<Model, Vec<Diagnostic>> {
-    let mut translator = Translator {
-        sorts: [Sort::BOOL, Sort::INT, Sort::PROC, Sort::REAL].into_iter().collect(),
-        globals: ["True", "False"].into_iter().map(|name| (name, Global::Constructor(Sort::BOOL))).collect(),
-        ..Translator::default()
-    };
+pub(crate) fn translate(file: &[Declaration]) -> Result<(Model, Numbers), Vec<Diagnostic>> {
+    // The translation of a number depends on the whole file. The first round finds the types that need ordered values,
+    // and the second finds all their constants. A round that finds nothing new is consistent.
+    let mut approximated = BTreeMap::new();
+    loop {
+        let mut translator = Translator {
+            sorts: [Sort::BOOL, Sort::INT, Sort::PROC, Sort::REAL].into_iter().collect(),
+            globals: ["True", "False"]
+                .into_iter()
+                .map(|name| (name, Global::Constructor(Sort::BOOL)))
+                .collect(),
+            approximated: approximated.clone(),
+            ..Translator::default()
+        };
+        let model = round(&mut translator, file)?;
+        if translator.approximated == approximated {
+            return Ok((model, translator.numbers));
+        }
+        approximated = translator.approximated;
+    }
+}
+
+fn round<'a>(translator: &mut Translator<'a>, file: &'a [Declaration]) -> Result<Model, Vec<Diagnostic>> {
     each(file, |declaration| translator.declare(declaration))?;
     let mut actions = Names::unrestricted();
     let mut counts = FxHashMap::<&str, usize>::default();
@@ -133,12 +155,8 @@ pub(crate) fn translate(file: &[Declaration]) -> Result<Model, Vec<Diagnostic>> 
             }
             DeclarationKind::Transition(transition) => {
                 let name = ident(actions.take(&unreserved(&transition.name.text)), transition.name.span);
-                Item::Action(data::Action {
-                    name,
-                    ports: Vec::new(),
-                    behavior: translator.behavior(transition)?,
-                    span: *span,
-                })
+                let behavior = translator.behavior(&name.text, transition)?;
+                Item::Action(data::Action { name, ports: Vec::new(), behavior, span: *span })
             }
             _ => return Ok(()),
         };
@@ -311,7 +329,8 @@ impl<'a> Translator<'a> {
         };
         let is_constant = |term: &Term| {
             let global = term.name().and_then(|name| self.globals.get(name.text.as_str()));
-            matches!(term, Term::Number(..)) || matches!(global, Some(Global::Constructor(_)))
+            let is_exact = !self.approximated.contains_key(&NumberType::Integer);
+            (is_exact && matches!(term, Term::Number(..))) || matches!(global, Some(Global::Constructor(_)))
         };
         let constant = conjunct
             .sides(Comparison::Equal)
@@ -337,7 +356,7 @@ impl<'a> Translator<'a> {
     }
 
     /// Adds the variables, the component type and the shape, and sorts the items.
-    fn finish(mut self, file: &'a [Declaration]) -> Translation<Model> {
+    fn finish(&mut self, file: &'a [Declaration]) -> Translation<Model> {
         let mut inits =
             file.iter().filter(|declaration| matches!(declaration.kind, DeclarationKind::Init(_)));
         let init = match (inits.next(), inits.next()) {
@@ -377,14 +396,7 @@ impl<'a> Translator<'a> {
                 (array, _) => arrays.push(array),
             }
         }
-        if let Some(span) = first_uses.get(&Sort::REAL) {
-            self.define_type(Sort::REAL.0, TypeBody::Ordered, *span);
-        }
-        if let Some(span) =
-            first_uses.get(&Sort::INT).copied().or(self.integers.constants.first().map(|_| init))
-        {
-            self.define_type(Sort::INT.0, self.integers.finite_type(span)?, span);
-        }
+        self.define_numbers(&first_uses, init);
         let span =
             if arrays.is_empty() { init } else { Span::covering(arrays.iter().map(|array| array.span)) };
         let start = Span::new(span.start, span.start);
@@ -403,13 +415,31 @@ impl<'a> Translator<'a> {
         self.items.push((span.end, Item::Shape(shape)));
         self.items
             .sort_by_key(|(offset, item)| (Section::of_item(item), *offset, !matches!(item, Item::Type(_))));
-        Ok(Model { items: self.items.into_iter().map(|(_, item)| item).collect() })
+        Ok(Model { items: self.items.drain(..).map(|(_, item)| item).collect() })
+    }
+
+    /// Defines `real` and `int` before their first variable, or else at `init`, if the file uses them.
+    fn define_numbers(&mut self, first_uses: &FxHashMap<Sort<'a>, Span>, init: Span) {
+        let position = |sort, is_used: bool| first_uses.get(&sort).copied().or(is_used.then_some(init));
+        if let Some(span) = position(Sort::REAL, self.approximated.contains_key(&NumberType::Real)) {
+            self.define_ordered(NumberType::Real, span, init);
+        }
+        let has_constants = !self.integers.constants.is_empty();
+        if has_constants && self.integers.are_arbitrary && self.integers.are_compared {
+            self.approximated.entry(NumberType::Integer).or_default();
+        }
+        let is_approximated = self.approximated.contains_key(&NumberType::Integer);
+        let Some(span) = position(Sort::INT, has_constants || is_approximated) else { return };
+        match self.integers.range(span) {
+            Some(range) if !is_approximated => self.define_type(Sort::INT.0, range, span),
+            _ => self.define_ordered(NumberType::Integer, span, init),
+        }
     }
 
     /// Returns the arbitrary value of `sort`.
     fn any(&mut self, sort: Sort<'_>, span: Span) -> data::Expression {
         if sort == Sort::INT {
-            self.integers.arbitrary = Some(span);
+            self.integers.are_arbitrary = true;
         }
         build::name("any", span)
     }
@@ -422,6 +452,7 @@ impl<'a> Translator<'a> {
         let initial = match self.initial_values.get(variable.name.text.as_str()) {
             Some(Some(Term::Number(number, _))) => build::number(*number, at),
             Some(Some(Term::Access(constant))) => formula::constructor(&constant.name.text, at),
+            Some(Some(Term::Real(..) | Term::Sum(_))) => unreachable!("these terms remain conditions"),
             Some(None) => build::name("none", at),
             None => self.any(sort, variable.name.span),
         };
@@ -437,20 +468,14 @@ impl<'a> Translator<'a> {
 }
 
 impl Integers {
-    /// Returns a type that has the same reachable states, up to the values that the file cannot distinguish.
-    fn finite_type(&self, span: Span) -> Translation<TypeBody> {
-        let (Some(&low), Some(&high)) = (self.constants.first(), self.constants.last()) else {
-            return Ok(TypeBody::Ordered);
-        };
-        if let (Some(arbitrary), Some(comparison)) = (self.arbitrary, self.comparison) {
-            let help =
-                "give every `int` variable a number as its initial value, and assign only numbers and copies";
-            let error = unsupported("a comparison of two unbounded integers", comparison, help);
-            return Err(error.label(arbitrary, "this can be any integer"));
-        }
+    /// Returns a range that contains the constants, if there are any. It is exact unless the file has sums, or compares
+    /// arbitrary integers.
+    fn range(&self, span: Span) -> Option<TypeBody> {
+        let low = self.constants.first()?;
+        let high = self.constants.last()?;
         // One value on each side represents all the integers beyond the constants.
-        let margin = i64::from(self.arbitrary.is_some());
+        let margin = i64::from(self.are_arbitrary);
         let bounds = [low.saturating_sub(margin), high.saturating_add(margin)];
-        Ok(TypeBody::Alias(Type::Range(Box::new(bounds.map(|bound| build::number(bound, span))))))
+        Some(TypeBody::Alias(Type::Range(Box::new(bounds.map(|bound| build::number(bound, span))))))
     }
 }

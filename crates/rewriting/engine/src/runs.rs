@@ -175,7 +175,8 @@ impl<'a> Runs<'a> {
         Packed::from_words(&words[..words.len() - usize::from(self.has_endings)])
     }
 
-    /// Calls `each` with a state of the system, and then with its ended copy if it has one.
+    /// Calls `each` with the ended copy of a state if it has one, and then with the state. This order favors short
+    /// counterexamples.
     fn copies(&self, state: &Packed, scratch: &mut Scratch, mut each: impl FnMut(&Packed)) {
         if !self.has_endings {
             return each(state);
@@ -183,17 +184,18 @@ impl<'a> Runs<'a> {
         let count = state.words().len();
         let mut copy = Packed::zero(count + 1);
         copy.words_mut()[..count].copy_from_slice(state.words());
-        each(&copy);
         let mut may_end = true;
         let expanded = self.expand(state, scratch, &mut |action, _| {
             may_end = self.commands[action as usize].is_unfair;
             if may_end { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
         });
-        // If the expansion is cut, the search notices that in the first copy.
+        // If the expansion is cut, the search notices that in the other copy.
         if may_end && expanded.enabled > 0 && !expanded.is_cut() {
             copy.words_mut()[count] = ENDED;
             each(&copy);
+            copy.words_mut()[count] = 0;
         }
+        each(&copy);
     }
 
     /// Like [`ProtocolSystem::expand`], but gives up after [`MAX_STEPS`] choices of quantified interactions.

@@ -65,6 +65,8 @@ pub struct Protocol {
     pub initial: Vec<Expr>,
     /// The disjunction of the `final when` conditions, if there are any.
     pub termination: Option<Expr>,
+    /// The numbers that ordered types stand for. Only an importer sets them.
+    pub numbers: crate::numbers::Numbers,
     /// The symbolic parameters and the assumptions.
     pub parameters: Parameters,
     /// The declared safety properties, in source order.

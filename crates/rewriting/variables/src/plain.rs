@@ -30,6 +30,7 @@ use crate::model::{
     Action, Arrow, Body, Domain, Expr, ExprKind, Initial, Local, LocalId, Override, Place, PortTransition,
     Protocol, Statement, States, Type, Variable, VariableId,
 };
+use crate::numbers::Numbers;
 use crate::theory::MAX_VALUES;
 
 /// The maximum number of transitions on a port that combines several.
@@ -125,6 +126,7 @@ impl<'a> Builder<'a> {
             variables: own.variables.clone(),
             states: states.collect(),
             termination: None,
+            numbers: Numbers::default(),
             parameters: Default::default(),
             links,
             overrides: overrides.collect(),

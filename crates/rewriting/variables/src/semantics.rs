@@ -4,11 +4,13 @@
 //! Two states are equivalent if [`Interpreter::canonical`] maps them to the same state. A step that chooses such a
 //! value tries the values in use, and one new value for each way in which it can relate to them.
 
+mod arithmetic;
 mod disabled;
 mod entries;
 mod evaluate;
 mod names;
 
+use std::borrow::Cow;
 use std::cell::Cell;
 
 pub use disabled::Unmet;
@@ -114,6 +116,8 @@ pub struct Interpreter<'a> {
     budget: Budget,
     /// The number of operations since the budget was checked.
     work: Cell<u32>,
+    /// See [`Interpreter::with_numbers`].
+    has_numbers: bool,
 }
 
 /// The values of each sort that a choice must take into account, with repetitions.
@@ -122,7 +126,7 @@ pub type Known = IndexVec<SortId, Vec<i64>>;
 impl<'a> Interpreter<'a> {
     /// Creates an interpreter whose operations stop once `budget` is exhausted.
     pub fn new(instance: &'a Instance<'a>, budget: &Budget) -> Self {
-        Interpreter { instance, budget: budget.clone(), work: Cell::new(0) }
+        Interpreter { instance, budget: budget.clone(), work: Cell::new(0), has_numbers: false }
     }
 
     fn tick(&self) -> Result<(), Stop> {
@@ -142,6 +146,9 @@ impl<'a> Interpreter<'a> {
     /// Returns the representative of a state's equivalence class. It numbers opaque values by their first
     /// occurrence and ordered values by their rank, starting at 0.
     pub fn canonical(&self, state: &State) -> State {
+        if self.has_numbers {
+            return state.clone();
+        }
         let order = |(sort, values): (SortId, &Vec<i64>)| match self.instance.protocol.sorts[sort].is_ordered
         {
             true => values.iter().copied().sorted().dedup().collect_vec(),
@@ -164,6 +171,12 @@ impl<'a> Interpreter<'a> {
 
     /// Returns the values that a choice of type `ty` tries.
     fn choices(&self, ty: &Type, known: &Known) -> Result<Vec<i64>, Stop> {
+        if self.has_numbers
+            && let Some(sort) = ty.sort()
+            && let Some(numbers) = self.instance.number_type(sort)
+        {
+            return Ok(self.nearby_numbers(numbers, &known[sort]));
+        }
         let mut values = self.instance.values(ty).take(MAX_STEPS + 1).collect_vec();
         if let Some(sort) = ty.sort() {
             let used = known[sort].iter().copied().sorted().dedup().collect_vec();
@@ -213,7 +226,11 @@ impl<'a> Interpreter<'a> {
             Initial::OneOf(values) if values.len() == 1 => values[0],
             _ => UNSET,
         };
-        self.instance.slots.iter().map(|slot| only(&slot.initial)).collect()
+        let value = |slot| match self.instance.constant(slot) {
+            Some(number) if self.has_numbers => number.encoded(),
+            _ => only(&self.instance.slots[slot].initial),
+        };
+        self.instance.slots.indices().map(value).collect()
     }
 
     /// Returns the initial values that `slot` can have in `partial`, regardless of the `init` conditions.
@@ -289,20 +306,8 @@ impl<'a> Interpreter<'a> {
     pub fn steps(&self, state: &State, known: &Known) -> Result<Vec<Step>, Stop> {
         let instance = self.instance;
         let mut steps = Vec::new();
-        for (id, action) in instance.protocol.actions.enumerate() {
-            let types = action.parameters.iter().map(|parameter| &parameter.ty).collect_vec();
-            self.choose(&types, known, &mut |arguments, known| {
-                let participant = |&(port, parameter): &(_, crate::model::LocalId)| {
-                    Some(Participant { component: component(arguments[parameter.index()])?, port })
-                };
-                let participants = action.ports.iter().filter_map(participant).collect_vec();
-                if !participants.iter().map(|participant| participant.component).all_unique() {
-                    return Ok(());
-                }
-                let attempt =
-                    Attempt { origin: Origin::Action(id), arguments, body: Some(&action.body), state, known };
-                self.attempt(&attempt, &participants, &mut steps)
-            })?;
+        for id in instance.protocol.actions.indices() {
+            self.add_steps_of(id, state, known, &mut steps)?;
         }
         for (id, interaction) in instance.interactions.enumerate() {
             let attempt =
@@ -310,6 +315,44 @@ impl<'a> Interpreter<'a> {
             self.attempt(&attempt, &interaction.participants, &mut steps)?;
         }
         Ok(steps)
+    }
+
+    /// Appends the [steps](Interpreter::steps) of one action.
+    ///
+    /// # Errors
+    /// There are too many steps, or the budget is exhausted.
+    pub fn add_steps_of(
+        &self,
+        id: ActionId,
+        state: &State,
+        known: &Known,
+        steps: &mut Vec<Step>,
+    ) -> Result<(), Stop> {
+        let protocol = self.instance.protocol;
+        let action = &protocol.actions[id];
+        let sums = if self.has_numbers { protocol.numbers.sums_of(&action.name) } else { &[] };
+        let types = action.parameters.iter().dropping_back(sums.len()).map(|parameter| &parameter.ty);
+        self.choose(&types.collect_vec(), known, &mut |chosen, known| {
+            let mut arguments = Cow::Borrowed(chosen);
+            for sum in sums {
+                arguments.to_mut().push(self.sum(sum, chosen, state)?);
+            }
+            let participant = |&(port, parameter): &(_, crate::model::LocalId)| {
+                Some(Participant { component: component(arguments[parameter.index()])?, port })
+            };
+            let participants = action.ports.iter().filter_map(participant).collect_vec();
+            if !participants.iter().map(|participant| participant.component).all_unique() {
+                return Ok(());
+            }
+            let attempt = Attempt {
+                origin: Origin::Action(id),
+                arguments: &arguments,
+                body: Some(&action.body),
+                state,
+                known,
+            };
+            self.attempt(&attempt, &participants, steps)
+        })
     }
 
     /// Adds the steps of one choice of arguments.

@@ -15,14 +15,15 @@ use paramcheck_text::limits::Budget;
 
 use super::model::{ProcessModel, Requirement};
 use super::semantics::{empty_trace, trace};
-use crate::verdict::{Findings, ProcessChecker};
+use crate::verdict::{Findings, ProcessChecker, of_formula, of_processes};
 
 /// The maximum number of actions that one remark lists.
 const MAX_NAMED: usize = 4;
 
-/// An engine with its name, which comparisons need.
-struct Named<'a> {
-    name: String,
+/// An engine, applied to a model.
+struct Engine<'a> {
+    /// The engine, if it is a built-in one.
+    method: Option<Method>,
     model: &'a ProcessModel,
     options: Options<'a>,
     /// The engine for programs, or `None` for explicit search.
@@ -34,33 +35,37 @@ pub(super) fn checker<'a>(
     name: &str,
     options: &Options<'a>,
 ) -> Result<Box<dyn Checker + 'a>, Failure> {
-    Ok(Box::new(Named {
-        name: name.to_owned(),
+    Ok(Box::new(Engine {
+        method: Method::named(name),
         model,
         options: *options,
         verifier: paramcheck_dispatch::concrete::verifier(name, options)?,
     }))
 }
 
-impl Checker for Named<'_> {
+impl Checker for Engine<'_> {
     fn decide(&mut self, ids: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
-        let Named { model, options, verifier, .. } = &*self;
+        let Engine { model, options, verifier, .. } = &*self;
         let mut checks = Vec::new();
         for id in ids {
-            match &model.requirements[*id] {
-                Requirement::Check(check) => checks.push(check.clone()),
-                // A comparison is alone in its group.
-                Requirement::Comparison(own) => {
-                    let finding =
-                        crate::verdict::of_processes(own, Method::named(&self.name), options, budget);
-                    let property = &model.properties[id.index()];
-                    let scope = Scope::new(Extent::System, &Settings::default());
-                    return Ok(vec![to_result(finding, property, scope, budget, |()| {
-                        Ok(empty_trace(model, property, budget))
-                    })]);
+            let finding = match &model.requirements[*id] {
+                Requirement::Check(check) => {
+                    checks.push(check.clone());
+                    continue;
                 }
-            }
+                Requirement::Comparison(comparison) => of_processes(comparison, self.method, options, budget),
+                Requirement::Satisfaction(satisfaction) => {
+                    of_formula(satisfaction, self.method, options, budget)
+                }
+            };
+            // Such a property is alone in its group.
+            let property = &model.properties[id.index()];
+            let scope = Scope::new(Extent::System, &Settings::default());
+            return Ok(vec![to_result(finding, property, scope, budget, |()| {
+                Ok(empty_trace(model, property, budget))
+            })]);
         }
+        model.text.require_system()?;
         let process = model.with_checks(&checks);
         let findings = match verifier {
             Some(verifier) => process.run_verifier(verifier, model.schedule, budget).collect(),

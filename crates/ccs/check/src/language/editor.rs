@@ -46,6 +46,7 @@ fn names<'a>(language: Language, text: &'a str, model: &'a Model) -> IndexBuilde
             Item::Definition(definition) => {
                 _ = builder.declare(PROCESS, "", &definition.name, definition.span)
             }
+            Item::Set(set) => _ = builder.declare(PROCESS, "", &set.name, set.span),
             Item::System(system) => {
                 builder.declare_unnamed(SYSTEM, "system", system.span);
                 builder.set_system(system.span);

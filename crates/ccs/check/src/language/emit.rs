@@ -61,6 +61,9 @@ pub(super) fn emit(
                     Requirement::Check(check) => query_of_check(check).ok_or_else(|| {
                         export::not_writable("LTL properties cannot be exported to other verifiers")
                     })?,
+                    Requirement::Satisfaction(_) => {
+                        return Err(export::not_writable("a modal formula is not about runs"));
+                    }
                     Requirement::Comparison(_) => {
                         return Err(export::not_writable("a comparison has two systems"));
                     }

@@ -5,15 +5,15 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_model::lower::Lowered;
-use paramcheck_ccs_model::model::{Check, Comparison, Goal, System};
+use paramcheck_ccs_model::model::{Check, Comparison, Goal, Satisfaction, System};
 use paramcheck_ccs_model::semantics::explore::with_interpreter;
 use paramcheck_ccs_model::show;
 use paramcheck_dispatch::{counting, export, verifiers};
 use paramcheck_driver::text::plural;
 use paramcheck_driver::{Declaration, Walk};
 use paramcheck_interface::{
-    About, Checker, Defined, Extent, Failure, Fairness, Inclusion, Info, Kind, Loaded, Model, Options,
-    Property, PropertyId, Scope, Settings, StateSpace, Summary, WithSimulator,
+    About, CheckResult, Checker, Defined, Extent, Failure, Fairness, Inclusion, Info, Kind, Loaded, Model,
+    Options, Property, PropertyId, Scope, Settings, StateSpace, Summary, Verdict, WithSimulator,
 };
 use paramcheck_reference::{Incomplete, Schedule};
 use paramcheck_text::diagnostic::Diagnostic;
@@ -23,13 +23,15 @@ use paramcheck_text::limits::{Budget, Instant};
 use paramcheck_text::source::{SourceFile, Span};
 
 use super::semantics::Rules;
-use super::{Processes, emit};
+use super::text::{Main, Text};
+use super::{Processes, emit, graph};
 use crate::verdict::{ProcessChecker, ProcessChecks, schedule, unknown};
 
 /// A process or choreography under fixed settings.
 pub(super) struct ProcessModel {
     pub(super) info: &'static Info,
     pub(super) source: Arc<SourceFile>,
+    pub(super) text: Text,
     /// The system, without its properties.
     pub(super) system: System,
     pub(super) settings: Settings,
@@ -44,6 +46,7 @@ pub(super) struct ProcessModel {
 pub(super) enum Requirement {
     Check(Check),
     Comparison(Box<Comparison>),
+    Satisfaction(Box<Satisfaction>),
 }
 
 /// Removes the properties from `system`, and returns them with their names and spans, in source order.
@@ -53,7 +56,9 @@ fn take_properties(system: &mut System) -> impl Iterator<Item = (String, Span, R
         .map(|it| (it.name.clone(), it.span, Requirement::Check(it)));
     let comparisons = std::mem::take(&mut system.comparisons).into_iter();
     let comparisons = comparisons.map(|it| (it.name.clone(), it.span, Requirement::Comparison(Box::new(it))));
-    checks.merge_by(comparisons, |(_, one, _), (_, other, _)| one.start < other.start)
+    let formulas = std::mem::take(&mut system.satisfactions).into_iter();
+    let formulas = formulas.map(|it| (it.name.clone(), it.span, Requirement::Satisfaction(Box::new(it))));
+    checks.chain(comparisons).chain(formulas).sorted_by_key(|(_, span, _)| span.start)
 }
 
 pub(super) fn load(
@@ -69,7 +74,7 @@ pub(super) fn load(
         let error = Diagnostic { code: &INVALID_VALUE, message, labels: Vec::new(), help };
         return Loaded { diagnostics: vec![error], ..Loaded::default() };
     }
-    let Lowered { system, diagnostics } = paramcheck_ccs_model::load(&source.text, language.syntax);
+    let (text, Lowered { system, diagnostics }) = Text::load(&source.text, language.syntax);
     let model = system.and_then(|mut system| {
         let agents = match with_interpreter(&system, budget, |interpreter| interpreter.agent_names()) {
             Ok(agents) => agents,
@@ -81,6 +86,7 @@ pub(super) fn load(
         let mut model = ProcessModel {
             info: language.info,
             source,
+            text,
             system,
             settings,
             schedule,
@@ -114,6 +120,9 @@ impl ProcessModel {
                 };
                 (kind, show::goal(&self.system, &check.goal), 0)
             }
+            Requirement::Satisfaction(satisfaction) => {
+                (Kind::Equivalence, satisfaction.text.clone(), self.properties.len() + 1)
+            }
             Requirement::Comparison(own) => {
                 (Kind::Equivalence, own.texts.join(&format!(" {} ", own.relation)), self.properties.len() + 1)
             }
@@ -142,6 +151,11 @@ impl Model for ProcessModel {
             0 => show::term(&self.system, self.system.root, 80),
             count => plural(count, "agent"),
         };
+        let title = match &self.text.main {
+            Main::Declared => title,
+            Main::Chosen(name) => format!("{name} as the system, {title}"),
+            Main::Missing(_) => "no system".to_owned(),
+        };
         Summary { title, scope: self.scope(), details: Vec::new() }
     }
 
@@ -153,6 +167,17 @@ impl Model for ProcessModel {
         let declaration = Declaration::new(&text.text, "check");
         if let Some(rejected) = declaration.duplicate(&self.properties) {
             return rejected;
+        }
+        if declaration
+            .formula
+            .split(|letter: char| !letter.is_alphanumeric() && letter != '_')
+            .contains(&"system")
+            && let Main::Missing(error) = &self.text.main
+        {
+            return Defined {
+                property: None,
+                diagnostics: vec![Diagnostic { labels: Vec::new(), ..error.clone() }],
+            };
         }
         let first_word = declaration.formula.split(|letter: char| !letter.is_alphanumeric()).next();
         let (before, after) = match (first_word, kind) {
@@ -168,10 +193,10 @@ impl Model for ProcessModel {
         while self.has_property(&unused) {
             unused.push('_');
         }
-        let head = format!("{}\ncheck {unused} = {before}", self.source.text);
+        let head = format!("{}\ncheck {unused} = {before}", self.text.complete);
         let longer = paramcheck_ccs_model::load(
             &format!("{head}{}\n{after};", declaration.formula),
-            self.system.language,
+            self.text.language,
         );
         // The formula refers to labels by id, so the extended text must have the same labels.
         let system = longer.system.filter(|longer| longer.labels == self.system.labels);
@@ -202,6 +227,7 @@ impl Model for ProcessModel {
         budget: &Budget,
         each: &mut dyn FnMut(StateSpace),
     ) -> Result<(), Failure> {
+        self.text.require_system()?;
         let explicit = |options: &Options<'_>| {
             let begin = Instant::now();
             let found = ProcessChecker::new(self.with_checks(&[]), self.schedule, options, budget).count();
@@ -226,6 +252,7 @@ impl Model for ProcessModel {
     }
 
     fn simulate(&self, budget: &Budget, with: WithSimulator<'_>) -> Result<(), Failure> {
+        self.text.require_system()?;
         with_interpreter(&self.system, budget, |interpreter| {
             with(&mut Walk::new(Rules::new(self, interpreter), budget)?);
             Ok(())
@@ -234,10 +261,30 @@ impl Model for ProcessModel {
     }
 
     fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<Vec<u8>, Failure> {
+        self.text.require_system()?;
         emit::emit(self, format, about, budget)
     }
 
     fn draw(&self, picture: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+        if picture == graph::PICTURE.name {
+            return graph::draw(self, about, budget);
+        }
+        self.text.require_system()?;
         super::pictures::draw(picture, &self.system, about, budget)
+    }
+
+    fn explain_comparison(
+        &self,
+        result: &CheckResult,
+        options: &Options<'_>,
+        budget: &Budget,
+    ) -> Result<Vec<String>, Failure> {
+        let mut all = self.properties.iter().zip(&self.requirements);
+        match all.find(|(property, _)| property.name == result.property.name) {
+            Some((_, Requirement::Comparison(comparison))) if result.verdict() == Verdict::Proved => {
+                graph::bisimulation(comparison, options, budget)
+            }
+            _ => Ok(Vec::new()),
+        }
     }
 }

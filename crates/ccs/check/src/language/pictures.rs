@@ -27,8 +27,8 @@ use paramcheck_picture::{MAX_STATES, undrawable};
 use paramcheck_reference::Incomplete;
 use paramcheck_text::limits::Budget;
 
-/// The pictures that [`draw`] supports.
-pub(super) const PICTURES: &[Output] = &[automata::OUTPUT];
+/// The pictures of processes.
+pub(super) const PICTURES: &[Output] = &[automata::OUTPUT, super::graph::PICTURE];
 
 /// The maximum number of distinct agents, and of operands within one agent.
 const MAX_AUTOMATA: usize = 60;
@@ -236,6 +236,6 @@ impl Part {
     }
 }
 
-fn edge_label(action: String) -> String {
+pub(super) fn edge_label(action: String) -> String {
     if action == "tau" { INTERNAL.to_owned() } else { action }
 }

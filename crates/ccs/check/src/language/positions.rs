@@ -34,7 +34,7 @@ impl<'a> Positions<'a> {
                     positions.system = Some(system.span);
                     None
                 }
-                Item::Check(_) => continue,
+                Item::Set(_) | Item::Check(_) => continue,
             };
             let first = tokens.partition_point(|token| token.span.start < item.span().start);
             let inside = tokens[first..].windows(2).take_while(|pair| pair[1].span.end <= item.span().end);

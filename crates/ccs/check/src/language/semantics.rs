@@ -126,7 +126,7 @@ impl Semantics for Rules<'_, '_> {
         let model = self.model;
         let event = event(model, step.step.label, step.step.via, step.agents());
         let positions =
-            self.positions.get_or_init(|| Positions::new(&model.source.text, model.system.language));
+            self.positions.get_or_init(|| Positions::new(&model.source.text, model.text.language));
         let span = event.participants.first().and_then(|participant| positions.of(participant));
         Event { handles: keys.clone(), keys, span, ..event }
     }
@@ -184,6 +184,12 @@ impl Semantics for Rules<'_, '_> {
     ) -> Result<Truth, Halt> {
         match &self.model.requirements[property] {
             Requirement::Check(check) => judge::judge(self, &check.goal, run, budget),
+            Requirement::Satisfaction(satisfaction) => Ok(truth(crate::verdict::of_formula(
+                satisfaction,
+                Some(Method::Explicit),
+                &Options::default(),
+                budget,
+            ))),
             Requirement::Comparison(own) => Ok(truth(crate::verdict::of_processes(
                 own,
                 Some(Method::Compositional),

@@ -1,10 +1,10 @@
 //! Equivalences and preorders between two processes.
 
 use paramcheck_ccs_engine::encode;
-use paramcheck_ccs_model::model::{Comparison, System};
+use paramcheck_ccs_model::model::{Comparison, Satisfaction, System};
 use paramcheck_ccs_model::semantics::explore::explore;
 use paramcheck_dispatch::comparison::{decide, meter, unknown};
-use paramcheck_dispatch::{Finding, Status, not_encoded};
+use paramcheck_dispatch::{Finding, Proof, Status, not_encoded};
 use paramcheck_driver::schedule::Method;
 use paramcheck_equivalence::compare::finer;
 use paramcheck_equivalence::{Error, Size, compositional};
@@ -46,4 +46,30 @@ pub fn of_processes(
         Ok(graphs) => decide(graphs.each_ref(), texts, *relation, meter),
         Err(why) => Finding::new(why.map(Status::Unknown)),
     }
+}
+
+/// Evaluates a Hennessy-Milner formula by its definition, on the graph of the reference semantics.
+pub fn of_formula(
+    satisfaction: &Satisfaction,
+    engine: Option<Method>,
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Finding<()> {
+    if engine != Some(Method::Explicit) {
+        return Finding::unsupported("only `explicit` checks Hennessy-Milner formulas");
+    }
+    let lts = explore(&satisfaction.process, meter(options.max_states, None, budget).max_states, budget).lts;
+    if let Some(why) = lts.incomplete {
+        return Finding::unknown(super::unknown(why));
+    }
+    let status = match satisfaction.formula.values(&lts, budget) {
+        Ok(values) if values[0] => Status::Proved(Proof::Explored),
+        Ok(_) => Status::Violated(()),
+        Err(stop) => Status::Unknown(stop.into()),
+    };
+    let remarks = satisfaction
+        .absent
+        .iter()
+        .map(|action| format!("the action `{action}` does not occur in the process"));
+    Finding { states: lts.states(), remarks: remarks.collect(), ..Finding::new(Ok(status)) }
 }

@@ -30,6 +30,19 @@ fn related(definitions: &str, left: &str, right: &str) -> String {
     let text = definitions.to_owned() + &checks.collect::<String>();
     let sign = |result: &CheckResult| {
         assert!(result.engines.iter().all(|run| run.unknown.is_none()), "{result:?}");
+        // The printed formula must distinguish the processes when it is read back.
+        for detail in result.details.iter().filter(|detail| detail.key == "distinguishing-formula") {
+            let formula = detail.value.as_str().unwrap();
+            let text = format!(
+                "{definitions} check first = {left} |= {formula}; check second = {right} |= {formula};"
+            );
+            let found = results("formula.ccs", &text, &[], &Options::default());
+            assert_eq!(
+                [found[0].verdict(), found[1].verdict()],
+                [Verdict::Proved, Verdict::Violated],
+                "{text}"
+            );
+        }
         if result.verdict() == Verdict::Proved { '+' } else { '-' }
     };
     results("pair.ccs", &text, &["explicit", "compositional"], &Options::default()).iter().map(sign).collect()

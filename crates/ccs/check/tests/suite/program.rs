@@ -6,6 +6,7 @@ use paramcheck_ccs_engine::encode;
 use paramcheck_ccs_engine::query::query_of_check;
 use paramcheck_ccs_model::{Language, load};
 use paramcheck_emulation::backend::Backend;
+use paramcheck_emulation::backend::cbmc::Cbmc;
 use paramcheck_emulation::backend::esbmc::Esbmc;
 use paramcheck_emulation::backend::z3::Z3;
 use paramcheck_reference::Schedule;
@@ -54,10 +55,10 @@ const FOR_SPACER: &[(&str, &str, Schedule, bool)] = &[
 ];
 
 #[test]
-#[ignore = "runs Z3 and ESBMC"]
+#[ignore = "runs Z3, ESBMC and CBMC"]
 fn processes_get_the_known_verdicts() {
-    let backends: [(&dyn Backend, Vec<_>); 2] =
-        [(&Esbmc, KNOWN.to_vec()), (&Z3, [KNOWN, FOR_SPACER].concat())];
+    let backends: [(&dyn Backend, Vec<_>); 3] =
+        [(&Esbmc, KNOWN.to_vec()), (&Cbmc, KNOWN.to_vec()), (&Z3, [KNOWN, FOR_SPACER].concat())];
     for (backend, known) in backends {
         for (file, check, schedule, is_violated) in &known {
             let subject = process(file);

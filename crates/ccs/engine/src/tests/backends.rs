@@ -126,9 +126,7 @@ fn proofs() -> Vec<(&'static str, Vec<Output>)> {
         ("nusmv", vec![output(0, "*** This is NuSMV\n\n-- invariant !(bad)  is true\n")]),
         ("esbmc", vec![success.clone(), success.clone()]),
         ("z3", vec![output(1, no_proof)]),
-        ("cbmc", vec![success.clone(), success.clone()]),
-        ("cpachecker", vec![output(0, "Verification result: TRUE. No property violation found.\n")]),
-        ("2ls", vec![success]),
+        ("cbmc", vec![success.clone(), success]),
     ]
 }
 
@@ -218,17 +216,4 @@ fn verifiers_of_c_are_read() {
     assert_eq!(result("cbmc", "never", &[yes.clone(), no.clone(), no.clone()]), violated(vec![Idx::new(1)]));
     assert!(has_failed(&result("cbmc", "never", &[output(0, "VERIFICATION FAILED\n")])));
     assert!(has_failed(&result("cbmc", "never", &[output(6, "VERIFICATION SUCCESSFUL\n")])));
-    assert_eq!(result("2ls", "never", std::slice::from_ref(&yes)), CheckResult::Proved);
-    assert_eq!(result("2ls", "never", &[no]), CheckResult::Violated(None));
-    assert!(matches!(
-        result("2ls", "never", &[output(5, "VERIFICATION INCONCLUSIVE\n")]),
-        CheckResult::Unknown(Unknown::Inconclusive(_))
-    ));
-    let reports = |word: &str| {
-        result("cpachecker", "never", &[output(0, &format!("Verification result: {word}. More words.\n"))])
-    };
-    assert_eq!(reports("TRUE"), CheckResult::Proved);
-    assert_eq!(reports("FALSE"), CheckResult::Violated(None));
-    assert!(matches!(reports("UNKNOWN"), CheckResult::Unknown(Unknown::Inconclusive(_))));
-    assert!(has_failed(&reports("TRUEISH")));
 }

@@ -76,6 +76,7 @@ pub(crate) fn project(
         root: system_root,
         checks: Vec::new(),
         comparisons: Vec::new(),
+        satisfactions: Vec::new(),
     })
 }
 

@@ -48,14 +48,7 @@ pub(crate) fn names(model: &Model, report: &mut Report) {
 /// Adds the properties to `system`, and reports unknown actions. A file without properties is checked for
 /// deadlock, so that it cannot pass vacuously.
 pub(crate) fn with_checks(mut system: System, model: &Model, report: &mut Report) -> System {
-    let alphabet = alphabet(&system);
-    let mut by_name: FxHashMap<&str, Vec<LabelId>> = FxHashMap::default();
-    for (id, label) in system.labels.enumerate().filter(|(id, _)| alphabet[id.index()]) {
-        if let Some(name) = name_of_label(label) {
-            by_name.entry(name).or_default().push(id);
-        }
-    }
-    let resolution = Resolution { system: &system, by_name };
+    let resolution = Resolution::new(&system);
     let mut resolved = Vec::new();
     for check in checks(model) {
         let (name, span) = name_of(check);
@@ -64,11 +57,11 @@ pub(crate) fn with_checks(mut system: System, model: &Model, report: &mut Report
             ast::Goal::Always(formula) => Goal::Always(resolution.formula(formula, report)),
             ast::Goal::Eventually(formula) => Goal::Eventually(resolution.formula(formula, report)),
             ast::Goal::Ltl(formula) => Goal::Ltl(resolution.formula(formula, report)),
-            ast::Goal::Comparison(..) => continue,
+            ast::Goal::Comparison(..) | ast::Goal::Satisfaction { .. } => continue,
         };
         resolved.push(Check { name: name.to_owned(), goal, span });
     }
-    if resolved.is_empty() && system.comparisons.is_empty() {
+    if resolved.is_empty() && system.comparisons.is_empty() && system.satisfactions.is_empty() {
         let span = systems(model).next().map_or(end(model), |system| system.span);
         resolved.push(Check { name: "deadlock".to_owned(), goal: Goal::NoDeadlock, span });
     }
@@ -108,13 +101,25 @@ fn name_of_label(label: &Label) -> Option<&str> {
     }
 }
 
-struct Resolution<'a> {
+/// The lookup of the actions of a system.
+pub(super) struct Resolution<'a> {
     system: &'a System,
     /// The labels that occur, indexed by action name.
     by_name: FxHashMap<&'a str, Vec<LabelId>>,
 }
 
-impl Resolution<'_> {
+impl<'a> Resolution<'a> {
+    pub(super) fn new(system: &'a System) -> Self {
+        let alphabet = alphabet(system);
+        let mut by_name: FxHashMap<&str, Vec<LabelId>> = FxHashMap::default();
+        for (id, label) in system.labels.enumerate().filter(|(id, _)| alphabet[id.index()]) {
+            if let Some(name) = name_of_label(label) {
+                by_name.entry(name).or_default().push(id);
+            }
+        }
+        Resolution { system, by_name }
+    }
+
     fn formula(&self, formula: &ast::Formula, report: &mut Report) -> Formula {
         formula.map(|atom| match atom {
             ast::Atom::Did(action) => Atom::Did(self.labels(action, report)),
@@ -126,12 +131,19 @@ impl Resolution<'_> {
     }
 
     /// Returns the labels that an action in a property matches, in ascending order.
-    fn labels(&self, action: &Action, report: &mut Report) -> Vec<LabelId> {
+    pub(super) fn matching(&self, action: &Action) -> Vec<LabelId> {
         let ActionKind::Visible { name, is_co, place } = &action.kind else { return vec![tau()] };
         let known = self.by_name.get(name.text.as_str()).map_or(&[][..], Vec::as_slice);
-        let is_match = |id: &LabelId| self.is_match(&self.system.labels[*id], *is_co, place);
-        let labels: Vec<LabelId> = known.iter().copied().filter(is_match).collect();
-        if labels.is_empty() && !report.is_full() {
+        known.iter().copied().filter(|id| self.is_match(&self.system.labels[*id], *is_co, place)).collect()
+    }
+
+    /// Like [`Resolution::matching`], but reports an action that matches nothing.
+    fn labels(&self, action: &Action, report: &mut Report) -> Vec<LabelId> {
+        let labels = self.matching(action);
+        if let ActionKind::Visible { name, .. } = &action.kind
+            && labels.is_empty()
+            && !report.is_full()
+        {
             report.push(self.unknown(action, name));
         }
         labels

@@ -7,7 +7,7 @@ use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
 use super::report::{Report, compared, end, systems};
-use crate::ast::{ActionKind, Definition, Item, Model, Place, Process, ProcessKind};
+use crate::ast::{ActionKind, ActionSet, Definition, Item, Model, Place, Process, ProcessKind};
 use crate::codes::meaning as codes;
 
 /// The definitions of a file. If a name is defined twice, the first definition is used.
@@ -16,6 +16,8 @@ pub(crate) struct Scope<'a> {
     pub(crate) definitions: Vec<&'a Definition>,
     /// The position of each name in `definitions`.
     by_name: FxHashMap<&'a str, usize>,
+    /// The sets of actions, by name.
+    pub(crate) sets: FxHashMap<&'a str, &'a ActionSet>,
     /// The body of the first `system` item, or else the first process that a property compares.
     pub(crate) system: Option<&'a Process>,
     /// The span at which a missing system is reported.
@@ -38,10 +40,19 @@ impl<'a> Scope<'a> {
         let mut scope = Scope {
             definitions: Vec::new(),
             by_name: FxHashMap::default(),
+            sets: FxHashMap::default(),
             system: systems(model).map(|system| &system.body).chain(compared(model)).next(),
             end: end(model),
         };
         for item in &model.items {
+            if let Item::Set(set) = item
+                && let Some(first) = scope.sets.insert(&set.name.text, set)
+            {
+                let message = format!("the set `{}` is defined twice", set.name.text);
+                let error =
+                    Diagnostic::new(&codes::DUPLICATE_DEFINITION, message, set.name.span, "redefined here");
+                report.push(error.label(first.name.span, "first defined here"));
+            }
             let Item::Definition(definition) = item else { continue };
             let name = &definition.name;
             if let Some(first) = scope.find(&name.text) {

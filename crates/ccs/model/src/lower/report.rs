@@ -41,7 +41,10 @@ pub(super) fn systems(model: &Model) -> impl Iterator<Item = &SystemItem> {
 /// Returns the processes that properties compare, in source order.
 pub(super) fn compared(model: &Model) -> impl Iterator<Item = &Process> {
     let lists = model.items.iter().filter_map(|item| match item {
-        Item::Check(CheckItem { goal: Goal::Comparison(_, sides), .. }) => Some(sides),
+        Item::Check(CheckItem { goal: Goal::Comparison(_, sides), .. }) => Some(&sides[..]),
+        Item::Check(CheckItem { goal: Goal::Satisfaction { process, .. }, .. }) => {
+            Some(std::slice::from_ref(process))
+        }
         _ => None,
     });
     lists.flatten().flatten()

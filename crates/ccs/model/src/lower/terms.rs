@@ -107,6 +107,7 @@ pub(crate) fn lower(
             guards: Vec::new(),
         },
         ids: &ids,
+        scope,
         from: None,
         copies: 0,
         is_chor: language == Language::Chor,
@@ -131,6 +132,7 @@ pub(crate) fn lower(
 struct Lowering<'a, 'r> {
     terms: Terms,
     ids: &'a FxHashMap<&'a str, ConstantId>,
+    scope: &'a Scope<'a>,
     from: Option<ConstantId>,
     /// The total number of copies that `^ n` operators have created so far.
     copies: usize,
@@ -248,16 +250,21 @@ impl Lowering<'_, '_> {
 
     fn postfix(&mut self, inside: TermId, operator: &Postfix) -> TermId {
         match &operator.kind {
-            PostfixKind::Restrict(names) => {
-                let mut labels: Vec<LabelId> = names
-                    .iter()
-                    .flat_map(|name| [self.action(name, false), self.action(name, true)])
-                    .collect();
-                labels.sort();
-                labels.dedup();
-                let restriction = intern(&mut self.terms.arena.restrictions, labels);
-                self.term(Term::Restrict(inside, restriction))
-            }
+            PostfixKind::Restrict(names) => self.restriction(inside, names),
+            PostfixKind::RestrictSet(name) => match self.scope.sets.get(name.text.as_str()) {
+                Some(set) => self.restriction(inside, &set.members),
+                None => {
+                    let message = format!("unknown set `{}`", name.text);
+                    let error = Diagnostic::new(
+                        &codes::UNKNOWN_CONSTANT,
+                        message,
+                        name.span,
+                        "not defined in this file",
+                    );
+                    self.report.push(error.help(format!("define it: `set {} = {{a, b}};`", name.text)));
+                    inside
+                }
+            },
             PostfixKind::Relabel(renamings) => {
                 let relabeling = self.relabeling(renamings);
                 self.term(Term::Relabel(inside, relabeling))
@@ -277,6 +284,15 @@ impl Lowering<'_, '_> {
                 self.term(Term::Parallel(synchronization, vec![inside; *count as usize]))
             }
         }
+    }
+
+    fn restriction(&mut self, inside: TermId, names: &[Ident]) -> TermId {
+        let mut labels: Vec<LabelId> =
+            names.iter().flat_map(|name| [self.action(name, false), self.action(name, true)]).collect();
+        labels.sort();
+        labels.dedup();
+        let restriction = intern(&mut self.terms.arena.restrictions, labels);
+        self.term(Term::Restrict(inside, restriction))
     }
 
     fn relabeling(&mut self, renamings: &[Renaming]) -> RelabelingId {
@@ -343,7 +359,7 @@ impl Lowering<'_, '_> {
 
 fn construct(operator: &Postfix) -> Construct {
     match operator.kind {
-        PostfixKind::Restrict(_) => Construct::Restriction,
+        PostfixKind::Restrict(_) | PostfixKind::RestrictSet(_) => Construct::Restriction,
         PostfixKind::Relabel(_) => Construct::Relabeling,
         PostfixKind::Power(_) => Construct::Copies,
     }

@@ -73,7 +73,7 @@ impl UnusedActions<'_, '_> {
                                 self.name("relabeled", &renaming.old.text, renaming.old.span);
                             }
                         }
-                        PostfixKind::Power(_) => {}
+                        PostfixKind::RestrictSet(_) | PostfixKind::Power(_) => {}
                     }
                 }
             }

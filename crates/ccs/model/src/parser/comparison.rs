@@ -1,16 +1,21 @@
-//! Parses a comparison of two processes: `P ~ Q`, `P ~~ Q`, `P ~[branching] Q` or `P <=[trace] Q`.
+//! Parses a comparison of two processes: `P ~ Q`, `P ~~ Q`, `P ~[branching] Q` or `P <=[trace] Q`; or `P |= φ`.
 
 use itertools::Itertools;
 use paramcheck_reference::relation::{Equivalence, Relation};
+use paramcheck_text::reading::excerpt;
+use paramcheck_text::source::Span;
 
 use super::expression::process;
 use super::input::{Input, ParseResult, ProcessInput};
+use super::modal;
 use crate::ast::{Goal, Process};
 use crate::codes::syntax::WRONG_OPERATOR;
 use crate::vocabulary::{Keyword, Symbol};
 
 fn at_operator(input: Input<'_>) -> bool {
-    [Symbol::Tilde, Symbol::DoubleTilde, Symbol::AtMost].into_iter().any(|symbol| input.at(symbol))
+    [Symbol::Tilde, Symbol::DoubleTilde, Symbol::AtMost, Symbol::Satisfies]
+        .into_iter()
+        .any(|symbol| input.at(symbol))
 }
 
 /// Whether the rest of the item contains the operator of a comparison.
@@ -21,6 +26,12 @@ pub(super) fn is_next(input: Input<'_>) -> bool {
 
 pub(super) fn comparison(input: Input<'_>) -> ParseResult<'_, Goal> {
     let (input, left) = side(input)?;
+    if input.at(Symbol::Satisfies) {
+        let (rest, formula) = modal::formula(input.advance(), 0)?;
+        let written = input.slice(rest.span_from(input.advance().peek().span));
+        let text = excerpt(input.language(), written, Span::new(0, written.len()));
+        return Ok((rest, Goal::Satisfaction { process: left, formula, text }));
+    }
     let (input, relation) = relation(input)?;
     let (input, right) = side(input)?;
     Ok((input, Goal::Comparison(relation, [left, right])))

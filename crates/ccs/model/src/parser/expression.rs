@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::reading::Ident;
 use paramcheck_text::reading::operators::{Next, Pending, Start, Unclosed, operators};
 use paramcheck_text::source::Span;
 
@@ -25,6 +26,7 @@ const MAX_COPIES: u32 = 1 << 16;
 const PARALLEL: u8 = 0;
 const CHOICE: u8 = 1;
 const SEQUENCE: u8 = 2;
+const WORKBENCH_PARALLEL: u8 = 3;
 
 /// Parses a process.
 pub(crate) fn process(input: Input<'_>) -> ParseResult<'_, Process> {
@@ -52,6 +54,20 @@ fn postfixed(operand: Process, operator: Postfix, span: Span) -> Process {
     };
     operators.push(operator);
     Process { kind: ProcessKind::Postfix(inner, operators), span }
+}
+
+/// Like [`postfixed`], but in `a.P` without parentheses, the operator applies to `P`.
+fn tightly_postfixed(operand: Process, operator: Postfix, span: Span) -> Process {
+    match operand.kind {
+        ProcessKind::Prefix(actions, inner) if actions[0].span.start == span.start => {
+            let inner_span = inner.span.to(operator.span);
+            Process {
+                kind: ProcessKind::Prefix(actions, Box::new(postfixed(*inner, operator, inner_span))),
+                span,
+            }
+        }
+        kind => postfixed(Process { kind, ..operand }, operator, span),
+    }
 }
 
 /// Returns the diagnostic for an action, the next token, that starts with an uppercase letter like the names
@@ -84,6 +100,11 @@ fn prefix(mut input: Input<'_>) -> ParseResult<'_, Start<'static, Process>> {
         }
         actions.push(action);
         input = rest.advance();
+    }
+    if input.is_workbench() {
+        // Parentheses between two prefixes determine the operand of a postfix operator.
+        let nested = |operand, span| Process { kind: ProcessKind::Prefix(actions, Box::new(operand)), span };
+        return Ok((input, Start::Prefix(Box::new(nested))));
     }
     Ok((input, Start::Prefix(Box::new(|operand, span| prefixed(actions, operand, span)))))
 }
@@ -223,11 +244,18 @@ fn postfix(input: Input<'_>) -> ParseResult<'_, Next<'static, Process>> {
         _ => copies(input.advance())?,
     };
     let operator = Postfix { kind, span: input.span_from(start) };
-    Ok((input, Next::Postfix(Box::new(|operand, span| postfixed(operand, operator, span)))))
+    let is_tight = input.is_workbench() && !matches!(operator.kind, PostfixKind::Power(_));
+    let apply = if is_tight { tightly_postfixed } else { postfixed };
+    Ok((input, Next::Postfix(Box::new(move |operand, span| apply(operand, operator, span)))))
 }
 
 /// Parses the `{a, b}` after a backslash.
 fn restriction(input: Input<'_>) -> ParseResult<'_, PostfixKind> {
+    if input.is_workbench() && input.at_constant() {
+        return Ok((input.advance(), PostfixKind::RestrictSet(input.ident())));
+    } else if input.is_workbench() && input.at_action_name() {
+        return Ok((input.advance(), PostfixKind::Restrict(vec![input.ident()])));
+    }
     let open = input.peek().span;
     if !input.at(Symbol::LeftBrace) {
         return input.fail(
@@ -240,11 +268,19 @@ fn restriction(input: Input<'_>) -> ParseResult<'_, PostfixKind> {
             .help("put the restricted actions in braces: `P \\ {a, b}`"),
         );
     }
-    let (input, names) = list(input.advance(), open, Symbol::RightBrace, |input| {
+    action_names(input).map(|(rest, names)| (rest, PostfixKind::Restrict(names)))
+}
+
+/// Parses `{a, b}`. The Workbench allows co-actions in the set, which stand for their names.
+pub(super) fn action_names(input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
+    if !input.at(Symbol::LeftBrace) {
+        return input.expected("`{`");
+    }
+    list(input.advance(), input.peek().span, Symbol::RightBrace, |input| {
+        let input = if input.is_workbench() { input.skip(Symbol::Quote) } else { input };
         let name_at = without_quote(input, "a restriction applies to both an action and its co-action");
         lowercase_name(name_at, "an action")
-    })?;
-    Ok((input, PostfixKind::Restrict(names)))
+    })
 }
 
 /// Parses `new/old`.
@@ -310,7 +346,7 @@ fn operator<'a>(
             let is_check = [Keyword::Always, Keyword::Eventually, Keyword::Deadlock]
                 .iter()
                 .any(|keyword| rest.at_keyword(*keyword));
-            let is_end = rest.is_at_end() || rest.begins_item() || is_check;
+            let is_end = input.is_workbench() || rest.is_at_end() || rest.begins_item() || is_check;
             Ok(if is_end { (input, Next::End) } else { (rest, joining(SEQUENCE, ProcessKind::Sequence)) })
         }
         TokenKind::Symbol(Symbol::Plus) => Ok((input.advance(), joining(CHOICE, ProcessKind::Choice))),
@@ -325,13 +361,14 @@ fn operator<'a>(
         TokenKind::Symbol(Symbol::Bar | Symbol::DoubleBar) => {
             let (rest, found) = parallel_operator(input)?;
             let span = rest.span_from(input.peek().span);
-            if let Some(first) = pending.infix(PARALLEL)
+            let level = if input.is_workbench() { WORKBENCH_PARALLEL } else { PARALLEL };
+            if let Some(first) = pending.infix(level)
                 && !is_same(&parallel[&first.sign], &found)
             {
                 input.report(mixed(first.sign, span));
             }
             parallel.insert(span, found.clone());
-            Ok((rest, joining(PARALLEL, |operands| ProcessKind::Parallel(operands, found))))
+            Ok((rest, joining(level, |operands| ProcessKind::Parallel(operands, found))))
         }
         _ => Ok((input, Next::End)),
     }

@@ -20,6 +20,9 @@ pub(crate) type ParseResult<'a, T> = reading::ParseResult<'a, Language, T>;
 pub(crate) trait ProcessInput: Copy {
     /// Whether the file is a choreography.
     fn is_chor(self) -> bool;
+
+    /// Whether the file is in the Workbench's notation.
+    fn is_workbench(self) -> bool;
     /// Whether the next token is a name that starts with an uppercase letter, as process names do.
     fn at_constant(self) -> bool;
     /// Whether the next token is a name that does not start with an uppercase letter, as action and peer
@@ -34,6 +37,10 @@ impl ProcessInput for Input<'_> {
         self.language() == Language::Chor
     }
 
+    fn is_workbench(self) -> bool {
+        self.language() == Language::Workbench
+    }
+
     fn at_constant(self) -> bool {
         self.kind() == TokenKind::Name && self.word().starts_with(char::is_uppercase)
     }
@@ -45,6 +52,9 @@ impl ProcessInput for Input<'_> {
     fn begins_item(self) -> bool {
         match self.kind() {
             TokenKind::Keyword(Keyword::System | Keyword::Check) => true,
+            TokenKind::Name if self.is_workbench() && matches!(self.word(), "agent" | "set") => {
+                self.advance().kind() == TokenKind::Name
+            }
             TokenKind::Name | TokenKind::Keyword(_) => self.is_ahead(1, Symbol::Equal),
             _ => false,
         }

@@ -5,15 +5,22 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-use super::expression::process;
+use super::expression::{action_names, process};
 use super::input::{Input, ParseResult, ProcessInput};
 use super::{comparison, property};
-use crate::ast::{CheckItem, Definition, Goal, Item, SystemItem};
+use crate::ast::{ActionSet, CheckItem, Definition, Goal, Item, SystemItem};
 use crate::codes::syntax as codes;
 use crate::vocabulary::{ARROW, Keyword, Symbol, TokenKind};
 
 /// Parses one item. Returns `None` for a stray `;` or closing bracket.
 pub(crate) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
+    if input.is_workbench()
+        && input.kind() == TokenKind::Name
+        && !input.is_ahead(1, Symbol::Equal)
+        && input.begins_item()
+    {
+        return declaration(input).map(|(rest, item)| (rest, Some(item)));
+    }
     if input.is_ahead(1, Symbol::Equal) && input.begins_item() {
         let (input, definition) = definition(input)?;
         return Ok((input, Some(Item::Definition(definition))));
@@ -60,6 +67,27 @@ fn is_misspelled(input: Input<'_>) -> bool {
     ["system", "check"].iter().any(|keyword| strsim::osa_distance(&word, keyword) <= 2)
 }
 
+/// Parses `agent NAME = P;` or `set NAME = {a, b};`.
+fn declaration(keyword: Input<'_>) -> ParseResult<'_, Item> {
+    let start = keyword.peek().span;
+    let name = keyword.advance();
+    let equal = name.advance();
+    if !equal.at(Symbol::Equal) {
+        let help = "agents have no parameters here; relabel their actions instead, as in `Cell[a/in, b/out]`";
+        return equal.fail(equal.mismatch(&codes::UNEXPECTED, "`=`").help(help));
+    }
+    if keyword.at_word("agent") {
+        let (rest, definition) = definition(name)?;
+        return Ok((
+            rest,
+            Item::Definition(Definition { has_keyword: true, span: start.to(definition.span), ..definition }),
+        ));
+    }
+    let (rest, members) = action_names(equal.advance())?;
+    let span = rest.span_from(start);
+    Ok((semicolon(rest)?.0, Item::Set(ActionSet { name: name.ident(), members, span })))
+}
+
 /// Parses `NAME = P;`.
 fn definition(input: Input<'_>) -> ParseResult<'_, Definition> {
     let name = input.ident();
@@ -81,7 +109,7 @@ fn definition(input: Input<'_>) -> ParseResult<'_, Definition> {
     let (input, body) = process(input.advance().advance())?;
     let span = input.span_from(name.span);
     let (input, ()) = semicolon(input)?;
-    Ok((input, Definition { name, body, span }))
+    Ok((input, Definition { has_keyword: false, name, body, span }))
 }
 
 /// Parses `check NAME = …;` or `check deadlock;`.

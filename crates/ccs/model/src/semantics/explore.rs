@@ -33,7 +33,7 @@ enum Order {
 
 impl Space {
     /// Returns the behaviors of the agents in `state`.
-    pub(crate) fn state(&self, state: u32) -> &[BehaviorId] {
+    pub fn state(&self, state: u32) -> &[BehaviorId] {
         &self.states[state as usize].0
     }
 }

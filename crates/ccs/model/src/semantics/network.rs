@@ -10,7 +10,6 @@
 
 use std::rc::Rc;
 
-pub use paramcheck_reference::Incomplete;
 use paramcheck_reference::MAX_PROCESSES;
 use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
@@ -22,6 +21,9 @@ use crate::model::{
     LabelId, RelabelingId, RestrictionId, Synchronization, SynchronizationId, System, Term, TermId, tau,
 };
 use crate::show;
+use crate::show::{Level, Todo};
+
+pub use paramcheck_reference::Incomplete;
 
 /// An agent, or an operator above the agents. Operands have smaller positions than their operator.
 enum Node {
@@ -185,6 +187,33 @@ impl<'a> Interpreter<'a> {
     /// Returns a behavior in source syntax, truncated after about `limit` bytes.
     pub fn show(&self, behavior: BehaviorId, limit: usize) -> String {
         self.behaviors.show(behavior, limit)
+    }
+
+    /// Returns a state as one term, truncated after about `limit` bytes.
+    pub fn show_state(&self, state: &[BehaviorId], limit: usize) -> String {
+        let postfix = |inside, operator| {
+            (Level::Postfix, vec![Todo::Term(inside, Level::Postfix), Todo::Text(operator)])
+        };
+        show::write(self.network.nodes.len() - 1, limit, |node| match &self.network.nodes[node] {
+            Node::Agent(agent) => {
+                let text = self.show(state[*agent as usize], limit);
+                // Every operator is printed with a dot or a space, except relabeling, which needs no parentheses.
+                let level = if text.contains(' ') {
+                    Level::Parallel
+                } else if text.contains('.') {
+                    Level::Sequence
+                } else {
+                    Level::Atom
+                };
+                (level, vec![Todo::Text(text)])
+            }
+            Node::Parallel(synchronization, parts) => {
+                let operator = show::operator(self.system, &self.system.synchronizations[*synchronization]);
+                (Level::Parallel, show::joined(parts.iter().copied(), &operator, Level::Sequence))
+            }
+            Node::Restrict(inside, set) => postfix(*inside, show::restriction(self.system, *set)),
+            Node::Relabel(inside, map) => postfix(*inside, show::relabeling(self.system, *map)),
+        })
     }
 
     /// Returns the steps of `state`, sorted and without duplicates.

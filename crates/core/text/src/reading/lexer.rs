@@ -13,7 +13,7 @@ use nom::{IResult, Parser};
 
 use super::quotes::{Groups, quoted};
 use super::token::{Spelled, Token, TokenKind, shortened};
-use super::vocabulary::{Comments, MAX_DIAGNOSTICS, Vocabulary};
+use super::vocabulary::{Comments, Irregular, MAX_DIAGNOSTICS, Vocabulary};
 use crate::diagnostic::Diagnostic;
 use crate::diagnostic::codes::input::TOO_LARGE;
 use crate::line::BREAKS;
@@ -92,8 +92,15 @@ pub fn lex<V: Vocabulary>(language: V, text: &str) -> Lexed<V> {
             starts_line = false;
             continue;
         }
+        let next = match language.irregular(rest, lexed.tokens.last().map(|token| token.kind)) {
+            Some(Irregular::Word(length)) => Ok((&rest[length..], name_or_keyword(&rest[..length]))),
+            Some(Irregular::Comment(length)) => {
+                Ok((&rest[length..], Piece::Comment { is_line: true, is_closed: true }))
+            }
+            None => piece(rest),
+        };
         // `piece` consumes at least one character of any nonempty input, so the `else` branch is never taken.
-        let Ok((after, piece)) = piece(rest) else { break };
+        let Ok((after, piece)) = next else { break };
         let span = Span::new(start, text.len() - after.len());
         rest = after;
         let source = text.get(span.start..span.end).unwrap_or("");
@@ -174,13 +181,14 @@ fn piece<V: Vocabulary>(input: &str) -> IResult<&str, Piece<V>> {
     match input.chars().next() {
         Some(c) if c.is_whitespace() => map(take_while1(char::is_whitespace), |_| Piece::Space).parse(input),
         Some(c) if c.is_ascii_digit() => number(input),
-        Some(c) if is_name_start(c) => map(word::<V>, |text| {
-            Piece::Token(V::Keyword::find(text).map_or(TokenKind::Name, TokenKind::Keyword))
-        })
-        .parse(input),
+        Some(c) if is_name_start(c) => map(word::<V>, name_or_keyword).parse(input),
         Some('/' | '#' | '(') => alt((comment::<V>, sign)).parse(input),
         _ => sign(input),
     }
+}
+
+fn name_or_keyword<V: Vocabulary>(word: &str) -> Piece<V> {
+    Piece::Token(V::Keyword::find(word).map_or(TokenKind::Name, TokenKind::Keyword))
 }
 
 /// Lexes a symbol or a run of invalid characters.

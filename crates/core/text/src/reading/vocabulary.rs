@@ -2,7 +2,7 @@
 
 use std::fmt::Debug;
 
-use super::token::{Spelled, Token};
+use super::token::{Spelled, Token, TokenKind};
 use crate::diagnostic::Code;
 
 /// The maximum number of diagnostics for one text, not counting a final one that reports that there are more.
@@ -27,8 +27,23 @@ pub trait Vocabulary: Copy + Eq + Debug + 'static {
     /// Returns a language-specific hint for invalid text. The lexer falls back on language-independent hints.
     fn hint(unreadable: &str) -> Option<&'static str>;
 
+    /// Recognizes a name or a comment at the start of `rest` for which the common rules do not suffice. `previous` is
+    /// the kind of the token before it.
+    fn irregular(self, _rest: &str, _previous: Option<TokenKind<Self>>) -> Option<Irregular> {
+        None
+    }
+
     /// Adjusts the kinds of tokens according to their neighbors.
     fn revise(self, _tokens: &mut [Token<Self>]) {}
+}
+
+/// The result of [`Vocabulary::irregular`], with its positive length in bytes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Irregular {
+    /// A name or a reserved word.
+    Word(usize),
+    /// A comment. The formatter ends the line after it.
+    Comment(usize),
 }
 
 /// The comment syntax of a language.

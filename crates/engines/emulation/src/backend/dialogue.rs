@@ -15,6 +15,11 @@ pub trait Backend: std::fmt::Debug + Sync {
     /// Returns the next job or the result, given the outputs `done` of all previous jobs, in order. Reports
     /// [`Unknown::Stopped`] if `budget` is exhausted.
     fn next(&self, program: &Program<'_>, done: &[Output], budget: &Budget) -> Next;
+
+    /// Whether the verifier computes with mathematical integers, so that a variable needs no bounds.
+    fn has_integers(&self) -> bool {
+        false
+    }
 }
 
 /// The description of a back end.
@@ -28,8 +33,6 @@ pub struct About {
     pub(crate) technique: &'static str,
     /// The executables that it requires.
     pub tools: &'static [Tool],
-    /// Whether it was tested with the real tool. If not, it is based on the tool's documentation only.
-    pub is_tested: bool,
 }
 
 /// A program that has to be installed.

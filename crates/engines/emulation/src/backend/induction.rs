@@ -5,13 +5,15 @@
 //! any state. If neither reaches an error, the property holds. "Eventually" is reduced to the reachability of
 //! a lasso.
 
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::dialogue::{CheckResult, Next, Output, Unknown};
 use crate::program::Program;
-use crate::replay::Counterexample;
+use crate::replay::{Counterexample, replay};
+use crate::triple::TripleId;
 use crate::writers::NotWritable;
-use crate::writers::c::{Liveness, Options, Shape, Target, Verifier, c};
+use crate::writers::c::{CHOICE, Liveness, Options, SAVES, Shape, Target, Verifier, c};
 
 /// The bounds to try, in steps.
 pub(super) const STEPS: [u32; 6] = [2, 4, 8, 16, 32, 64];
@@ -71,4 +73,30 @@ pub(super) fn verdict<'a>(
         (false, true, code) if code == failure => Some(false),
         _ => None,
     }
+}
+
+/// Reads the steps of a trace from the assignments to `choice` and `saves`. Both are nondeterministic, which
+/// matters because the trace omits values computed from constants.
+pub(super) fn counterexample(
+    program: &Program<'_>,
+    trace: &Output,
+    budget: &Budget,
+) -> Option<Counterexample> {
+    let mut steps = Vec::new();
+    let mut saved = None;
+    // ESBMC prints `choice = 3 (…)` to either stream, and CBMC prints `choice=3u (…)`.
+    for line in trace.stdout.lines().chain(trace.stderr.lines()) {
+        let Some((name, value)) = line.split_once('=') else { continue };
+        let name = name.trim();
+        let value = value.split_whitespace().next().unwrap_or_default().trim_end_matches('u');
+        if name == CHOICE {
+            steps.push(TripleId::new(value.parse::<u32>().ok()? as usize));
+        } else if name == SAVES && value == "1" && saved.is_none() {
+            saved = Some(steps.len());
+        }
+    }
+    let finite = Counterexample::finite(steps);
+    let is_violation = replay(program, &finite, &budget.for_evidence()).is_ok();
+    // A lasso that does not replay either is returned too, so that the caller can report the mismatch.
+    Some(Counterexample { loop_start: saved.filter(|_| !is_violation), ..finite })
 }

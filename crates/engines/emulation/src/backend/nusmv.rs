@@ -22,13 +22,7 @@ const COMMANDS: &str = "commands";
 
 impl Backend for NuSmv {
     fn about(&self) -> About {
-        About {
-            name: "nusmv",
-            title: "NuSMV",
-            technique: "symbolic model checking with BDDs",
-            tools: TOOLS,
-            is_tested: true,
-        }
+        About { name: "nusmv", title: "NuSMV", technique: "symbolic model checking with BDDs", tools: TOOLS }
     }
 
     fn next(&self, program: &Program<'_>, done: &[Output], budget: &Budget) -> Next {

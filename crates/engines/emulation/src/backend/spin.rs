@@ -33,13 +33,7 @@ const DEPTHS: [u32; 2] = [100_000, 10_000_000];
 
 impl Backend for Spin {
     fn about(&self) -> About {
-        About {
-            name: "spin",
-            title: "Spin",
-            technique: "explicit-state model checking",
-            tools: TOOLS,
-            is_tested: true,
-        }
+        About { name: "spin", title: "Spin", technique: "explicit-state model checking", tools: TOOLS }
     }
 
     fn next(&self, program: &Program<'_>, done: &[Output], budget: &Budget) -> Next {

@@ -37,13 +37,16 @@ const FIRST_SECONDS: u64 = 10;
 pub struct Z3;
 
 impl Backend for Z3 {
+    fn has_integers(&self) -> bool {
+        true
+    }
+
     fn about(&self) -> About {
         About {
             name: "z3",
             title: "Z3 (Spacer)",
             technique: "invariants of constrained Horn clauses",
             tools: &[Tool { names: &["z3"], package: "Debian package z3" }],
-            is_tested: true,
         }
     }
 

@@ -55,7 +55,7 @@ pub enum Target {
 pub enum Verifier {
     /// ESBMC.
     Esbmc,
-    /// CBMC. Untested: it was never run on these programs.
+    /// CBMC. 2LS has the same conventions.
     Cbmc,
     /// CPAchecker. Untested: it was never run on these programs.
     CpaChecker,

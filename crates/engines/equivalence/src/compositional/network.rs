@@ -26,8 +26,7 @@ const STATES_PER_VALUATION: usize = 16;
 /// The maximum number of combinations of values that are listed for one component.
 const MAX_VALUATIONS: usize = 1 << 21;
 
-const TOO_MANY_VALUES: Error =
-    Error::Unsupported("the components exchange too many different values for --max-states");
+const TOO_MANY_VALUES: Error = Error::Unsupported("a component has too many combinations of values");
 
 pub(super) struct Network<'a> {
     pub(super) slots: &'a Slots<'a>,
@@ -161,7 +160,7 @@ impl<'a> Builder<'a, '_, '_> {
         let domains: Vec<_> =
             shares.iter().map(|(owner, share)| self.domain(*owner, &share.sent)).try_collect()?;
         let count = domains.iter().map(Vec::len).fold(1, usize::saturating_mul);
-        self.valuations = self.valuations.checked_sub(count.saturating_sub(1)).ok_or(TOO_MANY_VALUES)?;
+        self.valuations = self.valuations.checked_sub(count.saturating_sub(1)).ok_or(Error::Values)?;
         for (share, domain) in shares.values_mut().zip(&domains) {
             share.labels.extend(domain.iter().map(|values| (values.clone(), BTreeMap::new())));
         }

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use paramcheck_dispatch::Status;
-use paramcheck_emulation::backend::{Backend, CheckResult, Unknown, esbmc, nusmv, spin, z3};
+use paramcheck_emulation::backend::{Backend, CheckResult, Unknown, cbmc, esbmc, nusmv, spin, z3};
 use paramcheck_emulation::program::Program;
 use paramcheck_interface::{Options, Reason};
 use paramcheck_labs_check::verdict::verifiers::{Replies, Translation};
@@ -141,12 +141,22 @@ fn z3_agrees() {
     assert!(count.proved > 10 && count.violated > 10, "{count:?}");
 }
 
-/// Compares bounded runs with our engine's verdicts.
 #[test]
 #[ignore = "runs ESBMC"]
 fn esbmc_agrees_on_bounded_runs() {
+    compare_bounded_runs(&esbmc::Esbmc);
+}
+
+#[test]
+#[ignore = "runs CBMC"]
+fn cbmc_agrees_on_bounded_runs() {
+    compare_bounded_runs(&cbmc::Cbmc);
+}
+
+/// Compares bounded runs with our engine's verdicts.
+fn compare_bounded_runs(backend: &'static dyn Backend) {
     const STEPS: usize = 2;
-    let tool = Tool::incomplete(&esbmc::Esbmc);
+    let tool = Tool::incomplete(backend);
     let mut count = Count::default();
     for folder in ["points", "examples"] {
         each_run(folder, |what, system, run| {

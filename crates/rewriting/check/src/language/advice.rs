@@ -5,7 +5,6 @@ use paramcheck_interface::{Advice, CheckResult, Detail, Kind, Options, Property,
 use paramcheck_rewriting_instance::enumerate::nearest_sizes;
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::certificate::{Evidence, SystemVerdict};

@@ -17,7 +17,6 @@ use paramcheck_rewriting_model::syntax::vocabulary::Rewriting;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_variables::semantics::Interpreter;
 use paramcheck_rewriting_variables::theory::{NoTheory, Translation};
-use paramcheck_text::limits;
 use paramcheck_text::limits::{Budget, Phase};
 use paramcheck_text::reading::excerpt;
 

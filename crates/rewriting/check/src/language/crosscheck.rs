@@ -78,7 +78,7 @@ pub(super) fn crosscheck(
                 (Some(Ok(result)), _) => {
                     row.seen.smallest =
                         row.seen.smallest.or(result.trace().map(|trace| (size, trace.steps.len())));
-                    Verdict::Violated
+                    result.verdict()
                 }
                 (Some(Err(bug)), _) => {
                     row.bug = Some(bug.message);

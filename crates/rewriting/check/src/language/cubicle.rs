@@ -2,18 +2,30 @@
 
 use std::sync::Arc;
 
-use paramcheck_interface::{Bug, Choice, Failure, Inclusion, Info, Language, Loaded, Settings};
+use itertools::Itertools;
+use paramcheck_interface::{
+    Bug, CheckResult, Choice, Failure, Inclusion, Info, Language, Loaded, Model, Property, Reason, Settings,
+    Unknown,
+};
 use paramcheck_rewriting_cubicle::{EXTENSION, import};
+use paramcheck_rewriting_model::lower::Constants;
 use paramcheck_rewriting_variables::codes::{NEVER_ASSIGNED, NEVER_READ};
+use paramcheck_rewriting_variables::instance::Instance;
+use paramcheck_rewriting_variables::semantics::Interpreter;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::UNSUPPORTED;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::{SourceFile, Span};
 
-use super::{Dialect, load_syntax};
+use super::Dialect;
+use super::model::RewritingModel;
+use crate::verdict::protocol::Counterexample;
 
 /// The input language of Cubicle.
 pub struct Cubicle;
+
+const APPROXIMATION: &str =
+    "// Ordered values over-approximate the numbers, so only proofs of safety carry over.\n\n";
 
 static INFO: Info = Info {
     name: "cubicle",
@@ -45,10 +57,17 @@ impl Language for Cubicle {
             fault: Inclusion::IfViolated,
             is_imported: true,
         };
-        let mut loaded = load_syntax(source, &imported.model, settings, dialect);
+        let (model, mut diagnostics) =
+            RewritingModel::load(source, &imported.model, Constants::default(), settings, dialect);
         // Constant arrays and unused history variables are common in Cubicle files.
-        loaded.diagnostics.retain(|diagnostic| ![&NEVER_READ, &NEVER_ASSIGNED].contains(&diagnostic.code));
-        loaded
+        diagnostics.retain(|diagnostic| ![&NEVER_READ, &NEVER_ASSIGNED].contains(&diagnostic.code));
+        let model = model.map(|mut model| {
+            Arc::make_mut(&mut model.protocol).numbers = imported.numbers;
+            model.assumed = imported.assumed;
+            model.remove_unpreserved();
+            Box::new(model) as Box<dyn Model>
+        });
+        Loaded { model, diagnostics, ..Loaded::default() }
     }
 
     fn format(&self, _source: &SourceFile, _settings: &Settings) -> Result<String, Vec<Diagnostic>> {
@@ -61,5 +80,47 @@ impl Language for Cubicle {
 pub(super) fn translation(source: &SourceFile) -> Result<String, Failure> {
     let imported =
         import(&source.text).map_err(|_| Bug::new("a Cubicle file was accepted, and then rejected"))?;
-    Ok(imported.print())
+    let header = if imported.numbers.are_approximated() { APPROXIMATION } else { "" };
+    Ok(header.to_owned() + &imported.print())
+}
+
+/// Returns the result for a counterexample with ordered values that could not be replayed with numbers.
+pub(super) fn spurious(
+    model: &RewritingModel,
+    instance: &Instance<'_>,
+    property: &Property,
+    run: &Counterexample,
+) -> CheckResult {
+    let unknown =
+        Unknown::new(Reason::Inconclusive, "not proved; a counterexample could not be replayed with numbers");
+    let steps = run.states().zip(&run.steps).map(|(state, step)| instance.step_name(state, step)).join(", ");
+    let moment = if steps.is_empty() { "initially".to_owned() } else { format!("after {steps}") };
+    let remark = format!("if only the order of numbers is known, the property can be violated {moment}");
+    CheckResult { remarks: vec![remark], ..CheckResult::new(property.clone(), model.scope(), unknown.into()) }
+}
+
+/// Returns remarks on each `invariant` that Cubicle assumes, and that `run` violates.
+pub(super) fn broken_invariants(
+    model: &RewritingModel,
+    interpreter: &Interpreter<'_>,
+    run: &Counterexample,
+) -> Vec<String> {
+    let mut remarks = Vec::new();
+    for assumed in &model.assumed {
+        let Some(invariant) =
+            model.protocol.properties.iter().find(|safety| safety.span == Some(assumed.span))
+        else {
+            unreachable!("every invariant is a property")
+        };
+        let is_violated = |state| interpreter.holds(&invariant.error, state) == Ok(Ok(true));
+        let Some(step) = run.states().position(is_violated) else { continue };
+        let culprit = if step == 0 { "the initial state".to_owned() } else { format!("step {step}") };
+        remarks.push(format!("{culprit} violates `{}`, which Cubicle assumes without proof", invariant.name));
+        remarks.push(match (step, &assumed.restriction) {
+            (0, Some(restriction)) => format!("to assume it, add this conjunct to `init`: {restriction}"),
+            (0, None) => "to assume it, exclude its states in `init`".to_owned(),
+            _ => "to assume it, exclude its states in the guard of that transition".to_owned(),
+        });
+    }
+    remarks
 }

@@ -8,7 +8,6 @@ mod programs;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use itertools::Itertools;
 use paramcheck_interface::{About, Failure, PropertyId};
 use paramcheck_rewriting_model::component::{State, Transition};
 use paramcheck_rewriting_model::error::NamedError;

@@ -15,7 +15,6 @@ use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::certificate::SystemVerdict;

@@ -1,12 +1,10 @@
 //! Other verifiers as engines for instances. They decide safety properties, one instance at a time.
 
-use itertools::Itertools;
 use paramcheck_dispatch::Finding;
 use paramcheck_dispatch::concrete::{relevant_scope, to_result};
 use paramcheck_dispatch::verifiers::Verifier;
 use paramcheck_interface::{Bug, CheckResult, Checker, Decided, Failure, Options, PropertyId};
-use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Outcome};
+use paramcheck_text::limits::Budget;
 
 use super::model::RewritingModel;
 use super::properties::Goal;
@@ -62,7 +60,7 @@ impl Engine<'_> {
             }
             let finding = encoded.run_verifier(&self.verifier, Wanted { property, violation }, budget);
             if let Ok(Status::Violated(mut result)) = finding.status {
-                budget.progress.record(&property.name, Outcome::Violated);
+                model.announce_violation(property, budget);
                 result.remarks.extend(finding.remarks);
                 result.details.extend(finding.details);
                 return Ok(Ok(CheckResult { transcript: finding.transcript, ..result }));

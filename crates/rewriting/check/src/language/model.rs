@@ -49,6 +49,8 @@ pub(super) struct RewritingModel {
     /// The correspondence between the protocol and the nets of `core.system`, if the model has no variables.
     pub(super) plain: Option<Arc<Exact>>,
     pub(super) dialect: Dialect,
+    /// The properties that Cubicle assumes, if the model is one of its files.
+    pub(super) assumed: Vec<paramcheck_rewriting_cubicle::Assumed>,
     pub(super) properties: Vec<Property>,
     /// The meaning of each property.
     pub(super) goals: Vec<Goal>,
@@ -101,6 +103,7 @@ impl RewritingModel {
             protocol,
             plain,
             dialect,
+            assumed: Vec::new(),
             properties: Vec::new(),
             goals: Vec::new(),
             selected: None,
@@ -143,6 +146,13 @@ impl RewritingModel {
     pub(super) fn selected_marking(&self) -> Option<&Marking> {
         let Some(Selected::One(instance)) = &self.selected else { return None };
         instance.marking.as_ref()
+    }
+
+    /// Records for the progress display that a counterexample was found, unless it may still turn out to be spurious.
+    pub(super) fn announce_violation(&self, property: &Property, budget: &Budget) {
+        if !self.protocol.numbers.are_approximated() {
+            budget.progress.record(&property.name, paramcheck_text::limits::Outcome::Violated);
+        }
     }
 
     pub(super) fn scope(&self) -> Scope {

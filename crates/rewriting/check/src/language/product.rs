@@ -12,7 +12,6 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_variables::model::{Arrow, Domain, ExprKind, Variable};
 use paramcheck_rewriting_variables::product::{NoProduct, Product, Variables};
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Phase};
 
 use super::certificate::{Evidence, error_text};

@@ -14,7 +14,7 @@ use paramcheck_rewriting_model::syntax::ast::{ErrorDefinition, Item};
 use paramcheck_rewriting_model::syntax::{ast, parser, print};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_variables::lower::{FAULT, lower_ltl, lower_response, lower_safety};
-use paramcheck_rewriting_variables::model::{Expr, Safety};
+use paramcheck_rewriting_variables::model::{Expr, ExprKind, Safety};
 use paramcheck_rewriting_variables::plain;
 use paramcheck_rewriting_variables::temporal::{Ltl, Response};
 use paramcheck_text::diagnostic::Diagnostic;
@@ -139,6 +139,13 @@ impl RewritingModel {
             Ok(lowered) => lowered,
             Err(diagnostics) => return Defined { property: None, diagnostics },
         };
+        if !self.preserves(&goal) {
+            let message =
+                "deadlocks and temporal properties cannot be checked in a file with unbounded numbers";
+            let error = Diagnostic::new(&UNSUPPORTED, message, Span::new(0, text.text.len()), "")
+                .help("its numbers are over-approximated by ordered values, which can enable further steps");
+            return Defined { property: None, diagnostics: vec![error] };
+        }
         if let Goal::Temporal(Temporal::Ltl(ltl)) = &goal
             && let Some(Selected::One(unfolded)) = &self.selected
             && let Ok(instance) = self.instance(&unfolded.net, &Budget::unlimited())
@@ -148,6 +155,22 @@ impl RewritingModel {
         }
         redefinition(&self.properties, &property, text)
             .unwrap_or_else(|| Defined { property: Some(self.add(property, goal)), diagnostics })
+    }
+
+    /// Whether a proof of `goal` for the protocol is one for the text, whose numbers it may over-approximate.
+    fn preserves(&self, goal: &Goal) -> bool {
+        let has_deadlock =
+            |condition: &Expr| condition.contains(&|part| matches!(part.kind, ExprKind::Deadlock));
+        !self.protocol.numbers.are_approximated()
+            || matches!(goal, Goal::Safety(_)) && !goal.conditions().into_iter().any(has_deadlock)
+    }
+
+    /// Removes the built-in properties that the protocol does not [preserve](Self::preserves).
+    pub(super) fn remove_unpreserved(&mut self) {
+        while let Some(position) = self.goals.iter().position(|goal| !self.preserves(goal)) {
+            self.goals.remove(position);
+            self.properties.remove(position);
+        }
     }
 
     /// Adds the error condition `marking`, which holds in one state of `net`. Returns that state.

@@ -3,12 +3,10 @@
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use itertools::Itertools;
 use paramcheck_interface::{Bug, CheckResult, Decided, Failure, Options, PropertyId, Reason, Unknown};
 use paramcheck_rewriting_wsks::mona;
 use paramcheck_rewriting_wsks::mona::Worker;
 use paramcheck_text::diagnostic::codes::calls::MISSING_BACKEND;
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use rustc_hash::FxHashMap;
 

@@ -15,7 +15,6 @@ use paramcheck_rewriting_invariants::record::{Finding, QueryRecord};
 use paramcheck_rewriting_invariants::strategy::Subject;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
 use serde_json::json;
 
 use super::model::RewritingModel;

@@ -14,7 +14,7 @@ use paramcheck_rewriting_variables::codes::NO_INITIAL_STATE;
 use paramcheck_rewriting_variables::instance::Instance;
 use paramcheck_rewriting_variables::semantics::{Halt, Interpreter};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::limits::{Budget, Outcome};
+use paramcheck_text::limits::Budget;
 use paramcheck_text::source::Span;
 
 use super::instance;
@@ -153,7 +153,7 @@ impl Encoded<'_> {
         run: Counterexample,
         budget: &Budget,
     ) -> Decided {
-        budget.progress.record(&wanted.property.name, Outcome::Violated);
+        self.model.announce_violation(wanted.property, budget);
         let interpreter = Interpreter::new(instance, &budget.for_evidence());
         Reference::new(self.model, interpreter).violated(wanted.property, wanted.violation, run)
     }

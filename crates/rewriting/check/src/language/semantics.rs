@@ -29,12 +29,14 @@ use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 
+use super::cubicle;
 use super::instance::{WrittenRules, extent};
 use super::model::RewritingModel;
 use super::pictures;
 use super::pictures::Pointer;
 use super::properties::Goal;
 use super::temporal::Temporal;
+use crate::verdict::protocol::numbers::realize;
 use crate::verdict::protocol::temporal::{Lasso, judge};
 use crate::verdict::protocol::{Counterexample, Violation, not_built, violates};
 
@@ -78,7 +80,7 @@ impl<'a> Reference<'a> {
             model,
             instance: interpreter.instance,
             entries: interpreter.instance.entries(),
-            interpreter,
+            interpreter: interpreter.with_numbers(),
             rules: None,
         }
     }
@@ -252,15 +254,22 @@ impl<'a> Reference<'a> {
         Ok(truth)
     }
 
-    /// Converts a counterexample that has been rechecked to the result for `property`.
+    /// Converts a counterexample that has been rechecked to the result for `property`. That result is unknown if the
+    /// protocol over-approximates numbers, and no numbers realize the run.
     pub(super) fn violated(
         &mut self,
         property: &Property,
         violation: &Violation,
-        run: Counterexample,
+        mut run: Counterexample,
     ) -> Decided {
+        if self.model.protocol.numbers.are_approximated() {
+            match realize(&self.interpreter, violation, &run) {
+                Some(exact) => run = exact,
+                None => return Ok(cubicle::spurious(self.model, self.instance, property, &run)),
+            }
+        }
         let last = run.last().clone();
-        let mut remarks = Vec::new();
+        let mut remarks = cubicle::broken_invariants(self.model, &self.interpreter, &run);
         let mut end = self.end(&last);
         let mut witnesses = Vec::new();
         match violation {
@@ -404,7 +413,7 @@ impl Semantics for Reference<'_> {
             Variable {
                 agent: slot.owner.map(|owner| self.name(owner)).unwrap_or_default(),
                 name: (!is_state).then(|| instance.entry_name(entry)),
-                internal: false,
+                internal: instance.constant(entry.first).is_some(),
                 key: Some(slot.owner.map_or(pictures::SHARED.to_owned(), pictures::component_key)),
                 colors: slot
                     .owner

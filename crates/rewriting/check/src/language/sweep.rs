@@ -72,7 +72,7 @@ pub(super) struct Sweep<'a> {
 pub(super) struct Task<'a> {
     pub(super) property: &'a Property,
     pub(super) goal: &'a Goal,
-    /// The violation, or the internal error.
+    /// The violation, or the internal error. It is unknown if the counterexample is spurious.
     pub(super) result: Option<Decided>,
     /// The limit that stopped the search, and the size at which it did.
     pub(super) limit: Option<(Unknown, usize)>,
@@ -141,7 +141,9 @@ impl<'a> Task<'a> {
             }
             Ok(Finding::Unknown(limit)) => self.limit = Some((limit, size)),
             Ok(Finding::Violated(result)) => {
-                budget.progress.record(&self.property.name, Outcome::Violated);
+                if result.trace().is_some() {
+                    budget.progress.record(&self.property.name, Outcome::Violated);
+                }
                 self.result = Some(Ok(result));
             }
             Err(bug) => self.result = Some(Err(bug)),
@@ -357,7 +359,7 @@ impl<'a> Sweep<'a> {
     /// Whether a search of all sizes has nothing left to do for `task`. It goes on for a proved property while some
     /// action has not been enabled, so that the warning about such actions is reliable.
     pub(super) fn is_settled(&self, task: &Task<'_>, totals: &Totals) -> bool {
-        let is_tested = self.model.dialect.is_imported || totals.was_enabled.iter().all(|was| *was);
+        let is_tested = !self.reports_idle_actions() || totals.was_enabled.iter().all(|was| *was);
         task.result.is_some()
             || self.is_typed(task) && totals.has_initial_state
             || matches!(task.attempt, Some(Attempt::Proved(_))) && is_tested && totals.has_initial_state
@@ -631,6 +633,12 @@ impl<'a> Sweep<'a> {
         result
     }
 
+    /// Whether each action that never fires gets a warning. Such actions are common in imported files, but where numbers
+    /// are approximated, the warning shows whether a proof is vacuous.
+    fn reports_idle_actions(&self) -> bool {
+        !self.model.dialect.is_imported || self.model.protocol.numbers.are_approximated()
+    }
+
     /// Warns about the actions that were never enabled, if the search `is_representative`.
     fn never_enabled(&self, totals: &Totals, is_representative: bool) -> Vec<Diagnostic> {
         let idle =
@@ -645,10 +653,10 @@ impl<'a> Sweep<'a> {
             Diagnostic::new(&NEVER_FIRED, message, action.span, "")
                 .help("check its guard: the properties may hold vacuously")
         };
-        // An imported model gets a single warning, and only if it cannot take any step.
+        // Otherwise a model gets a single warning, and only if it cannot take any step.
         let is_stuck = !totals.was_enabled.iter().any(|was_enabled| *was_enabled);
         idle.map(warn)
-            .take(if self.model.dialect.is_imported { usize::from(is_stuck) } else { usize::MAX })
+            .take(if self.reports_idle_actions() { usize::MAX } else { usize::from(is_stuck) })
             .collect()
     }
 }

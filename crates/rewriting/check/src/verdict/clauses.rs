@@ -98,8 +98,12 @@ fn prove_all<T: Clone>(
     let Ok(mut translation) = Translation::new(&embedding.protocol, budget) else { return Ok(proofs) };
     let claims = all.iter().zip(&embedding.errors).enumerate().filter_map(|(position, (error, embedded))| {
         let source = Goal::Condition(embedded.as_ref()?);
-        let property =
-            Property { source, goal: translation.goal(source).ok()?, is_wanted: position < errors.len() };
+        let property = Property {
+            source,
+            goal: translation.goal(source).ok()?,
+            is_wanted: position < errors.len(),
+            is_obligation: false,
+        };
         let claim = Claim { property, name: &error.name, formula: print_formula(system, &error.formula) };
         (claim.property.is_wanted || !claim.property.goal.is_deadlock).then_some((position, claim))
     });

@@ -7,6 +7,7 @@
 pub mod clauses;
 pub mod cycle;
 pub mod foreign;
+pub mod numbers;
 pub mod ranking;
 pub mod temporal;
 pub mod walk;

@@ -146,7 +146,7 @@ fn search_and_check_agree_on_random_walks() {
         let exact = Exact::new(&case.system);
         let instance = exact.instance(&case.net, &budget).unwrap();
         let interpreter = Interpreter::new(&instance, &budget);
-        let assumption = Assumption::PerAction(case.fairness.clone());
+        let assumption = Assumption::PerAction(exact.fairness(&case.fairness));
         let lassos: Vec<Lasso> = (0..20).map(|_| random_lasso(&interpreter, &mut random)).collect();
         for NamedLiveness { form, .. } in &case.lives {
             let holds = case.holds(form, &case.fairness);

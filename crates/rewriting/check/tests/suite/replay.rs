@@ -218,7 +218,7 @@ fn lassos_of_every_form_replay_and_need_their_cycle() {
 
 #[test]
 fn a_trace_from_an_unreachable_state_is_no_counterexample() {
-    let text = case_text("../../examples/ring.rs");
+    let text = case_text("../../../examples/ring.rs");
     let budget = Budget::unlimited();
     let ring = model(&text, &Settings::default());
     let select =

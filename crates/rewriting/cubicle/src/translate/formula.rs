@@ -10,10 +10,12 @@ use paramcheck_rewriting_model::quantified_interaction::Side;
 use paramcheck_rewriting_model::syntax::ast::Item;
 use paramcheck_rewriting_model::syntax::ast::data::{Definition, Expression, Kind, Operator, Parameters};
 use paramcheck_rewriting_model::syntax::ast::structure::Relation;
+use paramcheck_rewriting_variables::numbers::NumberType;
 use paramcheck_text::comparison::Comparison;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
+use super::arithmetic::{Sums, integer};
 use super::{Global, Sort, Translation, Translator, declared_twice, unknown, unreserved};
 use crate::build::{self, ident};
 use crate::syntax::{Access, Binder, Condition, Formula, FormulaKind, Term};
@@ -73,6 +75,8 @@ pub(super) struct Scope<'a> {
     pub(super) reads: BTreeSet<&'a str>,
     /// Whether `forall_other` or `exists_other` has occurred.
     pub(super) uses_other: bool,
+    /// The sums so far, if the declaration is a transition.
+    pub(super) sums: Option<Sums>,
     is_definition: bool,
 }
 
@@ -186,6 +190,11 @@ impl<'a> Translator<'a> {
     pub(super) fn term(&mut self, scope: &mut Scope<'a>, term: &'a Term) -> Translation<Typed<'a>> {
         match term {
             Term::Access(Access { name, indices, span }) => self.access(scope, name, indices, *span),
+            Term::Sum(sum) => self.sum(scope, sum),
+            Term::Real(number, span) => self.constant(NumberType::Real, *number, *span),
+            Term::Number(number, span) if self.approximated.contains_key(&NumberType::Integer) => {
+                self.constant(NumberType::Integer, integer(*number, *span)?, *span)
+            }
             Term::Number(number, span) => {
                 self.integers.constants.insert(*number);
                 Ok(Typed { expression: build::number(*number, *span), sort: Sort::INT })
@@ -269,7 +278,7 @@ impl<'a> Translator<'a> {
         let Typed { expression: left, sort } = self.term(scope, &sides[0])?;
         let right = self.term(scope, &sides[1])?.of_sort(sort)?;
         if sort == Sort::INT && !sides.iter().any(|side| matches!(side, Term::Number(..))) {
-            self.integers.comparison = Some(span);
+            self.integers.are_compared = true;
         }
         let is_order = !matches!(comparison, Comparison::Equal | Comparison::NotEqual);
         if is_order && sort == Sort::PROC {

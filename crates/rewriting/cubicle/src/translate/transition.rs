@@ -14,6 +14,7 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::arithmetic::Sums;
 use super::formula::{Local, Scope, Typed, within_limit};
 use super::{Global, Sort, Translation, Translator};
 use crate::build::{self, ident};
@@ -39,7 +40,7 @@ struct Assignment<'a> {
 
 impl<'a> Translator<'a> {
     /// Translates the parameters, which are distinct processes, the guard and the updates.
-    pub(super) fn behavior(&mut self, transition: &'a Transition) -> Translation<Behavior> {
+    pub(super) fn behavior(&mut self, action: &str, transition: &'a Transition) -> Translation<Behavior> {
         let Transition { updates, block: span, .. } = transition;
         if updates.len() > MAX_UPDATES {
             return Err(too_large(
@@ -53,9 +54,8 @@ impl<'a> Translator<'a> {
             return Err(invalid(message, target.span, "combine the updates with `case`"));
         }
         let (mut scope, names) = self.enter(&transition.parameters)?;
+        scope.sums = Some(Sums::default());
         let guard = transition.guard.as_ref().map(|guard| self.formula(&mut scope, guard)).transpose()?;
-        let guard =
-            build::and(build::distinct(&names).into_iter().chain(guard)).map(within_limit).transpose()?;
         let mut statements = Vec::new();
         let mut assignments = Vec::new();
         for (name, value) in &transition.lets {
@@ -71,8 +71,13 @@ impl<'a> Translator<'a> {
             assignments.extend(self.update(&mut scope, update)?);
         }
         statements.extend(sorted(assignments));
+        let Some(sums) = scope.sums else { unreachable!("a transition collects its sums") };
+        self.numbers.sums.insert(action.to_owned(), sums.exact);
+        let conjuncts = build::distinct(&names).into_iter().chain(guard).chain(sums.facts);
+        let guard = build::and(conjuncts).map(within_limit).transpose()?;
         let domain = names.last().map(|last| Sort::PROC.translated(last.span));
-        let parameters = domain.map(|domain| Parameters { names, domain }).into_iter().collect();
+        let parameters =
+            domain.map(|domain| Parameters { names, domain }).into_iter().chain(sums.parameters).collect();
         let block = (!statements.is_empty()).then_some(Block { statements, span: *span });
         Ok(Behavior { parameters, guard, block })
     }

@@ -24,6 +24,7 @@ use super::{FAULT, Global, NamedCondition, Names, items};
 use crate::codes;
 use crate::model::notation::{DataType, Part};
 use crate::model::{Domain, Initial, Link, MAX_COUNT, Protocol, Sort, States, Type, Variable, VariableId};
+use crate::numbers::Numbers;
 
 /// Returns the protocol with all its declarations, but without initial values, steps and properties.
 pub(super) fn declare(
@@ -47,6 +48,7 @@ pub(super) fn declare(
         fairness: Default::default(),
         responses: Vec::new(),
         termination: None,
+        numbers: Numbers::default(),
         parameters: Default::default(),
         names: Names { constants: constants.clone(), ..Names::default() },
     };

@@ -23,6 +23,7 @@ use super::{Builder, Digit, Edges, condition};
 use crate::instance::{Instance, Interaction, NotBuilt, Participant, State, reference};
 use crate::lower::Names;
 use crate::model::{ActionId, Expr, ExprKind, Initial, PortTransition, PortTransitionId, Protocol, States};
+use crate::numbers::Numbers;
 use crate::semantics::{Origin, Step};
 
 /// The protocol of a system, with the correspondence between their steps.
@@ -64,6 +65,7 @@ impl Exact {
             properties: Vec::new(),
             responses: Vec::new(),
             termination: None,
+            numbers: Numbers::default(),
             parameters: Default::default(),
             fairness: system.fairness.clone(),
             names: Names::of_system(system),

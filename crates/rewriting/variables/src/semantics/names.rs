@@ -7,6 +7,7 @@ use super::{Origin, Step, UNIT};
 use crate::instance::{Instance, Participant, SlotId, State, component};
 use crate::model::notation::subscript;
 use crate::model::{Domain, NONE, SortId, Type};
+use crate::numbers::Number;
 
 /// The largest number in the name of an opaque or ordered value. Up to it, an `f64` is exact for all fractions.
 const MAX_NUMBER: f64 = (1 << 20) as f64;
@@ -19,9 +20,10 @@ impl Instance<'_> {
             Domain::Bool | Domain::Range { .. } | Domain::Enumeration(_) => {
                 self.protocol.constant_name(ty, value)
             }
-            Domain::Sort(sort) if value != NONE => {
-                format!("{}#{}", self.protocol.sorts[*sort].name, value as f64 / UNIT as f64)
-            }
+            Domain::Sort(sort) if value != NONE => match Number::decoded(value) {
+                Some(number) => number.to_string(),
+                None => format!("{}#{}", self.protocol.sorts[*sort].name, value as f64 / UNIT as f64),
+            },
             _ => component(value)
                 .map_or("none".to_owned(), |component| self.net.components()[component].name.clone()),
         }
@@ -38,6 +40,9 @@ impl Instance<'_> {
 
     /// Returns the value of a sort that has this name.
     pub fn sort_value_named(&self, sort: SortId, name: &str) -> Option<i64> {
+        if let Some(ty) = self.number_type(sort) {
+            return Number::parse(name).filter(|number| ty.contains(*number)).map(Number::encoded);
+        }
         let number: f64 =
             name.strip_prefix(self.protocol.sorts[sort].name.as_str())?.strip_prefix('#')?.parse().ok()?;
         Some((number * UNIT as f64) as i64).filter(|value| *value > 0 && number <= MAX_NUMBER)
@@ -89,7 +94,8 @@ impl Instance<'_> {
                     .first()
                     .and_then(|own| self.state_slot(component(*own).filter(|_| action.arrow.is_some())?));
                 let (Some(arrow), Some(own)) = (&action.arrow, own) else {
-                    return format!("{}({})", action.name, values.join(", "));
+                    let sums = self.protocol.numbers.sums_of(&action.name).len();
+                    return format!("{}({})", action.name, values.iter().dropping_back(sums).format(", "));
                 };
                 let is_in_net =
                     system.types[arrow.owner].transitions.iter().any(|transition| transition.port.is_none());

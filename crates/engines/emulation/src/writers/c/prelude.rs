@@ -20,7 +20,9 @@ impl Verifier {
             Verifier::Esbmc => {
                 ["esbmc FILE --boolector --unwind 20 --no-unwinding-assertions", "esbmc FILE --termination"]
             }
-            Verifier::Cbmc => ["cbmc FILE --unwind 20 --trace", "(CBMC does not prove termination)"],
+            Verifier::Cbmc => {
+                ["cbmc FILE --unwind 20 --no-standard-checks --trace", "(CBMC does not prove termination)"]
+            }
             Verifier::CpaChecker => [
                 "cpachecker --svcomp26 --spec unreach-call.prp FILE",
                 "cpachecker --svcomp26 --spec termination.prp FILE",
@@ -76,7 +78,7 @@ impl Writer<'_> {
             (_, Shape::Base(_) | Shape::Step(_), Verifier::Esbmc) => "esbmc FILE --boolector",
             _ => reach,
         };
-        let tested = if verifier == Verifier::Esbmc { "" } else { " (untested)" };
+        let tested = if matches!(verifier, Verifier::Esbmc | Verifier::Cbmc) { "" } else { " (untested)" };
         format!("{what}\nFor {}{tested}:\n  {call}\n", verifier.name())
     }
 

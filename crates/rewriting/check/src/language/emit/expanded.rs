@@ -7,7 +7,6 @@ use paramcheck_interface::{Bug, Failure, Language, Needs, Output};
 use paramcheck_rewriting_model::lower::expand_shape;
 use paramcheck_rewriting_model::syntax::ast::{Item, Model};
 use paramcheck_rewriting_model::syntax::{parser, print};
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 

@@ -9,7 +9,6 @@ use paramcheck_rewriting_wsks::emit;
 use paramcheck_rewriting_wsks::encoding::EncodeError;
 use paramcheck_rewriting_wsks::query::{self, query};
 use paramcheck_text::diagnostic::codes::input::{NO_FORMULA, NOT_WRITABLE};
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use crate::language::certificate::error_text;

@@ -1,6 +1,5 @@
 //! Export of the Petri net of an instance.
 
-use itertools::Itertools;
 use paramcheck_dispatch::export;
 use paramcheck_driver::text::plural;
 use paramcheck_emulation::program::Program;

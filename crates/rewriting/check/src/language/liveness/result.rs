@@ -13,7 +13,6 @@ use paramcheck_rewriting_invariants::strategy::InvariantChoice;
 use paramcheck_rewriting_model::live::{NamedLiveness, Strength, print};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use serde_json::json;
 

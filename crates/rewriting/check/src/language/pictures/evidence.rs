@@ -19,7 +19,6 @@ use paramcheck_rewriting_model::error::print::print_formula;
 use paramcheck_rewriting_model::error::{Comparison, ErrorFormula, NamedError};
 use paramcheck_rewriting_model::live::NamedLiveness;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::{Chip, Scene, View, architecture};

@@ -181,6 +181,6 @@ pub fn search_instance(
                 .ok_or_else(|| Bug::new("a system without variables has a fault"));
         }
     };
-    let assumption = Assumption::PerAction(fairness.clone());
+    let assumption = Assumption::PerAction(exact.fairness(fairness));
     check(&instance, &system, &instance.obligations(live), &assumption, limits).status
 }

@@ -138,7 +138,7 @@ impl<'a> Cycle<'a> {
                  declare its port with `each`",
                 self.name(offer.at, offer.step)
             ));
-        } else if let Some(offer) = exits.next() {
+        } else if let Some(offer) = exits.find(|offer| action_of(&self.taken[offer.at]).0 == offer.action) {
             remarks.push(format!(
                 "`{}` could leave the cycle, but any step of its action satisfies fairness, whichever values it \
                  chooses and even if it changes nothing",

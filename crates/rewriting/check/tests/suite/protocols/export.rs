@@ -4,7 +4,7 @@ use std::collections::{HashMap, HashSet};
 use std::ops::ControlFlow;
 
 use itertools::Itertools;
-use paramcheck_emulation::backend::{Backend, esbmc, nusmv, spin, z3};
+use paramcheck_emulation::backend::{Backend, cbmc, esbmc, nusmv, spin, z3};
 use paramcheck_emulation::evolution::{Evolution, State};
 use paramcheck_emulation::query::{Demand, Moment};
 use paramcheck_explicit::result::Limits;
@@ -327,7 +327,7 @@ fn the_counterexamples_of_spin_are_runs_of_the_cases() {
 
 /// The model has a fault, a deadlock, several initial states and an ordered type.
 #[test]
-#[ignore = "runs Spin, NuSMV, Z3 and ESBMC"]
+#[ignore = "runs Spin, NuSMV, Z3, ESBMC and CBMC"]
 fn all_back_ends_agree() {
     let text = "type Key ordered; var key, top: Key = any; var steps: 0..2 = 0; init key < top;
         component P { states on, off; init on; on -> off when steps == 1; }
@@ -337,7 +337,7 @@ fn all_back_ends_agree() {
     let protocol = paramcheck_rewriting_variables::lower::load(text).protocol.unwrap();
     let net = nets(&protocol.architecture, 1).next().unwrap();
     let subject = Subject::new(&protocol, &net).unwrap();
-    for backend in [&spin::Spin as &dyn Backend, &nusmv::NuSmv, &z3::Z3, &esbmc::Esbmc] {
+    for backend in [&spin::Spin as &dyn Backend, &nusmv::NuSmv, &z3::Z3, &esbmc::Esbmc, &cbmc::Cbmc] {
         assert_eq!(subject.compare_backend(backend.about().name, backend, |_| true), 5);
     }
 }

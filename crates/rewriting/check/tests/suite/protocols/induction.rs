@@ -271,6 +271,15 @@ fn a_counterexample_to_induction_shows_a_count_as_written() {
     assert_eq!(facts(counterexample(&result), "guard"), ["`count(j in Node: j.replied) >= R`"]);
 }
 
+#[test]
+fn a_potential_deadlock_is_small_and_says_why_its_steps_are_disabled() {
+    let text = corpus::read("examples/variables/clh.rws").text;
+    let result = decide(text.split_once("invariant").unwrap().0, "deadlock");
+    let found = counterexample(&result);
+    assert_eq!(found["summary"], "the invariants allow a deadlock, with 2 Cell and 1 Thread");
+    assert_eq!(facts(found, "disabled")[0], "spin -> inside needs `!pred.locked`");
+}
+
 /// The proof needs an induction along the line.
 #[test]
 fn the_lack_of_a_counterexample_to_induction_is_reported() {
