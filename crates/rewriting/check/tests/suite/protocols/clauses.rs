@@ -125,7 +125,8 @@ fn no_proof_in_the_whole_language_has_a_counterexample() {
 }
 
 #[test]
-fn no_proof_with_sets_and_counts_has_a_counterexample() {
+#[ignore = "few of these models have a proof, so it needs many"]
+fn slow_no_proof_with_sets_and_counts_has_a_counterexample() {
     compare_random(Fragment::Notation, seeds(130, 2_000));
 }
 
