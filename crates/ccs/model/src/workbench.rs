@@ -38,7 +38,10 @@ impl Language {
         });
         let has_comment = lexed.comments.iter().any(|comment| {
             let before = text[..comment.span.start].trim_end_matches([' ', '\t']);
-            text[comment.span.start..].starts_with('*')
+            let rest = &text[comment.span.start..];
+            // A misplaced loop `*(P)` of a choreography must be reported, and not skipped as a comment.
+            rest.starts_with('*')
+                && !rest.starts_with("*(")
                 && (before.is_empty() || before.ends_with(BREAKS) || before.ends_with(';'))
         });
         let is_ours = lexed

@@ -21,7 +21,7 @@ pub(super) struct Text {
 /// The origin of the system.
 pub(super) enum Main {
     Declared,
-    /// The Workbench's notation has no `system`, so the definition with this name stands in for it.
+    /// The Workbench's notation has no `system`, so the definition with this name replaces it.
     Chosen(String),
     /// Only properties that name their processes can be checked. Anything else gets this error.
     Missing(Diagnostic),

@@ -81,7 +81,12 @@ impl RewritingModel {
             self.locate(syntax);
         } else {
             let has_variables = protocol.variables.indices().any(|variable| !protocol.is_state(variable));
-            let inclusion = if has_variables { self.dialect.fault } else { Inclusion::IfViolated };
+            // An `assert` can fail without variables, and must not be omitted if it stays undecided.
+            let inclusion = if has_variables || protocol.can_fault() {
+                self.dialect.fault
+            } else {
+                Inclusion::IfViolated
+            };
             self.add(Property::new(FAULT, Kind::Error, FAULT, inclusion), Goal::Safety(Violation::Fault));
         }
         for safety in &protocol.properties {

@@ -37,8 +37,22 @@ impl<'a> Scope<'a> {
         Ok(statements)
     }
 
-    fn assertion(&mut self, condition: &Expression, span: Span) -> Lowering<Vec<Statement>> {
-        Ok(vec![Statement::If(self.condition(condition)?, Vec::new(), vec![Statement::Fail(span)])])
+    /// Lowers `assert`. It must not read any element of a variable that the block has assigned: after `p.inside := true`,
+    /// a count of `j.inside` would miss `p`, and the assertion would be proved for a state that the user did not mean.
+    fn assertion(&mut self, written: &Expression, span: Span) -> Lowering<Vec<Statement>> {
+        let condition = self.condition(written)?;
+        let mut variables = Vec::new();
+        condition.visit(&mut |part| {
+            if let ExprKind::Read(place) = &part.kind {
+                variables.push(place.variable);
+            }
+        });
+        for variable in variables {
+            let whole = Place { variable, owner: None, indices: Vec::new(), span: written.span };
+            let help = "`assert` tests the state before the step; move it above the assignment, or declare an `invariant`";
+            self.check_unwritten(&whole).map_err(|error| error.help(help))?;
+        }
+        Ok(vec![Statement::If(condition, Vec::new(), vec![Statement::Fail(span)])])
     }
 
     /// Binds each scalar leaf of a value. A set is evaluated where it is used, which reads the same state.

@@ -41,6 +41,13 @@ pub(super) fn emit(
     budget: &Budget,
 ) -> Result<Vec<u8>, Failure> {
     export::reject_properties(format, about)?;
+    // Comparisons use this export, and different models can have equivalent over-approximations.
+    if export::is_lts(format) && model.protocol.numbers.are_approximated() {
+        return Err(Failure::unsupported(
+            "the state space of a file with unbounded numbers cannot be exported or compared",
+            "ordered values over-approximate its numbers; `emit --as rws` prints that translation",
+        ));
+    }
     let system = &model.core.system;
     let name = &model.core.source.name;
     let unfolded = model.representative(budget)?;

@@ -80,7 +80,7 @@ impl Generator {
     }
 
     pub(super) fn notation_statement(&mut self) -> Option<String> {
-        if self.is_risky && self.random.chance(30) {
+        if self.is_risky && self.random.chance(30) && self.scope.written.is_empty() {
             return Some(format!("assert {};", self.condition(1)));
         } else if !self.scope.loops.is_empty() {
             return None;
