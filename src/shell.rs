@@ -16,8 +16,9 @@ pub(crate) fn format_command(
     let mut words =
         ["paramcheck", name].map(str::to_owned).into_iter().filter(|word| word != "check").collect_vec();
     words.push(if may_be_command { format!("./{path}") } else { argument(path) });
-    let Settings { parameters, schedule, fairness, options: own } = settings;
+    let Settings { parameters, replicated, schedule, fairness, options: own } = settings;
     words.extend(parameters.iter().map(|(name, value)| format!("{name}={value}")));
+    words.extend(replicated.iter().map(|name| format!("{name}=any")));
     let common = [
         ("language", language),
         ("schedule", (*schedule != Schedule::Any).then(|| schedule.name())),

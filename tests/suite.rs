@@ -13,6 +13,7 @@ mod suite {
     mod lsp;
     mod page;
     mod record;
+    mod replication;
     mod support;
     mod tidy;
 }

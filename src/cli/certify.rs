@@ -9,7 +9,7 @@ use paramcheck_interface::{Certified, Failure};
 use super::command::{Command, Run};
 use super::document::{Acceptance, Checked, Judgment};
 use super::error::{Error, Rejected};
-use super::model::Subject;
+use super::model::{Subject, is_assignment};
 use super::options::{Limits, Presentation, PropertyOptions, SettingOptions};
 use super::session::Session;
 use super::{files, supervisor};
@@ -18,18 +18,16 @@ pub(super) const COMMAND: Command =
     Command::new::<Arguments>("certify", "Check a certificate against a model");
 
 #[derive(Args)]
+#[command(override_usage = "paramcheck certify [OPTIONS] MODEL [k=v]... CERTIFICATE")]
 #[command(after_help = "Exit codes: 0 if the certificate is accepted, 1 if it is rejected.
 
 Example:
   paramcheck ring.rs --error deadlock --certificate proof.json
   paramcheck certify ring.rs proof.json")]
 struct Arguments {
-    /// The model
-    #[arg(value_name = "MODEL", value_hint = ValueHint::FilePath)]
-    model: PathBuf,
-    /// The certificate, as written by --certificate; `-` is standard input
-    #[arg(value_name = "CERTIFICATE", value_hint = ValueHint::FilePath)]
-    evidence: PathBuf,
+    /// The model and its parameters, followed by a file written by --certificate; `-` is standard input
+    #[arg(value_name = "FILE", required = true, value_hint = ValueHint::FilePath)]
+    words: Vec<PathBuf>,
     #[command(flatten)]
     settings: SettingOptions,
     #[command(flatten)]
@@ -44,12 +42,17 @@ impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
         supervisor::enforce(self.limits)?;
         session.present(self.presentation);
-        files::reject_stdin_twice([&*self.model, &*self.evidence])?;
-        let input = self.settings.single(std::slice::from_ref(&self.model), session)?;
+        let (assignments, paths): (Vec<_>, Vec<_>) =
+            self.words.iter().cloned().partition(|word| is_assignment(word));
+        let [model, evidence] = &paths[..] else {
+            return Err(Error::usage("name the model, followed by the certificate"));
+        };
+        files::reject_stdin_twice([model.as_path(), evidence])?;
+        let input = self.settings.single(&[vec![model.clone()], assignments].concat(), session)?;
         let mut subject = Subject::load(session, &input)?;
         let selected = subject.select(session, &self.properties)?;
         let family = subject.family("`certify`")?;
-        let certificate = files::read(&self.evidence, files::CERTIFICATE_BYTES)?;
+        let certificate = files::read(evidence, files::CERTIFICATE_BYTES)?;
         let certified = match family.certify(&certificate, &supervisor::budget()) {
             Err(Failure::Input(diagnostic)) => {
                 return Err(Box::new(Rejected { diagnostic, source: Some(certificate) }).into());

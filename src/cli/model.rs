@@ -1,5 +1,6 @@
 //! Turns command-line arguments into loaded models, with the selected instances and properties.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -50,6 +51,9 @@ impl SettingOptions {
         let (assignments, paths): (Vec<_>, Vec<_>) =
             words.iter().map(PathBuf::as_path).partition(|word| is_assignment(word));
         files::reject_stdin_twice(paths.iter().copied())?;
+        let replicated: BTreeSet<_> = assignments.iter().filter_map(|word| replicated_type(word)).collect();
+        let assignments =
+            assignments.into_iter().filter(|word| replicated_type(word).is_none()).collect_vec();
         let combinations = combinations(&assignments)?;
         let explicit = self.language.name.as_deref();
         let language_of = |path: &&Path| driver::language_of(languages, &path.to_string_lossy(), explicit);
@@ -78,8 +82,11 @@ impl SettingOptions {
             let schedule =
                 self.schedule.filter(|schedule| applies(&|info| info.schedules.contains(schedule)));
             let fairness = self.fairness.and_then(|fairness| fairness.0);
-            let settings =
+            let mut settings =
                 Settings { schedule: schedule.unwrap_or_default(), fairness, options, ..Settings::default() };
+            if applies(&|info| info.has_replication) {
+                settings.replicated.clone_from(&replicated);
+            }
             let is_language_known = explicit.is_some() || folders::is_model(languages, path);
             let input = Input { path: path.to_owned(), language, is_language_known, settings };
             if is_taken && !takes_parameters {
@@ -125,6 +132,11 @@ pub(super) fn is_assignment(word: &Path) -> bool {
     let is_name = |name: &str| !name.is_empty() && name.chars().all(|c| c.is_alphanumeric() || c == '_');
     text.split_once('=').is_some_and(|(name, _)| is_name(name))
         && (driver::parse_parameter(text).is_some() || !word.exists())
+}
+
+/// Returns the name in an assignment `name=any`.
+fn replicated_type(word: &Path) -> Option<String> {
+    word.to_str()?.strip_suffix("=any").map(str::to_owned)
 }
 
 /// Returns all combinations of parameter values, in lexicographic order.
@@ -220,6 +232,9 @@ impl Subject {
                 self.source.name
             );
             let help = match self.info.has_parameters {
+                true if self.info.has_replication => {
+                    "add TYPE=any for any number of agents of a type, or TYPE=3 for three"
+                }
                 true => "its size is set by its parameters, as in n=3 or n=2..5",
                 false => {
                     "`paramcheck FILE` checks this system, and `paramcheck explore FILE` counts its states"

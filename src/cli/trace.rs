@@ -97,6 +97,7 @@ fn malformed(source: &SourceFile, error: &serde_json::Error) -> Error {
 /// Whether every setting given on the command line has the same value in the trace.
 fn includes(trace: &Settings, given: &Settings) -> bool {
     given.parameters.iter().all(|(name, value)| trace.parameters.get(name) == Some(value))
+        && given.replicated.is_subset(&trace.replicated)
         && given.options.iter().all(|(name, value)| trace.options.get(name) == Some(value))
         && [Schedule::Any, trace.schedule].contains(&given.schedule)
         && [None, trace.fairness].contains(&given.fairness)

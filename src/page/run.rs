@@ -146,7 +146,8 @@ pub fn step(
     let given = trace.as_ref().map_or(0, |trace| trace.steps.len()) + choices.len();
     at_most(MAX_LENGTH, given.saturating_add(random.steps), "steps")?;
     if let Some(Trace { settings, .. }) = trace {
-        if settings.parameters != text.settings.parameters {
+        if settings.parameters != text.settings.parameters || settings.replicated != text.settings.replicated
+        {
             return Err(not_a_run("it has different parameter values"));
         }
         text.settings = settings.clone();

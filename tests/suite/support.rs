@@ -15,7 +15,6 @@ pub(super) mod random_ccs;
 #[cfg(feature = "distributed")]
 #[path = "../../crates/labs/check/tests/suite/support/random.rs"]
 pub(super) mod random_labs;
-#[cfg(feature = "distributed")]
 #[path = "../../crates/rcheck/check/tests/suite/support/random.rs"]
 pub(super) mod random_rcheck;
 

@@ -97,7 +97,7 @@ fn group(folder: &str) -> &str {
 
 /// Whether a crate is neither an engine nor a prover.
 fn is_trusted(folder: &str) -> bool {
-    let names = ["/model", "/variables", "/instance", "/certificate", "/cubicle"];
+    let names = ["/model", "/variables", "/instance", "/certificate", "/cubicle", "/replication"];
     group(folder) == "core" || names.iter().any(|name| folder.ends_with(name))
 }
 

@@ -814,6 +814,8 @@ export type Scope = ({
   options: Record<string, string>;
   /** The values of the model's parameters, as in `n=3`. */
   parameters: Record<string, number>;
+  /** The agent types that have any number of instances, as in `Client=any`. */
+  replicated?: Array<string>;
   /** The order in which agents act. */
   schedule: Schedule;
   /** The values of the symbolic parameters, if the model has `param` or `assume`. */
@@ -858,6 +860,8 @@ export type Settings = {
   options?: Record<string, string>;
   /** The values of the model's parameters, as in `n=3`. */
   parameters?: Record<string, number>;
+  /** The agent types that have any number of instances, as in `Client=any`. */
+  replicated?: Array<string>;
   /** The order in which agents act. */
   schedule?: Schedule;
 };

@@ -69,6 +69,9 @@ pub fn validate_settings(
             info.has_parameters
         })?;
     }
+    if let Some(name) = settings.replicated.first() {
+        require(languages, info, &format!("`{name}=any`"), &|info| info.has_replication)?;
+    }
     let schedule = settings.schedule;
     let feature = format!("`--schedule {}`", schedule.name());
     require(languages, info, &feature, &|info| info.schedules.contains(&schedule))?;

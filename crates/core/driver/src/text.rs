@@ -173,7 +173,8 @@ pub fn scope(scope: &Scope) -> String {
     let settings = &scope.settings;
     let parameters = settings.parameters.iter().map(|(name, value)| format!("{name}={value}")).join(" ");
     let extent = match &scope.extent {
-        Extent::AllSizes => Some("for all sizes".to_owned()),
+        Extent::AllSizes if settings.replicated.is_empty() => Some("for all sizes".to_owned()),
+        Extent::AllSizes => Some(format!("for any number of {}", settings.replicated.iter().join(" and "))),
         Extent::Sizes { components, .. } => Some(format!("for all instances with {components}")),
         Extent::Instance { components, .. } => Some(format!("with {components}")),
         Extent::System => parameters.is_empty().then(|| "in this system".to_owned()),

@@ -86,6 +86,8 @@ pub struct Info {
     pub extensions: &'static [&'static str],
     /// Whether models have parameters, as in `n=3`.
     pub has_parameters: bool,
+    /// Whether an agent type can have any number of instances, as in `Client=any`.
+    pub has_replication: bool,
     /// The supported schedules.
     pub schedules: &'static [Schedule],
     /// The language-specific options.
@@ -116,6 +118,7 @@ impl Info {
         title: "",
         extensions: &[],
         has_parameters: false,
+        has_replication: false,
         schedules: &[Schedule::Any],
         options: &[],
         engines: &[],

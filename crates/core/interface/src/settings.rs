@@ -1,6 +1,6 @@
 //! The settings that, together with the source, determine the meaning of a model.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -11,6 +11,9 @@ use serde::{Deserialize, Serialize};
 pub struct Settings {
     /// The values of the model's parameters, as in `n=3`.
     pub parameters: BTreeMap<String, i64>,
+    /// The agent types that have any number of instances, as in `Client=any`.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub replicated: BTreeSet<String>,
     /// The order in which agents act.
     pub schedule: Schedule,
     /// The fairness assumption. If it is absent, the model's own fairness declarations apply.

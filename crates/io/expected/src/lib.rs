@@ -294,6 +294,10 @@ impl Configuration {
         match entry.key {
             "parameters" => {
                 for entry in entries(entry.table("parameters = { n = 3 }")?) {
+                    if entry.item.as_str() == Some("any") {
+                        self.settings.replicated.insert(entry.key.to_owned());
+                        continue;
+                    }
                     let value = entry.require(entry.item.as_integer(), "an integer", "n = 3")?;
                     self.settings.parameters.insert(entry.key.to_owned(), value);
                 }

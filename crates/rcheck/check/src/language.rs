@@ -4,6 +4,7 @@ mod check;
 mod disabled;
 mod editor;
 mod emit;
+mod family;
 mod model;
 mod pictures;
 mod semantics;
@@ -21,12 +22,24 @@ use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 /// The R-CHECK language.
-pub struct Rcheck;
+pub struct Rcheck {
+    /// The language of rewriting systems, which proves the translations for any number of agents.
+    pub rewriting: Option<&'static dyn Language>,
+}
+
+/// The engines for one system, followed by that for all sizes.
+const ALL_ENGINES: [Choice; ENGINES.len() + 1] = {
+    let mut all = [family::DIRECT; ENGINES.len() + 1];
+    all.split_at_mut(ENGINES.len()).0.copy_from_slice(&ENGINES);
+    all
+};
 
 static INFO: Info = Info {
     name: "rcheck",
     title: "R-CHECK",
     extensions: &["rcp"],
+    has_parameters: true,
+    has_replication: true,
     options: &[
         paramcheck_dispatch::option(
             "as-rcheck",
@@ -40,7 +53,7 @@ static INFO: Info = Info {
             is_for_formatting: true,
         },
     ],
-    engines: &ENGINES,
+    engines: &ALL_ENGINES,
     formats: emit::FORMATS,
     pictures: pictures::PICTURES,
     templates: &[paramcheck_dispatch::template!(
@@ -48,7 +61,7 @@ static INFO: Info = Info {
         "agents.rcp",
         "R-CHECK agents that communicate on channels"
     )],
-    examples: &[Choice { name: "lock.rcp -p 2", help: "Check the second SPEC of an R-CHECK model" }],
+    examples: &[Choice { name: "lock.rcp User=any", help: "Check an R-CHECK model for any number of users" }],
     ..Info::EMPTY
 };
 
@@ -62,7 +75,7 @@ impl Language for Rcheck {
     }
 
     fn load(&self, source: Arc<SourceFile>, settings: &Settings, _: &Budget) -> Loaded {
-        model::load(source, settings)
+        model::load(source, settings, self.rewriting)
     }
 
     fn format(&self, source: &SourceFile, settings: &Settings) -> Result<String, Vec<Diagnostic>> {

@@ -29,6 +29,7 @@ mod judge;
 mod vacuity;
 
 pub use dialect::unchecked_warning;
+pub(crate) use evidence::continued;
 pub use evidence::{Run, truth};
 pub use foreign::Foreign;
 pub use judge::starved;

@@ -46,11 +46,14 @@ pub mod meaning {
         INT_PROPERTY = "E1019";
         TOO_LARGE = "E1020";
         NO_START = "E1021";
+        BAD_COUNT = "E1022";
+        NOT_REPLICABLE = "E1023";
         PARSED_DIFFERENTLY = "W1001";
         UNREACHABLE = "W1002";
         NO_INITIAL_STATE = "W1003";
         TOOL_REJECTS = "W1004";
         OTHER_SEMANTICS = "W1005";
         NONSTANDARD_PRECEDENCE = "W1008";
+        SKIPPED = "W1009";
     }
 }

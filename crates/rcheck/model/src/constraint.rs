@@ -8,6 +8,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 
 use crate::model::{Formula, Observation, Proposition, StateAtom, System, Term};
 use crate::parser::Options;
+use crate::roster::Roster;
 use crate::semantics::evaluate::{NoValue, evaluate};
 use crate::semantics::observe::Environment;
 use crate::semantics::step::{Message, State, steps};
@@ -24,14 +25,20 @@ pub enum Constraint {
 
 impl Constraint {
     /// Parses the constraint `typed`. `system` must have been loaded from the text `file` with these
-    /// `options`.
+    /// `options` and this `roster`.
     ///
     /// # Errors
     /// A message that explains why the constraint is invalid.
-    pub fn read(system: &System, file: &str, options: Options, typed: &str) -> Result<Constraint, String> {
+    pub fn read(
+        system: &System,
+        file: &str,
+        options: Options,
+        roster: &Roster,
+        typed: &str,
+    ) -> Result<Constraint, String> {
         let within = |before: &str, after: &str| {
             let head = format!("{file}\nSPEC {before}(");
-            let loaded = crate::load(&format!("{head}{typed}\n){after}"), options);
+            let loaded = roster.load(&format!("{head}{typed}\n){after}"), options);
             if let Some(error) = loaded.diagnostics.into_iter().find(Diagnostic::is_error) {
                 let at = error.labels.first().map_or(0, |label| label.span.start.saturating_sub(head.len()));
                 let help = error.help.map(|help| format!("; {help}")).unwrap_or_default();

@@ -7,7 +7,7 @@
 //! [`semantics`] implements the published rules directly. It is slow, and serves as the reference against
 //! which the engines are checked. [`constraint`] parses the conditions that a user types in the interpreter.
 //! [`published`] finds properties that the published tool would reject, and [`dialect`] implements the
-//! semantics of that tool's engine.
+//! semantics of that tool's engine. [`roster`] changes the numbers of instances.
 //!
 //! Transition triples, packed states and programs for other verifiers belong to the crates `rcheck-engine`
 //! and `emulation`.
@@ -32,8 +32,6 @@
 //! # Ok::<(), &str>(())
 //! ```
 
-use paramcheck_text::diagnostic::Diagnostic;
-
 pub mod ast;
 pub mod codes;
 pub mod constraint;
@@ -45,17 +43,12 @@ pub mod model;
 pub mod parser;
 pub mod print;
 pub mod published;
+pub mod roster;
 pub mod semantics;
 pub mod vocabulary;
 
 /// Parses and lowers `text`. A text with syntax errors is not lowered, because the parts that the parser
 /// skipped would cause spurious errors about unknown names.
 pub fn load(text: &str, options: parser::Options) -> lower::Lowered {
-    let parsed = parser::parse(text, options);
-    if parsed.diagnostics.iter().any(Diagnostic::is_error) {
-        return lower::Lowered { system: None, diagnostics: parsed.diagnostics };
-    }
-    let mut lowered = lower::lower(&parsed.file, text, options.as_rcheck);
-    lowered.diagnostics.splice(0..0, parsed.diagnostics);
-    lowered
+    roster::Roster::default().load(text, options)
 }

@@ -29,6 +29,7 @@ mod observation;
 mod precedence;
 mod readings;
 mod relabel;
+mod resolver;
 mod scope;
 mod spec;
 #[cfg(test)]
@@ -37,6 +38,7 @@ mod value;
 
 use context::Context;
 pub use context::{MAX_INSTANCES, MAX_NODES};
+pub use resolver::Resolver;
 
 /// The result of [`lower`].
 #[derive(Clone, Debug)]

@@ -2,7 +2,7 @@
 //!
 //! | step | modules |
 //! | --- | --- |
-//! | text to model | `model`, `properties`, `cubicle` |
+//! | text to model | `model`, `properties`, `cubicle`, `generated` |
 //! | instances | `instance` selects them, `search` and `temporal` check one, `sweep` and `foreign` go through all |
 //! | all sizes | `turns` runs the methods of `prover`, `clauses`, `product`, `liveness` and `ranking` |
 //! | evidence | `semantics` replays traces, `certificate` checks proofs, `crosscheck` compares both sides |
@@ -19,6 +19,7 @@ mod emit;
 mod explain;
 mod explore;
 mod foreign;
+mod generated;
 mod induction;
 mod instance;
 mod liveness;
@@ -57,6 +58,7 @@ use self::emit::{expanded, formula, net};
 use self::model::RewritingModel;
 
 pub use cubicle::Cubicle;
+pub use generated::Generated;
 
 /// The language of rewriting systems.
 pub struct Rewriting;
@@ -132,6 +134,16 @@ struct Dialect {
     is_imported: bool,
 }
 
+/// Parses and lowers the text of a rewriting system.
+fn load_text(source: Arc<SourceFile>, settings: &Settings, dialect: Dialect) -> Loaded {
+    let parsed = parse(&source.text);
+    // Stop here, or the declarations that a syntax error hides would be reported as undefined.
+    if parsed.diagnostics.iter().any(Diagnostic::is_error) {
+        return Loaded { diagnostics: parsed.diagnostics, ..Loaded::default() };
+    }
+    load_syntax(source, &parsed.model, settings, dialect)
+}
+
 /// Lowers a syntax tree whose spans refer to `source`.
 fn load_syntax(
     source: Arc<SourceFile>,
@@ -161,18 +173,13 @@ impl Language for Rewriting {
     }
 
     fn load(&self, source: Arc<SourceFile>, settings: &Settings, _budget: &Budget) -> Loaded {
-        let parsed = parse(&source.text);
-        // Stop here, or the declarations that a syntax error hides would be reported as undefined.
-        if parsed.diagnostics.iter().any(Diagnostic::is_error) {
-            return Loaded { diagnostics: parsed.diagnostics, ..Loaded::default() };
-        }
         let dialect = Dialect {
             language: INFO.name,
             deadlock: Inclusion::Default,
             fault: Inclusion::Default,
             is_imported: false,
         };
-        load_syntax(source, &parsed.model, settings, dialect)
+        load_text(source, settings, dialect)
     }
 
     fn format(&self, source: &SourceFile, _settings: &Settings) -> Result<String, Vec<Diagnostic>> {

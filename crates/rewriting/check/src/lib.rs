@@ -6,7 +6,7 @@
 mod language;
 pub mod verdict;
 
-pub use language::{Cubicle, Rewriting};
+pub use language::{Cubicle, Generated, Rewriting};
 
 /// Runs MONA's worker and returns its exit code, if the command-line `arguments` request it. Otherwise
 /// returns `None`.

@@ -4,7 +4,7 @@ use paramcheck_dispatch::concrete::{fault_position, relevant_scope, to_result};
 use paramcheck_dispatch::verifiers::Verifier;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::Options;
-use paramcheck_interface::{Checker, Decided, Detail, Failure, PropertyId};
+use paramcheck_interface::{CheckResult, Checker, Decided, Detail, Failure, PropertyId};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
@@ -28,6 +28,27 @@ pub(super) fn checker<'a>(
 ) -> Result<Box<dyn Checker + 'a>, Failure> {
     let verifier = paramcheck_dispatch::concrete::verifier(engine, options)?;
     Ok(Box::new(Engine { model, options: *options, verifier }))
+}
+
+/// The result of an explicit search.
+pub(super) struct Searched {
+    pub(super) result: CheckResult,
+    /// The number of visited states.
+    pub(super) visited: usize,
+}
+
+/// Decides one property by explicit search. It omits the warning about the published engine, which is about
+/// this size only.
+pub(super) fn search(
+    model: &RcheckModel,
+    id: PropertyId,
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Result<Searched, Failure> {
+    let outcome = decide(&model.system, &[model.goals[id]], options, budget)?.remove(0);
+    let visited = outcome.states;
+    let engine = Engine { model, options: *options, verifier: None };
+    Ok(Searched { result: engine.to_result(id, Outcome { warning: None, ..outcome }, budget)?, visited })
 }
 
 impl Checker for Engine<'_> {

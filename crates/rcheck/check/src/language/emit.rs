@@ -3,7 +3,7 @@
 use paramcheck_dispatch::export;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::writers::c::Shape;
-use paramcheck_interface::{About, Failure, Output};
+use paramcheck_interface::{About, Failure, Needs, Output};
 use paramcheck_rcheck_engine::program::{Integers, NotProgrammed, Sequential};
 use paramcheck_rcheck_engine::smv::smv;
 use paramcheck_rcheck_engine::triples;
@@ -13,6 +13,13 @@ use paramcheck_text::limits::Budget;
 use super::INFO;
 use super::model::RcheckModel;
 use crate::verdict::{Goal, started};
+
+pub(super) const RWS: Output = Output {
+    name: "rws",
+    help: "With TYPE=any, the rewriting system on which a property is proved",
+    extensions: &["rws"],
+    needs: Needs::Nothing,
+};
 
 pub(super) const FORMATS: &[Output] = &[
     Output { help: "A model for NuSMV with every SPEC, or the selected ones", ..export::SMV },
@@ -28,6 +35,7 @@ pub(super) const FORMATS: &[Output] = &[
     export::LTS_DOT,
     export::LTS_REDUCED,
     export::LTS_REDUCED_DOT,
+    RWS,
 ];
 
 pub(super) fn emit(
@@ -70,6 +78,10 @@ pub(super) fn emit(
                 budget,
             );
         }
+        "rws" => Err(Failure::unsupported(
+            "`--as rws` translates a system with any number of agents",
+            "add TYPE=any for an agent type",
+        )),
         _ if export::is_lts(format) => {
             let program = Sequential::new(&started(system, &about.options, budget)?, Goal::Deadlock, budget);
             export::structure(

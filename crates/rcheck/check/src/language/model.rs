@@ -10,17 +10,19 @@ use paramcheck_driver::text::plural;
 use paramcheck_driver::{Declaration, Walk};
 use paramcheck_emulation::program::Program;
 use paramcheck_interface::{
-    About, Checker, Defined, Detail, Extent, Failure, Inclusion, Kind, Loaded, Model, Options, Property,
-    PropertyId, Scope, Settings, StateSpace, Summary, WithSimulator,
+    About, Checker, Defined, Detail, Extent, Failure, Inclusion, Kind, Language, Loaded, Model, Options,
+    Property, PropertyId, Scope, Settings, StateSpace, Summary, WithSimulator,
 };
 use paramcheck_rcheck_engine::program::Sequential;
 use paramcheck_rcheck_model::lower::Lowered;
 use paramcheck_rcheck_model::model::{Spec, System};
+use paramcheck_rcheck_model::roster::Roster;
 use paramcheck_reference::Schedule;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Instant};
 use paramcheck_text::source::{SourceFile, Span};
 
+use super::family::Agents;
 use super::semantics::Rules;
 use super::{emit, parser_options};
 use crate::verdict::{Counted, Goal, count, started};
@@ -29,20 +31,61 @@ use crate::verdict::{Counted, Goal, count, started};
 pub(super) struct RcheckModel {
     pub(super) source: Arc<SourceFile>,
     pub(super) system: System,
+    /// The instances that replace the declared ones.
+    pub(super) roster: Roster,
+    /// The place of the system in its family, if it belongs to one.
+    pub(super) extent: Extent,
     pub(super) settings: Settings,
     pub(super) properties: Vec<Property>,
     /// The meaning of each property.
     pub(super) goals: IndexVec<PropertyId, Goal>,
 }
 
-pub(super) fn load(source: Arc<SourceFile>, settings: &Settings) -> Loaded {
-    let Lowered { system, diagnostics } =
-        paramcheck_rcheck_model::load(&source.text, parser_options(settings));
-    let model = system.map(|mut system| {
+pub(super) fn load(
+    source: Arc<SourceFile>,
+    settings: &Settings,
+    rewriting: Option<&'static dyn Language>,
+) -> Loaded {
+    let options = parser_options(settings);
+    let failed = |diagnostics| Loaded { diagnostics, ..Loaded::default() };
+    let mut lowered = paramcheck_rcheck_model::load(&source.text, options);
+    let Some(declared) = lowered.system.clone() else { return failed(lowered.diagnostics) };
+    let mut roster = Roster::default();
+    if !settings.parameters.is_empty() {
+        roster = match Roster::new(&source.text, options, &declared, &settings.parameters) {
+            Ok(roster) => roster,
+            Err(error) => return failed(vec![error]),
+        };
+        lowered = roster.load(&source.text, options);
+    }
+    let Lowered { system: Some(system), diagnostics } = lowered else { return failed(lowered.diagnostics) };
+    let model = RcheckModel::new(source, system, roster, settings);
+    if settings.replicated.is_empty() {
+        return Loaded { model: Some(Box::new(model)), diagnostics, ..Loaded::default() };
+    }
+    match Agents::new(declared, model, rewriting) {
+        Ok(family) => Loaded { model: Some(Box::new(family)), diagnostics, ..Loaded::default() },
+        Err(error) => failed(vec![error]),
+    }
+}
+
+impl RcheckModel {
+    pub(super) fn new(
+        source: Arc<SourceFile>,
+        mut system: System,
+        roster: Roster,
+        settings: &Settings,
+    ) -> Self {
         let specs = std::mem::take(&mut system.specs);
-        let settings = settings.clone();
-        let mut model =
-            RcheckModel { source, system, settings, properties: Vec::new(), goals: IndexVec::new() };
+        let mut model = RcheckModel {
+            source,
+            system,
+            roster,
+            extent: Extent::System,
+            settings: settings.clone(),
+            properties: Vec::new(),
+            goals: IndexVec::new(),
+        };
         // If the model has no SPEC, it is checked for runtime errors by default.
         let faults = if specs.is_empty() { Inclusion::Default } else { Inclusion::IfViolated };
         for spec in specs {
@@ -50,12 +93,9 @@ pub(super) fn load(source: Arc<SourceFile>, settings: &Settings) -> Loaded {
         }
         model.add_error(Goal::Deadlock, "no step is enabled", Inclusion::OnRequest);
         model.add_error(Goal::Fault, "a runtime error, such as an assignment out of range", faults);
-        Box::new(model) as Box<dyn Model>
-    });
-    Loaded { model, diagnostics, ..Loaded::default() }
-}
+        model
+    }
 
-impl RcheckModel {
     fn add_spec(&mut self, name: String, span: Option<Span>, spec: Spec) -> PropertyId {
         let inclusion = if span.is_some() { Inclusion::Default } else { Inclusion::OnRequest };
         self.properties.push(Property { span, ..Property::new(name, Kind::Ltl, &spec.text, inclusion) });
@@ -70,7 +110,7 @@ impl RcheckModel {
     }
 
     pub(super) fn scope(&self) -> Scope {
-        Scope::new(Extent::System, &self.settings)
+        Scope::new(self.extent.clone(), &self.settings)
     }
 
     /// Counts the states by explicit search.
@@ -133,10 +173,9 @@ impl Model for RcheckModel {
             Some(Kind::Liveness | Kind::Ltl | Kind::Equivalence) | None => ("", ""),
         };
         let head = format!("{}\nSPEC {before}", self.source.text);
-        let longer = paramcheck_rcheck_model::load(
-            &format!("{head}{}{after}", declaration.formula),
-            parser_options(&self.settings),
-        );
+        let longer = self
+            .roster
+            .load(&format!("{head}{}{after}", declaration.formula), parser_options(&self.settings));
         // The formula refers to the system by indices, so the extended text must define the same system.
         let spec = longer.system.and_then(|mut longer| {
             let mut specs = std::mem::replace(&mut longer.specs, self.system.specs.clone());

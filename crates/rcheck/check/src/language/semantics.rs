@@ -7,8 +7,8 @@ use std::ops::Range;
 use itertools::Itertools;
 use paramcheck_driver::record;
 use paramcheck_interface::{
-    Bug, Enabled, End, Event, Failure, Form, Halt, Participant, Property, PropertyId, Run, Semantics, Start,
-    Trace, Truth, Value, Variable,
+    Bug, Enabled, End, Event, Extent, Failure, Form, Halt, Participant, Property, PropertyId, Run, Semantics,
+    Start, Trace, Truth, Value, Variable,
 };
 use paramcheck_rcheck_model::constraint::Constraint;
 use paramcheck_rcheck_model::model::{BROADCAST, InstanceId, System, Type};
@@ -92,7 +92,11 @@ impl Semantics for Rules<'_> {
             });
             once(location).chain(locals)
         });
-        Trace::new(INFO.name, self.model.settings.clone(), variables.collect())
+        let mut trace = Trace::new(INFO.name, self.model.settings.clone(), variables.collect());
+        if let Extent::Instance { instance, .. } = &self.model.extent {
+            trace.instance = Some(instance.clone());
+        }
+        trace
     }
 
     fn values(&self, state: &State) -> Vec<Value> {
@@ -224,7 +228,8 @@ impl Semantics for Rules<'_> {
                 system.specs.retain(|spec| spec.span.end <= text.len());
                 (
                     condition.to_owned(),
-                    Constraint::read(&system, text, options, condition).map_err(Halt::Rejected)?,
+                    Constraint::read(&system, text, options, &self.model.roster, condition)
+                        .map_err(Halt::Rejected)?,
                 )
             }
         };

@@ -86,7 +86,7 @@ fn walked(system: &System, found: &Trace) -> Result<Run, Bug> {
 
 /// Completes an open run to a lasso or a deadlock, always taking the first step that avoids a runtime error.
 /// Returns `None` if that fails or exceeds a limit.
-pub(super) fn continued(system: &System, run: &Run, budget: &Budget) -> Option<Run> {
+pub(crate) fn continued(system: &System, run: &Run, budget: &Budget) -> Option<Run> {
     let mut run = run.clone();
     if run.end != End::Open {
         return Some(run);

@@ -27,6 +27,9 @@ fn each_code_is_caused_by_its_wrong_example_only() {
         syntax::TOO_MANY.id,
         meaning::TOO_LARGE.id,
         meaning::NO_START.id,
+        meaning::BAD_COUNT.id,
+        meaning::NOT_REPLICABLE.id,
+        meaning::SKIPPED.id,
         meaning::TOOL_REJECTS.id,
         meaning::OTHER_SEMANTICS.id,
     ];

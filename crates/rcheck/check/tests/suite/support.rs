@@ -3,4 +3,5 @@
 pub(super) mod random;
 
 /// The languages under test.
-pub(super) static ALL: &[&dyn paramcheck_interface::Language] = &[&paramcheck_rcheck_check::Rcheck];
+pub(super) static ALL: &[&dyn paramcheck_interface::Language] =
+    &[&paramcheck_rcheck_check::Rcheck { rewriting: None }];

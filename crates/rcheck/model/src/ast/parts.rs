@@ -17,7 +17,7 @@ impl File {
 
     /// Returns the outermost expressions, excluding properties. Within an agent, the expressions of commands
     /// come last.
-    pub(crate) fn model_expressions(&self) -> Vec<&Expr> {
+    pub fn model_expressions(&self) -> Vec<&Expr> {
         let mut found = Vec::new();
         for item in &self.items {
             match &item.kind {
@@ -28,6 +28,14 @@ impl File {
             }
         }
         found
+    }
+
+    /// Returns the formulas of the SPECs.
+    pub fn specs(&self) -> impl Iterator<Item = &Expr> {
+        self.items.iter().filter_map(|item| match &item.kind {
+            ItemKind::Spec(formula) => Some(formula),
+            _ => None,
+        })
     }
 
     /// Returns the instances.

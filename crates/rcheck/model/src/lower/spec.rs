@@ -107,15 +107,8 @@ impl SpecLowering<'_, '_> {
             {
                 self.chain(context, first, rest)
             }
-            _ => self.state(context, expr),
+            _ => Some(Formula::Atom(State(condition(context, self.names, self.system, &self.bound, expr)?))),
         }
-    }
-
-    fn state(&self, context: &mut Context<'_>, expr: &Expr) -> Option<Formula> {
-        let scope = StateScope { names: self.names, system: self.system, lowering: self };
-        let lowering = Lowering { names: self.names, system: self.system, scope: &scope };
-        let value = lowering.condition(context, expr)?;
-        Some(Formula::Atom(State(value)))
     }
 
     fn chain(
@@ -230,6 +223,17 @@ impl SpecLowering<'_, '_> {
     }
 }
 
+/// Lowers `expr` as a state condition.
+pub(super) fn condition(
+    context: &mut Context<'_>,
+    names: &Names<'_>,
+    system: &System,
+    bound: &Bound,
+    expr: &Expr,
+) -> Option<Term<StateAtom>> {
+    Lowering { names, system, scope: &StateScope { names, system, bound } }.condition(context, expr)
+}
+
 fn not(formula: Formula) -> Formula {
     match formula {
         Formula::Atom(State(term)) => Formula::Atom(State(Term::Not(Box::new(term)))),
@@ -321,12 +325,12 @@ pub(super) fn constant_of<A>(global: Global) -> Option<Value<A>> {
 struct StateScope<'a, 'f> {
     names: &'a Names<'f>,
     system: &'a System,
-    lowering: &'a SpecLowering<'a, 'f>,
+    bound: &'a Bound,
 }
 
 impl StateScope<'_, '_> {
     fn instance_ref(&self, context: &mut Context<'_>, of: &Ident) -> Option<InstanceRef> {
-        let found = instance_ref(self.names, self.system, &self.lowering.bound, &of.text);
+        let found = instance_ref(self.names, self.system, self.bound, &of.text);
         if found.is_none() {
             let message = format!("unknown instance `{}`", of.text);
             let known: Vec<&str> =
@@ -350,9 +354,7 @@ impl Scope for StateScope<'_, '_> {
     type Atom = StateAtom;
 
     fn name(&self, context: &mut Context<'_>, name: &str, span: Span, _: bool) -> Option<Value<StateAtom>> {
-        if let Some(InstanceRef { instance, .. }) =
-            instance_ref(self.names, self.system, &self.lowering.bound, name)
-        {
+        if let Some(InstanceRef { instance, .. }) = instance_ref(self.names, self.system, self.bound, name) {
             return Some(constant(instance.index(), Type::Location));
         }
         let global = self.names.global(name);

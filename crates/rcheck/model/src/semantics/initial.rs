@@ -10,9 +10,11 @@ use super::evaluate::{NoValue, evaluate};
 use super::step::State;
 use crate::model::{Atom, Expr, InstanceId, System, Term};
 
-/// The maximum number of values to try for the locals of one instance, and the maximum number of initial
-/// states.
+/// The maximum number of values to try for the locals of one instance.
 pub const MAX_INITIAL: usize = 1_000_000;
+
+/// The maximum number of initial states of a system.
+pub const MAX_INITIAL_STATES: usize = 1 << 22;
 
 /// The number of values tried between two budget checks.
 const TRIES_PER_CHECK: usize = 1 << 10;
@@ -188,7 +190,7 @@ pub struct InitialStates {
 }
 
 impl InitialStates {
-    /// Returns the number of states, which is at most [`MAX_INITIAL`].
+    /// Returns the number of states, which is at most [`MAX_INITIAL_STATES`].
     pub fn len(&self) -> usize {
         self.len
     }
@@ -227,13 +229,13 @@ impl InitialStates {
 /// Computes the initial states.
 ///
 /// # Errors
-/// There are more than [`MAX_INITIAL`], a condition cannot be evaluated, or the budget is exhausted.
+/// There are more than [`MAX_INITIAL_STATES`], a condition cannot be evaluated, or the budget is exhausted.
 pub fn initial_states(system: &System, budget: &Budget) -> Result<InitialStates, NoStart> {
     let mut states = InitialStates { values: IndexVec::new(), len: 1 };
     for (id, instance) in system.instances.enumerate() {
         let values = search(system, id, &instance.bounds, Quota::ALL, budget)?;
         states.len = states.len.saturating_mul(values.len());
-        if states.len > MAX_INITIAL {
+        if states.len > MAX_INITIAL_STATES {
             return Err(NoStart::TooManyInitial);
         }
         states.values.push(values);
