@@ -49,7 +49,7 @@ struct Arguments {
     list: bool,
     #[command(flatten)]
     modulo: Modulo,
-    /// With --modulo, turn these actions into tau in both systems
+    /// In a transition system, turn these actions into tau
     #[arg(long, value_name = "LIST", requires = "modulo")]
     hide: Vec<String>,
     #[command(flatten)]

@@ -17,9 +17,7 @@ use super::outputs::{self, Format};
 use super::session::Session;
 use super::trace::Traced;
 use super::{png, supervisor};
-
-/// The picture of a transition graph. A property is optional, and selects the processes to draw.
-const GRAPH: &str = "lts";
+use crate::languages::TRANSITION_GRAPH;
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("draw", "Draw a model, an instance, a proof or a trace");
@@ -154,7 +152,7 @@ impl Arguments {
             ("--as dot", about.as_dot && needs == Needs::Trace),
             ("--marking", self.scope.marking.is_some() && needs == Needs::CheckResult),
             ("an instance", self.scope.is_given() && needs == Needs::Nothing),
-            ("a property", self.properties.is_given() && needs == Needs::Nothing && name != GRAPH),
+            ("a property", self.properties.is_given() && needs == Needs::Nothing && name != TRANSITION_GRAPH),
         ];
         match unused.into_iter().find(|&(_, is_unused)| is_unused) {
             Some((option, _)) => Err(Error::usage(format!(

@@ -17,6 +17,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Languages, at_most};
 use crate::diagnostic::DiagnosticReport;
+use crate::languages::TRANSITION_GRAPH;
 
 /// The maximum number of diagnostics. Computing each position takes one pass over the text.
 const MAX_DIAGNOSTICS: usize = 200;
@@ -273,7 +274,7 @@ impl Subject {
         about: About<'_>,
         budget: &Budget,
     ) -> impl Iterator<Item = Picture> {
-        let outputs = self.info.pictures.iter();
+        let outputs = self.info.pictures.iter().filter(|output| output.name != TRANSITION_GRAPH);
         outputs.filter(|output| matches!(output.needs, Needs::Nothing | Needs::Instance)).map(move |output| {
             let draw = |is_full| system.draw(output.name, &About { is_full, ..about }, budget);
             Picture::new(output.name, output.name, draw(true).or_else(|_| draw(false)))

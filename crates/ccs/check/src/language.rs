@@ -69,6 +69,18 @@ pub static CHOREOGRAPHY: Processes = Processes {
     },
 };
 
+impl Processes {
+    /// Returns the notation of a file, which its extension or else its text shows.
+    fn dialect_of(&self, source: &SourceFile) -> paramcheck_ccs_model::Language {
+        use paramcheck_ccs_model::Language::{Ccs, Workbench};
+        if self.syntax == Ccs && source.name.ends_with(".cwb") {
+            Workbench
+        } else {
+            self.syntax.dialect_of(&source.text)
+        }
+    }
+}
+
 impl Language for Processes {
     fn info(&self) -> &'static Info {
         self.info
@@ -79,14 +91,14 @@ impl Language for Processes {
     }
 
     fn format(&self, source: &SourceFile, _: &Settings) -> Result<String, Vec<Diagnostic>> {
-        paramcheck_ccs_model::format::format(&source.text, self.syntax)
+        paramcheck_ccs_model::format::format(&source.text, self.dialect_of(source))
     }
 
     fn index(&self, source: &SourceFile) -> Index {
-        editor::index(self.syntax.dialect_of(&source.text), source)
+        editor::index(self.dialect_of(source), source)
     }
 
     fn complete(&self, source: &SourceFile, offset: usize) -> Vec<Completion> {
-        editor::complete(self.syntax.dialect_of(&source.text), source, offset)
+        editor::complete(self.dialect_of(source), source, offset)
     }
 }

@@ -9,7 +9,7 @@ use paramcheck_text::line::BREAKS;
 use paramcheck_text::reading::{Comment, Irregular, lex};
 
 use crate::Language;
-use crate::ast::{Definition, Item, Model};
+use crate::ast::{Definition, Item, Model, ProcessKind};
 use crate::codes::meaning::SKIPPED_COMMAND;
 use crate::parser::parse;
 use crate::print::print;
@@ -64,9 +64,17 @@ pub fn is_ambiguous(text: &str) -> bool {
         && print(&other.model) != print(&parse(text, Language::Ccs).model)
 }
 
-/// Returns the definitions that may serve as the system, the most likely first: those that no other definition uses,
-/// from the last to the first, and then the others.
-pub fn main_definitions(model: &Model) -> Vec<&Definition> {
+/// A definition that may serve as the system.
+pub struct Candidate<'a> {
+    /// The definition.
+    pub definition: &'a Definition,
+    /// Whether another definition uses it.
+    pub is_used: bool,
+}
+
+/// Returns the definitions that may serve as the system, the most likely first. Unused ones come before the others, then
+/// compositions before sequential specifications, and then later ones before earlier ones.
+pub fn candidates(model: &Model) -> Vec<Candidate<'_>> {
     let definitions = model.items.iter().rev().filter_map(|item| match item {
         Item::Definition(definition) => Some(definition),
         _ => None,
@@ -75,7 +83,13 @@ pub fn main_definitions(model: &Model) -> Vec<&Definition> {
     for definition in definitions.clone() {
         used.extend(definition.body.constants().into_iter().filter(|name| *name != definition.name.text));
     }
-    definitions.sorted_by_key(|definition| used.contains(definition.name.text.as_str())).collect()
+    let is_sequential = |definition: &Definition| {
+        !matches!(definition.body.kind, ProcessKind::Parallel(..) | ProcessKind::Postfix(..))
+    };
+    definitions
+        .map(|definition| Candidate { definition, is_used: used.contains(definition.name.text.as_str()) })
+        .sorted_by_key(|candidate| (candidate.is_used, is_sequential(candidate.definition)))
+        .collect()
 }
 
 /// Recognizes a `*` comment, a name with punctuation in it, or a command. A command counts as a comment.

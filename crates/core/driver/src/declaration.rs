@@ -48,6 +48,13 @@ impl<'a> Declaration<'a> {
         Some(Defined { property: None, diagnostics: vec![error.help("choose another name")] })
     }
 
+    /// Returns the error result for a formula that goes on to declare further properties.
+    pub fn several(&self) -> Defined {
+        let span = Span::new(self.offset, self.offset + self.formula.len());
+        let error = Diagnostic::new(&INVALID_VALUE, "expected a single property", span, "");
+        Defined { property: None, diagnostics: vec![error.help("give each property its own option")] }
+    }
+
     /// Maps the diagnostics of the extended source, in which the formula begins at byte `start`, to the
     /// declaration. Labels and warnings that concern the original source are dropped.
     pub fn diagnostics(&self, mut diagnostics: Vec<Diagnostic>, start: usize) -> Vec<Diagnostic> {

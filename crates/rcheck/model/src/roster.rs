@@ -35,13 +35,10 @@ impl Roster {
         counts: &BTreeMap<String, i64>,
     ) -> Result<Self, Diagnostic> {
         let counts = copies(system, counts)?;
-        let mut taken: BTreeSet<String> = text
-            .split(|letter: char| !letter.is_alphanumeric() && letter != '_')
-            .map(str::to_owned)
-            .collect();
+        let mut taken: BTreeSet<String> = words(text).map(str::to_owned).collect();
         let mut roster = Roster::default();
         for (instance, &count) in system.instances.iter().zip(counts.iter()) {
-            let stem = instance.name.trim_end_matches(|letter: char| letter.is_ascii_digit());
+            let stem = stem(&instance.name);
             let fresh =
                 (2..).map(|number| format!("{stem}{number}")).filter(|name| taken.insert(name.clone()));
             roster.copies.insert(
@@ -107,6 +104,23 @@ impl Roster {
         }
         lowered
     }
+}
+
+/// Returns a word of `formula` that may become the name of a copy of `instance`, which `text` declares.
+pub fn name_of_copy<'a>(formula: &'a str, text: &str, instance: &str) -> Option<&'a str> {
+    let is_numbered = |word: &&str| {
+        word.strip_prefix(stem(instance)).is_some_and(|suffix| matches!(suffix.parse::<usize>(), Ok(2..)))
+    };
+    words(formula).filter(is_numbered).find(|word| !words(text).contains(word))
+}
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|letter: char| !letter.is_alphanumeric() && letter != '_')
+}
+
+/// Returns the part of an instance's name that its copies share.
+fn stem(name: &str) -> &str {
+    name.trim_end_matches(|letter: char| letter.is_ascii_digit())
 }
 
 /// Returns the number of copies of each instance.

@@ -101,7 +101,7 @@ pub fn gap(monitor: &Monitor, gap: &Gap) -> String {
         }
         Gap::Blocked => {
             let steps = listed((0..monitor.steps.len()).map(|step| monitor.step_name(step)), "and");
-            format!("{steps} may all block or be unfair during a wait")
+            format!("a wait may never end, because {steps} may be disabled or unfair")
         }
         Gap::Lemma(claim) => format!("it was not proved that late in a wait, {}", statement(monitor, claim)),
         Gap::Enabledness(argument) if argument.helpful.is_empty() => {

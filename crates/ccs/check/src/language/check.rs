@@ -15,6 +15,7 @@ use paramcheck_text::limits::Budget;
 
 use super::model::{ProcessModel, Requirement};
 use super::semantics::{empty_trace, trace};
+use super::text::Main;
 use crate::verdict::{Findings, ProcessChecker, of_formula, of_processes};
 
 /// The maximum number of actions that one remark lists.
@@ -77,7 +78,12 @@ impl Checker for Engine<'_> {
         let results =
             ids.iter().map(|id| &model.properties[id.index()]).zip(findings).map(|(property, finding)| {
                 let scope = relevant_scope(model.scope(), property);
-                to_result(finding, property, scope, budget, |run| Ok(trace(model, property, &run)))
+                let mut result =
+                    to_result(finding, property, scope, budget, |run| Ok(trace(model, property, &run)))?;
+                if let Main::Chosen { doubt, .. } = &model.text.main {
+                    result.warnings.extend(doubt.clone());
+                }
+                Ok(result)
             });
         Ok(results.collect())
     }

@@ -74,7 +74,7 @@ pub(super) fn load(
         let error = Diagnostic { code: &INVALID_VALUE, message, labels: Vec::new(), help };
         return Loaded { diagnostics: vec![error], ..Loaded::default() };
     }
-    let (text, Lowered { system, diagnostics }) = Text::load(&source.text, language.syntax);
+    let (text, Lowered { system, diagnostics }) = Text::load(&source.text, language.dialect_of(&source));
     let model = system.and_then(|mut system| {
         let agents = match with_interpreter(&system, budget, |interpreter| interpreter.agent_names()) {
             Ok(agents) => agents,
@@ -153,7 +153,7 @@ impl Model for ProcessModel {
         };
         let title = match &self.text.main {
             Main::Declared => title,
-            Main::Chosen(name) => format!("{name} as the system, {title}"),
+            Main::Chosen { name, .. } => format!("{name} as the system, {title}"),
             Main::Missing(_) => "no system".to_owned(),
         };
         Summary { title, scope: self.scope(), details: Vec::new() }
@@ -200,8 +200,10 @@ impl Model for ProcessModel {
         );
         // The formula refers to labels by id, so the extended text must have the same labels.
         let system = longer.system.filter(|longer| longer.labels == self.system.labels);
-        let found =
-            system.and_then(|mut system| take_properties(&mut system).find(|(name, ..)| *name == unused));
+        let all = system.into_iter().flat_map(|mut system| take_properties(&mut system));
+        let Ok(found) = all.skip_while(|(name, ..)| *name != unused).at_most_one() else {
+            return declaration.several();
+        };
         let name = declaration.name.map_or(unused, str::to_owned);
         Defined {
             property: found.map(|(.., requirement)| self.add(name, None, requirement)),

@@ -1,9 +1,10 @@
 //! The text of a model. A file that has only definitions gets a `system`, so that properties can be appended to it.
 
-use paramcheck_ccs_model::ast::Item;
+use paramcheck_ccs_model::ast::{Definition, Item};
 use paramcheck_ccs_model::codes::meaning::{NO_SYSTEM, UNUSED_CONSTANT};
 use paramcheck_ccs_model::lower::Lowered;
 use paramcheck_ccs_model::parser::parse;
+use paramcheck_ccs_model::workbench::Candidate;
 use paramcheck_ccs_model::{Language, load, workbench};
 use paramcheck_interface::Failure;
 use paramcheck_text::diagnostic::Diagnostic;
@@ -22,15 +23,18 @@ pub(super) struct Text {
 pub(super) enum Main {
     Declared,
     /// The Workbench's notation has no `system`, so the definition with this name replaces it.
-    Chosen(String),
+    Chosen {
+        name: String,
+        /// The warning for results about the system, if another definition could be meant.
+        doubt: Option<Diagnostic>,
+    },
     /// Only properties that name their processes can be checked. Anything else gets this error.
     Missing(Diagnostic),
 }
 
 impl Text {
-    /// Lowers `written`, which is in `language` or a dialect of it.
+    /// Lowers `written`, which is in `language`.
     pub(super) fn load(written: &str, language: Language) -> (Text, Lowered) {
-        let language = language.dialect_of(written);
         let mut lowered = load(written, language);
         let as_written = Text { complete: written.to_owned(), language, main: Main::Declared };
         let errors: Vec<_> =
@@ -48,7 +52,8 @@ impl Text {
         }
         let missing = missing.clone();
         let mut first_failure = None;
-        for definition in workbench::main_definitions(&model).into_iter().take(MAX_CANDIDATES) {
+        let candidates = workbench::candidates(&model);
+        for &Candidate { definition, .. } in candidates.iter().take(MAX_CANDIDATES) {
             // The first `;` ends a command that lacks its own.
             let separator = if language == Language::Workbench { ";" } else { "" };
             let complete = format!("{written}\n{separator}system {};", definition.name.text);
@@ -64,7 +69,7 @@ impl Text {
             };
             system.checks.iter_mut().for_each(|deadlock| deadlock.span = definition.name.span);
             let main = if language == Language::Workbench {
-                Main::Chosen(definition.name.text.clone())
+                Main::Chosen { name: definition.name.text.clone(), doubt: doubt(definition, &candidates) }
             } else {
                 Main::Missing(missing)
             };
@@ -76,8 +81,21 @@ impl Text {
     /// Fails if the file should have declared a system.
     pub(super) fn require_system(&self) -> Result<(), Failure> {
         match &self.main {
-            Main::Declared | Main::Chosen(_) => Ok(()),
+            Main::Declared | Main::Chosen { .. } => Ok(()),
             Main::Missing(error) => Err(error.clone().into()),
         }
     }
+}
+
+/// Warns that only `chosen` is checked, unless it is the one definition that no other uses.
+fn doubt(chosen: &Definition, candidates: &[Candidate<'_>]) -> Option<Diagnostic> {
+    let name = &chosen.name.text;
+    let other = candidates.iter().find(|other| other.definition.name.text != *name)?;
+    if other.is_used && !candidates[0].is_used {
+        return None;
+    }
+    let message = format!("the file has no `system`, so only `{name}` is checked");
+    let help =
+        format!("to check another process, add a line such as `system {};`", other.definition.name.text);
+    Some(Diagnostic::new(&UNUSED_CONSTANT, message, chosen.name.span, "").help(help))
 }

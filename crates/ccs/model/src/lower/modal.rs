@@ -1,5 +1,6 @@
 //! Lowers a Hennessy-Milner formula to the labels of one process.
 
+use paramcheck_reference::lts::TAU;
 use paramcheck_reference::modal::{Formula, Part, PartId};
 use paramcheck_text::index::IndexVec;
 
@@ -38,7 +39,12 @@ impl Builder<'_> {
             Modal::Diamond { is_weak, actions, inner } => {
                 let inner = self.part(inner);
                 let labels = match actions {
-                    Some(actions) => actions.iter().flat_map(|action| self.labels(action)).collect(),
+                    Some(actions) => actions
+                        .iter()
+                        .flat_map(|action| {
+                            if *is_weak && self.is_epsilon(action) { vec![TAU] } else { self.labels(action) }
+                        })
+                        .collect(),
                     None => self.system.labels.indices().collect(),
                 };
                 let modality = if *is_weak { Part::WeakStep } else { Part::Step };
@@ -62,6 +68,11 @@ impl Builder<'_> {
             negated.push(self.parts.push(Part::Not(disjunct)));
         }
         Part::Not(self.parts.push(Part::And(negated)))
+    }
+
+    /// Whether `action` is the Workbench's name for the empty observation, and not an action of the system.
+    fn is_epsilon(&self, action: &Action) -> bool {
+        print::action(action) == "eps" && self.resolution.matching(action).is_empty()
     }
 
     fn labels(&mut self, action: &Action) -> Vec<LabelId> {

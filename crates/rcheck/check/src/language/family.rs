@@ -18,6 +18,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_dispatch::concrete::relevant_scope;
+use paramcheck_driver::Declaration;
 use paramcheck_interface::{
     About, Bug, Certified, CheckResult, Checker, Choice, Crosscheck, Defined, Explanation, Extent, Failure,
     Family, Grown, Growth, Instances, Kind, Language, Model, Options, Property, PropertyId, Scope, Selection,
@@ -25,7 +26,7 @@ use paramcheck_interface::{
 };
 use paramcheck_rcheck_model::codes::meaning::{BAD_COUNT, NOT_REPLICABLE};
 use paramcheck_rcheck_model::model::{InstanceId, System};
-use paramcheck_rcheck_model::roster::{agent_named, instance_named};
+use paramcheck_rcheck_model::roster::{agent_named, instance_named, name_of_copy};
 use paramcheck_rcheck_model::{ast, parser};
 use paramcheck_rcheck_replication::{Replicated, Translation, Unit, UnitId};
 use paramcheck_text::diagnostic::{Code, Diagnostic};
@@ -138,6 +139,18 @@ impl Agents {
         self.formula(id).map_or_else(Vec::new, |formula| self.replicated.named(formula))
     }
 
+    /// Returns an error if a name in `formula` would denote an additional member in a larger system.
+    fn name_clash(&self, formula: &str) -> Option<Diagnostic> {
+        let RcheckModel { source, system, .. } = &self.base;
+        let mut members = self.groups().flat_map(|(_, group)| &group.instances);
+        let name = members.find_map(|id| name_of_copy(formula, &source.text, &system.instances[*id].name))?;
+        Some(error(
+            &NOT_REPLICABLE,
+            &format!("the name `{name}` is reserved for a copy of a replicated instance"),
+            "use another name, or declare this instance in the model",
+        ))
+    }
+
     /// Returns the property `fault`.
     fn fault(&self) -> PropertyId {
         let mut ids = self.base.goals.indices();
@@ -241,6 +254,9 @@ impl Model for Agents {
     }
 
     fn define(&mut self, text: &SourceFile, kind: Option<Kind>) -> Defined {
+        if let Some(error) = self.name_clash(Declaration::new(&text.text, "SPEC").formula) {
+            return Defined { property: None, diagnostics: vec![error] };
+        }
         let defined = self.base.define(text, kind);
         if let Some(id) = defined.property {
             let text = format!("{}\nSPEC {}", self.base.source.text, self.property(id).formula);

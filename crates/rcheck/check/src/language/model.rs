@@ -176,6 +176,10 @@ impl Model for RcheckModel {
         let longer = self
             .roster
             .load(&format!("{head}{}{after}", declaration.formula), parser_options(&self.settings));
+        let declared = self.properties.iter().filter(|property| property.span.is_some()).count();
+        if longer.system.as_ref().is_some_and(|longer| longer.specs.len() > declared + 1) {
+            return declaration.several();
+        }
         // The formula refers to the system by indices, so the extended text must define the same system.
         let spec = longer.system.and_then(|mut longer| {
             let mut specs = std::mem::replace(&mut longer.specs, self.system.specs.clone());

@@ -169,7 +169,8 @@ pub(super) fn prove(
                         }
                     }
                     Some(Diagnosis::NoCounterexample(size @ 1..)) => {
-                        remarks.push(induction::abstractions(&translation, *size))
+                        remarks.push(induction::abstractions(&translation, *size));
+                        task.advice = induction::advice_on_counts(&translation);
                     }
                     _ => remarks.push(obstacle_text(printer, obstacle)),
                 }

@@ -247,6 +247,14 @@ pub(super) fn advice(counterexample: &Counterexample) -> Advice {
     Advice { text: text.to_owned(), command: Vec::new() }
 }
 
+/// Returns the next step toward a proof with counts, whose counterexamples to induction often need many components.
+pub(super) fn advice_on_counts(translation: &Translation<'_>) -> Option<Advice> {
+    let text = "add an invariant with a `count` that says what remains true after a threshold is reached, or look for \
+                a counterexample with a larger --size";
+    let has_counts = translation.theory.fields.iter().any(|field| field.is_threshold());
+    has_counts.then(|| Advice { text: text.to_owned(), command: Vec::new() })
+}
+
 /// Says that instances up to this size have no counterexample to induction, and what the prover has abstracted.
 pub(super) fn abstractions(translation: &Translation<'_>, size: usize) -> String {
     let Translation { protocol, theory, .. } = translation;

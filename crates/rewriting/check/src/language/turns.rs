@@ -4,7 +4,7 @@ use std::ops::ControlFlow;
 
 use itertools::Itertools;
 use paramcheck_driver::schedule::{Turn, take_turns};
-use paramcheck_interface::{Bug, CheckResult, Failure, Inclusion};
+use paramcheck_interface::{Bug, CheckResult, Failure, Inclusion, Reason};
 use paramcheck_text::limits::{Budget, Instant, Stop};
 
 use super::instance::Selected;
@@ -91,6 +91,16 @@ impl<'s> Turns<'_, 's, '_> {
         if let Some(searched) = self.searched
             && (states <= searched || self.budget.check().is_err() || self.tasks.iter().all(is_done))
         {
+            // The limit on states of the earlier pass is not what ends the search.
+            if let Err(stop) = self.budget.check()
+                && states > searched
+            {
+                for (limit, _) in self.tasks.iter_mut().filter_map(|task| task.limit.as_mut()) {
+                    if limit.reason == Reason::StateLimit {
+                        *limit = stop.into();
+                    }
+                }
+            }
             return Ok(());
         }
         let begin = Instant::now();

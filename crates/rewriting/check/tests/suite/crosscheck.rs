@@ -263,7 +263,10 @@ fn a_proof_about_another_model_is_reported_as_a_contradiction() {
     let faulty = model(&text, &Settings::default());
     let found = faulty.family().unwrap().crosscheck(&[proof], 4, &Default::default(), &Budget::unlimited());
     let comparison = &found.comparisons[0];
-    assert!(!comparison.agrees && comparison.text.contains("a counterexample of size 3"), "{comparison:?}");
+    assert!(
+        !comparison.agrees && comparison.text.contains("a counterexample with 3 components"),
+        "{comparison:?}"
+    );
 }
 
 /// Exploration alone exposes a wrong proof by MONA.

@@ -37,7 +37,9 @@ fn search(
     fairness: &Fairness,
     limits: &Limits<'_>,
 ) -> Status<(), Refutation, Unknown> {
-    search_instance(&Exact::new(system), net, live, fairness, limits).expect("the lasso passes its recheck")
+    let mut system = system.clone();
+    system.fairness = fairness.clone();
+    search_instance(&Exact::new(&system), net, live, fairness, limits).expect("the lasso passes its recheck")
 }
 
 /// Searches an instance without limits.

@@ -262,7 +262,12 @@ fn sets_are_those_of_the_net() {
 #[test]
 fn invariants_are_those_of_the_net() {
     let mut counts = [[0, 0]; 8];
-    for (name, system) in every(11, 5, models(&["table1", "topologies", "classic"])) {
+    // Few models have an instance that the evaluator can handle, so start with the smallest.
+    let mut all = Vec::from_iter(models(&["table1", "topologies", "classic"]));
+    all.sort_by_key(|(_, system)| {
+        system.rules.len() + system.types.iter().map(|ty| ty.states.len()).sum::<usize>()
+    });
+    for (name, system) in all.into_iter().take(count(3, 10) as usize) {
         let normal = normalize(&system);
         for tree in small_trees(&normal.system, 2, 3) {
             let mut subject = Subject::new(&normal, tree);

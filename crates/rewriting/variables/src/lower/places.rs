@@ -238,7 +238,7 @@ pub(super) fn known_field(protocol: &Protocol, component: TypeId, name: &Ident) 
     field(protocol, component, &name.text).ok_or_else(|| {
         let ty = &protocol.architecture.types[component];
         let own = protocol.variables.iter().filter(|variable| variable.owner == Some(component));
-        let own = own.map(|variable| declared_name(variable));
+        let own = own.map(declared_name);
         let help = match ty.state_named(&name.text) {
             Some(_) => format!("`{0}` is a state; test it with `.state == {0}`", name.text),
             None => did_you_mean(&name.text, own)

@@ -5,10 +5,12 @@ use std::collections::BTreeMap;
 use itertools::Itertools;
 use paramcheck_driver::parse_parameter;
 use paramcheck_interface::{Bug, Extent, Failure, Model, Property, PropertyId};
+use paramcheck_rcheck_model::codes::meaning::TOO_LARGE;
 use paramcheck_rcheck_model::model::InstanceId;
 use paramcheck_rcheck_model::parser;
 use paramcheck_rcheck_model::roster::{Roster, instance_named};
 use paramcheck_rcheck_replication::{Unit, UnitId};
+use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::Idx;
 use paramcheck_text::source::SourceFile;
 
@@ -136,10 +138,13 @@ impl Agents {
         };
         let mut model = RcheckModel::new(source.clone(), system, roster, settings);
         for property in self.defined.keys().map(|id| self.property(*id)) {
-            model.define(
+            let defined = model.define(
                 &SourceFile::new("property", format!("{} = {}", property.name, property.formula)),
                 Some(property.kind),
             );
+            if let Some(error) = defined.diagnostics.into_iter().find(|error| error.code == &TOO_LARGE) {
+                return Err(Diagnostic { labels: Vec::new(), ..error }.into());
+            }
         }
         let mut fixed = Fixed { units: self.units_of(&model.roster), model };
         let sizes = self.groups().map(|(id, _)| fixed.size(id)).collect_vec();

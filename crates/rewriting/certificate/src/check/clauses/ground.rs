@@ -238,7 +238,7 @@ impl<'a> Ground<'a> {
     }
 
     /// Whether the results contradict the laws of equality, orders and functions.
-    pub(super) fn is_contradictory(mut self) -> Result<bool, Stop> {
+    pub(super) fn refute(mut self) -> Result<bool, Stop> {
         self.add_equality()?;
         for order in self.theory.sorts.iter().filter_map(|sort| sort.order).unique() {
             self.add_order(order)?;
@@ -251,7 +251,7 @@ impl<'a> Ground<'a> {
                 (0..place).for_each(|other| self.add_congruence(place, other));
             }
         }
-        self.problem.is_unsatisfiable()
+        self.problem.refute()
     }
 
     fn add_equality(&mut self) -> Result<(), Stop> {

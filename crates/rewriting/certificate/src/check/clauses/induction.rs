@@ -99,7 +99,7 @@ impl Checker<'_> {
                 }
             }
         }
-        Ok(ground.is_contradictory()?)
+        Ok(ground.refute()?)
     }
 
     /// Reads a bound on the weights of the components of `sort`. `constants` has the sorts of the constants.

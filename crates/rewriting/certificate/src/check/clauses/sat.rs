@@ -68,7 +68,7 @@ impl<'a> Problem<'a> {
         if self.clauses.len() < MAX_CLAUSES { self.solver.cb().budget.check() } else { Err(Stop::Work) }
     }
 
-    pub(super) fn is_unsatisfiable(mut self) -> Result<bool, Stop> {
+    pub(super) fn refute(mut self) -> Result<bool, Stop> {
         for clause in &self.clauses {
             self.solver.add_clause_reuse(&mut clause.clone());
         }

@@ -160,7 +160,8 @@ impl<'a> Search<'a> {
     }
 }
 
-/// Decides whether `net`, an instance of the system of `exact`, satisfies `live` under `fairness`.
+/// Decides whether `net`, an instance of the system of `exact`, satisfies `live` under `fairness`. That fairness may
+/// differ from the system's own only in its strengths, because `each` determines how steps are encoded.
 pub fn search_instance(
     exact: &Exact,
     net: &Net,

@@ -211,7 +211,6 @@ fn valid_models_have_every_kind_of_node_and_exceed_every_limit() {
         .collect_vec();
     assert!(missing.is_empty(), "never generated: {missing:?}");
     for limit in [
-        "64 values",
         "64 states",
         "4 components",
         "4 parameters",
@@ -254,6 +253,10 @@ fn exceeds(protocol: &Protocol, limit: Limit) -> bool {
                 .iter()
                 .any(|field| field.name == "big" && (12..20).contains(&field.range.all().count_ones()))
         }),
+        Limit::Counted => {
+            theory().is_some_and(|theory| theory.fields.iter().any(|field| field.is_threshold()))
+        }
+        Limit::Coefficient => has_no_theory("a number that is too large"),
         Limit::Unrolling => has_no_theory("`t` has too many values"),
         Limit::FormulaSize | Limit::FormulaDepth => has_no_theory("an expression is too large"),
         Limit::Fields => has_no_theory("too many variables"),
@@ -311,6 +314,26 @@ fn the_translations_are_valid_beyond_the_limits_of_fields_and_steps() {
 fn the_translations_are_valid_beyond_the_limits_of_expressions() {
     use Limit::*;
     validate_beyond(&[Assignments, Lets, Unrolling, FormulaSize, FormulaDepth, Cases, Premises]);
+}
+
+#[test]
+fn the_translations_are_valid_beyond_the_limits_of_counts() {
+    validate_beyond(&[Limit::Counted, Limit::Coefficient]);
+}
+
+/// A random protocol has too few component types to reach this limit.
+#[test]
+fn the_product_declines_a_step_that_involves_too_many_types() {
+    let declines = |count| {
+        let types = (0..count).map(|i| format!("component T{i} {{ var on: bool = false; }}")).join(" ");
+        let parts = (0..count).map(|i| format!("T{i}")).join(", ");
+        let block = (0..count).map(|i| format!("for t in T{i} {{ t.on := true; }}")).join(" ");
+        let protocol =
+            load(&format!("{types} system many {parts}; action go() {{ {block} }}")).protocol.unwrap();
+        Product::new(&protocol, &[], Variables::All, &Budget::unlimited())
+            .is_err_and(|reason| reason.to_string().contains("too many transitions"))
+    };
+    assert_eq!([2, 17].map(declines), [false, true]);
 }
 
 #[test]

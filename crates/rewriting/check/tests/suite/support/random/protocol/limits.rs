@@ -53,6 +53,10 @@ pub(crate) enum Limit {
     Valuations,
     /// The variables that a projection tries to keep. `wide` comes last.
     Kept,
+    /// The bound on a count that quantifiers express.
+    Counted,
+    /// The numbers in a threshold.
+    Coefficient,
 }
 
 /// The parts of a model that exceed a limit.
@@ -96,6 +100,8 @@ impl Limit {
             Limit::Work => 250,
             Limit::Valuations => 300,
             Limit::Kept => 30,
+            Limit::Counted => 4,
+            Limit::Coefficient => 33_000,
         }
     }
 
@@ -204,6 +210,8 @@ impl Limit {
             ),
             // The guard is always true.
             Limit::Valuations => excess(format!("var big, wide: 0..{n} = 0;"), "big + wide <= 600", ""),
+            Limit::Counted => excess("", format!("count(t in A: t.state == a0) >= {n}"), ""),
+            Limit::Coefficient => excess("", format!("{} * count(t in A: t.state == a0) > #A", n * n), ""),
             Limit::Kept => excess(
                 format!(
                     "var big: 0..1500 = any; var {}, wide: bool = true;",
