@@ -164,7 +164,7 @@ fn random_systems() {
         shared[1] +=
             usize::from(is_shared(&["check", &file(&folder, &format!("{seed}.{extension}"), text + checks)]));
     }
-    assert!(shared.iter().all(|count| *count as u64 > scale::count(0, 2)), "{shared:?}");
+    scale::assert_enough!(shared.iter().all(|count| *count as u64 > scale::count(0, 2)), "{shared:?}");
 }
 
 #[test]
