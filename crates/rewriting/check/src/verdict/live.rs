@@ -1,14 +1,17 @@
 //! Verdicts on liveness properties of rewriting systems, for all sizes.
 //!
-//! The levels of [`fairness`] are tried in order, weakest first. At each level, a short [`search`] of
-//! the smallest instances comes first. Then the direct engine runs, and the instance of each limit that it
-//! cannot refute is searched. A proof is the verdict once the checker accepts it under that level. A lasso is
+//! The levels of [`fairness`] are tried in order, weakest first. Each level takes the turns of `order` that apply to
+//! liveness: the [`search`] of instances, and the direct engine. The instance of each limit that the engine cannot refute
+//! is searched too. A proof is the verdict once the checker accepts it under that level. A lasso is
 //! checked against the reference semantics, and is the verdict only at the last level.
 
 mod fairness;
 mod search;
 
+use std::ops::ControlFlow;
+
 pub use fairness::{below, granted, level, ltl_assumption, strongest};
+use paramcheck_driver::schedule::take_turns;
 use paramcheck_interface::{Bug, Fairness as Level, Reason, Unknown};
 use paramcheck_rewriting_certificate::check;
 use paramcheck_rewriting_certificate::check::live::Claim;
@@ -26,15 +29,17 @@ use paramcheck_text::limits::{Budget, Instant, Phase, Stop};
 pub use search::search_instance;
 
 use self::search::Search;
-use super::order::{scaled, work_limit};
+use super::order::{Method, TURNS, scaled, work_limit};
 use super::protocol::temporal::Refutation;
 use super::recheck::accepted;
 use super::rewriting::{engine_budget, not_proved, smallest};
 use super::vacuity::entered;
 use super::{Explored, InvariantChoice, Status, Tuning, clauses};
 
-/// The number of markings visited before the engine runs.
-const FIRST_STATES: usize = 300;
+/// The number of states of a safety search that cost as much as one marking of a search for a lasso.
+const MARKING_COST: usize = 10;
+/// The number of markings by which the search advances for each limit that the engine cannot refute.
+const STATES_PER_LIMIT: usize = 300;
 /// The state limit of searches that the verdict does not depend on.
 const SIDE_STATES: usize = 3_000;
 /// The maximum number of joins per proof attempt, at the last fairness level and below it.
@@ -198,6 +203,15 @@ fn fallback(
 
 type LivenessStatus = Status<LivenessProved, LivenessViolated, LivenessUnknown>;
 
+/// The result of a failed proof under one fairness level.
+#[derive(Default)]
+struct Open {
+    /// The reason. It is absent if the engine, or the checker, has met too many kinds of infinite runs.
+    why: Option<Unknown>,
+    /// The last limit that the engine could not refute.
+    limit: Option<Limit>,
+}
+
 /// The state of one call of [`decide`].
 struct Query<'a> {
     system: &'a System,
@@ -243,31 +257,33 @@ impl Query<'_> {
     fn fairness_level(&mut self, fairness: &Fairness, is_last: bool) -> Result<LivenessStatus, Bug> {
         let options = self.options;
         self.search.raise(fairness);
-        self.search.sweep(FIRST_STATES);
-        // The reason is absent if the engine, or the checker, has met too many kinds of infinite runs.
-        let (mut why, limit) = match self.prove(fairness, is_last) {
-            LivenessOutcome::Proved(certificate) => {
-                options.budget.progress.enter(Phase::Certifying);
-                let checked =
-                    check::live::check(self.system, self.live, fairness, &certificate, &options.budget);
-                let Err(stop) = accepted(&self.live.name, checked)? else {
-                    let fairness = fairness.clone();
-                    let is_vacuous = self.is_vacuous()?;
-                    return Ok(Status::Proved(LivenessProved { fairness, certificate, is_vacuous }));
-                };
-                ((stop != Stop::Work).then(|| stop.into()), None)
-            }
-            LivenessOutcome::Open { limit, stopped: Some(Stop::Work) } if options.is_bounded => {
-                (Some(work_limit()), limit)
-            }
-            LivenessOutcome::Open { limit, stopped } => (stopped.map(Unknown::from), limit),
-        };
-        options.budget.progress.enter(Phase::Exploring);
         let states = if is_last { usize::MAX } else { SIDE_STATES };
-        self.search.sweep(states);
-        if let Some(limit) = &limit {
-            why.get_or_insert(not_proved(self.search.holds_in(&limit.tree, states)));
+        let mut open = Open::default();
+        let proved = take_turns::<_, _, Bug>(&TURNS, |turn| {
+            match (turn.method, turn.work) {
+                (Method::Instances, Some(work)) => self.search.sweep(work as usize / MARKING_COST),
+                (Method::Instances, None) => {
+                    options.budget.progress.enter(Phase::Exploring);
+                    self.search.sweep(states);
+                }
+                (Method::Product, None) => match self.prove_and_check(fairness, is_last)? {
+                    Ok(proved) => return Ok(ControlFlow::Break(proved)),
+                    Err(failure) => open = failure,
+                },
+                (Method::SuspectInstances, _) => {
+                    if let Some(limit) = &open.limit {
+                        open.why.get_or_insert(not_proved(self.search.holds_in(&limit.tree, states)));
+                    }
+                }
+                // The other methods are for safety or for variables, so the engine needs no brief turn before them.
+                _ => {}
+            }
+            Ok(ControlFlow::Continue(()))
+        })?;
+        if let Some(proved) = proved {
+            return Ok(Status::Proved(proved));
         }
+        let Open { why, limit } = open;
         if let Some(violated) = self.search.violation()? {
             return Ok(Status::Violated(violated));
         }
@@ -276,6 +292,33 @@ impl Query<'_> {
             Unknown::new(Reason::Inconclusive, "not proved (too many kinds of infinite runs)")
         });
         Ok(Status::Unknown(LivenessUnknown { why, limit, explored: self.search.explored }))
+    }
+
+    /// Runs the engine, and the checker on its certificate.
+    fn prove_and_check(
+        &mut self,
+        fairness: &Fairness,
+        is_last: bool,
+    ) -> Result<Result<LivenessProved, Open>, Bug> {
+        let options = self.options;
+        let certificate = match self.prove(fairness, is_last) {
+            LivenessOutcome::Proved(certificate) => certificate,
+            LivenessOutcome::Open { limit, stopped: Some(Stop::Work) } if options.is_bounded => {
+                return Ok(Err(Open { why: Some(work_limit()), limit }));
+            }
+            LivenessOutcome::Open { limit, stopped } => {
+                return Ok(Err(Open { why: stopped.map(Unknown::from), limit }));
+            }
+        };
+        options.budget.progress.enter(Phase::Certifying);
+        let checked = check::live::check(self.system, self.live, fairness, &certificate, &options.budget);
+        Ok(match accepted(&self.live.name, checked)? {
+            Ok(()) => {
+                Ok(LivenessProved { fairness: fairness.clone(), certificate, is_vacuous: self.is_vacuous()? })
+            }
+            Err(Stop::Work) => Err(Open::default()),
+            Err(stop) => Err(Open { why: Some(stop.into()), limit: None }),
+        })
     }
 
     /// Runs the engine, unless a counterexample is already known.
@@ -287,7 +330,7 @@ impl Query<'_> {
         // The longer the engine takes, the further the search goes.
         let mut is_real = |limit: &Limit| {
             self.search.holds_in(&limit.tree, SIDE_STATES);
-            self.search.sweep(FIRST_STATES);
+            self.search.sweep(STATES_PER_LIMIT);
             self.search.is_violated()
         };
         let violation = &self.live.form.violation(self.system);
