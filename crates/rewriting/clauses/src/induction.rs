@@ -5,7 +5,8 @@
 //! counterexample to induction there yields a guess that excludes its first state (`views`), or else refutes the claim.
 //! A claim without one goes to the [refuter](crate::refute), whose proof says which other claims are needed.
 //!
-//! This file does the bookkeeping, and `infer` the work on one obligation. `counterexample` explains a failure.
+//! This file does the bookkeeping. `written` works on the obligations without guesses, and `infer` with them.
+//! `counterexample` explains a failure.
 
 mod counterexample;
 mod counts;
@@ -14,25 +15,31 @@ mod infer;
 mod instances;
 mod topology;
 mod views;
+mod written;
 
 pub use counterexample::{Counterexample, Diagnosis};
+use finite::Finite;
 pub(crate) use infer::infer;
 use itertools::Itertools;
 use paramcheck_rewriting_model::logic::formula::Formula;
 use paramcheck_rewriting_model::logic::obligation::Obligation;
 use paramcheck_rewriting_model::logic::proof::{Induction, Inference, Lemma, Proof, Provenance, Refutation};
 use paramcheck_rewriting_model::logic::theory::{FieldId, Meaning, StepId};
+use paramcheck_rewriting_model::logic::threshold::Time;
 use paramcheck_text::graph::reachable;
 use paramcheck_text::limits::Stop;
 use rustc_hash::FxHashSet;
+pub(crate) use written::as_written;
 
 use crate::cover::ClauseId;
 use crate::cube::{Cube, Pattern};
-use crate::refute::{Arithmetic, Premise, Refuter};
+use crate::refute::{Arithmetic, Premise};
+use crate::samples::algebra::Setting;
+use crate::sat::Lit;
 use crate::search::{Ending, Search};
 
-/// The work for one obligation of properties that are tried as they are written.
-const WORK: u64 = 1_000_000;
+/// The work for encoding the steps of one instance.
+const ENCODING_WORK: u64 = 5_000_000;
 /// The generation of the elements that most refutations stay within.
 const GENERATION: usize = 2;
 
@@ -58,6 +65,26 @@ enum Duty {
     Error(usize, Formula),
 }
 
+impl Duty {
+    fn failure(&self) -> Failure {
+        match self {
+            Duty::Start => Failure::Initial,
+            Duty::Step(step) => Failure::After(Some(*step)),
+            Duty::Error(..) => Failure::Allowed,
+        }
+    }
+}
+
+/// The state in which a counterexample violates a claim.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Failure {
+    Initial,
+    /// The state after this step, or after any step.
+    After(Option<StepId>),
+    /// A state that satisfies the lemmas.
+    Allowed,
+}
+
 /// A lemma, or the claim that the lemmas exclude an error.
 struct Claim {
     source: Source,
@@ -75,6 +102,8 @@ struct Claims {
     all: Vec<Claim>,
     /// The clauses that have been proved without them.
     clauses: Vec<(ClauseId, Formula)>,
+    /// The initial condition, and the part of it that no step changes.
+    start: Formula,
     axiom: Formula,
     laws: Vec<Formula>,
     arithmetic: Arithmetic,
@@ -91,6 +120,13 @@ struct Task {
 fn closure_order(search: &Search<'_>) -> Option<FieldId> {
     let is_closure = |field: &FieldId| matches!(search.theory.fields[*field].meaning, Meaning::Closure(_));
     search.relations.iter().any(is_closure).then_some(search.theory.left)
+}
+
+impl Search<'_> {
+    /// Returns the setting of the sampled instance at this position.
+    fn setting(&self, instance: usize) -> Setting<'_> {
+        Setting { theory: &self.theory, instance: &self.samples.instances[instance], effort: &self.effort }
+    }
 }
 
 fn lemmas_of(refutation: &Refutation) -> impl Iterator<Item = usize> {
@@ -122,6 +158,7 @@ impl Claims {
         let mut claims = Claims {
             all: Vec::new(),
             clauses: Vec::new(),
+            start: theory.start(),
             axiom: theory.axiom(),
             laws: theory.laws(),
             arithmetic: Arithmetic::default(),
@@ -271,6 +308,46 @@ impl Claims {
         premises
     }
 
+    /// Returns the assumptions under which the models of `finite` are counterexamples to a claim. They begin with one for
+    /// each of `lemmas`.
+    fn assumptions(
+        &self,
+        finite: &mut Finite,
+        setting: Setting<'_>,
+        claim: usize,
+        failure: Failure,
+        lemmas: &[usize],
+    ) -> Result<Vec<Lit>, Stop> {
+        let lemmas = lemmas.iter().map(|lemma| &self.all[*lemma].formula);
+        let clauses = self.clauses.iter().map(|(_, clause)| clause);
+        let initial = if failure == Failure::Initial { &self.start } else { &self.axiom };
+        let given = lemmas.chain(clauses).chain([initial]);
+        let mut assumptions: Vec<_> =
+            given.map(|formula| finite.encode(setting, formula, Time::Before)).try_collect()?;
+        let violation = self.all[claim].formula.negated();
+        if let Failure::After(step) = failure {
+            assumptions.push(step.map_or(finite.moves, |step| finite.steps[step]));
+            assumptions.push(finite.encode(setting, &violation, Time::After)?);
+        } else {
+            assumptions.push(finite.encode(setting, &violation, Time::Before)?);
+        }
+        Ok(assumptions)
+    }
+
+    /// Whether the solver finds a counterexample to a claim in `finite`. It is then the last model.
+    fn has_counterexample(
+        &self,
+        finite: &mut Finite,
+        setting: Setting<'_>,
+        claim: usize,
+        failure: Failure,
+        conflicts: usize,
+    ) -> Result<bool, Stop> {
+        let lemmas = self.lemmas().map(|(position, _)| position).filter(|_| failure != Failure::Initial);
+        let assumptions = self.assumptions(finite, setting, claim, failure, &lemmas.collect_vec())?;
+        Ok(finite.sat.solve(&assumptions, conflicts, setting.effort)? == Some(true))
+    }
+
     /// Records the proof of each property whose obligations are all refuted.
     fn conclude(&self, search: &Search<'_>, endings: &mut Endings) {
         for root in self.roots() {
@@ -308,40 +385,4 @@ impl Claims {
         let assumed = clauses.iter().map(|position| self.clauses[*position].0).collect_vec();
         Proof { induction: Some(induction), ..search.proof_of(&assumed) }
     }
-}
-
-/// Proves the wanted invariants if they are inductive together with some of the others, without samples or guesses. It
-/// ends as soon as one of them fails, so that it costs little if a search is needed.
-pub(crate) fn as_written(search: &Search<'_>, endings: &mut Endings) -> Result<(), Stop> {
-    if !search.properties.iter().any(|property| property.is_invariant()) {
-        return Ok(());
-    }
-    let mut claims = Claims::new(search, endings);
-    let invariants = claims
-        .roots()
-        .filter(|root| {
-            claims.all[*root].property().is_some_and(|position| search.properties[position].is_invariant())
-        })
-        .collect_vec();
-    while let Some(task) = claims
-        .task(&claims.support(invariants.clone()))
-        .or_else(|| claims.task(&claims.support(claims.roots())))
-    {
-        let obligation = claims.obligation(search, task);
-        let premises = claims.premises(search, task, &obligation.formula);
-        let refute = || {
-            Ok(Refuter::new(&obligation, &premises, &claims.arithmetic, &search.effort)?
-                .run(GENERATION)?
-                .ok())
-        };
-        match search.effort.at_most(WORK, refute)?.flatten() {
-            Some(refutation) => claims.record(task, refutation),
-            None => claims.drop(task.claim),
-        }
-        if invariants.iter().any(|root| claims.all[*root].is_dropped) {
-            return Ok(());
-        }
-    }
-    claims.conclude(search, endings);
-    Ok(())
 }

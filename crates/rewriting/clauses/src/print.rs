@@ -123,7 +123,8 @@ impl Printer<'_> {
         lines
     }
 
-    fn has_variable(&self, cube: &Cube) -> bool {
+    /// Whether a cube is about more than the topology.
+    pub fn has_variable(&self, cube: &Cube) -> bool {
         cube.literals.iter().any(|(atom, _)| match &self.theory.fields[atom.field].meaning {
             Meaning::Witness(cubes) => cubes.iter().any(|cube| self.has_variable(cube)),
             meaning => matches!(meaning, Meaning::Variable { .. } | Meaning::Threshold(_)),

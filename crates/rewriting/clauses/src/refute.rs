@@ -154,6 +154,13 @@ impl<'a> Refuter<'a> {
         }
     }
 
+    /// Whether the structure that [`run`](Self::run) has returned for this limit would also be the result for any higher
+    /// limit, because no element is young enough to be affected by it.
+    pub(crate) fn is_saturated(&self, max_generation: usize) -> bool {
+        let youngest = self.ground.constants.iter().map(|constant| constant.generation).fold(0, usize::max);
+        youngest + LAW_DELAY <= max_generation
+    }
+
     /// Makes the cheapest inferences that exclude `structure`. Returns whether there are any.
     fn refine(&mut self, structure: &Structure<'_>, max_generation: usize) -> Result<bool, Stop> {
         let before = self.facts.len();

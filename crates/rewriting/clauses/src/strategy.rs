@@ -79,8 +79,11 @@ impl<'a> Strategy<'a> {
         self.search.effort.allow(WORK);
         let prepared = self.prepare();
         let has_samples = self.search.effort.unless_spent(prepared)?.is_some();
-        if matches!(self.depth, Depth::Broad | Depth::Thorough) {
-            self.phase(|strategy| induction::as_written(&strategy.search, &mut strategy.endings))?;
+        if matches!(self.depth, Depth::Written | Depth::Broad | Depth::Thorough) {
+            induction::as_written(&mut self.search, &mut self.endings, self.depth)?;
+        }
+        if self.depth == Depth::Written {
+            return Ok(());
         }
         // A threshold variable has no pre-image.
         let theory = &self.search.theory;
@@ -160,6 +163,9 @@ impl<'a> Strategy<'a> {
             .flat_map(|formula| formula.atoms());
         let is_relation = |field: &FieldId| theory.fields[*field].is_topological();
         *relations = tested.map(|atom| atom.field).filter(is_relation).sorted().dedup().collect();
+        if self.depth == Depth::Written && relations.is_empty() {
+            return Ok(());
+        }
         let is_link = |field: &FieldId| {
             matches!(theory.fields[*field].meaning, Meaning::Bound(_))
                 && theory.fields[*field].arguments.len() > 1

@@ -139,10 +139,7 @@ pub(super) fn certify(
         }
         (Certificate::Clauses(clauses), Goal::Safety(violation)) if is_plain => {
             let error = net_error(property, violation);
-            (
-                check::clauses::check_system(system, &error, &clauses, budget),
-                by_clauses(clauses.clauses.len()),
-            )
+            (check::clauses::check_system(system, &error, &clauses, budget), by_clauses(clauses.size()))
         }
         (Certificate::Liveness(certificate), Goal::Temporal(temporal @ Temporal::Liveness(live)))
             if is_plain =>

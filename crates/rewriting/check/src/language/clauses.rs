@@ -11,7 +11,6 @@ use paramcheck_rewriting_clauses::{Depth, Obstacle, Outcome, Outcomes, smt};
 use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_model::logic::cube::Cube;
 use paramcheck_rewriting_model::logic::formula::Formula;
-use paramcheck_rewriting_model::logic::proof::{Proof, Provenance};
 use paramcheck_rewriting_model::logic::theory::StepId;
 use paramcheck_rewriting_model::syntax::vocabulary::Rewriting;
 use paramcheck_rewriting_model::tree::RewritingTree;
@@ -28,7 +27,7 @@ use super::properties::Goal;
 use super::semantics::Reference;
 use super::sweep::{Attempt, Sweep, Task, Totals};
 use super::{induction, words};
-use crate::verdict::protocol::clauses::{Claim, Searched, search};
+use crate::verdict::protocol::clauses::{Claim, Searched, StatedLemmas, search, stated_lemmas};
 use crate::verdict::protocol::walk::Walk;
 use crate::verdict::protocol::{Violation, walk};
 
@@ -129,7 +128,7 @@ pub(super) fn prove(
                         .map(str::to_owned)
                         .into_iter()
                         .chain(printer.proof(proof, &mut numbers))
-                        .chain(stated_lemmas(proof, &claims))
+                        .chain(stated_lemmas(printer, proof, &claims).as_ref().map(lemma_comment))
                         .collect(),
                     ..Evidence::default()
                 };
@@ -182,18 +181,11 @@ pub(super) fn prove(
 }
 
 /// Names the model's own invariants that a proof uses, as a comment.
-fn stated_lemmas(proof: &Proof, claims: &[Claim<'_>]) -> Option<String> {
-    let names = proof.lemmas().iter().filter_map(|lemma| match lemma.provenance {
-        Provenance::Property(position) => Some(format!("`{}`", claims[position].name)),
-        Provenance::Clause(_) => None,
-    });
-    let names = names.collect_vec();
-    let is_alone = names.len() == proof.clauses.len() + proof.lemmas().len();
-    let listed = words::listed(&names.iter().dedup().collect_vec());
-    match names[..] {
-        [] => None,
-        _ if is_alone => Some(format!("// inductive as written: {listed}")),
-        _ => Some(format!("// together with {listed}")),
+pub(super) fn lemma_comment(stated: &StatedLemmas) -> String {
+    let listed = words::listed(&stated.names.iter().map(|name| format!("`{name}`")).collect_vec());
+    match stated.are_inductive {
+        true => format!("// inductive as written: {listed}"),
+        false => format!("// together with {listed}"),
     }
 }
 

@@ -18,6 +18,7 @@ use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_text::limits::Budget;
 
 use super::certificate::SystemVerdict;
+use super::clauses::lemma_comment;
 use super::instance::Instance;
 use super::pictures::Scene;
 use super::{pictures, sizes, words};
@@ -50,7 +51,11 @@ pub(super) fn explain(
     match SystemVerdict::of(result) {
         Some(SystemVerdict::Safety(verdict)) => match &verdict.status {
             Status::Proved(Proved { clauses: Some(proof), .. }) => {
-                Ok(Explanation { remarks: proof.invariant.clone(), ..Explanation::default() })
+                let stated = proof.stated.as_ref().map(lemma_comment);
+                Ok(Explanation {
+                    remarks: proof.invariant.iter().cloned().chain(stated).collect(),
+                    ..Explanation::default()
+                })
             }
             Status::Proved(proved) if !proved.network().is_empty() => Ok(network(proved)),
             Status::Proved(_) => explainer.safety_proof(verdict, chosen),

@@ -132,5 +132,5 @@ fn conclude(
 /// Describes the method of a proof.
 pub(super) fn proof(certificate: &RankingCertificate) -> Proof {
     let proofs = certificate.rankings.iter().flat_map(|ranking| &ranking.proofs);
-    Proof { method: "ranking".to_owned(), ..by_clauses(proofs.map(|proof| proof.clauses.len()).sum()) }
+    Proof { method: "ranking".to_owned(), ..by_clauses(proofs.map(|proof| proof.size()).sum()) }
 }

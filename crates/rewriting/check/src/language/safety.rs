@@ -94,7 +94,7 @@ pub(super) fn proof_details(proved: &Proved) -> Vec<Detail> {
     let mut details = Vec::from_iter(dropped(proved.dropped));
     let lemmas =
         proved.certificate.iter().map(|own| ("lemmas", own.lemmas.len())).filter(|(_, count)| *count > 0);
-    let clauses = proved.clauses.iter().map(|own| ("clauses", own.certificate.clauses.len()));
+    let clauses = proved.clauses.iter().map(|own| ("clauses", own.certificate.size()));
     details.extend(
         lemmas.chain(clauses).map(|(key, count)| Detail::verbose(key, grouped(count)).with_value(count)),
     );

@@ -237,10 +237,13 @@ impl BoundedExplorer for Explorer<'_> {
     }
 
     fn proves(&mut self, depth: Depth) -> bool {
+        if depth > Depth::Written && self.proves(Depth::Written) {
+            return true;
+        }
         if self.reached.is_none() && matches!(self.by_clauses, Ok(None)) && self.depth < Some(depth) {
             self.budget.progress.enter(Phase::Proving);
-            (self.by_clauses, self.depth) =
-                (clauses::prove(self.system, self.error, depth, self.budget), Some(depth));
+            self.by_clauses = clauses::prove(self.system, self.error, depth, self.budget);
+            self.depth = Some(depth);
         }
         !matches!(self.by_clauses, Ok(None))
     }

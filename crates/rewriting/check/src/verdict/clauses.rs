@@ -37,10 +37,11 @@ use paramcheck_rewriting_variables::theory::Translation;
 use paramcheck_text::limits::Budget;
 
 use crate::verdict::bounded_exploration::{STATES_PER_INSTANCE, SeesFirings, each_net};
-use crate::verdict::protocol::clauses::{Claim, Searched, search};
+use crate::verdict::protocol::clauses::{Claim, Searched, StatedLemmas, search, stated_lemmas};
 
-/// The maximum number of other properties of the model that serve as lemmas.
+/// The maximum number of other properties of the model that serve as lemmas: in a search, and as they are written.
 const MAX_OTHERS: usize = 8;
+const MAX_WRITTEN: usize = 200;
 
 /// The maximum number of states of all types together, for which lemmas are conjectured.
 const MAX_PLACES: usize = 200;
@@ -69,6 +70,8 @@ pub struct ClauseProof {
     pub certificate: ClauseCertificate,
     /// The clauses, as lines of text in the model's language.
     pub invariant: Vec<String>,
+    /// The model's own invariants that the proof uses.
+    pub stated: Option<StatedLemmas>,
 }
 
 /// A proof whose certificate the checker has accepted.
@@ -77,6 +80,8 @@ struct Accepted<'a> {
     /// The names that the embedding has introduced.
     notes: &'a [String],
     claim: &'a Claim<'a>,
+    /// All claims, including those that are only lemmas.
+    claims: &'a [Claim<'a>],
     proof: &'a Proof,
     certificate: ClauseCertificate,
 }
@@ -117,14 +122,20 @@ fn prove_all<T: Clone>(
         itertools::izip!(positions, &claims, &outcomes.outcomes, certificates)
     {
         if let (Outcome::Proved(proof), Some(Ok(certificate))) = (outcome, certificate) {
-            proofs[position] =
-                Some(finish(Accepted { printer, notes: &embedding.notes, claim, proof, certificate }));
+            proofs[position] = Some(finish(Accepted {
+                printer,
+                notes: &embedding.notes,
+                claim,
+                claims: &claims,
+                proof,
+                certificate,
+            }));
         }
     }
     Ok(proofs)
 }
 
-/// Like [`prove_all`] for one error. At full depth, the other errors of the system serve as lemmas.
+/// Like [`prove_all`] for one error. The other errors of the system serve as lemmas, except in a short search.
 fn prove_one<T: Clone>(
     system: &System,
     error: &NamedError,
@@ -132,8 +143,12 @@ fn prove_one<T: Clone>(
     budget: &Budget,
     finish: impl Fn(Accepted<'_>) -> T,
 ) -> Result<Option<T>, Bug> {
-    let others =
-        system.errors.iter().filter(|other| *other != error && depth == Depth::Full).take(MAX_OTHERS);
+    let count = match depth {
+        Depth::Written => MAX_WRITTEN,
+        Depth::Quick | Depth::Broad => 0,
+        Depth::Full | Depth::Thorough => MAX_OTHERS,
+    };
+    let others = system.errors.iter().filter(|other| *other != error).take(count);
     Ok(prove_all(system, std::slice::from_ref(error), &others.collect_vec(), depth, budget, finish)?
         .pop()
         .flatten())
@@ -146,10 +161,21 @@ pub(crate) fn prove(
     depth: Depth,
     budget: &Budget,
 ) -> Result<Option<ClauseProof>, Bug> {
-    prove_one(system, error, depth, budget, |Accepted { printer, notes, proof, certificate, .. }| {
-        let notes = notes.iter().map(|note| format!("// {note}"));
-        ClauseProof { certificate, invariant: notes.chain(printer.proof(proof, &mut (1..))).collect() }
-    })
+    prove_one(
+        system,
+        error,
+        depth,
+        budget,
+        |Accepted { printer, notes, claims, proof, certificate, .. }| {
+            let notes = notes.iter().map(|note| format!("// {note}"));
+            let lines = notes.chain(printer.proof(proof, &mut (1..)));
+            ClauseProof {
+                certificate,
+                invariant: lines.collect(),
+                stated: stated_lemmas(printer, proof, claims),
+            }
+        },
+    )
 }
 
 /// Returns the obligations of a proof by clauses that `error` is unreachable, in SMT-LIB, or `None` if no such proof is
@@ -158,9 +184,12 @@ pub(crate) fn prove(
 /// # Errors
 /// The checker rejects the proof.
 pub fn obligations(system: &System, error: &NamedError, budget: &Budget) -> Result<Option<String>, Bug> {
-    prove_one(system, error, Depth::Full, budget, |Accepted { printer, claim, proof, .. }| {
-        smt::obligations(printer.theory, &claim.property.goal, proof)
-    })
+    let script = |depth| {
+        prove_one(system, error, depth, budget, |Accepted { printer, claim, proof, .. }| {
+            smt::obligations(printer.theory, &claim.property.goal, proof)
+        })
+    };
+    [Depth::Written, Depth::Full].into_iter().find_map(|depth| script(depth).transpose()).transpose()
 }
 
 type Place = (TypeId, StateId);

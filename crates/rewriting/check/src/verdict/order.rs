@@ -17,9 +17,10 @@ pub(crate) enum Method {
     Instances,
     /// A linear invariant that weighs the values of a counter variable.
     Counter,
-    /// Clause invariants.
+    /// Clause invariants. The model's own invariants are first tried as they are written.
     Clauses,
-    /// Sets of states of the product, in which the variables are multiplied out. This includes liveness proofs.
+    /// Sets of states of the product, in which the variables are multiplied out. This includes liveness proofs,
+    /// for which a model without variables is its own product.
     Product,
     /// Rankings and helpful actions, for liveness with variables. Clause invariants prove their lemmas.
     Ranking,

@@ -147,7 +147,9 @@ impl Query<'_, '_> {
                 // The long searches follow in `settle`, which MONA's results pass through too.
                 Method::Instances if turn.work.is_none() => {}
                 Method::SuspectInstances => {}
-                _ if !options.invariants.clauses || !suits_clauses(&outcome) => {}
+                _ if !options.invariants.clauses => {}
+                Method::Clauses if !suits_clauses(&outcome) => _ = explorer.proves(Depth::Written),
+                _ if !suits_clauses(&outcome) => {}
                 Method::Instances => _ = explorer.finds(work as usize),
                 Method::Clauses if turn.work.is_some() => _ = explorer.proves(Depth::Quick),
                 Method::Clauses => _ = explorer.proves(Depth::Full),

@@ -12,7 +12,8 @@ use paramcheck_rewriting_variables::product::Goal;
 use paramcheck_rewriting_variables::semantics::{Interpreter, Step};
 use paramcheck_text::limits::Stop;
 
-use super::infer::{Encoded, Failure, Prover};
+use super::Failure;
+use super::infer::{Encoded, Prover};
 use super::views::{Template, Views};
 use super::{Claim, Source};
 use crate::search::{Ending, Search};
@@ -143,7 +144,14 @@ impl Prover<'_, '_> {
         let mut spurious = Vec::new();
         while spurious.len() < MAX_TRIES {
             let lemmas = self.assumed(width);
-            let mut assumptions = self.assumptions(encoded, claim, failure, &lemmas)?;
+            let setting = self.search.setting(self.encoded[encoded].instance);
+            let mut assumptions = self.claims.assumptions(
+                &mut self.encoded[encoded].finite,
+                setting,
+                claim,
+                failure,
+                &lemmas,
+            )?;
             assumptions.extend_from_slice(&spurious);
             let sat = &mut self.encoded[encoded].finite.sat;
             let result = sat.solve(&assumptions, MAX_CONFLICTS, &self.search.effort)?;

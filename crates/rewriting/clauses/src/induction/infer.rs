@@ -3,17 +3,16 @@
 mod testing;
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::formula::Formula;
 use paramcheck_rewriting_model::logic::proof::Refutation;
-use paramcheck_rewriting_model::logic::theory::{FieldId, StepId};
+use paramcheck_rewriting_model::logic::theory::FieldId;
 use paramcheck_rewriting_model::logic::threshold::Time;
 use paramcheck_text::limits::Stop;
 
 use super::finite::Finite;
-use super::topology::impossible_shape;
+use super::topology::{impossible_shape, shape_relations};
 use super::views::{Template, Unwanted, Views};
 use super::{
-    Claim, Claims, Diagnosis, Duty, Endings, GENERATION, Source, Task, counts, instances, lemmas_of,
+    Claim, Claims, Diagnosis, Duty, Endings, Failure, GENERATION, Source, Task, counts, instances, lemmas_of,
 };
 use crate::cube::{Cube, Pattern};
 use crate::refute::Refuter;
@@ -39,16 +38,6 @@ struct Limits {
 const CONFLICTS: [usize; 3] = [100, 400, 2_000];
 const BRIEF: Limits = Limits { generation: GENERATION, work: 2_000_000 };
 const LONG: Limits = Limits { generation: 2 * GENERATION, work: 20_000_000 };
-
-/// The state in which a counterexample violates a claim.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Failure {
-    Initial,
-    /// The state after this step, or after any step.
-    After(Option<StepId>),
-    /// A state that satisfies the lemmas.
-    Allowed,
-}
 
 /// The result of the refuter.
 enum Refuted {
@@ -78,7 +67,6 @@ pub(super) struct Prover<'s, 'a> {
     /// The amount of spent work at which more samples are due.
     next_walk: u64,
     patience: u64,
-    start: Formula,
     pub(super) views: Views,
     /// The guesses that were given up although no sample refutes them.
     rejected: Vec<Pattern>,
@@ -119,23 +107,7 @@ pub(crate) fn infer(
 
 impl<'s, 'a> Prover<'s, 'a> {
     fn new(search: &'s mut Search<'a>, endings: &'s mut Endings) -> Result<Self, Stop> {
-        let start = search.theory.start();
-        let tested = start
-            .atoms()
-            .map(|atom| atom.field)
-            .filter(|field| search.theory.fields[*field].is_topological());
-        let mut relations = search
-            .relations
-            .iter()
-            .copied()
-            .chain(tested)
-            .chain(super::closure_order(search))
-            .unique()
-            .collect_vec();
-        // The order of the components of one type is arbitrary.
-        if relations == [search.theory.left] && instances::ordered_sorts(search).len() == 1 {
-            relations.clear();
-        }
+        let relations = shape_relations(search);
         let witnesses = witnesses::topological(&mut search.theory, &search.effort, &relations)?;
         Ok(Prover {
             claims: Claims::new(search, endings),
@@ -148,7 +120,6 @@ impl<'s, 'a> Prover<'s, 'a> {
             setbacks: Vec::new(),
             topology: [&relations[..], &witnesses].concat(),
             relations,
-            start,
             search,
             endings,
         })
@@ -213,13 +184,12 @@ impl<'s, 'a> Prover<'s, 'a> {
 
     /// Refutes an obligation, or adds a guess or a shape clause, or drops a claim.
     fn work_on(&mut self, task: Task) -> Result<(), Stop> {
-        let (failure, screened) = match *self.claims.duty(task) {
-            Duty::Error(position, _) if self.search.properties[position].is_invariant() => {
-                (Failure::Allowed, &[][..])
-            }
-            Duty::Error(..) => (Failure::Allowed, &[Failure::Allowed][..]),
-            Duty::Start => (Failure::Initial, &[Failure::Initial][..]),
-            Duty::Step(step) => (Failure::After(Some(step)), &[Failure::Initial, Failure::After(None)][..]),
+        let failure = self.claims.duty(task).failure();
+        let screened = match *self.claims.duty(task) {
+            Duty::Error(position, _) if self.search.properties[position].is_invariant() => &[][..],
+            Duty::Error(..) => &[Failure::Allowed],
+            Duty::Start => &[Failure::Initial],
+            Duty::Step(_) => &[Failure::Initial, Failure::After(None)],
         };
         for encoded in self.claims.all[task.claim].tested..self.encoded.len() {
             for &failure in screened {

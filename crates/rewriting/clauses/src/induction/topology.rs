@@ -6,6 +6,7 @@ use paramcheck_rewriting_model::logic::formula::{FALSE, TRUE};
 use paramcheck_rewriting_model::logic::theory::FieldId;
 use paramcheck_text::limits::Stop;
 
+use super::{closure_order, instances};
 use crate::cover::Cover;
 use crate::cube::{Cube, Literal, Pattern};
 use crate::preimage::Scope;
@@ -17,6 +18,18 @@ use crate::search::Search;
 const MAX_EXAMINED: usize = 9;
 /// The maximum number of components of a shape clause.
 const MAX_WIDTH: usize = 4;
+
+/// Returns the relations that shape clauses may use.
+pub(super) fn shape_relations(search: &Search<'_>) -> Vec<FieldId> {
+    let theory = &search.theory;
+    let start = theory.start();
+    let tested = start.atoms().map(|atom| atom.field).filter(|field| theory.fields[*field].is_topological());
+    let relations =
+        search.relations.iter().copied().chain(tested).chain(closure_order(search)).unique().collect_vec();
+    // The order of the components of one type is arbitrary.
+    let is_arbitrary = relations == [theory.left] && instances::ordered_sorts(search).len() == 1;
+    if is_arbitrary { Vec::new() } else { relations }
+}
 
 /// Returns a small cube over `fields` that contains `structure` but no open instance, and is not inside a `rejected` one.
 pub(super) fn impossible_shape(

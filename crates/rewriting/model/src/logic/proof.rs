@@ -117,7 +117,10 @@ pub enum Cases {
 /// The extent of a search for a proof.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Depth {
-    /// Only the first attempts, with little work.
+    /// No search: only the invariants that are inductive as written are proved. Unless the topology matters, no instance
+    /// is sampled.
+    Written,
+    /// Only the first attempts of the backward search, with little work.
     Quick,
     /// These, and proofs by induction. It suits conjectures, which may be false or needlessly hard.
     Broad,

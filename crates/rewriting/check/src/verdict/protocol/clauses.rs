@@ -11,10 +11,11 @@ use paramcheck_rewriting_certificate::check::FORMAT;
 use paramcheck_rewriting_certificate::check::clauses::Invariant;
 use paramcheck_rewriting_certificate::data::clauses::{self as data, ClauseCertificate, KIND, NOT};
 use paramcheck_rewriting_certificate::data::{Certificate, VERSION};
+use paramcheck_rewriting_clauses::print::Printer;
 use paramcheck_rewriting_clauses::{Depth, Outcome, Outcomes, Property, Start, TreeEngine};
 use paramcheck_rewriting_model::logic::cube::{Cube, position};
 use paramcheck_rewriting_model::logic::formula::{Atom, NONE, Values};
-use paramcheck_rewriting_model::logic::proof::{Cases, Proof, Split};
+use paramcheck_rewriting_model::logic::proof::{Cases, Proof, Provenance, Split};
 use paramcheck_rewriting_model::logic::skeleton::Skeleton;
 use paramcheck_rewriting_model::logic::theory::{Range, Theory};
 use paramcheck_rewriting_variables::theory::Translation;
@@ -149,6 +150,31 @@ pub fn search(
         .map(|proof| proof.zip(invariant.as_ref()).map(certify).transpose())
         .collect::<Result<_, Bug>>()?;
     Ok(Searched { outcomes, certificates })
+}
+
+/// The model's own invariants that a proof uses.
+#[derive(Clone, Debug)]
+pub struct StatedLemmas {
+    /// Their names. There is at least one.
+    pub names: Vec<String>,
+    /// Whether the proof needs no inferred clause, except about the topology.
+    pub are_inductive: bool,
+}
+
+pub(crate) fn stated_lemmas(
+    printer: Printer<'_>,
+    proof: &Proof,
+    claims: &[Claim<'_>],
+) -> Option<StatedLemmas> {
+    let names = proof.lemmas().iter().filter_map(|lemma| match lemma.provenance {
+        Provenance::Property(position) => Some(claims[position].name.to_owned()),
+        Provenance::Clause(_) => None,
+    });
+    let mut names = names.collect_vec();
+    let are_inductive =
+        names.len() == proof.lemmas().len() && !proof.clauses.iter().any(|cube| printer.has_variable(cube));
+    names.dedup();
+    (!names.is_empty()).then_some(StatedLemmas { names, are_inductive })
 }
 
 fn write_atom(theory: &Theory, atom: &Atom) -> String {

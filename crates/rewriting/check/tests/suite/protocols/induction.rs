@@ -5,6 +5,11 @@ use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::{About, CheckResult, Model, Options, PropertyId, Selection, Verdict};
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
 use paramcheck_rewriting_certificate::data::induction::{Induction, Inference, Refutation};
+use paramcheck_rewriting_check::verdict::protocol::clauses::{Claim, search};
+use paramcheck_rewriting_clauses::{Depth, Property};
+use paramcheck_rewriting_variables::lower;
+use paramcheck_rewriting_variables::product::Goal;
+use paramcheck_rewriting_variables::theory::Translation;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, every, seeds};
 use paramcheck_test_support::tools::Session;
@@ -13,7 +18,7 @@ use serde_json::{Value, json};
 
 use super::clauses::{case, certificate, mutations, named, rejection, result};
 use super::differential::Context;
-use super::{load, sized, source, try_load};
+use super::{load, nets, sized, source, try_load};
 use crate::suite::support::random::protocol::{Fragment, protocol};
 
 fn read(name: &str) -> String {
@@ -62,6 +67,47 @@ fn an_inductive_set_is_proved_as_written_in_any_order() {
 }
 
 #[test]
+fn an_inductive_set_may_need_facts_about_the_topology() {
+    let text = "component P { var holds: bool = false; var claims: bool = false; }
+        link next(x, y);
+        system ring many P by next;
+        action claim(x, y: P) when next(x, y) & !x.claims { x.claims := true; y.holds := true; }
+        action free(x, y: P) when next(x, y) { x.claims := false; y.holds := false; }
+        invariant paired = forall x, y in P: next(x, y) => x.claims == y.holds;";
+    let why = why(text, "paired");
+    assert!(why.contains("// inductive as written"), "{why}");
+}
+
+#[test]
+fn an_inductive_set_may_need_a_long_chain_of_instances() {
+    let links = (0..7).map(|level| {
+        let link = format!("forall x in P: x.level == {level} => x.up.level == {}", level + 1);
+        format!("init {link}; invariant link{level} = {link};")
+    });
+    let text = format!(
+        "component P {{ var level: 0..8 = any; var up: P = any; }} system many P;
+        var is_open: bool = any; var alarm: bool = false;
+        init forall x in P: x.level == 7 => is_open;
+        action test(x: P) when x.level == 0 {{ alarm := !is_open; }}
+        invariant quiet = !alarm; {}",
+        links.format(" ")
+    );
+    let why = why(&text, "quiet");
+    assert!(why.starts_with("// inductive as written"), "{why}");
+}
+
+#[test]
+fn an_inductive_set_is_proved_in_a_model_without_variables() {
+    let text = corpus::read("examples/classic/szymanski.rws").text
+        + "error overtaken = #l2 + #l3 + #l4 >= 1 & #l6 + #l7 >= 1;
+        error late = #l2 >= 1 & #l5 >= 1;"
+        + &(2..=7).map(|line| format!("error passed{line} = some l{line} left of some l7;")).join(" ");
+    let why = why(&text, "critical");
+    assert!(why.contains("// inductive as written"), "{why}");
+    assert_eq!(rejection(&text, &certificate(&text, "critical")), None);
+}
+
+#[test]
 fn init_is_an_axiom_only_for_the_variables_that_no_step_changes() {
     let text =
         "component S { var vote: Q? = none; } component Q { var has[S]: bool = any; var won: bool = any; }
@@ -95,8 +141,7 @@ fn explanations_use_comparisons_and_counts_and_can_be_pasted() {
         let inferred = why(&read(name), property);
         assert!(inferred.contains(expected), "{inferred}");
         let pasted = why(&(read(name) + &inferred), "why1");
-        // The facts about the topology are not printed.
-        assert!(pasted.starts_with("// inductive as written") || inferred.contains("topology"), "{pasted}");
+        assert!(pasted.contains("// inductive as written"), "{pasted}");
     }
 }
 
@@ -234,6 +279,105 @@ fn no_proof_with_counts_has_a_counterexample_with_seven_nodes() {
     }
     println!("{proofs} proofs, of which {with_splits} have a split");
     assert_enough!(with_splits >= 2, "{with_splits}");
+}
+
+/// Samples would drop a false invariant before an unsound rule could prove it. Here the prover has none, and gets its
+/// candidate lemmas from the guards.
+#[test]
+#[expect(clippy::print_stdout, reason = "long runs report their statistics")]
+fn no_proof_without_samples_has_a_counterexample_with_seven_nodes() {
+    let mut proofs = 0;
+    let mut with_splits = 0;
+    for seed in seeds(6, 3_000) {
+        let text = with_candidate_lemmas(&protocol(seed, Fragment::Thresholds).0);
+        let _context = Context(seed, &text);
+        let mut certificates = prove_without_samples(&text);
+        let model = load(&source(&text));
+        let proved =
+            certificates.iter().map(|certificate| named(&*model, &certificate.error)[0]).collect_vec();
+        if !proved.is_empty() {
+            assert_eq!(explore(&*model, &proved, 7), vec![Verdict::Proved; proved.len()]);
+        }
+        proofs += proved.len();
+        for certificate in &mut certificates {
+            let mut steps = refutations(certificate.induction.as_mut().unwrap()).flatten();
+            with_splits += usize::from(steps.any(|step| is_split(step)));
+        }
+    }
+    println!("{proofs} proofs, of which {with_splits} have a split");
+    assert_enough!(with_splits >= 2, "{with_splits}");
+}
+
+/// Adds the lemmas that a user would try for a random voting protocol. Any of them may be false.
+fn with_candidate_lemmas(text: &str) -> String {
+    let between = |start: &str, end: char| text.split_once(start).unwrap().1.split_once(end).unwrap().0;
+    format!(
+        "{text}
+        invariant few_faults = {};
+        invariant asked = forall n in A: n.vote == yes => proposed;
+        invariant ayes = accepted => {};
+        invariant noes = rejected => {};",
+        between("init ", ';'),
+        between("accept() when", '{'),
+        between("reject() when", '{'),
+    )
+}
+
+/// Returns the accepted certificates of the invariants that are inductive as written.
+fn prove_without_samples(text: &str) -> Vec<ClauseCertificate> {
+    let budget = &Budget::unlimited();
+    let protocol = lower::load(text).protocol.unwrap();
+    let mut translation = Translation::new(&protocol, budget).unwrap();
+    let claims = protocol.properties.iter().map(|property| {
+        let source = Goal::Condition(&property.error);
+        let goal = translation.goal(source).unwrap();
+        Claim {
+            property: Property { source, goal, is_wanted: true, is_obligation: false },
+            name: &property.name,
+            formula: String::new(),
+        }
+    });
+    let claims = claims.collect_vec();
+    let searched = search(&translation, &claims, Depth::Written, budget).unwrap();
+    assert_eq!(searched.outcomes.size, 0, "an instance was opened");
+    searched.certificates.into_iter().flatten().try_collect().unwrap()
+}
+
+#[test]
+fn assumptions_are_rejected_if_and_only_if_no_instance_satisfies_them() {
+    let architectures = [
+        "S() <- (Two()) | (Two(), S());",
+        "S() <- (Two()) | (Two(), Two(), One());",
+        "S() <- (One()) | (One(), S(), S());",
+        "S() <- (Two()) | (One(), Two(), S());",
+        "S() <- (One()) | (Big()); Big() <- (Two(), Two(), Two()) | (One(), Big());",
+        "S() <- (One(), Other()) | (Two(), Other(), S());",
+    ];
+    type Holds = fn(usize, usize) -> bool;
+    let assumptions: [(&str, Holds); 7] = [
+        ("#A == 2 * T", |a, _| a % 2 == 0),
+        ("#A == 2 * T + 1", |a, _| a % 2 == 1),
+        ("#A == 3 * T + 1", |a, _| a % 3 == 1),
+        ("#A == 5", |a, _| a == 5),
+        ("#A >= 3 & #A <= 4", |a, _| (3..=4).contains(&a)),
+        ("#A < #B", |a, b| a < b),
+        ("#A >= 2 * #B", |a, b| a >= 2 * b),
+    ];
+    for (rules, (assumption, holds)) in architectures.into_iter().cartesian_product(assumptions) {
+        let text = format!(
+            "component A {{ }} component B {{ }} param T; assume T <= #A; {rules}
+            One() <- new x . (A(x)); Two() <- (One(), One()); Other() <- new x . (B(x));"
+        );
+        let loaded = lower::load(&text);
+        let system = loaded.protocol.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics)).architecture;
+        let is_satisfiable = (1..=8).flat_map(|size| nets(&system, size)).any(|net| {
+            let types = net.components().iter().map(|component| &system.types[component.component_type]);
+            let count = types.filter(|ty| ty.name == "A").count();
+            holds(count, net.components().len() - count)
+        });
+        let is_accepted = lower::load(&format!("{text} assume {assumption};")).protocol.is_some();
+        assert_eq!(is_accepted, is_satisfiable, "{rules} {assumption}");
+    }
 }
 
 fn counterexample(result: &CheckResult) -> &Value {

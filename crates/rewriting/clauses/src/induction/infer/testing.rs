@@ -7,14 +7,11 @@ use paramcheck_text::limits::Stop;
 use super::{CONFLICTS, Encoded, Failure, PATIENCE, Prover};
 use crate::cube::Elements;
 use crate::induction::finite::Finite;
-use crate::induction::{Source, instances};
+use crate::induction::{ENCODING_WORK, Source, instances};
 use crate::samples::algebra::Setting;
 use crate::samples::{Among, Hit, Standing};
-use crate::sat::Lit;
 use crate::search::{Ending, Search};
 
-/// The work for encoding the steps of one instance.
-const ENCODING_WORK: u64 = 5_000_000;
 /// The number of steps of each kind of walk in each instance, at a time.
 const STEPS: usize = 600;
 /// The number of walks from a state that refutes a guess.
@@ -55,7 +52,7 @@ impl Prover<'_, '_> {
             self.considered = position + 1;
             let setting = Setting { theory, instance, effort };
             let Some(mut finite) = effort.at_most(ENCODING_WORK, || Finite::new(setting))? else { continue };
-            let is_initial = finite.encode(setting, &self.start, Time::Before)?;
+            let is_initial = finite.encode(setting, &self.claims.start, Time::Before)?;
             if instance.count() == 0 && finite.sat.solve(&[is_initial], CONFLICTS[1], effort)? == Some(true) {
                 instance.adopt(
                     samples.translation,
@@ -96,34 +93,6 @@ impl Prover<'_, '_> {
         Ok(())
     }
 
-    /// Returns the assumptions under which the models of an instance are counterexamples to a claim. They begin with one
-    /// for each of `lemmas`.
-    pub(in crate::induction) fn assumptions(
-        &mut self,
-        encoded: usize,
-        claim: usize,
-        failure: Failure,
-        lemmas: &[usize],
-    ) -> Result<Vec<Lit>, Stop> {
-        let Search { theory, samples, effort, .. } = &*self.search;
-        let Encoded { instance, finite } = &mut self.encoded[encoded];
-        let setting = Setting { theory, instance: &samples.instances[*instance], effort };
-        let lemmas = lemmas.iter().map(|lemma| &self.claims.all[*lemma].formula);
-        let clauses = self.claims.clauses.iter().map(|(_, clause)| clause);
-        let initial = if failure == Failure::Initial { &self.start } else { &self.claims.axiom };
-        let given = lemmas.chain(clauses).chain([initial]);
-        let mut assumptions: Vec<_> =
-            given.map(|formula| finite.encode(setting, formula, Time::Before)).try_collect()?;
-        let violation = self.claims.all[claim].formula.negated();
-        if let Failure::After(step) = failure {
-            assumptions.push(step.map_or(finite.moves, |step| finite.steps[step]));
-            assumptions.push(finite.encode(setting, &violation, Time::After)?);
-        } else {
-            assumptions.push(finite.encode(setting, &violation, Time::Before)?);
-        }
-        Ok(assumptions)
-    }
-
     /// Whether the solver finds a counterexample in an instance. It is then the last model.
     pub(super) fn has_counterexample(
         &mut self,
@@ -132,11 +101,8 @@ impl Prover<'_, '_> {
         failure: Failure,
         conflicts: usize,
     ) -> Result<bool, Stop> {
-        let lemmas =
-            self.claims.lemmas().map(|(position, _)| position).filter(|_| failure != Failure::Initial);
-        let assumptions = self.assumptions(encoded, claim, failure, &lemmas.collect_vec())?;
-        Ok(self.encoded[encoded].finite.sat.solve(&assumptions, conflicts, &self.search.effort)?
-            == Some(true))
+        let Encoded { instance, finite } = &mut self.encoded[encoded];
+        self.claims.has_counterexample(finite, self.search.setting(*instance), claim, failure, conflicts)
     }
 
     /// Adds a state of the last model of an instance to the samples.
