@@ -279,7 +279,13 @@ fn a_value_that_is_no_process_is_never_an_index() {
 
 #[test]
 fn initial_states_with_a_value_that_is_no_process_are_not_dropped() {
-    for init in ["not (@Turn = z)", "X = P || X = Q && @z <> Turn", "X = Q => forall y. @Turn <> y"] {
+    for init in [
+        "not (@Turn = z)",
+        "X = P || X = Q && @z <> Turn",
+        "X = Q => forall y. @Turn <> y",
+        "@Turn <> z <=> X = Q",
+        "not (@Turn <> z => X = P) || X = P",
+    ] {
         check_error(&format!("{DECLARATIONS} init (z) {{ {init} }}"), "E1202", "may differ");
     }
     let call = "predicate differ (a, b) { a <> b } init (z) { @differ(Turn, z) || X = P }";

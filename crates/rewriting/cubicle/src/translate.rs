@@ -289,6 +289,11 @@ impl<'a> Translator<'a> {
     /// the operator that has this effect under the enclosing negations.
     fn hidden_outsider(&self, formula: &Formula, differs: Comparison) -> Option<Span> {
         let is_global = |term: &Term| term.name().map(|name| self.globals.contains_key(name.text.as_str()));
+        // An equation in a condition only selects a process.
+        let in_conditional = |condition: &Formula, branches: &[Formula]| {
+            self.hidden_outsider(condition, Comparison::NotEqual)
+                .or_else(|| branches.iter().find_map(|branch| self.hidden_outsider(branch, differs)))
+        };
         match &formula.kind {
             FormulaKind::Compare(..) => {
                 let mut sides = formula.sides(differs);
@@ -301,9 +306,8 @@ impl<'a> Translator<'a> {
             FormulaKind::And(parts) | FormulaKind::Or(parts) => {
                 parts.iter().find_map(|part| self.hidden_outsider(part, differs))
             }
-            // The conditions of `=>` and `if` only select a process.
-            FormulaKind::Arrow(_, sides) => self.hidden_outsider(&sides[1], differs),
-            FormulaKind::If(parts) => parts[1..].iter().find_map(|part| self.hidden_outsider(part, differs)),
+            FormulaKind::Arrow(_, sides) => in_conditional(&sides[0], &sides[1..]),
+            FormulaKind::If(parts) => in_conditional(&parts[0], &parts[1..]),
             FormulaKind::Quantified(_, body) => self.hidden_outsider(body, differs),
             // A predicate may contain such a comparison.
             FormulaKind::Call(..) => {

@@ -23,6 +23,8 @@ const WORK: u64 = 300_000_000;
 const BRIEF_WORK: u64 = 1_000_000;
 /// The part for the generations beyond [`GENERATION`], which may never end.
 const DEEP_WORK: u64 = 20_000_000;
+/// The work on failed obligations after which the others get only the brief attempt. An inductive set has none.
+const MAX_WASTED: u64 = 2 * DEEP_WORK;
 /// The conflicts of the solver in one instance.
 const CONFLICTS: usize = 2_000;
 
@@ -59,15 +61,21 @@ pub(crate) fn as_written(search: &mut Search<'_>, endings: &mut Endings, depth: 
     let mut invariants = claims.roots().filter(is_invariant).collect_vec();
     let relations = shape_relations(search);
     let mut prover = Prover { search, claims, encoded: Vec::new(), relations, rejected: Vec::new() };
+    let mut wasted = 0;
     loop {
         let claims = &prover.claims;
         let needed = claims.task(&claims.support(invariants.clone()));
         let Some(task) = needed.or_else(|| claims.task(&claims.support(claims.roots()))) else { break };
         prover.search.effort.allow(WORK);
-        let refuted = prover.refute(task, needed.is_some() && depth != Depth::Broad);
+        let before = prover.search.effort.spent();
+        let may_persist = needed.is_some() && depth != Depth::Broad && wasted < MAX_WASTED;
+        let refuted = prover.refute(task, may_persist);
         match prover.search.effort.unless_spent(refuted)?.flatten() {
             Some(refutation) => prover.claims.record(task, refutation),
-            None => prover.claims.drop(task.claim),
+            None => {
+                wasted += prover.search.effort.spent() - before;
+                prover.claims.drop(task.claim);
+            }
         }
         let failed = invariants.extract_if(.., |root| prover.claims.all[*root].is_dropped).count();
         if failed > 0 && depth != Depth::Written {

@@ -21,12 +21,15 @@ impl<'a> Scope<'a> {
     pub(super) fn block(&mut self, block: &Block) -> Lowering<Vec<Statement>> {
         let count = self.bindings.len();
         let mut statements = Vec::new();
-        for statement in &block.statements {
+        let last_assertion = block.statements.iter().rposition(|statement| has_assertion(&statement.kind));
+        for (position, statement) in block.statements.iter().enumerate() {
             statements.extend(match &statement.kind {
                 StatementKind::Assign(sides) => self.assignment(None, sides),
                 StatementKind::Update(operator, sides) => self.assignment(Some(*operator), sides),
                 StatementKind::Assert(condition) => self.assertion(condition, statement.span),
-                StatementKind::Let(name, value) => self.let_statement(name, value),
+                StatementKind::Let(name, value) => {
+                    self.let_statement(name, value, Some(position) < last_assertion)
+                }
                 StatementKind::If(branches, otherwise) => {
                     self.conditional(branches, otherwise.as_ref()).map(|only| vec![only])
                 }
@@ -37,33 +40,46 @@ impl<'a> Scope<'a> {
         Ok(statements)
     }
 
-    /// Lowers `assert`. It must not read any element of a variable that the block has assigned: after `p.inside := true`,
-    /// a count of `j.inside` would miss `p`, and the assertion would be proved for a state that the user did not mean.
     fn assertion(&mut self, written: &Expression, span: Span) -> Lowering<Vec<Statement>> {
         let condition = self.condition(written)?;
+        self.check_asserted(&condition, written.span)?;
+        Ok(vec![Statement::If(condition, Vec::new(), vec![Statement::Fail(span)])])
+    }
+
+    /// Checks an expression that an `assert` may depend on. It must not read any element of a variable that the block has
+    /// assigned: after `p.inside := true`, a count of `j.inside` would miss `p`, and the assertion would be proved for a
+    /// state that the user did not mean.
+    fn check_asserted(&self, expression: &Expr, span: Span) -> Lowering<()> {
         let mut variables = Vec::new();
-        condition.visit(&mut |part| {
+        expression.visit(&mut |part| {
             if let ExprKind::Read(place) = &part.kind {
                 variables.push(place.variable);
             }
         });
-        for variable in variables {
-            let whole = Place { variable, owner: None, indices: Vec::new(), span: written.span };
+        variables.into_iter().try_for_each(|variable| {
+            let whole = Place { variable, owner: None, indices: Vec::new(), span };
             let help = "`assert` tests the state before the step; move it above the assignment, or declare an `invariant`";
-            self.check_unwritten(&whole).map_err(|error| error.help(help))?;
-        }
-        Ok(vec![Statement::If(condition, Vec::new(), vec![Statement::Fail(span)])])
+            self.check_unwritten(&whole).map_err(|error| error.help(help))
+        })
     }
 
     /// Binds each scalar leaf of a value. A set is evaluated where it is used, which reads the same state.
-    fn let_statement(&mut self, name: &Ident, value: &Expression) -> Lowering<Vec<Statement>> {
-        let value = self.operand(value)?;
+    fn let_statement(
+        &mut self,
+        name: &Ident,
+        written: &Expression,
+        precedes_assertion: bool,
+    ) -> Lowering<Vec<Statement>> {
+        let value = self.operand(written)?;
         let ty = value.ty();
         let mut statements = Vec::new();
         let mut leaves = Vec::new();
         for (leaf, (path, _)) in value.leaves(&ty).into_iter().zip(ty.leaves()) {
             match leaf.clone() {
                 Value::Scalar(expression) => {
+                    if precedes_assertion {
+                        self.check_asserted(&expression, written.span)?;
+                    }
                     let local = self.fresh(format!("{}{path}", name.text), expression.ty.clone());
                     leaves.push(local_value(&local, name.span).into());
                     statements.push(Statement::Let(local, *expression));
@@ -78,6 +94,11 @@ impl<'a> Scope<'a> {
     fn for_statement(&mut self, binder: &Binder, body: &Block) -> Lowering<Vec<Statement>> {
         let count = self.bindings.len();
         let bound = self.binder(binder, "a loop")?;
+        if block_has_assertion(body) {
+            for is_included in bound.iter().filter_map(|(_, is_included)| is_included.as_ref()) {
+                self.check_asserted(is_included, is_included.span)?;
+            }
+        }
         let mut body = self.block(body)?;
         self.bindings.truncate(count);
         for (local, is_included) in bound.into_iter().rev() {
@@ -95,8 +116,11 @@ impl<'a> Scope<'a> {
         branches: &[(Expression, Block)],
         otherwise: Option<&Block>,
     ) -> Lowering<Statement> {
-        let [(condition, then), rest @ ..] = branches else { unreachable!("an `if` has a condition") };
-        let condition = self.condition(condition)?;
+        let [(tested, then), rest @ ..] = branches else { unreachable!("an `if` has a condition") };
+        let condition = self.condition(tested)?;
+        if guards_assertion(branches, otherwise) {
+            self.check_asserted(&condition, tested.span)?;
+        }
         let count = self.written.len();
         let then = self.block(then)?;
         // One branch does not see the assignments of the other.
@@ -233,6 +257,23 @@ impl<'a> Scope<'a> {
         .label(written.span, "assigned here")
         .help(help))
     }
+}
+
+fn has_assertion(statement: &StatementKind) -> bool {
+    match statement {
+        StatementKind::Assert(_) => true,
+        StatementKind::If(branches, otherwise) => guards_assertion(branches, otherwise.as_ref()),
+        StatementKind::For(_, body) => block_has_assertion(body),
+        StatementKind::Assign(_) | StatementKind::Update(..) | StatementKind::Let(..) => false,
+    }
+}
+
+fn block_has_assertion(block: &Block) -> bool {
+    block.statements.iter().any(|statement| has_assertion(&statement.kind))
+}
+
+fn guards_assertion(branches: &[(Expression, Block)], otherwise: Option<&Block>) -> bool {
+    branches.iter().map(|(_, block)| block).chain(otherwise).any(block_has_assertion)
 }
 
 /// Whether two places are written in the same way, as far as both have operands.

@@ -367,3 +367,25 @@ fn exponential_and_deep_values_are_rejected() {
         assert_eq!(codes, [&paramcheck_rewriting_model::codes::errors::TOO_LARGE]);
     }
 }
+
+#[test]
+fn an_assertion_cannot_depend_on_a_variable_that_its_block_has_assigned() {
+    for assertion in [
+        "assert !taken;",
+        "let free = !taken; assert free;",
+        "let free = !taken; if p.ready { assert free; }",
+        "if taken { assert false; }",
+        "if p.ready { } else if !taken { } else { assert false; }",
+        "for j in P { assert !j.inside; }",
+    ] {
+        let loads = |block: String| {
+            let text = format!(
+                "component P {{ var inside, ready: bool = false; }} system many P;
+                def taken = exists j in P: j.inside; action enter(p: P) {{ {block} }}"
+            );
+            load(&text).protocol.is_some()
+        };
+        assert!(loads(format!("{assertion} p.inside := true;")), "{assertion}");
+        assert!(!loads(format!("p.inside := true; {assertion}")), "{assertion}");
+    }
+}
