@@ -86,6 +86,12 @@ fn intervals(place: &str, source: &Source, mask: Mask) -> String {
     runs.exactly_one().unwrap_or_else(|runs| format!("({})", joined(runs, " | ", "false")))
 }
 
+/// Returns the numbers for printed invariants whose names differ from those of these properties.
+pub fn unused_numbers<'a>(properties: impl Iterator<Item = &'a str>) -> RangeFrom<usize> {
+    let used = properties.filter_map(|name| name.strip_prefix("why")?.parse::<u16>().ok());
+    used.map(usize::from).fold(0, usize::max) + 1..
+}
+
 impl Printer<'_> {
     /// Returns the clauses of a proof as invariants that can be pasted into the model. Other lines are comments.
     /// The invariants take their names from `numbers`, so that those of several proofs can be pasted together.
@@ -102,9 +108,10 @@ impl Printer<'_> {
         let mut lines =
             numbered.map(|(text, number)| format!("invariant why{number} = {text};")).collect_vec();
         lines.extend(self.invariants(others).into_iter().map(|text| format!("// {text}")));
+        let conjunction = if lines.is_empty() { "uses" } else { "and" };
         let noun = if shapes.len() == 1 { "clause" } else { "clauses" };
         lines.extend((!shapes.is_empty()).then(|| {
-            format!("// and {} {noun} about the topology, proved by the tree engine", shapes.len())
+            format!("// {conjunction} {} {noun} about the topology, proved by the tree engine", shapes.len())
         }));
         if lines.is_empty() && proof.lemmas().is_empty() {
             let uses_axiom = proof

@@ -6,7 +6,7 @@ use itertools::Itertools;
 use paramcheck_driver::text::{grouped, plural};
 use paramcheck_interface::{Bug, CheckResult, Decided, Detail, Failure, Needs, Output, Property};
 use paramcheck_rewriting_clauses::induction::Diagnosis;
-use paramcheck_rewriting_clauses::print::Printer;
+use paramcheck_rewriting_clauses::print::{Printer, unused_numbers};
 use paramcheck_rewriting_clauses::{Depth, Obstacle, Outcome, Outcomes, smt};
 use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_model::logic::cube::Cube;
@@ -103,7 +103,7 @@ pub(super) fn prove(
     enabled.into_iter().for_each(|action| totals.was_enabled[action] = true);
     totals.has_initial_state |= samples > 0;
     let printer = Printer { translation: &translation, theory: &theory };
-    let mut numbers = 1..;
+    let mut numbers = unused_numbers(sweep.model.properties.iter().map(|property| &*property.name));
     let preface = sweep
         .model
         .dialect

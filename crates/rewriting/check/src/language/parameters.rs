@@ -1,8 +1,11 @@
 //! Symbolic parameters and assumptions, as they affect the selection of instances and the scope of results.
 
+use std::ops::RangeInclusive;
+
 use itertools::Itertools;
 use paramcheck_interface::{Failure, Selection, Symbolic};
 use paramcheck_rewriting_instance::structure::Signature;
+use paramcheck_rewriting_model::linear::{Inequality, is_infeasible};
 use paramcheck_rewriting_variables::codes::CONTRADICTORY;
 use paramcheck_rewriting_variables::instance::{Instance, State};
 use paramcheck_rewriting_variables::model::VariableId;
@@ -54,6 +57,22 @@ impl RewritingModel {
             .free_parameters()
             .filter_map(|(id, name)| Some((name, state[instance.slot(id, None, &[])?])));
         Some(Symbolic::Chosen { values: values.collect() })
+    }
+
+    /// Returns the first of `sizes` that the assumptions are not known to exclude with all smaller ones, if any.
+    pub(super) fn first_admitted_size(&self, sizes: RangeInclusive<usize>) -> Option<usize> {
+        let parameters = &self.protocol.parameters;
+        if parameters.conditions == 0 {
+            return Some(*sizes.start());
+        }
+        let mut coefficients = vec![0; parameters.variables.len()];
+        coefficients.extend(self.protocol.architecture.types.iter().map(|_| -1));
+        let sizes = sizes.collect_vec();
+        let excluded = sizes.partition_point(|size| {
+            let at_most = Inequality { coefficients: coefficients.clone(), constant: *size as i128 };
+            is_infeasible([&parameters.assumptions[..], &[at_most]].concat())
+        });
+        sizes.get(excluded).copied()
     }
 
     /// Resolves a selection. A typical instance is replaced by another one if the assumptions exclude it.

@@ -221,6 +221,10 @@ impl Checker for Sweep<'_> {
         let smallest = usize::try_from(smallest_size(system)).unwrap_or(MAX_SIZE).min(MAX_SIZE);
         let largest = largest_size(system).filter(|size| *size <= MAX_SIZE);
         let is_exhaustive = model.selected.is_some() || largest.is_some();
+        // If the assumptions exclude most of the usual sizes, the search starts after them.
+        let admitted = model.first_admitted_size(smallest..=MAX_SIZE);
+        let smallest =
+            admitted.filter(|size| !is_exhaustive && *size > smallest + SWEEP_SIZES / 2).unwrap_or(smallest);
         let sizes = smallest..=largest.unwrap_or((smallest + SWEEP_SIZES).min(MAX_SIZE));
         let selected = model.selected.clone().unwrap_or(Selected::Sizes(sizes));
         let allowance = (!is_exhaustive).then(|| self.options.max_states.unwrap_or(SWEEP_STATES));

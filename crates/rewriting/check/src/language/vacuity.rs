@@ -15,8 +15,8 @@ use super::sizes;
 pub(super) struct Vacuity {
     /// For each size, the components of the first instance without an initial state, as in `3 Node`.
     vacuous: BTreeMap<usize, String>,
-    /// The size of the smallest instance that the assumptions exclude. Such instances deserve no warning.
-    smallest_excluded: Option<usize>,
+    /// Whether the assumptions exclude some instance. Such instances deserve no warning.
+    has_excluded: bool,
     /// The size of the smallest instance that has an initial state.
     smallest_nonvacuous: Option<usize>,
 }
@@ -29,15 +29,15 @@ impl Vacuity {
         if encoded.has_initial_state() {
             self.smallest_nonvacuous.get_or_insert(size);
         } else if encoded.is_excluded() {
-            self.smallest_excluded.get_or_insert(size);
+            self.has_excluded = true;
         } else {
             self.vacuous.entry(size).or_insert_with(|| sizes::of_net(&model.core.system, net));
         }
     }
 
-    /// Whether instances with at most `size` components were recorded, and none of them has an initial state.
+    /// Whether the record shows that no instance with at most `size` components has an initial state.
     pub(super) fn is_vacuous_up_to(&self, size: usize) -> bool {
-        self.vacuous.keys().chain(&self.smallest_excluded).any(|recorded| *recorded <= size)
+        (self.has_excluded || self.vacuous.keys().any(|recorded| *recorded <= size))
             && self.smallest_nonvacuous.is_none_or(|smallest| smallest > size)
     }
 

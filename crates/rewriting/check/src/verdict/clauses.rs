@@ -11,7 +11,7 @@ use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
 use paramcheck_rewriting_certificate::data::{
     Certificate, LemmaProof, {self},
 };
-use paramcheck_rewriting_clauses::print::Printer;
+use paramcheck_rewriting_clauses::print::{Printer, unused_numbers};
 use paramcheck_rewriting_clauses::{Depth, Outcome, Property, smt};
 use paramcheck_rewriting_engine::nets::system::search::reachable;
 use paramcheck_rewriting_instance::marking::{
@@ -168,7 +168,8 @@ pub(crate) fn prove(
         budget,
         |Accepted { printer, notes, claims, proof, certificate, .. }| {
             let notes = notes.iter().map(|note| format!("// {note}"));
-            let lines = notes.chain(printer.proof(proof, &mut (1..)));
+            let mut numbers = unused_numbers(system.errors.iter().map(|error| &*error.name));
+            let lines = notes.chain(printer.proof(proof, &mut numbers));
             ClauseProof {
                 certificate,
                 invariant: lines.collect(),

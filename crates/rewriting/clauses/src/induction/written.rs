@@ -166,17 +166,14 @@ impl Prover<'_, '_> {
             if generation > GENERATION {
                 *deep_work = deep_work.saturating_sub(effort.spent() - before);
             }
-            let is_saturated = refuter.is_saturated(generation);
-            // Clauses that say that a component exists make later refutations longer, so they come last.
-            let existential = (is_saturated || generation == 2 * GENERATION).then_some(topology);
-            for fields in [&self.relations[..]].into_iter().chain(existential) {
-                if !fields.is_empty()
-                    && let Some(shape) = impossible_shape(search, &structure, fields, &self.rejected)?
-                {
-                    return Ok(Refuted::Unless(shape));
-                }
+            // Clauses that say that a component exists make later refutations longer, so they come second.
+            let fields = if generation < GENERATION { &self.relations } else { topology };
+            if !fields.is_empty()
+                && let Some(shape) = impossible_shape(search, &structure, fields, &self.rejected)?
+            {
+                return Ok(Refuted::Unless(shape));
             }
-            if is_saturated {
+            if refuter.is_saturated(generation) {
                 break;
             }
         }

@@ -13,6 +13,8 @@ use paramcheck_rewriting_model::logic::theory::{FieldId, Goal, Meaning};
 use paramcheck_rewriting_model::rule::{Pattern, RuleId};
 use paramcheck_text::index::Idx;
 
+use super::counts::MAX_QUANTIFIED;
+use super::expression::Term;
 use super::expression::quantify;
 use super::{Translated, Translation, bit, component_sort, unsupported};
 use crate::model::{Expr, ExprKind, Relation};
@@ -89,7 +91,14 @@ impl Translation<'_> {
         bound: i64,
         is_wanted: impl Fn(Ordering) -> bool,
     ) -> Translated<Formula> {
-        if bound > MAX_COUNT {
+        // A proof can relate a property to the threshold variables of the steps only if it is one too.
+        let formulas = || self.theory.steps.iter().flat_map(|step| step.formulas().chain([&step.enabled]));
+        if bound >= MAX_QUANTIFIED
+            && weights.iter().map(|(ty, ..)| ty).all_equal()
+            && formulas().any(|formula| self.theory.has_threshold(formula))
+        {
+            return self.compare_linear(&Term::Count(weights.to_vec(), 0), &Term::Constant(bound), is_wanted);
+        } else if bound > MAX_COUNT {
             return unsupported(format!("the property counts more than {MAX_COUNT} components"));
         }
         let mut at_least = |bound| self.at_least(weights, bound, &mut Vec::new());

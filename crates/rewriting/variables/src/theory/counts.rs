@@ -16,7 +16,7 @@ use super::{MAX_ITEMS, NoTheory, Translated, Translation, component_sort, interv
 use crate::model::{Arithmetic, Domain, Expr, ExprKind, Local, LocalId};
 
 /// The greatest number of components that quantifiers count.
-const MAX_QUANTIFIED: i64 = 3;
+pub(super) const MAX_QUANTIFIED: i64 = 3;
 /// The greatest absolute value of a number in a linear term. No operation on two of them overflows.
 const MAX_NUMBER: i64 = 1 << 30;
 

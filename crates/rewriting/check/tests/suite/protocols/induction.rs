@@ -68,14 +68,51 @@ fn an_inductive_set_is_proved_as_written_in_any_order() {
 
 #[test]
 fn an_inductive_set_may_need_facts_about_the_topology() {
-    let text = "component P { var holds: bool = false; var claims: bool = false; }
+    let ring = "component P { var holds: bool = false; var claims: bool = false; }
         link next(x, y);
         system ring many P by next;
         action claim(x, y: P) when next(x, y) & !x.claims { x.claims := true; y.holds := true; }
         action free(x, y: P) when next(x, y) { x.claims := false; y.holds := false; }
-        invariant paired = forall x, y in P: next(x, y) => x.claims == y.holds;";
-    let why = why(text, "paired");
-    assert!(why.contains("// inductive as written"), "{why}");
+        invariant safe = forall x, y in P: next(x, y) => x.claims == y.holds;";
+    let line = "type V ordered; component P { var v: V? = none; }
+        link next(x, y);
+        system line many P by next;
+        action write(x: P, w: V) when w > x.v & forall y in P: !next(y, x) { x.v := w; }
+        action copy(x, y: P) when next(x, y) { y.v := x.v; }
+        invariant safe = forall x, y in P: next+(x, y) => x.v >= y.v;";
+    let tree = "component P { var done: bool = false; }
+        link child(x, y);
+        S() <- new x . Tree(x);
+        Tree(x) <- P(x) | new l, r . <child(x, l) + child(x, r)> (P(x), Tree(l), Tree(r));
+        action finish(x: P) when forall y in P: child(x, y) => y.done { x.done := true; }
+        invariant safe = forall x, y in P: child+(x, y) & x.done => y.done;";
+    for text in [ring, line, &line.replace("next+(x, y)", "x left of y"), tree] {
+        let why = why(text, "safe");
+        assert!(why.contains("// inductive as written"), "{text}\n{why}");
+    }
+}
+
+#[test]
+fn a_bound_is_proved_in_any_spelling_of_its_count() {
+    let spellings = ["#inside", "count(p in P: p.state == inside)"];
+    for (bound, guard, counted) in itertools::iproduct!([2, 3, 4, 12], spellings, spellings) {
+        let text = format!(
+            "component P {{ states out, inside; init out; out -> inside when {guard} < {bound}; inside -> out; }}
+            system many P; invariant safe = {counted} <= {bound}; invariant wrong = {counted} < {bound};"
+        );
+        assert_eq!(rejection(&text, &certificate(&text, "safe")), None, "{text}");
+        assert_ne!(decide(&text, "wrong").verdict(), Verdict::Proved, "{text}");
+    }
+}
+
+#[test]
+fn assumptions_may_exclude_all_small_instances() {
+    let text = "component P { var on: bool = false; } system many P; assume #P >= 30;
+        action go(p: P) when forall q in P: !q.on { p.on := true; }
+        invariant safe = forall p, q in P: p.on & q.on => p == q;
+        invariant wrong = forall p in P: !p.on;";
+    assert_eq!(decide(text, "safe").verdict(), Verdict::Proved);
+    assert_ne!(decide(text, "wrong").verdict(), Verdict::Proved);
 }
 
 #[test]
