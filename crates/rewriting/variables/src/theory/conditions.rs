@@ -14,9 +14,8 @@ use paramcheck_rewriting_model::rule::{Pattern, RuleId};
 use paramcheck_text::index::Idx;
 
 use super::counts::MAX_QUANTIFIED;
-use super::expression::Term;
-use super::expression::quantify;
-use super::{Translated, Translation, bit, component_sort, unsupported};
+use super::expression::{Term, quantify};
+use super::{NoTheory, Translated, Translation, bit, component_sort, unsupported};
 use crate::model::{Expr, ExprKind, Relation};
 
 /// The greatest number that a count can be compared with.
@@ -97,8 +96,13 @@ impl Translation<'_> {
             && weights.iter().map(|(ty, ..)| ty).all_equal()
             && formulas().any(|formula| self.theory.has_threshold(formula))
         {
-            return self.compare_linear(&Term::Count(weights.to_vec(), 0), &Term::Constant(bound), is_wanted);
-        } else if bound > MAX_COUNT {
+            match self.compare_linear(&Term::Count(weights.to_vec(), 0), &Term::Constant(bound), &is_wanted) {
+                // Quantifiers allow any weights.
+                Err(NoTheory::Count { .. }) => {}
+                result => return result,
+            }
+        }
+        if bound > MAX_COUNT {
             return unsupported(format!("the property counts more than {MAX_COUNT} components"));
         }
         let mut at_least = |bound| self.at_least(weights, bound, &mut Vec::new());
