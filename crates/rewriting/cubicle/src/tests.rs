@@ -279,18 +279,25 @@ fn a_value_that_is_no_process_is_never_an_index() {
 
 #[test]
 fn initial_states_with_a_value_that_is_no_process_are_not_dropped() {
+    let with_next = |init| format!("{DECLARATIONS} array Next[proc] : proc init (z) {{ {init} }}");
     for init in [
         "not (@Turn = z)",
         "X = P || X = Q && @z <> Turn",
         "X = Q => forall y. @Turn <> y",
         "@Turn <> z <=> X = Q",
         "not (@Turn <> z => X = P) || X = P",
+        "@Turn < z",
+        "X = P || @z < Turn",
+        "X = P || not (@Turn <= z)",
+        "X = P || forall y. @Next[y] <> z",
     ] {
-        check_error(&format!("{DECLARATIONS} init (z) {{ {init} }}"), "E1202", "may differ");
+        check_error(&with_next(init), "E1202", "may differ");
     }
     let call = "predicate differ (a, b) { a <> b } init (z) { @differ(Turn, z) || X = P }";
     check_error(&format!("{DECLARATIONS} {call}"), "E1202", "may differ");
-    translated(&format!("{DECLARATIONS} init (z) {{ Turn = z => F[z] = True }}"));
+    for init in ["Turn = z => F[z] = True", "Turn <= z", "Next[z] <> z"] {
+        translated(&with_next(init));
+    }
 }
 
 #[test]

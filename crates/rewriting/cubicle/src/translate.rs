@@ -285,19 +285,28 @@ impl<'a> Translator<'a> {
         Ok(())
     }
 
-    /// Finds a comparison in a part of `init` that lets a shared variable differ from a bound process. `differs` is
+    /// Finds a comparison in a part of `init` that lets a variable differ from every process. `differs` is
     /// the operator that has this effect under the enclosing negations.
     fn hidden_outsider(&self, formula: &Formula, differs: Comparison) -> Option<Span> {
-        let is_global = |term: &Term| term.name().map(|name| self.globals.contains_key(name.text.as_str()));
+        let is_global = |name: &Ident| self.globals.contains_key(name.text.as_str());
+        // `Next[z] <> z` excludes only one process, whereas `Next[y] <> z` excludes them all.
+        let meets_every_process = |variable: &Term, process: &Term| match (variable, process.name()) {
+            (Term::Access(access), Some(process)) if is_global(&access.name) && !is_global(process) => {
+                access.indices.iter().all(|index| index.text != process.text)
+            }
+            _ => false,
+        };
+        let is_reflexive = |comparison: Comparison| comparison.holds(0, 0);
         // An equation in a condition only selects a process.
         let in_conditional = |condition: &Formula, branches: &[Formula]| {
             self.hidden_outsider(condition, Comparison::NotEqual)
                 .or_else(|| branches.iter().find_map(|branch| self.hidden_outsider(branch, differs)))
         };
         match &formula.kind {
-            FormulaKind::Compare(..) => {
-                let mut sides = formula.sides(differs);
-                sides.any(|sides| sides.map(is_global) == [Some(true), Some(false)]).then_some(formula.span)
+            FormulaKind::Compare(comparison, [left, right]) => {
+                let implies_difference = is_reflexive(*comparison) == is_reflexive(differs);
+                let is_universal = meets_every_process(left, right) || meets_every_process(right, left);
+                (implies_difference && is_universal).then_some(formula.span)
             }
             FormulaKind::Not(inner) if differs == Comparison::Equal => {
                 self.hidden_outsider(inner, Comparison::NotEqual)
