@@ -48,7 +48,7 @@ scenario(
   "a hostile picture is reduced to its shapes",
   async (page) => {
     const svg = `<svg viewBox="0 0 9 9" onload="alert(1)"><script>alert(2)</script><style>*{display:none}</style>
-    <a href="javascript:alert(3)"><rect width="9" height="9" onclick="alert(4)"/></a>
+    <a href="javascript:alert(3)"><circle cx="4" cy="4" r="4" onclick="alert(4)"/></a>
     <foreignObject><p>alert</p></foreignObject></svg>`;
     const pictures = [{ kind: "architecture", title: "hostile", svg, missing: null }];
     await page.route("**/draw", (route) => route.fulfill({ json: { size: null, pictures } }));
@@ -56,7 +56,7 @@ scenario(
     await show(page, "Pictures");
     assert.equal(await count(page, ".paper svg *"), 1);
     assert.doesNotMatch(await page.locator(".paper").innerHTML(), /alert/);
-    await page.locator(".paper rect").click();
+    await page.locator(".paper circle").click();
   },
   { bypassCSP: true },
 );

@@ -215,7 +215,11 @@ fn the_printed_invariants_can_be_pasted_and_are_proved() {
         let text = format!("{}\n{}", case(name), why.remarks.join("\n"));
         let _context = Context(0, &text);
         let model = load(&source(&text));
-        let pasted = named(&*model, "why");
+        let mut pasted = named(&*model, "why");
+        if pasted.is_empty() {
+            assert!(text.contains(&format!("// inductive as written: `{property}`")));
+            pasted = named(&*model, property);
+        }
         let options = Options { max_states: Some(2_000), ..Options::default() };
         let results = check_with_defaults(&*model, &pasted, &options, &Budget::unlimited()).unwrap();
         assert!(
