@@ -287,6 +287,14 @@ fn initial_states_with_a_value_that_is_no_process_are_not_dropped() {
         "@Turn <> z <=> X = Q",
         "not (@Turn <> z => X = P) || X = P",
         "@Turn < z",
+        "X = P || (false <=> @Turn = z)",
+        "@Turn = z <=> X = P",
+        "X = P <=> @Turn = z",
+        "@Turn = z => X = P",
+        "@Turn <= z => X = P",
+        "not (@Turn <> z) => X = P",
+        "if @Turn = z then X = P else F[z] = True",
+        "X = P || @Next[z] < z",
         "X = P || @z < Turn",
         "X = P || not (@Turn <= z)",
         "X = P || forall y. @Next[y] <> z",
@@ -295,7 +303,13 @@ fn initial_states_with_a_value_that_is_no_process_are_not_dropped() {
     }
     let call = "predicate differ (a, b) { a <> b } init (z) { @differ(Turn, z) || X = P }";
     check_error(&format!("{DECLARATIONS} {call}"), "E1202", "may differ");
-    for init in ["Turn = z => F[z] = True", "Turn <= z", "Next[z] <> z"] {
+    for init in [
+        "Turn = z => F[z] = True",
+        "Turn = z <=> F[z] = True",
+        "z < Turn => F[z] = True",
+        "Turn <= z",
+        "Next[z] <> z",
+    ] {
         translated(&with_next(init));
     }
 }

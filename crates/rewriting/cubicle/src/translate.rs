@@ -4,6 +4,7 @@
 
 mod arithmetic;
 mod formula;
+mod outsider;
 mod transition;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -264,9 +265,9 @@ impl<'a> Translator<'a> {
         for conjunct in body.conjuncts() {
             let body = self.formula(&mut scope, conjunct)?;
             if !self.sets_initial_value(conjunct)? {
-                if let Some(span) = self.hidden_outsider(conjunct, Comparison::NotEqual) {
+                if let Some(span) = self.outsiders(conjunct).if_true {
                     let help = "if `X` is no process, write `X <> z` as a conjunct of `init (z)`; \
-                                otherwise write `X = z => …`";
+                                otherwise write `X = z => A[z] = …`";
                     return Err(unsupported("a variable that may differ from every process", span, help));
                 }
                 let used = body.names();
@@ -283,48 +284,6 @@ impl<'a> Translator<'a> {
             }
         }
         Ok(())
-    }
-
-    /// Finds a comparison in a part of `init` that lets a variable differ from every process. `differs` is
-    /// the operator that has this effect under the enclosing negations.
-    fn hidden_outsider(&self, formula: &Formula, differs: Comparison) -> Option<Span> {
-        let is_global = |name: &Ident| self.globals.contains_key(name.text.as_str());
-        // `Next[z] <> z` excludes only one process, whereas `Next[y] <> z` excludes them all.
-        let meets_every_process = |variable: &Term, process: &Term| match (variable, process.name()) {
-            (Term::Access(access), Some(process)) if is_global(&access.name) && !is_global(process) => {
-                access.indices.iter().all(|index| index.text != process.text)
-            }
-            _ => false,
-        };
-        let is_reflexive = |comparison: Comparison| comparison.holds(0, 0);
-        // An equation in a condition only selects a process.
-        let in_conditional = |condition: &Formula, branches: &[Formula]| {
-            self.hidden_outsider(condition, Comparison::NotEqual)
-                .or_else(|| branches.iter().find_map(|branch| self.hidden_outsider(branch, differs)))
-        };
-        match &formula.kind {
-            FormulaKind::Compare(comparison, [left, right]) => {
-                let implies_difference = is_reflexive(*comparison) == is_reflexive(differs);
-                let is_universal = meets_every_process(left, right) || meets_every_process(right, left);
-                (implies_difference && is_universal).then_some(formula.span)
-            }
-            FormulaKind::Not(inner) if differs == Comparison::Equal => {
-                self.hidden_outsider(inner, Comparison::NotEqual)
-            }
-            FormulaKind::Not(inner) => self.hidden_outsider(inner, Comparison::Equal),
-            FormulaKind::And(parts) | FormulaKind::Or(parts) => {
-                parts.iter().find_map(|part| self.hidden_outsider(part, differs))
-            }
-            FormulaKind::Arrow(_, sides) => in_conditional(&sides[0], &sides[1..]),
-            FormulaKind::If(parts) => in_conditional(&parts[0], &parts[1..]),
-            FormulaKind::Quantified(_, body) => self.hidden_outsider(body, differs),
-            // A predicate may contain such a comparison.
-            FormulaKind::Call(..) => {
-                let is_process = |global: &Global<'_>| matches!(global, Global::Variable(variable) if variable.sort.text == "proc");
-                self.globals.values().any(is_process).then_some(formula.span)
-            }
-            FormulaKind::Constant(_) => None,
-        }
     }
 
     /// Records the initial value that a well-typed conjunct of `init` gives to all elements of a variable.
