@@ -34,7 +34,7 @@ use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_text::limits::{Budget, Stop};
 
 use self::sample::Samples;
-pub use self::sample::initial_state;
+pub use self::sample::{initial_state, trees};
 use crate::instance::{Instance, NotBuilt, signature};
 use crate::model::{Expr, Protocol};
 use crate::monitor::Monitor;

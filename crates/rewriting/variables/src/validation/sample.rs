@@ -37,7 +37,10 @@ pub(super) const INITIAL_STATES: usize = 3;
 const MAX_WORK: u64 = 8;
 
 /// Returns an instance of each of the smallest sizes, and more so that every rule occurs. Every link then occurs too.
-pub(super) fn trees(system: &System, budget: &Budget) -> Result<Vec<RewritingTree>, Stop> {
+///
+/// # Errors
+/// The budget is exhausted.
+pub fn trees(system: &System, budget: &Budget) -> Result<Vec<RewritingTree>, Stop> {
     let mut trees = Vec::new();
     for size in smallest_size(system)..=MAX_SIZE as u64 {
         let all = trees_within(system, size as usize, budget)?.take(TREES).collect_vec();
