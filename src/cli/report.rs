@@ -37,14 +37,11 @@ const MARKDOWN: Format = Format { name: "markdown", extensions: &["md", "markdow
 /// The index page of a site.
 const HOME: &str = "index.html";
 
-/// The time per property if `--time-limit` is not given.
-const TIME_PER_PROPERTY: Duration = Duration::from_secs(20);
-
 #[derive(Args)]
 #[command(after_help = "\
 The format is html, or markdown if --output ends in .md. If --output is a folder, or a new name without \
 an extension, a static site is written there. The exit code is 0 regardless of the verdicts, and 2 if a \
-model has errors. The default time limit is 20 seconds per property.
+model has errors.
 
 Examples:
   paramcheck report ring.rs -o ring.html       a single self-contained file
@@ -194,9 +191,8 @@ fn check(
         let reported = session.search(|session, budget| {
             session.show_progress(Some(&file));
             let budget = paramcheck_driver::share(budget, count - models.len());
-            let time = budget
-                .deadline
-                .map_or(TIME_PER_PROPERTY, |end| end.saturating_duration_since(Instant::now()));
+            let time =
+                budget.deadline.map_or(Duration::MAX, |end| end.saturating_duration_since(Instant::now()));
             Reported::new(session.languages, example, is_html, time, &budget, &|event| {
                 verdicts.observe(&file, event)
             })

@@ -9,7 +9,7 @@ use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::mpsc::{Receiver, channel};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::time::Duration;
 
 use paramcheck_interface::host::{Finished, HostError};
@@ -23,8 +23,6 @@ const MAX_OUTPUT: usize = 64 << 20;
 /// The initial and the maximum interval between polls. Most jobs are short.
 const MIN_POLL: Duration = Duration::from_millis(1);
 const MAX_POLL: Duration = Duration::from_millis(10);
-/// The time to wait for remaining output after the child has exited.
-const DRAIN: Duration = Duration::from_secs(5);
 
 /// A running child. Dropping it kills its whole process group.
 struct Running(Child, Option<Registration>);
@@ -89,15 +87,28 @@ pub(super) fn run(
         interval = (interval * 2).min(MAX_POLL);
     };
     drop(child);
-    let drain = |stream: Receiver<Vec<u8>>| text(&stream.recv_timeout(DRAIN).unwrap_or_default());
-    let stdout = drain(output);
-    let stderr = drain(errors);
+    let stdout = drain(&output, budget)?;
+    let stderr = drain(&errors, budget)?;
     check_output()?;
     #[cfg(unix)]
     let signal = std::os::unix::process::ExitStatusExt::signal(&status);
     #[cfg(not(unix))]
     let signal = None;
     Ok(Finished { code: status.code(), signal, stdout, stderr, memory })
+}
+
+/// Waits for the output of a child that has exited.
+fn drain(stream: &Receiver<Vec<u8>>, budget: &Budget) -> Result<String, HostError> {
+    let budget = budget.for_evidence();
+    loop {
+        match stream.recv_timeout(MAX_POLL) {
+            Ok(bytes) => return Ok(text(&bytes)),
+            Err(RecvTimeoutError::Timeout) => budget.check().map_err(HostError::Stopped)?,
+            Err(RecvTimeoutError::Disconnected) => {
+                return Err(HostError::Failed("cannot read the output of the verifier".to_owned()));
+            }
+        }
+    }
 }
 
 fn text(bytes: &[u8]) -> String {

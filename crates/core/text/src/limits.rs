@@ -225,21 +225,35 @@ impl Budget {
         Budget { deadline: Instant::now().checked_add(duration), ..Budget::default() }
     }
 
-    /// Returns a budget for the grace period in which a stopped run examines its partial results and replays
-    /// counterexamples.
+    /// Returns a budget for examining partial results and replaying counterexamples.
     ///
-    /// A counterexample that has been found should not be lost to a timeout or an interrupt (a second
-    /// interrupt ends the program). The grace period is as long as the run itself, but between two and ten
-    /// seconds and at most `max_grace_period`. It ends early if `grace_switch` is triggered.
+    /// A counterexample that has been found should not be lost to a limit. So the budget has no work limit, and
+    /// it ends one grace period after the run's deadline or interrupt. A run with neither gets no deadline,
+    /// because its verdicts must not depend on the speed of the machine.
+    ///
+    /// The grace period is as long as the run so far, but between two and ten seconds and at most
+    /// `max_grace_period`. A later interrupt or `grace_switch` ends the budget early.
     pub fn for_evidence(&self) -> Self {
         let [least, most] = GRACE_PERIOD;
         let period = self.begin.map_or(most, |begin| begin.elapsed().clamp(least, most));
         let period = self.max_grace_period.map_or(period, |most| period.min(most));
-        let progress = self.progress.clone();
-        let grace_switch = self.grace_switch.clone();
-        let switch = grace_switch.clone();
-        let max_grace_period = self.max_grace_period;
-        Budget { progress, switch, grace_switch, max_grace_period, ..Budget::for_duration(period) }
+
+        let now = Instant::now();
+        let mut evidence =
+            Budget { begin: None, switch: self.grace_switch.clone(), work: Work::default(), ..self.clone() };
+        if self.is_interrupted() || matches!(self.switch.reason(), Some(Stop::Interrupted | Stop::Time)) {
+            evidence.interrupted = Arc::default();
+            evidence.interrupted_at = None;
+            evidence.deadline = now.checked_add(period);
+        } else if let Some(deadline) = self.deadline {
+            evidence.deadline = deadline.max(now).checked_add(period);
+        }
+        evidence
+    }
+
+    fn is_interrupted(&self) -> bool {
+        self.interrupted.load(Ordering::Relaxed)
+            || self.interrupted_at.is_some_and(|end| Instant::now() >= end)
     }
 
     /// Returns a copy of this budget that expires after at most `duration` from now.
@@ -265,9 +279,7 @@ impl Budget {
         if let Some(reason) = self.switch.reason() {
             return Err(reason);
         }
-        if self.interrupted.load(Ordering::Relaxed)
-            || self.interrupted_at.is_some_and(|end| Instant::now() >= end)
-        {
+        if self.is_interrupted() {
             return Err(Stop::Interrupted);
         }
         match self.deadline {
@@ -368,14 +380,30 @@ mod tests {
     }
 
     #[test]
+    fn evidence_has_a_deadline_only_after_a_time_limit_or_an_interrupt() {
+        let budget = Budget { max_grace_period: Some(Duration::ZERO), ..Budget::default() }.with_work(0);
+        budget.switch.stop(Stop::Memory);
+        let evidence = budget.for_evidence();
+        assert_eq!((evidence.deadline, evidence.check()), (None, Ok(())));
+
+        let limited = budget.within(Duration::from_secs(3600));
+        assert_eq!(limited.for_evidence().deadline, limited.deadline);
+
+        budget.interrupted.store(true, Ordering::Relaxed);
+        assert_eq!(evidence.check(), Err(Stop::Interrupted));
+        assert_eq!(budget.for_evidence().check(), Err(Stop::Time));
+    }
+
+    #[test]
     fn the_grace_period_grows_with_the_run() {
         let now = Instant::now();
         let given = |took| {
             let begin = now.checked_sub(Duration::from_secs(took)).unwrap();
-            let budget = Budget { begin: Some(begin), ..Budget::default() };
+            let budget = Budget { begin: Some(begin), deadline: Some(now), ..Budget::default() };
             budget.for_evidence().deadline.unwrap().duration_since(now).as_secs()
         };
-        let budget = Budget { begin: Some(now), max_grace_period: Some(Duration::ZERO), ..Budget::default() };
+        let budget =
+            Budget { deadline: Some(now), max_grace_period: Some(Duration::ZERO), ..Budget::default() };
         assert_eq!(budget.for_evidence().check(), Err(Stop::Time));
         // The values exceed these bounds only by the running time of the test.
         assert!(given(0) >= 2 && given(5) >= 5 && given(3600) >= 10 && given(5) < given(3600));

@@ -8,7 +8,6 @@
 mod symbolic;
 
 use std::path::PathBuf;
-use std::time::Duration;
 
 use paramcheck_emulation::backend::{
     Backend, Command, Next, Output, {self},
@@ -19,7 +18,7 @@ use paramcheck_interface::host::{Finished, Host, HostError};
 use paramcheck_interface::{Bug, Choice, Detail, Failure, Options, Reason, Unknown};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::calls::MISSING_BACKEND;
-use paramcheck_text::limits::{Budget, Phase, Stop};
+use paramcheck_text::limits::{Budget, Phase};
 use symbolic::Symbolic;
 pub use symbolic::{Counts, count};
 
@@ -48,8 +47,6 @@ pub const ENGINES: [Choice; 10] = [
     Choice { name: "cbmc", help: "CBMC: k-induction by SAT solving" },
 ];
 
-/// The time limit for one program if the budget has none. Some verifiers never finish.
-const DEFAULT_TIME_LIMIT: Duration = Duration::from_secs(60);
 /// The maximum number of jobs for one program.
 const MAX_JOBS: usize = 10_000;
 /// The maximum number of characters of one file or output in a transcript.
@@ -177,12 +174,10 @@ impl External<'_> {
         confirm: impl FnOnce(&Replayed) -> Result<V, Failure>,
     ) -> Finding<V> {
         budget.progress.enter(Phase::RunningVerifiers);
-        let limited =
-            if budget.deadline.is_some() { budget.clone() } else { budget.within(DEFAULT_TIME_LIMIT) };
         let title = self.backend.about().title;
         let mut log = Log::default();
         let failed = |text| Finding::unknown(Unknown::new(Reason::EngineFailed, text));
-        let finding = match self.run_jobs(program, &limited, &mut log) {
+        let finding = match self.run_jobs(program, budget, &mut log) {
             Ok(backend::CheckResult::Proved) => self.proved(),
             Ok(backend::CheckResult::Violated(None)) => {
                 failed(format!("{title} claims a violation, but gives no run that could be replayed"))
@@ -199,10 +194,8 @@ impl External<'_> {
                     }
                 }
             }
-            Ok(backend::CheckResult::Unknown(why)) => Finding::unknown(unknown(title, why, budget)),
-            Err(HostError::Stopped(stop)) => {
-                Finding::unknown(unknown(title, backend::Unknown::Stopped(stop), budget))
-            }
+            Ok(backend::CheckResult::Unknown(why)) => Finding::unknown(unknown(title, why)),
+            Err(HostError::Stopped(stop)) => Finding::unknown(stop),
             Err(HostError::Failed(text)) => failed(text),
         };
         let memory = |bytes: u64| {
@@ -261,19 +254,13 @@ impl External<'_> {
     }
 }
 
-fn unknown(title: &str, why: backend::Unknown, budget: &Budget) -> Unknown {
+fn unknown(title: &str, why: backend::Unknown) -> Unknown {
     match why {
         backend::Unknown::Rejected(why) => {
             Unknown::new(Reason::Unsupported, format!("{title} cannot decide this: {why}"))
         }
         backend::Unknown::Inconclusive(text) => Unknown::new(Reason::Inconclusive, text),
         backend::Unknown::Failed(text) => Unknown::new(Reason::EngineFailed, text),
-        backend::Unknown::Stopped(Stop::Time) if budget.deadline.is_none() => {
-            let seconds = DEFAULT_TIME_LIMIT.as_secs();
-            let text =
-                format!("no result within {seconds} s, the limit for other verifiers without --time-limit");
-            Unknown::new(Reason::TimeLimit, text)
-        }
         backend::Unknown::Stopped(stop) => stop.into(),
     }
 }
