@@ -78,8 +78,7 @@ impl Run for Arguments {
                 return session.judge(judgment(Acceptance::Rejected, reason));
             }
         }
-        let remarks: String = result.remarks.iter().map(|remark| format!("; {remark}")).collect();
-        let claim = format!("{} ({} = {}){remarks}", text::claim(&result), property.name, property.formula);
+        let claim = format!("{} ({} = {})", text::claim(&result), property.name, property.formula);
         session.add_result(Checked { result, explanation: None })?;
         session.judge(judgment(Acceptance::Accepted, claim))
     }

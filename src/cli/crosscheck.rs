@@ -1,12 +1,15 @@
-//! `paramcheck crosscheck`: compares the verdicts for all sizes with exhaustive exploration of small
-//! instances.
+//! `paramcheck crosscheck`: compares the verdicts for all sizes with exhaustive exploration and sequential
+//! emulation of small instances.
 
 use std::sync::Arc;
 
 use clap::Args;
 use itertools::Itertools;
-use paramcheck_driver::text;
-use paramcheck_interface::{Bug, CheckResult, Crosscheck, Kind, Reason, SizeCount, Status, Verdict};
+use paramcheck_dispatch::verifiers::{EXPLICIT, Verifier, engine_names};
+use paramcheck_driver::{ALL_ENGINES, text};
+use paramcheck_interface::{
+    Bug, CheckResult, Crosscheck, Failure, Kind, Model, Options, Reason, SizeCount, Status, Unknown, Verdict,
+};
 use paramcheck_text::printable;
 
 use super::command::{Command, Run};
@@ -28,8 +31,11 @@ pub(super) const COMMAND: Command = Command::new::<Arguments>(
 
 #[derive(Args)]
 #[command(mut_arg("max_size", |argument| argument.required(true)), after_help = "\
-The translations that proofs trust are also compared with the reference semantics, in
-instances that together use every rule. These may be larger than --max-size.
+Each instance is searched directly (`explicit`), and its sequential emulation runs on the
+built-in engine (`emulation`). --engine takes provers and engines for fixed sizes together.
+The latter replace `emulation`, and each engine has a column.
+Lowering and the translations that proofs trust are also validated, in instances that
+together use every rule. These may be larger than --max-size.
 At most half of --time-limit is spent on the verdicts for all sizes.
 
 Exit codes:
@@ -39,6 +45,7 @@ Exit codes:
 
 Examples:
   paramcheck crosscheck ring.rs --max-size 8
+  paramcheck crosscheck ring.rs --max-size 4 --engine mona,spin
   paramcheck crosscheck *.rws --max-size 5 --engine all --time-limit 600")]
 struct Arguments {
     #[command(flatten)]
@@ -72,13 +79,14 @@ impl Arguments {
         let mut subject = Subject::load(session, input)?;
         let properties = subject.select(session, &self.properties)?;
         let family = subject.family("`crosscheck`")?;
-        session.header(&subject)?;
         let options = self.search.options(Some(&self.engines));
-        let engines = &self.engines.engine;
+        let engines = Engines::new(&self.engines.engine, &*subject.model, &options)?;
+        session.header(&subject)?;
+
         let task = Task {
             subject: &subject,
             properties: &properties,
-            engines,
+            engines: &engines.provers,
             options,
             with_advice: false,
             share: 0.5,
@@ -89,83 +97,169 @@ impl Arguments {
             results.push(CheckResult::clone(&result));
             Ok(())
         })?;
-        let found = session.search(|_, budget| family.crosscheck(&results, max_size, &options, budget));
-        let kinds = results.iter().map(|result| result.property.kind).collect_vec();
-        if found.incomplete.is_some() || results.iter().any(is_cut_short) {
-            session.raise(Exit::Unknown);
-        }
-        if !self.presentation.quiet {
-            session.print(&sizes(&found, &kinds))?;
-        }
-        if let Some(unknown) = &found.incomplete {
-            session.print_result(&format!("incomplete  {}\n", printable::escape(&unknown.text)))?;
-        }
-        let is_empty = |size: &SizeCount| size.states.as_deref() == Some("0");
-        if let Some(size) = found.sizes.iter().find(|size| is_empty(size) && size.instances != "0") {
-            session.print_result(&format!(
-                "vacuous     no instance of size {} has an initial state\n",
-                size.size
-            ))?;
-        }
-        if found.incomplete.is_none() && found.sizes.iter().all(is_empty) {
-            session.raise(Exit::Unknown);
-            session.print_result("incomplete  no state was explored; raise --max-size\n")?;
-        }
+
+        let found = session
+            .search(|_, budget| family.crosscheck(&results, max_size, &engines.fixed, &options, budget));
         if results.len() != found.comparisons.len() {
             return Err(Bug::new("crosscheck did not compare every result").into());
         }
-        for (result, comparison) in results.into_iter().zip(&found.comparisons) {
-            let word = if comparison.agrees { "agrees    " } else { "DISAGREES " };
-            let line = format!("{word}  {}: {}", comparison.property, comparison.text);
-            session.report(&(printable::escape(&line) + "\n"), Arc::new(result), None)?;
-            if !comparison.agrees {
-                let message = format!(
-                    "the results for `{}` contradict each other: {}",
-                    comparison.property, comparison.text
-                );
-                session.recover(Err(Bug { message, transcript: sizes(&found, &kinds) }.into()))?;
-            }
+        let table = verdict_table(&found, &results);
+        if !self.presentation.quiet {
+            session.print(&table)?;
         }
-        if let Some(validation) = &found.validation {
-            let word = if validation.agrees { "validated " } else { "MISMATCH  " };
-            session.print_result(&format!("{word}  {}\n", printable::escape(&validation.text)))?;
-            if !validation.agrees {
-                session
-                    .recover(Err(Bug::new(format!("a translation is wrong: {}", validation.text)).into()))?;
-            }
-        }
+        print_gaps(session, &found, &results)?;
+        print_outcomes(session, &found, results, &table)?;
         session.add(|document| &mut document.crosschecks, found);
         Ok(())
     }
 }
 
-/// Whether a limit or an engine failure left no verdict to compare.
-fn is_cut_short(result: &CheckResult) -> bool {
-    result.stop().is_some()
-        || matches!(&result.status, Status::Unknown { unknown } if unknown.reason == Reason::EngineFailed)
+/// The values of `--engine`, by their role.
+struct Engines {
+    /// The engines for all sizes.
+    provers: Vec<String>,
+    /// The engines for fixed sizes, all of which are installed.
+    fixed: Vec<&'static str>,
 }
 
-/// Formats the explored sizes as a table with one column per property. `kinds` has the kind of each.
-fn sizes(found: &Crosscheck, kinds: &[Kind]) -> String {
-    let names = found.comparisons.iter().map(|comparison| comparison.property.as_str());
-    let mut rows =
-        vec![["size", "instances", "states"].into_iter().chain(names).map(str::to_owned).collect_vec()];
-    for (position, count) in found.sizes.iter().enumerate() {
-        let states = count.states.as_deref().map(text::decimal).unwrap_or_default();
-        let verdicts = found.comparisons.iter().zip(kinds).map(|(comparison, kind)| {
-            match comparison.by_size.get(position) {
-                Some(Some(Verdict::Proved)) if *kind == Kind::Error => "unreachable".to_owned(),
-                Some(Some(Verdict::Proved)) => "holds".to_owned(),
-                Some(Some(verdict)) => verdict.name().to_owned(),
-                _ => String::new(),
+impl Engines {
+    fn new(requested: &[String], model: &dyn Model, options: &Options<'_>) -> Result<Self, Failure> {
+        let possible = [model.engines(), engine_names(), vec![ALL_ENGINES]].concat();
+        if let Some(name) = requested.iter().find(|name| !possible.contains(&name.as_str())) {
+            let help = format!("possible values: {}", possible.join(", "));
+            return Err(Failure::invalid(format!("this model has no engine `{name}`"), help));
+        }
+
+        let is_requested = |name: &str| requested.iter().any(|own| own == name);
+        let mut fixed = Vec::new();
+        for name in engine_names().into_iter().filter(|name| is_requested(name) || is_requested(ALL_ENGINES))
+        {
+            match (name != EXPLICIT).then(|| Verifier::new(name, options)).transpose() {
+                Ok(_) => fixed.push(name),
+                Err(missing) if is_requested(name) => return Err(missing),
+                Err(_) => {}
             }
-        });
-        rows.push(
-            [count.size.to_string(), text::decimal(&count.instances), states]
-                .into_iter()
-                .chain(verdicts)
-                .collect(),
-        );
+        }
+        let provers = requested.iter().filter(|name| !fixed.contains(&name.as_str())).cloned().collect();
+        Ok(Engines { provers, fixed })
+    }
+}
+
+fn line(word: &str, text: &str) -> String {
+    format!("{word:10}  {}\n", printable::escape(text))
+}
+
+/// Whether a limit or an engine failure left no verdict to compare.
+fn is_cut_short(unknown: &Unknown) -> bool {
+    unknown.reason.stop().is_some() || unknown.reason == Reason::EngineFailed
+}
+
+/// Prints what the comparison does not cover, and raises the exit code if a limit is the reason.
+fn print_gaps(session: &mut Session, found: &Crosscheck, results: &[CheckResult]) -> Result<(), Error> {
+    if results
+        .iter()
+        .any(|result| matches!(&result.status, Status::Unknown { unknown } if is_cut_short(unknown)))
+    {
+        session.raise(Exit::Unknown);
+    }
+
+    let is_empty = |size: &SizeCount| size.states.as_deref() == Some("0");
+    let nothing = found.sizes.iter().all(is_empty).then_some("no state was explored; raise --max-size");
+    if let Some(text) = found.incomplete.as_ref().map(|limit| limit.text.as_str()).or(nothing) {
+        session.raise(Exit::Unknown);
+        session.print_result(&line("incomplete", text))?;
+    }
+    if let Some(size) = found.sizes.iter().find(|size| is_empty(size) && size.instances != "0") {
+        session.print_result(&line(
+            "vacuous",
+            &format!("no instance of size {} has an initial state", size.size),
+        ))?;
+    }
+
+    // The properties for which an engine gives the same reason share a line.
+    let gaps = found.comparisons.iter().flat_map(|comparison| comparison.gaps());
+    for gap @ (engine, unknown) in gaps.unique_by(|(engine, unknown)| (*engine, &unknown.text)) {
+        let affected = found.comparisons.iter().filter(|comparison| comparison.gaps().contains(&gap));
+        let names = affected.map(|comparison| &comparison.property).join(", ");
+        let is_limit = is_cut_short(unknown) || unknown.reason == Reason::StateLimit;
+        if is_limit {
+            session.raise(Exit::Unknown);
+        }
+        let word = if is_limit { "incomplete" } else { "undecided" };
+        session.print_result(&line(word, &format!("{names}, by {engine}: {}", unknown.text)))?;
+    }
+
+    if !found.never_fired.is_empty() {
+        let names = found.never_fired.iter().map(|name| format!("`{name}`")).join(", ");
+        session.print_result(&line("untested", &format!("{names} never fired")))?;
+    }
+    Ok(())
+}
+
+/// Prints the outcome for each property and each validation, and reports contradictions as bugs.
+fn print_outcomes(
+    session: &mut Session,
+    found: &Crosscheck,
+    results: Vec<CheckResult>,
+    table: &str,
+) -> Result<(), Error> {
+    for (result, comparison) in results.into_iter().zip(&found.comparisons) {
+        let name = &comparison.property;
+        let word = comparison.agrees.map_or("untested", |agrees| if agrees { "agrees" } else { "DISAGREES" });
+        session.report(&line(word, &format!("{name}: {}", comparison.text)), Arc::new(result), None)?;
+        if comparison.agrees == Some(false) {
+            let message = format!("the results for `{name}` contradict each other: {}", comparison.text);
+            session.recover(Err(Bug { message, transcript: table.to_owned() }.into()))?;
+        }
+    }
+
+    for validation in found.lowering.iter().chain(&found.validation) {
+        let word =
+            validation.agrees.map_or("untested", |agrees| if agrees { "validated" } else { "MISMATCH" });
+        session.print_result(&line(word, &validation.text))?;
+        if validation.agrees == Some(false) {
+            session.recover(Err(Bug::new(format!("a translation is wrong: {}", validation.text)).into()))?;
+        }
+    }
+    Ok(())
+}
+
+/// Formats the verdicts with one column per engine. Each property has a row for all sizes, and one for each size.
+fn verdict_table(found: &Crosscheck, results: &[CheckResult]) -> String {
+    let Some(first) = found.comparisons.first() else { return String::new() };
+    let provers = found.comparisons.iter().flat_map(|comparison| &comparison.provers);
+    let provers = provers.map(|prover| prover.engine.as_str()).unique().collect_vec();
+    let mut header = [&["size", "instances", "states", "property"], &provers[..], &[EXPLICIT]].concat();
+    header.extend(first.emulations.iter().map(|column| column.engine.as_str()));
+    let mut rows = vec![header.into_iter().map(str::to_owned).collect_vec()];
+
+    for (comparison, result) in found.comparisons.iter().zip(results) {
+        let mut row = vec!["all", "", "", &comparison.property];
+        for engine in &provers {
+            let prover = comparison.provers.iter().find(|prover| prover.engine == *engine);
+            row.push(prover.map_or("", |prover| prover.verdict.name()));
+        }
+        rows.push(row.into_iter().map(str::to_owned).collect());
+
+        for (position, count) in found.sizes.iter().enumerate().filter(|(_, count)| count.instances != "0") {
+            let states = count.states.as_deref().map(text::decimal).unwrap_or_default();
+            let mut row = vec![count.size.to_string(), text::decimal(&count.instances), states];
+            row.extend(vec![String::new(); 1 + provers.len()]);
+            let columns =
+                [&comparison.by_size].into_iter().chain(comparison.emulations.iter().map(|own| &own.by_size));
+            row.extend(columns.map(|column| cell(column[position], result.property.kind).to_owned()));
+            rows.push(row);
+        }
     }
     table(&rows, 3)
+}
+
+/// Names the verdict for one size. "Proved" is reserved for all sizes.
+fn cell(verdict: Option<Verdict>, kind: Kind) -> &'static str {
+    match verdict {
+        Some(Verdict::Proved) if kind == Kind::Error => "unreachable",
+        Some(Verdict::Proved) => "holds",
+        Some(verdict) => verdict.name(),
+        None => "",
+    }
 }

@@ -51,12 +51,13 @@ pub(super) fn descendants(top: &Path) -> Result<Vec<PathBuf>, Diagnostic> {
     Ok(found)
 }
 
-/// Returns the sorted file names of the models in `folder`.
+/// Returns the sorted file names of the models in `folder` that are not hidden.
 pub(super) fn models(languages: Languages, folder: &Path) -> Vec<String> {
     let entries = fs::read_dir(folder).into_iter().flatten().filter_map(Result::ok);
     let files = entries.filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_file()));
     let names = files.filter_map(|entry| entry.file_name().into_string().ok());
-    let mut models: Vec<String> = names.filter(|name| is_model(languages, Path::new(name))).collect();
+    let mut models: Vec<String> =
+        names.filter(|name| !name.starts_with('.') && is_model(languages, Path::new(name))).collect();
     models.sort();
     models
 }

@@ -63,6 +63,7 @@ fn load_folder(languages: Languages, top: &Path) -> Result<Gallery, Box<Rejected
     {
         for path in folders::models(languages, &folder).iter().map(|name| folder.join(name)) {
             match files::read_within(top, &path, files::MODEL_BYTES) {
+                Ok(source) if may_be_rust(&path, &source.text) => {}
                 Ok(source) => {
                     bytes += source.text.len();
                     models.push(ModelText::new(
@@ -87,4 +88,31 @@ fn load_folder(languages: Languages, top: &Path) -> Result<Gallery, Box<Rejected
     let whole = top.canonicalize().unwrap_or_default();
     let title = files::name(whole.file_name().map_or(top, Path::new));
     Ok(Gallery { skipped, ..Gallery::new(&title, models, index.as_ref().map_or("", |index| &index.text)) })
+}
+
+/// Whether a file may be Rust source, which a client must neither read nor overwrite. Models share the extension `.rs`.
+/// One is recognized by a `component` that comes before any string, macro or attribute, where Rust could contain it.
+fn may_be_rust(path: &Path, text: &str) -> bool {
+    if !path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("rs")) {
+        return false;
+    }
+
+    let mut open_comments = 0;
+    for line in line::split_inclusive(text) {
+        let code = line.split_once("//").map_or(line, |(code, _)| code).trim();
+        if open_comments == 0 {
+            if code
+                .strip_prefix("component ")
+                .is_some_and(|name| name.trim_start().starts_with(char::is_uppercase))
+            {
+                return false;
+            }
+            if ["\"", "#[", "fn ", "! {", "macro_rules"].iter().any(|sign| code.contains(sign)) {
+                return true;
+            }
+        }
+        open_comments =
+            (open_comments + code.matches("/*").count()).saturating_sub(line.matches("*/").count());
+    }
+    true
 }

@@ -1,7 +1,7 @@
 //! The call `crosscheck`: compares every verdict with an independent method.
 //!
-//! For a parameterized model, the method is exhaustive exploration of small instances. For a single system,
-//! it is the reference semantics of the language. A disagreement is a bug in paramcheck.
+//! For a parameterized model, the method is exhaustive exploration and sequential emulation of small instances. For
+//! a single system, it is the reference semantics of the language. A disagreement is a bug in paramcheck.
 
 use paramcheck_driver::{self as driver, ReplayError};
 use paramcheck_interface::{CheckResult, CheckedBy, Comparison, Crosscheck, Failure, Options, Status, Truth};
@@ -60,39 +60,35 @@ impl Subject {
         Ok(family.crosscheck(
             results,
             max_size.unwrap_or(DEFAULT_MAX_SIZE).max(smallest),
+            &[],
             &Options::default(),
             budget,
         ))
     }
 
     fn compare_with_reference(&self, result: &CheckResult, budget: &Budget) -> Comparison {
-        let consistent = |text: &str| Ok(text.to_owned());
-        let outcome = match &result.status {
+        let (agrees, text) = match &result.status {
             Status::Proved { proof } if proof.checked_by == CheckedBy::ReferenceSemantics => {
-                consistent("the reference semantics confirms the proof")
+                (Some(true), "the reference semantics confirms the proof".to_owned())
             }
-            Status::Proved { .. } => consistent("the proof was not rechecked by an independent method"),
-            Status::Unknown { .. } => consistent("there is no verdict to compare"),
+            Status::Proved { .. } => {
+                (None, "the proof was not rechecked by an independent method".to_owned())
+            }
+            Status::Unknown { .. } => (None, "there is no verdict to compare".to_owned()),
             Status::Violated { trace } => {
                 match driver::replay_on(&*self.model, trace, budget).map(|replayed| replayed.truth) {
                     Ok(Some(Truth::Violated) | None) => {
-                        consistent("the reference semantics confirms the counterexample")
+                        (Some(true), "the reference semantics confirms the counterexample".to_owned())
                     }
-                    Ok(Some(Truth::Undecided(reason))) => Ok(reason),
-                    Err(ReplayError::Failed(Failure::Stopped(stop))) => Ok(stop.to_string()),
+                    Ok(Some(Truth::Undecided(reason))) => (None, reason),
+                    Err(ReplayError::Failed(Failure::Stopped(stop))) => (None, stop.to_string()),
                     Ok(Some(Truth::NotViolated(message))) | Err(ReplayError::Invalid { message, .. }) => {
-                        Err(message)
+                        (Some(false), message)
                     }
-                    Err(ReplayError::Failed(failure)) => Err(failure.to_string()),
+                    Err(ReplayError::Failed(failure)) => (Some(false), failure.to_string()),
                 }
             }
         };
-        Comparison {
-            property: result.property.name.clone(),
-            verdict: result.verdict(),
-            by_size: Vec::new(),
-            agrees: outcome.is_ok(),
-            text: outcome.unwrap_or_else(|disagreement| disagreement),
-        }
+        Comparison { agrees, provers: Vec::new(), ..Comparison::new(result, Vec::new(), Vec::new(), text) }
     }
 }

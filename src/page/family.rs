@@ -79,12 +79,7 @@ pub fn certify(
 ) -> Result<Certification, Failure> {
     let subject = Subject::read(languages, &request.model, budget)?;
     match subject.family()?.certify(&SourceFile::new("certificate", &request.certificate), budget) {
-        // Accept only properties that the model declares, because the page would not show the formula of any
-        // other.
-        Ok(Certified::Accepted(result)) => match subject.find(&result.property.name) {
-            Ok(_) => Ok(Certification { accepted: true, text: text::claim(&result) }),
-            Err(failure) => Ok(Certification { accepted: false, text: failure.to_string() }),
-        },
+        Ok(Certified::Accepted(result)) => Ok(Certification { accepted: true, text: text::claim(&result) }),
         Ok(Certified::Rejected(text)) => Ok(Certification { accepted: false, text }),
         Err(Failure::Input(diagnostic)) => Ok(Certification { accepted: false, text: diagnostic.message }),
         Err(failure) => Err(failure),

@@ -11,6 +11,8 @@ mod classic;
 #[cfg(all(feature = "distributed", target_os = "linux"))]
 mod cluster;
 mod commands;
+#[cfg(unix)]
+mod crosscheck;
 mod draw;
 mod engines;
 mod figures;
@@ -28,6 +30,7 @@ mod mona_program;
 mod outputs;
 mod persistence;
 mod precedence;
+mod premises;
 mod processes;
 mod program;
 mod protocol_limits;

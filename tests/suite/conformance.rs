@@ -134,6 +134,7 @@ groups! {
     fairness: "tests/cases/rewriting/", ["fairness"];
     deep_counterexamples: "tests/cases/rewriting/", ["deep-counterexamples"];
     induction: "tests/cases/rewriting/", ["induction"];
+    translations: "tests/cases/rewriting/", ["translations"];
     processes: "tests/cases/ccs/", ["models"];
     labs_examples: "tests/cases/labs", ["", "/examples"];
     labs_points: "tests/cases/labs/", ["points"];

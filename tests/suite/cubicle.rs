@@ -153,3 +153,64 @@ fn only_parameters_are_excluded_from_the_other_processes() {
         assert_eq!(verdicts(&[&path, "--size", "1"]), ["violated"], "{text}");
     }
 }
+
+#[test]
+fn a_later_property_cannot_observe_abstracted_integers() {
+    let folder = folder("cubicle-later");
+    let model =
+        |init| file(&folder, "later.cub", format!("var X : int array A[proc] : int init (z) {{ {init} }}"));
+    for (init, property, code) in [
+        ("X >= 0", "error big = X > 1", "E1202"),
+        ("X >= 1 && A[z] >= 1", "error apart = exists p in Proc: p.A - X > 1", "E1202"),
+        ("X >= 0", "ltl small = G (X <= 1)", "E1202"),
+        ("X = 0 && A[z] = 1", "error beyond = exists n in int: n < X", "E1202"),
+        ("X < A[z]", "live ends = terminates", "unbounded numbers"),
+    ] {
+        let run = run(&[&model(init), "-p", property, "--size", "1"]);
+        assert!(run.code == 2 && run.errors.contains(code), "{property}: {}", run.errors);
+    }
+
+    assert_eq!(verdicts(&[&model("X = 0 && A[z] = 3"), "--error", "big = X > 1"]), ["proved"]);
+    assert_eq!(verdicts(&[&model("X >= 0 } unsafe () { X > 1")]), ["violated"]);
+}
+
+/// In the first two groups, `Far` can be true only if some value differs from every process.
+#[test]
+fn initial_states_with_a_value_that_is_no_process_are_kept_or_declined() {
+    let folder = folder("cubicle-outsider");
+    let model = |init| {
+        let text = format!(
+            "var Far : bool  var H : proc  var K : proc  array Next[proc] : proc  array F[proc] : bool
+             predicate away (p) {{ H <> p }}  init (z) {{ {init} }}  unsafe () {{ Far = True }}"
+        );
+        file(&folder, "outsider.cub", text)
+    };
+    for init in [
+        "not (H = z)",
+        "Far = False || H <> z",
+        "Far = False || away(z)",
+        "Far = True => forall y. H <> y",
+        "F[z] = Far && (H = z => F[z] = False)",
+    ] {
+        assert_eq!(verdicts(&[&model(init)]), ["violated"], "{init}");
+    }
+
+    for init in [
+        "Next[z] = z && (Far = False || H <> Next[z])",
+        "Next[z] = z && H <> Next[z]",
+        "Next[z] = H && Next[z] <> z",
+        "H <> z && K <> H && not (K = z)",
+        "H <> K && forall y. y = z",
+        "F[z] = False && F[H] = Far",
+        "Far = False || H < z",
+        "Far = False || forall y. Next[y] <> z",
+    ] {
+        let run = run(&[&model(init)]);
+        assert!(run.code == 2 && run.errors.contains("E1202"), "{init}: {}", run.errors);
+    }
+
+    for init in ["Next[z] <> z && H <> K", "Next[z] = H && H = K"] {
+        let printed = run(&["emit", &model(init), "--as", "rws"]);
+        assert!(printed.output.contains("var H: Proc = any;"), "{init}: {}", printed.errors);
+    }
+}

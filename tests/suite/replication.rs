@@ -200,14 +200,14 @@ fn random_family(seed: u64) -> Option<(Box<dyn Model>, String)> {
 fn assert_agreement(model: &dyn Model, results: &[CheckResult], max_size: usize, text: &str) {
     let options = Options { max_states: Some(5_000), ..Options::default() };
     let Crosscheck { comparisons, validation, .. } =
-        model.family().unwrap().crosscheck(results, max_size, &options, &Budget::unlimited());
+        model.family().unwrap().crosscheck(results, max_size, &[], &options, &Budget::unlimited());
     let validation = validation.unwrap();
     assert!(
-        validation.agrees && !validation.text.contains("cannot be loaded"),
+        validation.agrees != Some(false) && !validation.text.contains("cannot be loaded"),
         "{}\n{text}",
         validation.text
     );
-    assert!(comparisons.iter().all(|comparison| comparison.agrees), "{comparisons:?}\n{text}");
+    assert!(comparisons.iter().all(|comparison| comparison.agrees != Some(false)), "{comparisons:?}\n{text}");
 }
 
 /// Validates the translation of every property, without deciding any.

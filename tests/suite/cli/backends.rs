@@ -290,7 +290,7 @@ fn a_missing_engine_is_reported() {
 }
 
 /// Runs the program with the real verifiers.
-fn run_with_all(arguments: &[&str]) -> Run {
+pub(super) fn run_with_all(arguments: &[&str]) -> Run {
     let own = Path::new(env!("CARGO_MANIFEST_DIR")).join("target/tools");
     let output = Command::new(env!("CARGO_BIN_EXE_paramcheck"))
         .args(arguments)

@@ -22,7 +22,7 @@ export function Crosscheck({ model, sizes }: { model: ModelText; sizes: number[]
     <>
       <p class="faint">
         {sizes.length > 0
-          ? "Each verdict is compared with an exhaustive exploration of all instances up to this size."
+          ? "Each verdict is compared with an exhaustive exploration of all instances up to this size, by each engine below."
           : "Each verdict is checked against the reference semantics of the language."}
       </p>
       <SizeControl sizes={sizes} size={size} onSize={setSize} />

@@ -11,8 +11,11 @@ mod positions;
 mod semantics;
 mod text;
 
+use std::path::Path;
 use std::sync::Arc;
 
+use paramcheck_ccs_model::codes::meaning::GUESSED_PRECEDENCE;
+use paramcheck_ccs_model::{Language as Notation, workbench};
 use paramcheck_dispatch::verifiers::ENGINES;
 use paramcheck_interface::editor::{Completion, Index};
 use paramcheck_interface::{Choice, Info, Language, Loaded, Schedule, Settings};
@@ -22,7 +25,7 @@ use paramcheck_text::source::SourceFile;
 
 /// A process language: CCS or choreographies.
 pub struct Processes {
-    syntax: paramcheck_ccs_model::Language,
+    syntax: Notation,
     info: &'static Info,
 }
 
@@ -31,7 +34,7 @@ const COMMON: Info =
 
 /// CCS with the parallel operator of CSP.
 pub static CCS: Processes = Processes {
-    syntax: paramcheck_ccs_model::Language::Ccs,
+    syntax: Notation::Ccs,
     info: &Info {
         name: "ccs",
         title: "CCS",
@@ -53,7 +56,7 @@ pub static CCS: Processes = Processes {
 
 /// Choreographies.
 pub static CHOREOGRAPHY: Processes = Processes {
-    syntax: paramcheck_ccs_model::Language::Chor,
+    syntax: Notation::Chor,
     info: &Info {
         name: "chor",
         title: "choreographies",
@@ -70,14 +73,32 @@ pub static CHOREOGRAPHY: Processes = Processes {
 };
 
 impl Processes {
+    /// Whether the notation of a file has to be guessed from its text.
+    fn is_guessed(&self, source: &SourceFile) -> bool {
+        let extension = Path::new(&source.name).extension();
+        self.syntax == Notation::Ccs
+            && !extension.is_some_and(|extension| extension.eq_ignore_ascii_case("cwb"))
+    }
+
     /// Returns the notation of a file, which its extension or else its text shows.
-    fn dialect_of(&self, source: &SourceFile) -> paramcheck_ccs_model::Language {
-        use paramcheck_ccs_model::Language::{Ccs, Workbench};
-        if self.syntax == Ccs && source.name.ends_with(".cwb") {
-            Workbench
-        } else {
-            self.syntax.dialect_of(&source.text)
+    fn dialect_of(&self, source: &SourceFile) -> Notation {
+        match self.syntax {
+            Notation::Ccs if !self.is_guessed(source) => Notation::Workbench,
+            syntax => syntax.dialect_of(&source.text),
         }
+    }
+
+    /// Reports a process whose meaning depends on a guessed notation. A file that CAAL accepts gets only a warning.
+    fn ambiguity(&self, source: &SourceFile) -> Option<Diagnostic> {
+        if !self.is_guessed(source) {
+            return None;
+        }
+        let mut diagnostic = workbench::ambiguity(&source.text)?;
+        if self.dialect_of(source) == Notation::Workbench {
+            diagnostic.code = &GUESSED_PRECEDENCE;
+            diagnostic.message += ", and is read as in CAAL";
+        }
+        Some(diagnostic)
     }
 }
 
@@ -91,6 +112,9 @@ impl Language for Processes {
     }
 
     fn format(&self, source: &SourceFile, _: &Settings) -> Result<String, Vec<Diagnostic>> {
+        if let Some(error) = self.ambiguity(source).filter(Diagnostic::is_error) {
+            return Err(vec![error]);
+        }
         paramcheck_ccs_model::format::format(&source.text, self.dialect_of(source))
     }
 

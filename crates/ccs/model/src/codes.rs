@@ -24,6 +24,7 @@ pub mod syntax {
         MISPLACED_ACTION = "E0318";
         MALFORMED_CHECK = "E0319";
         AMBIGUOUS_ARROWS = "E0320";
+        AMBIGUOUS_PROCESS = "E0321";
     }
 }
 
@@ -49,5 +50,6 @@ pub mod meaning {
         RESTRICTED_ACTION = "W0403";
         CONSTANT_FORMULA = "W0404";
         SKIPPED_COMMAND = "W0405";
+        GUESSED_PRECEDENCE = "W0406";
     }
 }

@@ -50,7 +50,11 @@ impl Vocabulary for Language {
     }
 
     fn irregular(self, rest: &str, previous: Option<TokenKind>) -> Option<Irregular> {
-        if self == Language::Workbench { workbench::irregular(rest, previous) } else { None }
+        match self {
+            Language::Workbench => workbench::irregular(rest, previous),
+            Language::Ccs => workbench::comment_between_items(rest, previous),
+            Language::Chor => None,
+        }
     }
 
     /// Turns a reserved word before `@` into an action name in choreographies, as in `check@mk`.

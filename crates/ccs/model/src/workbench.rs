@@ -7,12 +7,16 @@ use itertools::Itertools;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::line::BREAKS;
 use paramcheck_text::reading::{Comment, Irregular, lex};
+use paramcheck_text::source::Span;
 
 use crate::Language;
-use crate::ast::{Definition, Item, Model, ProcessKind};
+use crate::ast::{
+    Action, ActionKind, Definition, Goal, Item, Model, Postfix, PostfixKind, Process, ProcessKind,
+};
 use crate::codes::meaning::SKIPPED_COMMAND;
+use crate::codes::syntax::AMBIGUOUS_PROCESS;
 use crate::parser::parse;
-use crate::print::print;
+use crate::print;
 use crate::vocabulary::{Keyword, Symbol, Token, TokenKind};
 
 /// The commands of the Workbench, apart from `agent` and `set`.
@@ -22,46 +26,131 @@ const COMMANDS: &str = "branchingeq ccs checkprop checkpropold clear closure con
     prefixform print prop quit random relabel save sim size sort stable states statesexp statesobs strongeq strongpre \
     testeq testpre toggle transitions twothirdseq twothirdspre vs";
 
+/// The characters that only the Workbench allows in names.
+const PUNCTUATION: [char; 6] = ['\'', '?', '!', '#', '^', '-'];
+
 impl Language {
-    /// Returns [`Language::Workbench`] for a CCS text that is evidently in that notation, and otherwise `self`.
+    /// Guesses the notation of a CCS text from its tokens. Comments are no evidence, since both notations have both
+    /// kinds. Returns any other language unchanged.
     #[must_use]
     pub fn dialect_of(self, text: &str) -> Language {
         if self != Language::Ccs {
             return self;
         }
-        let is_valid = |language| !parse(text, language).diagnostics.iter().any(Diagnostic::is_error);
-        let lexed = lex(Language::Workbench, text);
-        let has_keyword = lexed.tokens.iter().tuple_windows().any(|(keyword, name, equal)| {
-            matches!(&text[keyword.span.start..keyword.span.end], "agent" | "set")
-                && name.kind == TokenKind::Name
-                && equal.kind == TokenKind::Symbol(Symbol::Equal)
-        });
-        let has_comment = lexed.comments.iter().any(|comment| {
-            let before = text[..comment.span.start].trim_end_matches([' ', '\t']);
-            let rest = &text[comment.span.start..];
-            // A misplaced loop `*(P)` of a choreography must be reported, and not skipped as a comment.
-            rest.starts_with('*')
-                && !rest.starts_with("*(")
-                && (before.is_empty() || before.ends_with(BREAKS) || before.ends_with(';'))
-        });
-        let is_ours = lexed
-            .tokens
-            .iter()
-            .any(|token| matches!(token.kind, TokenKind::Keyword(Keyword::System | Keyword::Check)));
-        if has_keyword || has_comment || !is_ours && !is_valid(Language::Ccs) && is_valid(Language::Workbench)
-        {
-            Language::Workbench
-        } else {
-            Language::Ccs
+
+        // Some declarations exist in only one notation.
+        let tokens = lex(Language::Workbench, text).tokens;
+        let word = |token: &Token| &text[token.span.start..token.span.end];
+        let mut previous = "";
+        for (name, next) in tokens.iter().tuple_windows() {
+            let is_declared = name.kind == TokenKind::Name && next.kind == TokenKind::Symbol(Symbol::Equal);
+            let is_foreign_process = matches!(previous, "" | ";") && word(name).contains(PUNCTUATION);
+            if is_declared && (matches!(previous, "agent" | "set") || is_foreign_process) {
+                return Language::Workbench;
+            }
+            previous = word(name);
         }
+        if tokens
+            .iter()
+            .any(|token| matches!(token.kind, TokenKind::Keyword(Keyword::System | Keyword::Check)))
+        {
+            return Language::Ccs;
+        }
+
+        // A list of definitions is a complete file only for CAAL, unless `P^2` shows that it is ours.
+        let has_copies = tokens.iter().any(|token| word(token).contains('^'));
+        let is_ours = match valid_model(text, Language::Workbench) {
+            Some(model) => model.items.is_empty() || has_copies && valid_model(text, Language::Ccs).is_some(),
+            None => true,
+        };
+        if is_ours { Language::Ccs } else { Language::Workbench }
     }
 }
 
-/// Whether a CCS text is valid in the Workbench's notation too, but denotes other processes there.
-pub fn is_ambiguous(text: &str) -> bool {
-    let other = parse(text, Language::Workbench);
-    !other.diagnostics.iter().any(Diagnostic::is_error)
-        && print(&other.model) != print(&parse(text, Language::Ccs).model)
+fn valid_model(text: &str, language: Language) -> Option<Model> {
+    let parsed = parse(text, language);
+    (!parsed.diagnostics.iter().any(Diagnostic::is_error)).then_some(parsed.model)
+}
+
+/// Returns an error for the first process in `text` that the two notations read differently. Its hint has both readings.
+pub fn ambiguity(text: &str) -> Option<Diagnostic> {
+    // A comment must not hide an ambiguity by making the text invalid in our notation.
+    let mut code = String::new();
+    for Comment { span, .. } in lex(Language::Workbench, text).comments {
+        if text[span.start..].starts_with('*') {
+            code += &text[code.len()..span.start];
+            code += &" ".repeat(span.end - span.start);
+        }
+    }
+    code += &text[code.len()..];
+
+    let ours = valid_model(&code, Language::Ccs)?;
+    let theirs = valid_model(&code, Language::Workbench)?;
+    for (ours, theirs) in ours.items.iter().flat_map(processes).zip(theirs.items.iter().flat_map(processes)) {
+        let Some(span) = ungrouped(ours) else { continue };
+        let [ours, theirs] = [ours, theirs].map(print::process);
+        let help = format!("add parentheses: write `{ours}`, or `{theirs}` for the reading of CAAL");
+        return Some(
+            Diagnostic::new(&AMBIGUOUS_PROCESS, "this process has two readings", span, "").help(help),
+        );
+    }
+    None
+}
+
+fn processes(item: &Item) -> Vec<&Process> {
+    match item {
+        Item::Definition(definition) => vec![&definition.body],
+        Item::System(system) => vec![&system.body],
+        Item::Set(_) => Vec::new(),
+        Item::Check(check) => match &check.goal {
+            Goal::Comparison(_, sides) => sides.iter().flatten().collect(),
+            Goal::Satisfaction { process, .. } => process.iter().collect(),
+            Goal::Deadlock | Goal::Always(_) | Goal::Eventually(_) | Goal::Ltl(_) => Vec::new(),
+        },
+    }
+}
+
+/// Finds a part of a process in our notation whose behavior depends on a precedence that the Workbench reverses.
+///
+/// A span includes parentheses. So a process has none if it starts where its first operand does.
+fn ungrouped(process: &Process) -> Option<Span> {
+    match &process.kind {
+        ProcessKind::Nil | ProcessKind::Constant(_) | ProcessKind::Action(_) => None,
+        ProcessKind::Prefix(_, inner) | ProcessKind::Loop(inner) => ungrouped(inner),
+        ProcessKind::Sequence(parts) | ProcessKind::Choice(parts) => parts.iter().find_map(ungrouped),
+        ProcessKind::Parallel(parts, _) => parts.iter().find_map(|part| match &part.kind {
+            ProcessKind::Choice(choices) if choices[0].span.start == part.span.start => Some(process.span),
+            _ => ungrouped(part),
+        }),
+        ProcessKind::Postfix(inner, operators) => match &inner.kind {
+            ProcessKind::Prefix(actions, _)
+                if actions[0].span.start == inner.span.start
+                    && actions.iter().any(|action| affects(operators, action)) =>
+            {
+                Some(process.span)
+            }
+            _ => ungrouped(inner),
+        },
+    }
+}
+
+/// Whether `action` is restricted or renamed by one of the `operators` that bind tighter than a prefix in the Workbench.
+fn affects(operators: &[Postfix], action: &Action) -> bool {
+    let ActionKind::Visible { name, .. } = &action.kind else { return false };
+    for operator in operators {
+        let is_affected = match &operator.kind {
+            PostfixKind::Power(_) => return false,
+            PostfixKind::Restrict(names) => names.iter().any(|restricted| restricted.text == name.text),
+            PostfixKind::Relabel(renamings) => {
+                renamings.iter().any(|renaming| renaming.old.text == name.text)
+            }
+            PostfixKind::RestrictSet(_) => true,
+        };
+        if is_affected {
+            return true;
+        }
+    }
+    false
 }
 
 /// A definition that may serve as the system.
@@ -92,6 +181,16 @@ pub fn candidates(model: &Model) -> Vec<Candidate<'_>> {
         .collect()
 }
 
+/// Recognizes the `*` comments that our notation has too. A misplaced loop, as in `*(P)` or `P*`, remains an error.
+pub(crate) fn comment_between_items(rest: &str, previous: Option<TokenKind>) -> Option<Irregular> {
+    let begins_item = matches!(previous, None | Some(TokenKind::Symbol(Symbol::Semicolon)));
+    if begins_item && rest.starts_with('*') && !rest.starts_with("*(") {
+        irregular(rest, previous)
+    } else {
+        None
+    }
+}
+
 /// Recognizes a `*` comment, a name with punctuation in it, or a command. A command counts as a comment.
 pub(crate) fn irregular(rest: &str, previous: Option<TokenKind>) -> Option<Irregular> {
     if rest.starts_with('*') {
@@ -100,7 +199,8 @@ pub(crate) fn irregular(rest: &str, previous: Option<TokenKind>) -> Option<Irreg
         return None;
     }
     let ends_name = |&(at, letter): &(usize, char)| {
-        !(letter.is_alphanumeric() || "_'?!#^-".contains(letter)) || rest[at..].starts_with("->")
+        !(letter.is_alphanumeric() || letter == '_' || PUNCTUATION.contains(&letter))
+            || rest[at..].starts_with("->")
     };
     let length = rest.char_indices().find(ends_name).map_or(rest.len(), |(at, _)| at);
     let begins_item = matches!(previous, None | Some(TokenKind::Symbol(Symbol::Semicolon)));

@@ -385,6 +385,8 @@ impl Results<'_, '_> {
         match result.verdict() {
             Verdict::Violated => self.budget.progress.record(&result.property.name, Outcome::Violated),
             _ if !self.requested.contains(&id) => return,
+            // The record has no room for an assumption.
+            Verdict::Proved if result.scope.assumption.is_some() => {}
             Verdict::Proved => self.budget.progress.record(&result.property.name, Outcome::Proved),
             Verdict::Unknown => {}
         }

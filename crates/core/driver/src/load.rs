@@ -36,9 +36,10 @@ pub fn language_of<'a>(
         .ok_or_else(|| no_such_value(format!("unknown language `{}`", explicit.unwrap_or_default()), names))
 }
 
-/// Whether `path` has one of the language's extensions.
+/// Whether `path` has one of the language's extensions, in uppercase or lowercase.
 pub fn matches_extension(info: &Info, path: &Path) -> bool {
-    path.extension().is_some_and(|own| info.extensions.iter().any(|extension| own == *extension))
+    path.extension()
+        .is_some_and(|own| info.extensions.iter().any(|extension| own.eq_ignore_ascii_case(extension)))
 }
 
 /// Validates `settings` against the language's [`Info`], then loads the source.

@@ -193,9 +193,10 @@ pub fn scope(scope: &Scope) -> String {
         _ => format!("--{name} {value}"),
     }));
     parts.extend(scope.max_steps.map(|steps| format!("within {}", plural(steps, "step"))));
-    if let Some(Assumption::NoOverflow) = scope.assumption {
-        parts.push("assuming that no `int` overflows 64 bits".to_owned());
-    }
+    parts.extend(scope.assumption.map(|assumption| match assumption {
+        Assumption::NoOverflow => "assuming that no `int` overflows 64 bits".to_owned(),
+        Assumption::InitialState => "except for instances without an initial state".to_owned(),
+    }));
     parts.join(", ")
 }
 

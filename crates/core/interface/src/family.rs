@@ -8,7 +8,7 @@ use paramcheck_text::source::SourceFile;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{CheckResult, Detail, Failure, Model, Options, Picture, Unknown, Verdict};
+use crate::{CheckResult, Detail, Extent, Failure, Model, Options, Picture, Unknown, Verdict};
 
 /// A parameterized model, viewed as the family of its instances. Every [`CheckResult`] passed to a method
 /// must be a result for this model.
@@ -56,11 +56,13 @@ pub trait Family {
     ) -> Result<Explanation, Failure>;
 
     /// Compares results for all sizes with an exhaustive exploration of each instance of up to `max_size`
-    /// components.
+    /// components, and with the verdicts of `engines`, which are installed engines for fixed sizes. If there are none,
+    /// the language may choose a built-in one.
     fn crosscheck(
         &self,
         results: &[CheckResult],
         max_size: usize,
+        engines: &[&str],
         options: &Options<'_>,
         budget: &Budget,
     ) -> Crosscheck;
@@ -234,18 +236,22 @@ pub struct Crosscheck {
     pub sizes: Vec<SizeCount>,
     /// One comparison for each result.
     pub comparisons: Vec<Comparison>,
+    /// The actions, transitions and ports that are not enabled in any explored state of a rewriting system.
+    pub never_fired: Vec<String>,
+    /// The comparison of a lowered rewriting system with an interpreter of its text; absent if a limit stopped it.
+    pub lowering: Option<Validation>,
     /// The validation of the translations; absent if a limit stopped it, or the model has no translation.
     pub validation: Option<Validation>,
     /// The limit that stopped the exploration, if any.
     pub incomplete: Option<Unknown>,
 }
 
-/// A comparison of the translations that proofs trust with the reference semantics, state by state.
+/// A comparison of translations that proofs trust with their source, state by state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct Validation {
-    /// Whether they agree in all compared states. A mismatch is a bug in paramcheck.
-    pub agrees: bool,
+    /// Whether they agree in all compared states; absent if there are none. A mismatch is a bug in paramcheck.
+    pub agrees: Option<bool>,
     /// The extent of the comparison, or the mismatch with its state.
     pub text: String,
 }
@@ -258,10 +264,119 @@ pub struct Comparison {
     pub property: String,
     /// The verdict for all sizes.
     pub verdict: Verdict,
+    /// The verdict of each engine for all sizes.
+    pub provers: Vec<ProverVerdict>,
     /// The verdict of the exploration for each explored size; absent for a size without instances.
     pub by_size: Vec<Option<Verdict>>,
-    /// Whether the verdicts are consistent. An inconsistency is a bug in paramcheck.
-    pub agrees: bool,
+    /// The verdicts of each engine that ran the sequential emulation of the instances.
+    pub emulations: Vec<Emulated>,
+    /// Whether the verdicts are consistent; absent if nothing could have contradicted `verdict`. An inconsistency is a
+    /// bug in paramcheck.
+    pub agrees: Option<bool>,
     /// The outcome of the comparison, as a phrase.
     pub text: String,
+}
+
+/// The verdict of one engine for all sizes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct ProverVerdict {
+    /// The engine's name.
+    pub engine: String,
+    /// Its verdict.
+    pub verdict: Verdict,
+    /// The reason, if the verdict is unknown.
+    pub unknown: Option<Unknown>,
+}
+
+/// The verdicts of one engine on the sequential emulation of the explored instances, for one property.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct Emulated {
+    /// The engine's name, or `emulation` for the default choice of built-in engines.
+    pub engine: String,
+    /// The verdict for each explored size; absent for a size without instances.
+    pub by_size: Vec<Option<Verdict>>,
+    /// The reason for the first unknown verdict. The engine is not run on later instances.
+    pub unknown: Option<Unknown>,
+}
+
+impl Emulated {
+    /// Creates a column without sizes.
+    pub fn new(engine: &str) -> Self {
+        Emulated { engine: engine.to_owned(), by_size: Vec::new(), unknown: None }
+    }
+
+    /// Adds the verdict that `decide` gives for an instance of the last size, unless the engine has given up before.
+    /// Returns it if it contradicts `explored`, the verdict of the exploration.
+    pub fn compare(
+        &mut self,
+        explored: Verdict,
+        decide: impl FnOnce() -> Result<Verdict, Unknown>,
+    ) -> Option<Verdict> {
+        let verdict = self.unknown.take().map_or_else(decide, Err).unwrap_or_else(|unknown| {
+            self.unknown = Some(unknown);
+            Verdict::Unknown
+        });
+
+        let Some(of_size) = self.by_size.last_mut() else { unreachable!("the column has a size") };
+        if matches!(of_size, None | Some(Verdict::Proved)) {
+            *of_size = Some(verdict);
+        }
+        (verdict != explored && ![verdict, explored].contains(&Verdict::Unknown)).then_some(verdict)
+    }
+}
+
+impl Comparison {
+    /// Compares a result for all sizes with the verdicts of the exploration for the sizes 1, 2 and so on.
+    pub fn new(
+        result: &CheckResult,
+        by_size: Vec<Option<Verdict>>,
+        emulations: Vec<Emulated>,
+        text: String,
+    ) -> Self {
+        let has = |verdict| by_size.contains(&Some(verdict));
+        let agrees = match (result.verdict(), &result.scope.extent) {
+            (Verdict::Proved, _) if has(Verdict::Violated) => Some(false),
+            (Verdict::Violated, Extent::Instance { size, .. })
+                if by_size.get(size - 1) == Some(&Some(Verdict::Proved)) =>
+            {
+                Some(false)
+            }
+            (verdict @ (Verdict::Proved | Verdict::Violated), _) => has(verdict).then_some(true),
+            (Verdict::Unknown, _) => None,
+        };
+
+        let runs = result.engines.iter().cloned();
+        let provers = runs
+            .map(|run| ProverVerdict { engine: run.engine, verdict: run.verdict, unknown: run.unknown })
+            .collect();
+        Comparison {
+            property: result.property.name.clone(),
+            verdict: result.verdict(),
+            provers,
+            by_size,
+            emulations,
+            agrees,
+            text,
+        }
+    }
+
+    /// Replaces the outcome by a contradiction, if there is one.
+    #[must_use]
+    pub fn unless(self, contradiction: Option<String>) -> Self {
+        match contradiction {
+            Some(text) => Comparison { agrees: Some(false), text, ..self },
+            None => self,
+        }
+    }
+
+    /// Returns the engines that have given no verdict, each with its reason. A sole prover is omitted, since its reason
+    /// is that of the result.
+    pub fn gaps(&self) -> impl Iterator<Item = (&str, &Unknown)> {
+        let provers =
+            self.provers.iter().filter(|_| self.provers.len() > 1).map(|own| (&own.engine, &own.unknown));
+        let all = provers.chain(self.emulations.iter().map(|own| (&own.engine, &own.unknown)));
+        all.filter_map(|(engine, unknown)| Some((engine.as_str(), unknown.as_ref()?)))
+    }
 }

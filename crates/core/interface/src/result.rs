@@ -199,6 +199,8 @@ pub enum Symbolic {
 pub enum Assumption {
     /// No unbounded integer overflows 64 bits.
     NoOverflow,
+    /// The instance has an initial state. Some instance in the scope has one, but `init` may exclude others.
+    InitialState,
 }
 
 impl Scope {

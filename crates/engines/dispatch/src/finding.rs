@@ -160,10 +160,14 @@ impl<V> Finding<V> {
         matches!(self.status, Ok(Status::Proved(_)))
     }
 
-    /// Records the verdict; see [`Status::record`].
+    /// Records the verdict, unless it has an assumption, which the record would omit; see [`Status::record`].
     #[must_use]
     pub fn recorded(self, property: &str, budget: &Budget) -> Self {
-        self.status.iter().for_each(|status| status.record(property, budget));
+        if let Ok(status) = &self.status
+            && self.assumption.is_none()
+        {
+            status.record(property, budget);
+        }
         self
     }
 

@@ -5,6 +5,7 @@
 //! it has been replayed on the program's triples and confirmed by the language's reference semantics. The proof of an
 //! external verifier is taken on trust.
 
+mod execution;
 mod symbolic;
 
 use std::path::PathBuf;
@@ -91,6 +92,12 @@ impl<'a> Verifier<'a> {
             Failure::unsupported(format!("there is no engine `{name}` for this model"), help)
         })?;
         Verifier::with_backend(backend, options)
+    }
+
+    /// Returns the built-in engine that executes a program state by state, and uses decision diagrams if there are too
+    /// many states. The initial states of the program must be few enough to list.
+    pub fn emulator(options: &Options<'_>) -> Self {
+        Verifier(Kind::BuiltIn(Symbolic::new(symbolic::Method::Execution, options)))
     }
 
     /// Like [`Verifier::new`], for any back end.

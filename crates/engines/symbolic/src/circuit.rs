@@ -131,6 +131,16 @@ impl Circuit {
         self.fixed.len()
     }
 
+    /// Returns the condition that the bits of every field encode a value within its bounds.
+    pub(crate) fn is_in_bounds(&mut self) -> Literal {
+        let mut parts = Vec::new();
+        for field in &self.fields {
+            let value = unconstrained(word(&mut self.graph, field, Gate::State));
+            parts.push(self.graph.within(&value, field.least.into(), field.greatest.into()));
+        }
+        self.graph.all(parts)
+    }
+
     /// Returns the bits of a state, given the agent that has the turn and the label of the last step.
     pub(crate) fn encode(&self, state: &State, turn: u32, last: Option<LabelId>) -> Vec<bool> {
         let flags =

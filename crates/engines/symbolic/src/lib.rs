@@ -13,6 +13,7 @@ pub mod ic3;
 pub mod order;
 pub mod random;
 mod sequential;
+mod solve;
 mod word;
 
 #[cfg(test)]
@@ -22,6 +23,7 @@ pub use circuit::Circuit;
 use paramcheck_emulation::replay::Counterexample;
 use paramcheck_text::limits::{Budget, Stop};
 pub use sequential::Sequential;
+pub use solve::solve;
 
 /// A run of a program, which has not been replayed.
 #[derive(Clone, Debug, PartialEq, Eq)]

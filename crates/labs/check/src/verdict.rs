@@ -3,7 +3,8 @@
 //! The search on packed states is not trusted. A counterexample is accepted only after a replay on the
 //! reference semantics ([`replay_all`]) confirms the violation. A proof by exhaustive search is repeated on
 //! the reference semantics if the state space is small. A proof by value analysis is checked to be inductive.
-//! If a runtime error is reachable, no property is reported as proved.
+//! If a search meets a runtime error, no property is reported as proved. Unless a proof
+//! [covers all states](Goal::covers_all_states), the caller must still exclude later errors.
 
 use std::borrow::Cow;
 use std::time::Duration;
@@ -30,7 +31,6 @@ pub mod simulate;
 pub mod verifiers;
 
 pub use engine::{Explored, REDUCTIONS, count};
-use paramcheck_dispatch::budget::for_replay;
 pub use recheck::proof::MAX_RECHECKED_STATES;
 
 /// The name of the built-in property [`Goal::Deadlock`].
@@ -52,6 +52,12 @@ impl<'a> From<&'a Property> for Goal<'a> {
 }
 
 impl Goal<'_> {
+    /// Whether a proof also excludes runtime errors. The other searches stop where the property is settled.
+    pub fn covers_all_states(self) -> bool {
+        let Goal::Property(property) = self else { return true };
+        matches!(property.modality, Modality::Always | Modality::FairlyInfinite)
+    }
+
     /// Whether the processes of a cluster divide the search among them. They do if it is about reachability only.
     pub fn is_shared(self, max_steps: Option<usize>) -> bool {
         let Goal::Property(property) = self else { return false };
@@ -233,7 +239,9 @@ pub fn decide(
             }
             Goal::Deadlock => (DEADLOCK, false),
         };
-        if let Ok(status) = &status {
+        if let Ok(status) = &status
+            && (goal.covers_all_states() || !matches!(status, Status::Proved(_)))
+        {
             status.record(name, budget);
         }
         let is_alone = options.cluster.is_some() && !goal.is_shared(options.max_steps);
@@ -263,7 +271,7 @@ impl FaultyRun {
         budget: &Budget,
     ) -> Result<Self, NoRun> {
         let ending = Ending::Fault(label.clone(), fault);
-        let mut replayed = replay_all(system, rules, run, &ending, &for_replay(budget))?;
+        let mut replayed = replay_all(system, rules, run, &ending, &budget.for_evidence())?;
         let place = replayed.fault_span(&label, fault);
         Ok(FaultyRun { run: ReplayedRun::new(run, replayed, ending), fault, place, property: None })
     }
@@ -277,7 +285,7 @@ impl FaultyRun {
         fault: Fault,
         budget: &Budget,
     ) -> Option<Self> {
-        let replayed = replay_all(system, rules, run, &Ending::Open, &for_replay(budget)).ok()?;
+        let replayed = replay_all(system, rules, run, &Ending::Open, &budget.for_evidence()).ok()?;
         let run = ReplayedRun::new(run, replayed, Ending::Open);
         Some(FaultyRun { run, fault, place: None, property: Some(property.name.clone()) })
     }

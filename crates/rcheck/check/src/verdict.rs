@@ -5,7 +5,7 @@
 //! reference semantics if there are few states. Nothing is proved if a runtime error is reachable. The one exception is
 //! the overflow of an `int` that grows without bound: a proof that does not depend on it states that assumption.
 
-use paramcheck_dispatch::budget::{for_replay, roll_call};
+use paramcheck_dispatch::budget::roll_call;
 use paramcheck_explicit::cluster::Job;
 use paramcheck_explicit::ltl::is_safety;
 use paramcheck_explicit::result::{CheckResult, Incomplete, Limits, Run as FoundRun};
@@ -101,9 +101,6 @@ pub fn decide(
     let Reducer { states, most_states, .. } = decider.reducer;
     for (goal, outcome) in goals.iter().zip(&mut outcomes) {
         let is_proved = matches!(outcome.status, Ok(Status::Proved(_)));
-        if is_proved && decider.is_endless == Some(true) && matches!(goal, Goal::Spec(..)) {
-            outcome.assumption = Some(Assumption::NoOverflow);
-        }
         outcome.states = if is_proved { states } else { most_states };
         if let Goal::Spec(position, _) = goal
             && is_proved
@@ -229,7 +226,7 @@ fn confirmed(
     run: &FoundRun,
     budget: &Budget,
 ) -> Rechecked<Violation> {
-    let trace = match engine.space(&for_replay(budget)).trace(run) {
+    let trace = match engine.space(&budget.for_evidence()).trace(run) {
         Ok(trace) => trace,
         Err(Halt::Stopped(stop)) => return Ok(Status::Unknown(stop.into())),
         Err(halt) => return Err(Bug::new(format!("the run passes a state without known steps: {halt:?}"))),
@@ -330,10 +327,12 @@ impl<'a> Decider<'a> {
 
     fn outcome(&mut self, goal: Goal) -> Outcome {
         let begin = Instant::now();
-        let system = self.system;
-        let status = self.status(goal);
-        let status = status.inspect(|status| status.record(&name(system, goal), self.budget));
-        Outcome { elapsed: begin.elapsed(), ..Outcome::new(status) }
+        let mut outcome = Outcome::new(self.status(goal));
+        outcome.elapsed = begin.elapsed();
+        if outcome.is_proved() && self.is_endless == Some(true) && matches!(goal, Goal::Spec(..)) {
+            outcome.assumption = Some(Assumption::NoOverflow);
+        }
+        outcome.recorded(&name(self.system, goal), self.budget)
     }
 
     fn status(&mut self, goal: Goal) -> Rechecked<Violation> {

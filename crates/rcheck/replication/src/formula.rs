@@ -72,6 +72,8 @@ pub(crate) struct Case {
 /// The negation of a SPEC.
 pub(crate) struct Negation {
     pub(crate) cases: Vec<Case>,
+    /// All atoms of the SPEC, including those that simplification has removed from the cases.
+    pub(crate) atoms: Vec<Proposition>,
     /// The members that the instances in the atoms denote. Bound variables have numbers beyond the declared
     /// instances.
     pub(crate) members: BTreeMap<InstanceId, Party>,
@@ -84,7 +86,8 @@ pub(crate) fn negate(
     spec: &ast::Expr,
     named: &[InstanceId],
 ) -> Result<Negation, Diagnostic> {
-    let mut reader = Reader { translator, resolver, members: BTreeMap::new(), scope: Vec::new() };
+    let mut reader =
+        Reader { translator, resolver, members: BTreeMap::new(), scope: Vec::new(), atoms: Vec::new() };
     let subjects: Vec<_> =
         named.iter().map(|id| reader.enter(*id, translator.layout.unit_of[*id], spec.span)).try_collect()?;
     let formula = reader.formula(spec)?.negated();
@@ -95,7 +98,7 @@ pub(crate) fn negate(
             case.formula.disjuncts().into_iter().map(|formula| Case { subjects: subjects.clone(), formula }),
         );
     }
-    Ok(Negation { cases, members: reader.members })
+    Ok(Negation { cases, atoms: reader.atoms, members: reader.members })
 }
 
 /// Reads the syntax tree of a SPEC, as `lower::spec` does for a fixed size.
@@ -105,6 +108,7 @@ struct Reader<'a> {
     members: BTreeMap<InstanceId, Party>,
     /// The members that have a name here.
     scope: Vec<InstanceId>,
+    atoms: Vec<Proposition>,
 }
 
 impl Reader<'_> {
@@ -135,8 +139,8 @@ impl Reader<'_> {
                 Formula::Release(Box::new([FALSE, self.formula(inner)?]))
             }
             ExprKind::Observed { is_diamond, observation, body } => {
-                let observed =
-                    Formula::Literal(Proposition::Observed(self.resolver.observation(observation)?), true);
+                let observation = self.resolver.observation(observation)?;
+                let observed = self.literal(Proposition::Observed(observation));
                 let afterward = next(self.formula(body)?);
                 if *is_diamond { and([observed, afterward]) } else { or([observed.negated(), afterward]) }
             }
@@ -150,9 +154,17 @@ impl Reader<'_> {
             {
                 self.chain(first, rest)?
             }
-            _ => Formula::Literal(Proposition::State(self.resolver.condition(expr)?), true),
+            _ => {
+                let condition = self.resolver.condition(expr)?;
+                self.literal(Proposition::State(condition))
+            }
         };
         self.limited(formula, expr.span)
+    }
+
+    fn literal(&mut self, atom: Proposition) -> Formula {
+        self.atoms.push(atom.clone());
+        Formula::Literal(atom, true)
     }
 
     fn limited(&self, formula: Formula, span: Span) -> Result<Formula, Diagnostic> {

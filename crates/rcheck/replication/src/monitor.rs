@@ -59,6 +59,8 @@ impl Monitor {
         behavior: &Behavior,
         negation: &Negation,
     ) -> Result<Self, Problem> {
+        exclude_runtime_errors(&Translator::new(translator.layout), behavior, negation)?;
+
         let observer =
             Observer { translator, members: &negation.members, labels: &[], position: Position::End };
         let labels = labels(&observer, negation);
@@ -353,4 +355,27 @@ fn is_inside(component: &BTreeSet<usize>, transition: &Transition<'_>) -> bool {
 fn subscript<'a>(mut indices: impl Iterator<Item = &'a String>) -> String {
     let listed = indices.join(", ");
     if listed.is_empty() { listed } else { format!("[{listed}]") }
+}
+
+/// Declines a SPEC with an atom that may cause a runtime error, even if no obligation depends on that atom.
+fn exclude_runtime_errors(
+    translator: &Translator<'_>,
+    behavior: &Behavior,
+    negation: &Negation,
+) -> Result<(), Problem> {
+    let observer =
+        Observer { translator, members: &negation.members, labels: &[], position: Position::AfterEnd };
+    for atom in &negation.atoms {
+        match atom {
+            Proposition::State(_) => {
+                observer.proposition(atom)?;
+            }
+            Proposition::Observed(_) => {
+                for action in &behavior.actions {
+                    Observer { position: Position::Step(&action.event), ..observer }.proposition(atom)?;
+                }
+            }
+        }
+    }
+    Ok(())
 }

@@ -117,7 +117,7 @@ impl Observer<'_> {
         })
     }
 
-    fn proposition(&self, proposition: &Proposition) -> Result<Expr, Problem> {
+    pub(crate) fn proposition(&self, proposition: &Proposition) -> Result<Expr, Problem> {
         match (proposition, self.position) {
             (Proposition::State(term), _) => self.translator.condition(self, term),
             (Proposition::Observed(_), Position::End | Position::AfterEnd) => Ok(FALSE),

@@ -73,9 +73,6 @@ pub use self::rejection::Rejection;
 use self::rejection::Section;
 use crate::data::{self, Certificate, Proof};
 
-/// The value of a certificate's `format` field.
-pub const FORMAT: &str = "paramcheck-certificate";
-
 /// Checks that `certificate` proves that no instance of `system` reaches `error`.
 ///
 /// # Errors
@@ -114,8 +111,6 @@ impl Certificate {
     pub fn empty(system: &System, error: &NamedError) -> Self {
         let (lemmas, dropped, proof, cases, network) = Default::default();
         Certificate {
-            format: FORMAT.to_owned(),
-            version: data::VERSION,
             system: system.name().to_owned(),
             error: error.name.clone(),
             formula: print_formula(system, &error.formula),
@@ -130,8 +125,6 @@ impl Certificate {
 
 fn check_header(system: &System, error: &NamedError, certificate: &Certificate) -> Result<(), Rejection> {
     compare([
-        ("format", certificate.format.clone(), FORMAT.to_owned()),
-        ("version", certificate.version.to_string(), data::VERSION.to_string()),
         ("system", certificate.system.clone(), system.name().to_owned()),
         ("error", certificate.error.clone(), error.name.clone()),
         ("formula", certificate.formula.clone(), print_formula(system, &error.formula)),
@@ -139,7 +132,7 @@ fn check_header(system: &System, error: &NamedError, certificate: &Certificate) 
 }
 
 /// Compares header fields, each given as name, actual value and expected value.
-fn compare<const N: usize>(fields: [(&'static str, String, String); N]) -> Result<(), Rejection> {
+pub(crate) fn compare<const N: usize>(fields: [(&'static str, String, String); N]) -> Result<(), Rejection> {
     for (field, found, expected) in fields {
         if found != expected {
             return Err(Rejection::Header { field, found, expected });
@@ -178,6 +171,8 @@ fn resolve_combination(
     }
     let id = InteractionId::new(dropped.interaction);
     let interaction = &rule.interactions[id];
+
+    // An entry has either one choice of an `all`, or one transition for each participant.
     let expected = match dropped.choice {
         Some(_) => [0, 0],
         None => [interaction.participants.len(), interaction.picked().count()],
@@ -187,6 +182,8 @@ fn resolve_combination(
             return Err(format!("{found} transitions for {expected} participants"));
         }
     }
+
+    // The named participants come first, and then the picked ones.
     let mut combination = Combination { rule: rule_id, interaction: id, moves: Vec::new(), choice: None };
     for ((port, variable), given) in interaction.participants.iter().zip(&dropped.combination) {
         if !rule.variables[*variable].types.contains(&names.component(&given.component)?) {
@@ -198,6 +195,7 @@ fn resolve_combination(
     for (picked, given) in interaction.picked().zip(&dropped.picked) {
         combination.moves.push(resolve_move(system, names, picked.port, given)?);
     }
+
     if let Some(data::DroppedChoice { quantified, transition }) = &dropped.choice {
         let all = interaction.quantified.get(*quantified).filter(|term| term.quantifier == Quantifier::All);
         let all = all.ok_or_else(|| format!("quantified participant {quantified} is not an `all`"))?;

@@ -15,6 +15,7 @@
 //! conditions and the soundness argument.
 
 pub mod clauses;
+pub mod document;
 pub mod induction;
 pub mod live;
 pub mod network;
@@ -22,9 +23,6 @@ pub mod ranking;
 pub mod terms;
 
 use serde::{Deserialize, Serialize};
-
-/// The version of the document described here.
-pub const VERSION: u32 = 2;
 
 /// Among the [`Values`] of a linear sum: a change of any size.
 pub const UNBOUNDED: i16 = 1000;
@@ -36,10 +34,6 @@ pub const UNOBSERVED: &str = "*";
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Certificate {
-    /// Always `paramcheck-certificate`.
-    pub format: String,
-    /// The format version, which must be [`VERSION`].
-    pub version: u32,
     /// The system's name.
     pub system: String,
     /// The error's name.

@@ -1,15 +1,15 @@
 //! Certificates of proofs for all sizes, and a checker that does not trust any engine.
 //!
-//! The [checker](check) takes a model, an error and a certificate ([`data`]). It either accepts the certificate as a
-//! proof that no instance reaches the error, or rejects it with a reason. `docs/internals/certificates.md` gives the
-//! soundness argument. Liveness properties have their own [format](data::live) and [checker](check::live).
+//! [`certify`] takes a model and the text of a certificate ([`data::document`]). It returns the [`Claim`] that the
+//! certificate proves, or rejects it with a reason. It calls the [checker](check) for each kind of proof, and checks the
+//! [`premise`] about initial states. `docs/internals/certificates.md` gives the soundness argument.
 //!
 //! This crate does not generate certificates. It depends on the model, but not on the engine or on the engine's table
 //! of invariant kinds. Its Cargo dependencies enforce this.
 //!
 //! ```
 //! use paramcheck_rewriting_certificate::check::{Rejection, check};
-//! use paramcheck_rewriting_certificate::data::Certificate;
+//! use paramcheck_rewriting_certificate::data::document::{AnyProof, Document};
 //! use paramcheck_text::limits::Budget;
 //!
 //! let loaded = paramcheck_rewriting_model::lower::load(
@@ -23,7 +23,8 @@
 //! let error = system.error_named("exclusion").expect("defined above");
 //! // Written by `paramcheck --certificate`.
 //! let text = include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/exclusion.json"));
-//! let mut certificate: Certificate = serde_json::from_str(text)?;
+//! let document: Document = serde_json::from_str(text)?;
+//! let Some(AnyProof::Sets(mut certificate)) = document.proof else { panic!("a proof by a mutex") };
 //! assert_eq!(check(&system, &error, &certificate, &Budget::unlimited()), Ok(()));
 //!
 //! certificate.proof.sets[0].initial = 0;
@@ -33,4 +34,8 @@
 //! ```
 
 pub mod check;
+mod claim;
 pub mod data;
+pub mod premise;
+
+pub use claim::{Claim, NoClaim, Subject, certify};

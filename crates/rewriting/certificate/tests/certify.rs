@@ -64,7 +64,7 @@ fn the_warnings_of_the_model_and_of_a_definition_are_printed() {
     let call = Call::new(&format!("{MODEL} error never = #busy < 0;"), CERTIFICATE);
     let (code, _, errors) = call.run::<&str>(&[]);
     assert!(code == 0 && errors.contains("W0210"), "{errors}");
-    let (_, _, errors) = Call::new(MODEL, CERTIFICATE).run(&["never = #busy < 0"]);
+    let (_, _, errors) = Call::new(MODEL, CERTIFICATE).run(&["-p", "never = #busy < 0"]);
     assert!(errors.contains("W0210"), "{errors}");
 }
 
@@ -73,14 +73,11 @@ fn an_error_may_be_defined_in_the_call() {
     let without = MODEL.replace("error exclusion = #busy >= 2;", "");
     let call = Call::new(&without, CERTIFICATE);
     let (code, output, _) = call.run::<&str>(&[]);
-    let whose = "(#Node.busy >= 2); the certificate defines this error, the model does not\n";
-    assert!(code == 0 && output.ends_with(whose), "{output}");
-    let (code, _, errors) = Call::new(&without, &CERTIFICATE.replace("#Node", "#Nod")).run::<&str>(&[]);
-    assert!(code == 2 && errors.contains("`exclusion`, an error that the model does not define"), "{errors}");
-    assert_eq!(call.run(&["exclusion = #busy >= 2"]).0, 0);
-    let (code, output, _) = call.run(&["exclusion = #busy >= 1"]);
+    assert!(code == 1 && output.contains("`exclusion`, which the model does not define"), "{output}");
+    assert_eq!(call.run(&["-p", "exclusion = #busy >= 2"]).0, 0);
+    let (code, output, _) = call.run(&["-p", "exclusion = #busy >= 1"]);
     assert!(code == 1 && output.starts_with("rejected: the certificate's formula is"), "{output}");
-    let (code, _, errors) = call.run(&["exclusion = #bsy >= 2"]);
+    let (code, _, errors) = call.run(&["-p", "exclusion = #bsy >= 2"]);
     assert!(code == 2 && errors.contains("^^^"), "{errors}");
 }
 
@@ -169,14 +166,15 @@ fn help_and_version() {
     assert_eq!(with(&[]), (2, String::new(), help));
 }
 
-/// The argument must not be ignored, or the certificate's own error condition would be checked instead.
+/// The argument must not be ignored, or a certificate for any property would be accepted.
 #[cfg(unix)]
 #[test]
 fn an_error_that_is_no_text_is_bad_input() {
     use std::os::unix::ffi::OsStrExt;
     let call = Call::new(MODEL, CERTIFICATE);
-    let (code, output, errors) = call.run(&[std::ffi::OsStr::from_bytes(b"two = #busy >= 2\xff")]);
-    assert_eq!((code, output.as_str(), errors.as_str()), (2, "", "error: ERROR is not valid UTF-8\n"));
+    let (code, output, errors) =
+        call.run(&["-p".as_ref(), std::ffi::OsStr::from_bytes(b"two = #busy >= 2\xff")]);
+    assert_eq!((code, output.as_str(), errors.as_str()), (2, "", "error: an argument is not valid UTF-8\n"));
 }
 
 #[test]
@@ -189,12 +187,14 @@ fn a_live_property_is_checked_under_the_fairness_that_is_granted() {
     assert_eq!(call.run::<&str>(&[]), (0, line.to_owned(), String::new()));
     assert_eq!(["none", "strong", "some"].map(|word| call.run(&["--fairness", word]).0), [1, 0, 2]);
 
-    assert!(Call::new(MODEL, certificate).run::<&str>(&[]).1.starts_with("rejected: the proof: fairness"));
+    let served = "served = Node.idle ~> Node.busy";
+    assert!(
+        Call::new(MODEL, certificate).run(&["-p", served]).1.starts_with("rejected: the proof: fairness")
+    );
     let bare = Call::new(&format!("{MODEL} fair strong out;"), certificate);
-    let (code, output, _) = bare.run(&["--fairness", "weak"]);
-    assert!(code == 0 && output.contains("the certificate defines this property"), "{output}");
-    assert_eq!(bare.run(&["served = terminates", "--fairness", "weak"]).0, 1);
-    assert_eq!(Call::new(MODEL, CERTIFICATE).run(&["--fairness", "weak"]).0, 2);
+    assert_eq!(bare.run(&["-p", served, "--fairness", "weak"]).0, 0);
+    assert_eq!(bare.run(&["-p", "served = terminates", "--fairness", "weak"]).0, 1);
+    assert_eq!(bare.run(&["--fairness", "weak"]).0, 1);
 }
 
 #[test]
@@ -202,11 +202,11 @@ fn a_ranking_is_accepted_under_the_fairness_that_it_needs() {
     let model = "component P { var done: bool = false; } system many P; action go(p: P) { p.done := true; }
         fair weak go; live served = forall p in P: true ~> p.done;";
     // Both obligations are valid without any invariant.
-    let proof = r#"{"format": "paramcheck-certificate", "version": 2, "kind": "clauses", "error": "", "formula": "",
-        "witnesses": [], "clauses": [], "start": []}"#;
-    let certificate = r#"{"format": "paramcheck-certificate", "version": 1, "live": "served", "property": "",
+    let proof = r#"{"error": "", "witnesses": [], "clauses": [], "start": []}"#;
+    let certificate = r#"{"format": "paramcheck-certificate", "version": 5, "property": "served",
+        "fault": {"kind": "types"}, "proof": {"kind": "ranking",
         "rankings": [{"proofs": [PROOF, PROOF], "argument": {"helpful": [0], "lemmas": [{"premises": [], "claim":
-        {"disabled": {"action": 0, "by": "weak", "set": {"names": ["x in P", "y in P"], "condition": "y == x"}}}}]}}]}"#;
+        {"disabled": {"action": 0, "by": "weak", "set": {"names": ["x in P", "y in P"], "condition": "y == x"}}}}]}}]}}"#;
     let call = Call::new(model, &certificate.replace("PROOF", proof));
     let (code, output, errors) = call.run::<&str>(&[]);
     assert!(code == 0 && output.starts_with("accepted: `served`"), "{output}{errors}");

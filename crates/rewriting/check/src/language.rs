@@ -5,6 +5,7 @@
 //! | text to model | `model`, `properties`, `cubicle`, `generated` |
 //! | instances | `instance` selects them, `search` and `temporal` check one, `sweep` and `foreign` go through all |
 //! | all sizes | `turns` runs the methods of `prover`, `clauses`, `product`, `liveness` and `ranking` |
+//! | verdicts | `conclusion` is the only way to `proved`; `vacuity` finds the initial state that it needs |
 //! | evidence | `semantics` replays traces, `certificate` checks proofs, `crosscheck` compares both sides |
 //! | for people | `safety`, `advice`, `explain`, `induction`, `pictures`, `editor` |
 //! | other tools | `emit` |
@@ -12,6 +13,7 @@
 mod advice;
 mod certificate;
 mod clauses;
+mod conclusion;
 mod crosscheck;
 mod cubicle;
 mod editor;

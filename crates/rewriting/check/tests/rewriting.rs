@@ -25,6 +25,7 @@ mod suite {
     mod formats;
     mod formulas;
     mod instance;
+    mod interpreter;
     mod last_resort;
     mod liveness;
     mod lower;

@@ -208,10 +208,10 @@ impl Printer<'_> {
                 return Text::new(format!("{x} {} {y}", own.name), format!("!({x} {} {y})", own.name));
             }
             (_, Some(Relation::Link(link)), _) => {
-                format!("{}({})", protocol.links[link].name, arguments.join(", "))
+                format!("{}({})", protocol.architecture.links[link].name, arguments.join(", "))
             }
             (_, Some(Relation::Closure(link)), _) => {
-                format!("{}+({})", protocol.links[link].name, arguments.join(", "))
+                format!("{}+({})", protocol.architecture.links[link].name, arguments.join(", "))
             }
             _ => format!("{}({})", own.name, arguments.join(", ")),
         };

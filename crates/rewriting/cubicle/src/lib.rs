@@ -19,6 +19,8 @@ mod vocabulary;
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeSet;
+
 use itertools::Itertools;
 use paramcheck_rewriting_model::syntax::ast::{Item, Model};
 use paramcheck_rewriting_model::syntax::print::with_comments;
@@ -41,11 +43,46 @@ pub struct Imported {
     pub model: Model,
     /// The exact meaning of the numbers that the model over-approximates.
     pub numbers: Numbers,
+    /// The limits on properties that are not in the file.
+    pub abstraction: Abstraction,
     /// The `invariant` declarations.
     pub assumed: Vec<Assumed>,
     /// The Cubicle text with `/*` and `*/` around its comments. All offsets are unchanged.
     text: String,
     comments: Vec<(Section, Comment)>,
+}
+
+/// The parts of a translation that are faithful only for the file's own properties.
+#[derive(Clone, Debug, Default)]
+pub struct Abstraction {
+    /// The types that replace numbers, and the variables in which one value stands for many integers.
+    names: BTreeSet<String>,
+    /// Whether an ordered type replaces `int`. It always has a further value between two others.
+    pub has_dense_integers: bool,
+}
+
+impl Abstraction {
+    /// Checks the text of a property that did not take part in the import.
+    ///
+    /// # Errors
+    /// It names a type or a variable whose values are abstracted.
+    pub fn admit(&self, property: &str) -> Result<(), Diagnostic> {
+        let is_separator = |letter: char| !letter.is_alphanumeric() && letter != '_';
+        let mut start = 0;
+        for piece in property.split_inclusive(is_separator) {
+            let word = piece.trim_end_matches(is_separator);
+            if self.names.contains(word) {
+                return Err(unsupported(
+                    &format!("a property over `{word}` separately from the file"),
+                    Span::new(start, start + word.len()),
+                    "the translation keeps only the numbers that the file distinguishes; \
+                     add the condition to the file, as `unsafe () { … }`",
+                ));
+            }
+            start += piece.len();
+        }
+        Ok(())
+    }
 }
 
 /// An `invariant` declaration. Cubicle assumes it, while the translation has it as a property.
@@ -115,7 +152,7 @@ pub fn import(text: &str) -> Result<Imported, Vec<Diagnostic>> {
     if !parsed.diagnostics.is_empty() {
         return Err(parsed.diagnostics);
     }
-    let (model, numbers) = translate::translate(&parsed.value)?;
+    let (model, numbers, abstraction) = translate::translate(&parsed.value)?;
     let assumed = parsed.value.iter().filter_map(|declaration| Assumed::of(declaration, text)).collect();
     let source = Source { text, comments: &parsed.comments };
     let mut converted = String::new();
@@ -127,7 +164,7 @@ pub fn import(text: &str) -> Result<Imported, Vec<Diagnostic>> {
         comments.push((Section::of_comment(comment.span, &parsed.value, source), comment));
     }
     converted += &text[converted.len()..];
-    Ok(Imported { model, numbers, assumed, text: converted, comments })
+    Ok(Imported { model, numbers, abstraction, assumed, text: converted, comments })
 }
 
 impl Imported {

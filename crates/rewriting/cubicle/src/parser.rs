@@ -10,6 +10,7 @@ use paramcheck_text::reading::operators::{Next, Start, Unclosed, operators};
 use paramcheck_text::reading::{self, Ident, TokenKind, items};
 use paramcheck_text::source::Span;
 
+use crate::build::PROC;
 use crate::codes::CUBICLE_UNSUPPORTED;
 use crate::syntax::{
     Access, Arm, Binder, Condition, Declaration, DeclarationKind, Formula, FormulaKind, Sum, Term,
@@ -86,7 +87,12 @@ fn token<'a>(input: Input<'a>, quoted: &'static str) -> Result<Input<'a>, readin
 
 fn name<'a>(input: Input<'a>, is_first: fn(&u8) -> bool, what: &'static str) -> ParseResult<'a, Ident> {
     if input.kind() == TokenKind::Name && input.word().as_bytes().first().is_some_and(is_first) {
-        return Ok((input.advance(), input.ident()));
+        // The translation needs this name for its component type.
+        let mut name = input.ident();
+        if name.text == PROC {
+            name.text.push('\'');
+        }
+        return Ok((input.advance(), name));
     }
     input.expected(what)
 }

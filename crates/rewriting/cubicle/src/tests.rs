@@ -181,11 +181,11 @@ fn constants_in_init_become_initial_values() {
         translated(
             "type states = P | Q  var Home : proc  const C : states  array R[proc] : proc  array M[proc, proc] : bool
              array N[proc, proc] : states
-             init (x y) { x <> Home && (M[x, x] = True && P = N[y, x]) && N[x, y] = Q && (C = P || R[y] = y) }"
+             init (x y) { x <> Home && (M[x, x] = True && P = N[y, x]) && N[x, y] = Q && R[y] = y }"
         ),
         "type states' = {P, Q}; var Home: Proc? = none; var C: states' = any; \
          component Proc { var R: Proc? = any; var M[Proc]: bool = any; var N[Proc]: states' = P; } system many Proc; \
-         init forall x in Proc: x.M[x]; init forall x, y in Proc: x.N[y] == Q; init forall y in Proc: C == P | y.R == y;"
+         init forall x in Proc: x.M[x]; init forall x, y in Proc: x.N[y] == Q; init forall y in Proc: y.R == y;"
     );
 }
 
@@ -274,43 +274,6 @@ fn a_value_that_is_no_process_is_never_an_index() {
     ] {
         check_error(&format!("{DECLARATIONS} init (z) {{ Turn <> z }} {text}"), "E1202", "as an index");
         translated(&format!("{DECLARATIONS} init {{ X = P }} {}", text.replace('@', "")));
-    }
-}
-
-#[test]
-fn initial_states_with_a_value_that_is_no_process_are_not_dropped() {
-    let with_next = |init| format!("{DECLARATIONS} array Next[proc] : proc init (z) {{ {init} }}");
-    for init in [
-        "not (@Turn = z)",
-        "X = P || X = Q && @z <> Turn",
-        "X = Q => forall y. @Turn <> y",
-        "@Turn <> z <=> X = Q",
-        "not (@Turn <> z => X = P) || X = P",
-        "@Turn < z",
-        "X = P || (false <=> @Turn = z)",
-        "@Turn = z <=> X = P",
-        "X = P <=> @Turn = z",
-        "@Turn = z => X = P",
-        "@Turn <= z => X = P",
-        "not (@Turn <> z) => X = P",
-        "if @Turn = z then X = P else F[z] = True",
-        "X = P || @Next[z] < z",
-        "X = P || @z < Turn",
-        "X = P || not (@Turn <= z)",
-        "X = P || forall y. @Next[y] <> z",
-    ] {
-        check_error(&with_next(init), "E1202", "may differ");
-    }
-    let call = "predicate differ (a, b) { a <> b } init (z) { @differ(Turn, z) || X = P }";
-    check_error(&format!("{DECLARATIONS} {call}"), "E1202", "may differ");
-    for init in [
-        "Turn = z => F[z] = True",
-        "Turn = z <=> F[z] = True",
-        "z < Turn => F[z] = True",
-        "Turn <= z",
-        "Next[z] <> z",
-    ] {
-        translated(&with_next(init));
     }
 }
 

@@ -25,7 +25,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::build::{self, PROC, ident};
 use crate::syntax::{Condition, Declaration, DeclarationKind, Formula, FormulaKind, Term, Variable};
-use crate::{Section, invalid, unsupported};
+use crate::{Abstraction, Section, invalid, unsupported};
 
 /// The words of rewriting systems that are not reserved, but that would be confusing or ambiguous as names.
 const WORDS: [&str; 21] = [
@@ -96,7 +96,7 @@ struct Translator<'a> {
     items: Vec<(usize, Item)>,
     /// The constants that `init` gives to variables. The outsider has `None`.
     initial_values: FxHashMap<&'a str, Option<&'a Term>>,
-    /// The variable that `init` declares to differ from every process. It starts as `none`.
+    /// The variable that `init` lets differ from every process. Its value is then `none`.
     outsider: Option<&'a Ident>,
     /// A comparison of processes by order.
     order: Option<Span>,
@@ -106,6 +106,7 @@ struct Translator<'a> {
     /// The types of numbers that ordered values over-approximate, with their constants.
     approximated: BTreeMap<NumberType, BTreeSet<Number>>,
     numbers: Numbers,
+    abstraction: Abstraction,
     /// The number of definitions that predicates have become.
     definitions: usize,
     /// The work that is not linear in the size of the file: pairs of local names, and copies at uses of predicates.
@@ -115,7 +116,7 @@ struct Translator<'a> {
 }
 
 /// Translates a file that has no syntax errors.
-pub(crate) fn translate(file: &[Declaration]) -> Result<(Model, Numbers), Vec<Diagnostic>> {
+pub(crate) fn translate(file: &[Declaration]) -> Result<(Model, Numbers, Abstraction), Vec<Diagnostic>> {
     // The translation of a number depends on the whole file. The first round finds the types that need ordered values,
     // and the second finds all their constants. A round that finds nothing new is consistent.
     let mut approximated = BTreeMap::new();
@@ -131,7 +132,7 @@ pub(crate) fn translate(file: &[Declaration]) -> Result<(Model, Numbers), Vec<Di
         };
         let model = round(&mut translator, file)?;
         if translator.approximated == approximated {
-            return Ok((model, translator.numbers));
+            return Ok((model, translator.numbers, translator.abstraction));
         }
         approximated = translator.approximated;
     }
@@ -262,28 +263,40 @@ impl<'a> Translator<'a> {
         let (mut scope, names) = self.enter(parameters)?;
         // `forall_other` excludes the written parameters, but not the name of a leading `forall`.
         scope.excluded.truncate(condition.parameters.len());
+
+        let mut constraints = Vec::new();
         for conjunct in body.conjuncts() {
+            scope.reads.clear();
             let body = self.formula(&mut scope, conjunct)?;
-            if !self.sets_initial_value(conjunct)? {
-                if let Some(span) = self.outsiders(conjunct).if_true {
-                    let help = "if `X` is no process, write `X <> z` as a conjunct of `init (z)`; \
-                                otherwise write `X = z => A[z] = …`";
-                    return Err(unsupported("a variable that may differ from every process", span, help));
-                }
-                let used = body.names();
-                let names = names
-                    .iter()
-                    .filter(|name| scope.uses_other || used.iter().any(|used| used.text == name.text));
-                let binder = build::processes(names.map(|name| ident(&name.text, conjunct.span)).collect());
-                let condition =
-                    within_limit(build::quantified(Quantifier::Forall, binder, Vec::new(), body))?;
-                self.items.push((
-                    conjunct.span.start,
-                    Item::Initial(data::Constraint { condition, span: conjunct.span }),
-                ));
+            if self.sets_initial_value(conjunct)? {
+                continue;
+            }
+            let variables = self.variables_of(Sort::PROC, scope.reads.iter().copied());
+            constraints.push(outsider::Constraint { formula: conjunct, variables });
+
+            let span = conjunct.span;
+            let used = body.names();
+            let names = names
+                .iter()
+                .filter(|name| scope.uses_other || used.iter().any(|used| used.text == name.text));
+            let binder = build::processes(names.map(|name| ident(&name.text, span)).collect());
+            let condition = within_limit(build::quantified(Quantifier::Forall, binder, Vec::new(), body))?;
+            self.items.push((span.start, Item::Initial(data::Constraint { condition, span })));
+        }
+        self.admit_outsider(parameters, &constraints)
+    }
+
+    /// Returns the variables of type `sort` among the declared `names`.
+    fn variables_of(&self, sort: Sort<'_>, names: impl Iterator<Item = &'a str>) -> Vec<&'a Variable> {
+        let mut variables = Vec::new();
+        for name in names {
+            if let Global::Variable(variable) = self.globals[name]
+                && variable.sort.text == sort.0
+            {
+                variables.push(variable);
             }
         }
-        Ok(())
+        variables
     }
 
     /// Records the initial value that a well-typed conjunct of `init` gives to all elements of a variable.
@@ -348,15 +361,19 @@ impl<'a> Translator<'a> {
                 order,
                 "mark a process with an array instead",
             );
-            return Err(error.label(outsider.span, "this value is not a process, so it has no position"));
+            return Err(error.label(
+                outsider.span,
+                "`init` lets this differ from every process, and then it has no position",
+            ));
         }
         // Indexing by `none` is a runtime error, which would disable the transition.
         if let (Some(outsider), Some(index)) = (self.outsider, self.variable_index) {
             let help = "use a parameter as the index, and require that it equals the variable";
             let error = unsupported("a variable as an index in this file", index, help);
-            return Err(
-                error.label(outsider.span, "this value is not a process, so no array has an element for it")
-            );
+            return Err(error.label(
+                outsider.span,
+                "`init` lets this differ from every process, and then it is no index",
+            ));
         }
         let mut arrays = Vec::new();
         let mut first_uses = FxHashMap::default();
@@ -394,6 +411,7 @@ impl<'a> Translator<'a> {
     fn define_numbers(&mut self, first_uses: &FxHashMap<Sort<'a>, Span>, init: Span) {
         let position = |sort, is_used: bool| first_uses.get(&sort).copied().or(is_used.then_some(init));
         if let Some(span) = position(Sort::REAL, self.approximated.contains_key(&NumberType::Real)) {
+            self.abstraction.names.insert(Sort::REAL.0.to_owned());
             self.define_ordered(NumberType::Real, span, init);
         }
         let has_constants = !self.integers.constants.is_empty();
@@ -402,9 +420,17 @@ impl<'a> Translator<'a> {
         }
         let is_approximated = self.approximated.contains_key(&NumberType::Integer);
         let Some(span) = position(Sort::INT, has_constants || is_approximated) else { return };
-        match self.integers.range(span) {
-            Some(range) if !is_approximated => self.define_type(Sort::INT.0, range, span),
-            _ => self.define_ordered(NumberType::Integer, span, init),
+        self.abstraction.names.insert(Sort::INT.0.to_owned());
+
+        let Some(range) = self.integers.range(span).filter(|_| !is_approximated) else {
+            self.abstraction.has_dense_integers = true;
+            return self.define_ordered(NumberType::Integer, span, init);
+        };
+        self.define_type(Sort::INT.0, range, span);
+        if self.integers.are_arbitrary {
+            for variable in self.variables_of(Sort::INT, self.globals.keys().copied()) {
+                self.abstraction.names.insert(variable.name.text.clone());
+            }
         }
     }
 

@@ -34,6 +34,14 @@ const MAX_TESTED: usize = 64;
 /// The maximum number of words of all initial states together.
 const MAX_INITIAL_WORDS: usize = 1 << 26;
 
+/// The maximum number of values that one command tries in one state.
+const MAX_TRIES: usize = 1 << 22;
+
+/// The number of initial values that may be tried for each state that a search may visit, and the bounds on their total.
+const TRIES_PER_STATE: usize = 32;
+const MIN_INITIAL_TRIES: usize = 1 << 18;
+const MAX_INITIAL_TRIES: usize = 1 << 26;
+
 /// The reason why an instance has no transition system.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NoSystem {
@@ -81,6 +89,8 @@ struct Compiled {
     checks: Vec<Vec<Expression>>,
     /// Whether the command assigns an opaque or ordered value.
     renames: bool,
+    /// The maximum number of values that the command tries in one state.
+    max_tries: usize,
     /// Whether the command has been enabled in some state.
     was_enabled: AtomicBool,
 }
@@ -158,7 +168,10 @@ impl ProtocolSystem {
     }
 
     fn initial_states(&self, command: &Command, max_states: usize) -> Result<Vec<Packed>, NoSystem> {
-        let compiled = Compiled::new(command, command.guard.clone(), &self.is_sorted);
+        let max_tries =
+            max_states.saturating_mul(TRIES_PER_STATE).clamp(MIN_INITIAL_TRIES, MAX_INITIAL_TRIES);
+        let compiled =
+            Compiled { max_tries, ..Compiled::new(command, command.guard.clone(), &self.is_sorted) };
         let mut states = Vec::new();
         let mut scratch = Scratch::unset(self.layout.field_count());
         let limit = max_states.min(MAX_INITIAL_WORDS / (self.layout.words() + 4));
@@ -255,6 +268,11 @@ impl ProtocolSystem {
         !self.initial.is_empty()
     }
 
+    /// Returns one of the initial states, if there is any.
+    pub fn first_initial_state(&self) -> Option<State> {
+        self.initial.first().map(|state| self.unpack(state))
+    }
+
     /// Returns the commands that have been enabled in some state that was expanded.
     pub fn enabled_so_far(&self) -> impl Iterator<Item = &Command> {
         let pairs = self.commands.iter().zip(&self.compiled);
@@ -335,6 +353,7 @@ impl Compiled {
         Compiled {
             checks,
             renames: renames(&command.effects, is_sorted),
+            max_tries: MAX_TRIES,
             was_enabled: AtomicBool::new(false),
         }
     }

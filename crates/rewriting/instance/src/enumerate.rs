@@ -342,7 +342,8 @@ impl<'a> Trees<'a> {
         if !is_met {
             met.push(top);
         }
-        let contributes = !(rule.interactions.is_empty() && rule.patterns.is_empty());
+        let contributes =
+            !(rule.interactions.is_empty() && rule.patterns.is_empty() && rule.links.is_empty());
         // Check whether this chain has already applied the rule to these arguments.
         let mut earlier = met.iter().rev().skip(1).take_while(|&&frame| frame >= chain.begin);
         let chosen = |frame: usize| self.frames[frame].choice.as_ref().map(|choice| choice.rule);

@@ -100,7 +100,7 @@ impl Signature {
     pub(crate) fn bounds(&self) -> impl Iterator<Item = PredicateId> {
         self.relations.iter().filter_map(|relation| match relation {
             Relation::Within(predicate) => Some(*predicate),
-            Relation::Left | Relation::Above | Relation::Meets(..) => None,
+            Relation::Left | Relation::Above | Relation::Meets(..) | Relation::Link(_) => None,
         })
     }
 
@@ -128,7 +128,7 @@ pub struct Relations {
     positions: IndexVec<ComponentId, Position>,
     /// For each predicate of a `within` and each node, the nearest node with a rule of that predicate.
     nearest: BTreeMap<PredicateId, Vec<Option<usize>>>,
-    /// The pairs of each `meets`.
+    /// The pairs of each `meets` and each link.
     ties: FxHashSet<(Relation, ComponentId, ComponentId)>,
 }
 
@@ -193,7 +193,7 @@ impl Relations {
                 let nearest = &self.nearest[&bound];
                 nearest[one.node].is_some() && nearest[one.node] == nearest[other.node]
             }
-            Relation::Meets(..) => self.ties.contains(&(relation, x, y)),
+            Relation::Meets(..) | Relation::Link(_) => self.ties.contains(&(relation, x, y)),
         }
     }
 
@@ -221,7 +221,7 @@ impl Relations {
                 });
                 inside.into_group_map().into_values().sorted().collect()
             }
-            Relation::Meets(..) => self
+            Relation::Meets(..) | Relation::Link(_) => self
                 .ties
                 .iter()
                 .filter(|tie| tie.0 == relation)
@@ -244,7 +244,7 @@ fn ancestors(net: &Net, counts: impl Fn(usize) -> bool) -> Vec<Option<usize>> {
     nearest
 }
 
-/// The pairs of every `meets` of the signature.
+/// The pairs of every `meets` and every link of the signature.
 fn ties(
     system: &System,
     net: &Net,
@@ -253,6 +253,13 @@ fn ties(
 ) -> FxHashSet<(Relation, ComponentId, ComponentId)> {
     let mut ties = FxHashSet::default();
     for &relation in &signature.relations {
+        if let Relation::Link(link) = relation {
+            for (node, bound) in net.tree().nodes.iter().zip(&bindings.variables) {
+                let pairs = system.rules[node.rule].applications(link);
+                ties.extend(pairs.map(|pair| (relation, bound[pair[0]], bound[pair[1]])));
+            }
+        }
+
         let Relation::Meets(first, second) = relation else { continue };
         for (node, bound) in bindings.variables.iter().enumerate() {
             for named in bindings.interactions(system, net, node).map(|interaction| &interaction.participants)

@@ -57,6 +57,7 @@ pub(crate) fn system(
         .enumerate()
         .map(|(number, parts)| Rule {
             head: PredicateId::new(parts.head),
+            links: Vec::new(),
             label: format!("rule {number}"),
             parameter_count: parts.variables.0,
             variables: (0..parts.variables.1)
@@ -96,6 +97,7 @@ pub(crate) fn system(
         .collect();
     System {
         reordered_duplicate: None,
+        links: Default::default(),
         definitions: Vec::new(),
         lives: Vec::new(),
         fairness: paramcheck_rewriting_model::live::Fairness::default(),

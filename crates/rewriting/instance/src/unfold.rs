@@ -128,6 +128,11 @@ pub fn try_unfold(
     Ok(layout.net(system, tree, step)?)
 }
 
+/// Returns, for each node of `tree`, the components that are bound to the variables of its rule.
+pub fn bound_components(system: &System, tree: &RewritingTree) -> Vec<IndexVec<VariableId, ComponentId>> {
+    Bindings::new(system, tree).variables
+}
+
 /// The data from which the relations between the components of an instance are computed.
 pub(super) struct Bindings {
     /// The nodes.

@@ -43,6 +43,7 @@ pub mod component;
 pub mod error;
 pub mod lemma;
 pub mod linear;
+pub mod lint;
 pub mod live;
 pub mod logic;
 pub mod lower;

@@ -10,11 +10,10 @@
 //! 4. `ownership` infers which atom creates the component of each variable, and `types` infers its possible
 //!    types.
 //! 5. `quantified_interaction` checks the regions of `all` and `some`.
-//! 6. `error` lowers error conditions, using `wsks` for formulas over components and `exclusion` to detect
-//!    contradictory comparisons. `live` and `fairness` need only the component types.
+//! 6. `error` lowers error conditions, using `wsks` for formulas over components. `live` and `fairness` need only the
+//!    component types.
 //! 7. `finish` builds the system, provided that no error was reported.
-//! 8. Once there is a system, further passes warn about `unused` definitions, states and ports that are
-//!    `never` reached, and relations that never hold (`structure`).
+//! 8. `structure` checks the relations in error conditions against that system, and [`lint`] adds warnings.
 //!
 //! An invalid construct is reported once and then marked, so that later passes do not report follow-up
 //! errors.
@@ -29,32 +28,31 @@ use paramcheck_text::diagnostic::codes::input::UNSUPPORTED;
 use paramcheck_text::source::Span;
 
 use crate::error::NamedError;
+use crate::lint;
+use crate::rule::Link;
 use crate::syntax::{ast, parser};
 use crate::system::System;
 
-mod component;
+pub(crate) mod component;
 mod constants;
-mod draft;
+pub(crate) mod draft;
 mod duplicate;
-mod error;
-mod exclusion;
+pub(crate) mod error;
 pub mod fairness;
-mod finish;
-mod link;
-mod live;
+pub(crate) mod finish;
+pub(crate) mod link;
+pub(crate) mod live;
 mod names;
-mod never;
 mod ownership;
 mod plain;
-mod productive;
+pub(crate) mod productive;
 mod quantified_interaction;
 mod resolve;
 mod root;
 mod rule;
 mod shape;
-mod structure;
-mod types;
-mod unused;
+pub(crate) mod structure;
+pub(crate) mod types;
 mod wsks;
 
 #[cfg(test)]
@@ -62,7 +60,7 @@ mod tests;
 
 pub use constants::Constants;
 pub use error::{lower_error, lower_formula};
-pub use link::{MARKER, link_marker, used_first};
+pub use link::used_first;
 pub use live::lower_live;
 pub use plain::{is_protocol, plain_error};
 pub use shape::expand_shape;
@@ -97,7 +95,7 @@ pub fn lower_with(model: &ast::Model, constants: &Constants) -> Lowered {
         return failed(error.help("check the model with `paramcheck FILE`"));
     }
     if !plain::has_abbreviations(model) {
-        return lower_expanded(model, AtomOrder::Inferred);
+        return lower_expanded(model, Purpose::System);
     }
     let invariants = plain::invariants(model);
     let mut model = match expand_shape(model) {
@@ -116,7 +114,7 @@ pub fn lower_with(model: &ast::Model, constants: &Constants) -> Lowered {
             plain::negate_names(&mut error.body, &invariants);
         }
     }
-    let mut lowered = lower_expanded(&model, AtomOrder::Inferred);
+    let mut lowered = lower_expanded(&model, Purpose::System);
     if let Some(system) = &mut lowered.system {
         let (named, errors): (_, Vec<_>) =
             system.errors.iter().cloned().partition(|error| definitions.contains(&error.name));
@@ -130,26 +128,36 @@ pub fn lower_with(model: &ast::Model, constants: &Constants) -> Lowered {
     lowered
 }
 
-/// Whether two rules that differ only in the order of their atoms are distinct.
+/// The use of a lowered system.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum AtomOrder {
-    /// Only if an interaction or a plain error condition refers to the order of components.
-    Inferred,
-    /// Always, because the caller has other conditions that may refer to it.
-    Significant,
+pub enum Purpose {
+    /// It is the whole model. Links are only abbreviations.
+    System,
+    /// It is the architecture of a protocol, whose conditions can test links and the order of components. The brackets of
+    /// atoms are left to the protocol.
+    Architecture,
 }
 
 /// Lowers the components, links, rules, plain error conditions and liveness properties of a model, and ignores
 /// all data. Its shape must have been expanded by [`expand_shape`].
-pub fn lower_expanded(model: &ast::Model, order: AtomOrder) -> Lowered {
+pub fn lower_expanded(model: &ast::Model, purpose: Purpose) -> Lowered {
     let has_shape = model.items.iter().any(|item| matches!(item, ast::Item::Shape(_)));
     let mut report = names::Report::default();
     let mut budget = link::Budget::new();
-    let components = component::lower_components(model, &mut report);
+
+    // Resolve the names in the rules.
+    let mut components = component::lower_components(model, &mut report);
     let groups = draft::Groups::collect(model);
-    let links = link::expand_links(model, &components, &groups, &mut budget, &mut report);
+    let links = link::expand_links(model, purpose, &components, &groups, &mut budget, &mut report);
+    if purpose == Purpose::Architecture {
+        for link in &links.declarations {
+            components.links.push(Link { name: link.name.text.clone(), arity: link.parameters.len() });
+        }
+    }
     let mut draft = rule::draft_rules(model, components, groups, &links, &mut budget, &mut report);
     root::find_root(model, &mut draft, &mut report);
+
+    // Infer what each variable denotes, and check its uses.
     let derivable = &productive::analyze(&draft, &mut report);
     let owners = &ownership::infer(&draft, derivable, &mut report);
     let types = &types::infer(&draft, derivable, owners, &mut report);
@@ -158,27 +166,25 @@ pub fn lower_expanded(model: &ast::Model, order: AtomOrder) -> Lowered {
     }
     let conditions = &types::check(&draft, types, &mut report);
     quantified_interaction::check(&draft, &mut report);
+
+    // Add the properties, and build the system.
     let errors = error::lower_errors(model, &draft, &mut report);
     let lives = live::lower_lives(model, &draft, &mut report);
     let declarations = fairness::lower_fairness(model, &draft.components, &mut report);
     let findings = finish::Findings { draft: &draft, derivable, owners, types, conditions };
-    let system = finish::finish(&findings, order, errors, lives, declarations.fairness.clone(), &mut report);
+    let system = finish::finish(&findings, errors, lives, declarations.fairness.clone(), &mut report);
     let misuses = system.iter().flat_map(|system| declarations.check(system)).collect::<Vec<_>>();
     let system = system.filter(|_| misuses.is_empty());
     misuses.into_iter().for_each(|error| report.add(error));
     let system = system.filter(|system| root::check_smallest_size(&draft, system, &mut report));
+
     if let Some(system) = &system {
         structure::check(system, &mut report);
-        unused::warn(&draft, &links, derivable, types, &mut report);
-        if !has_shape {
-            unused::unused_parameters(&draft, derivable, &mut report);
-        }
-        quantified_interaction::warn(&draft, derivable, &mut report);
-        live::warn(model, system, &mut report);
-        fairness::unused(model).into_iter().for_each(|warning| report.add(warning));
-        never::warn(&draft, derivable, types, &mut report);
     }
     let mut diagnostics = report.into_diagnostics();
+    if let Some(system) = &system {
+        diagnostics.extend(lint::system(model, system, &findings, &links));
+    }
     diagnostics.sort_by_key(Diagnostic::span);
     // The rules of a shape share their spans, so they can repeat a diagnostic.
     diagnostics.dedup();

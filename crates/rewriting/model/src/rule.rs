@@ -26,6 +26,8 @@ define_index! {
     pub struct InteractionId;
     /// The index of a named group of local patterns. Each group is one error condition.
     pub struct PatternGroupId;
+    /// The index of a link.
+    pub struct LinkId;
 }
 
 /// Whether a predicate creates the component of a parameter.
@@ -77,6 +79,26 @@ pub struct Rule {
     pub interactions: IndexVec<InteractionId, Interaction>,
     /// The local patterns, with links expanded.
     pub patterns: Vec<Pattern>,
+    /// The distinct applications of [`System::links`](crate::system::System::links), including those inside other links.
+    pub links: Vec<AppliedLink>,
+}
+
+/// A link, as a relation between components.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Link {
+    /// The name.
+    pub name: String,
+    /// The number of parameters.
+    pub arity: usize,
+}
+
+/// The application of a link in a rule. It relates the components of its arguments, and is not an interaction.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct AppliedLink {
+    /// The link.
+    pub link: LinkId,
+    /// The arguments, which are distinct. There is at least one.
+    pub arguments: Vec<VariableId>,
 }
 
 /// A variable of a rule.
@@ -176,6 +198,11 @@ pub struct Pattern {
 }
 
 impl Rule {
+    /// Returns the arguments of each application of `link`.
+    pub fn applications(&self, link: LinkId) -> impl Iterator<Item = &[VariableId]> {
+        self.links.iter().filter(move |applied| applied.link == link).map(|applied| &applied.arguments[..])
+    }
+
     /// Returns the instance atoms in source order, which is the order of `TreeNode::initial`.
     pub fn instance_atoms(&self) -> impl Iterator<Item = &InstanceAtom> {
         self.atoms.iter().filter_map(|atom| match atom {

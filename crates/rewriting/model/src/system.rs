@@ -6,7 +6,8 @@ use crate::component::{ComponentType, PortId, StateId, TypeId};
 use crate::error::{ErrorFormula, ErrorId, NamedError};
 use crate::live::{Fairness, NamedLiveness};
 use crate::rule::{
-    Atom, Interaction, Ownership, PatternGroupId, Predicate, PredicateId, Rule, RuleId, VariableId,
+    Atom, Interaction, Link, LinkId, Ownership, PatternGroupId, Predicate, PredicateId, Rule, RuleId,
+    VariableId,
 };
 
 /// A well-formed rewriting system, as built by `model::lower`. Clients may rely on the invariants documented
@@ -18,6 +19,8 @@ pub struct System {
     pub types: IndexVec<TypeId, ComponentType>,
     /// The port names.
     pub ports: IndexVec<PortId, String>,
+    /// The links that conditions can test. Only the architecture of a protocol has any.
+    pub links: IndexVec<LinkId, Link>,
     /// The predicates.
     pub predicates: IndexVec<PredicateId, Predicate>,
     /// The rules, including those of unreachable predicates, with duplicates removed.

@@ -4,11 +4,11 @@ use std::slice;
 
 use itertools::Itertools;
 use paramcheck_rewriting_certificate::data::ranking::Set;
+use paramcheck_rewriting_variables::model::build::{
+    all, any, compare, constant, equal, exists, having, none, not, read, value,
+};
 use paramcheck_rewriting_variables::model::{
     Action, Domain, Expr, ExprKind, Local, LocalId, Protocol, Statement, Type, VariableId,
-};
-use paramcheck_rewriting_variables::monitor::build::{
-    all, any, compare, constant, equal, exists, having, none, not, read, value,
 };
 use paramcheck_rewriting_variables::monitor::{FairAction, Monitor};
 use paramcheck_text::comparison::Comparison;

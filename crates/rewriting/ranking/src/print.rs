@@ -116,19 +116,21 @@ impl Printer<'_> {
         let protocol = self.protocol;
         let arguments = self.texts(arguments, Level::Operand)?;
         Some(match relation {
-            Relation::Link(link) => {
-                (format!("{}({})", protocol.links[link].name, arguments.join(", ")), Level::Operand)
-            }
-            Relation::Closure(link) => {
-                (format!("{}+({})", protocol.links[link].name, arguments.join(", ")), Level::Operand)
-            }
+            Relation::Link(link) => (
+                format!("{}({})", protocol.architecture.links[link].name, arguments.join(", ")),
+                Level::Operand,
+            ),
+            Relation::Closure(link) => (
+                format!("{}+({})", protocol.architecture.links[link].name, arguments.join(", ")),
+                Level::Operand,
+            ),
             Relation::Tree(TreeRelation::Left) => (arguments.join(" left of "), Level::Comparison),
             Relation::Tree(TreeRelation::Above) => (arguments.join(" above "), Level::Comparison),
             Relation::Tree(TreeRelation::Within(head)) => (
                 arguments.join(&format!(" within {} ", protocol.architecture.predicates[head].name)),
                 Level::Comparison,
             ),
-            Relation::Tree(TreeRelation::Meets(..)) => return None,
+            Relation::Tree(TreeRelation::Meets(..) | TreeRelation::Link(_)) => return None,
         })
     }
 }

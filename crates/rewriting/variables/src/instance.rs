@@ -8,8 +8,9 @@ mod parameters;
 use std::sync::OnceLock;
 
 use itertools::Itertools;
-use paramcheck_rewriting_instance::net::{ComponentId, Marking, Move, Net, NetTransition};
+use paramcheck_rewriting_instance::net::{ComponentId, Marking, Move, Net};
 use paramcheck_rewriting_instance::structure::{Relations, Signature};
+use paramcheck_rewriting_instance::unfold::bound_components;
 use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
 use paramcheck_text::define_index;
 use paramcheck_text::graph::reachable;
@@ -17,7 +18,9 @@ use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::model::{Domain, Expr, ExprKind, Initial, LinkId, NONE, Protocol, Relation, Type, VariableId};
+use crate::model::{
+    Domain, Expr, ExprKind, Initial, LinkId, NONE, Override, Protocol, Relation, Type, VariableId,
+};
 
 define_index! {
     /// A slot of an instance.
@@ -185,15 +188,17 @@ impl<'a> Instance<'a> {
             net,
             slots: IndexVec::new(),
             interactions: IndexVec::new(),
-            links: protocol.links.iter().map(|_| FxHashSet::default()).collect(),
+            links: system.links.iter().map(|_| FxHashSet::default()).collect(),
             members,
             types: protocol.variables.iter().map(|variable| variable.ty.clone()).collect(),
             first: FxHashMap::default(),
             tree: Relations::new(system, net, signature),
-            closures: protocol.links.iter().map(|_| OnceLock::new()).collect(),
+            closures: system.links.iter().map(|_| OnceLock::new()).collect(),
         };
         instance.bound_parameters()?;
-        let overrides = instance.read_net();
+        instance.add_interactions();
+        let overrides = instance.read_rules();
+
         let variables = protocol.variables.indices().into_group_map_by(|id| protocol.variables[*id].owner);
         for owner in [None].into_iter().chain(net.components().indices().map(Some)) {
             budget.check()?;
@@ -210,31 +215,45 @@ impl<'a> Instance<'a> {
         Ok(instance)
     }
 
-    /// Sorts the transitions of the net into links, initial values and interactions. Returns the initial values.
-    fn read_net(&mut self) -> FxHashMap<(ComponentId, VariableId), &'a Initial> {
-        let protocol = self.protocol;
-        let net = self.net;
-        let participant = |taken| Participant::of(protocol, net, taken);
-        let links: FxHashMap<_, _> =
-            protocol.links.enumerate().filter_map(|(id, link)| Some((*link.ports.first()?, id))).collect();
-        let markers: FxHashMap<_, _> = protocol.overrides.iter().map(|own| (own.port, &own.values)).collect();
+    /// Adds the links that the rules apply, and returns the initial values that their atoms give.
+    fn read_rules(&mut self) -> FxHashMap<(ComponentId, VariableId), &'a Initial> {
+        let system = &self.protocol.architecture;
+        let mut brackets: IndexVec<_, Vec<_>> = system.rules.iter().map(|_| Vec::new()).collect();
+        for Override { atoms, values } in &self.protocol.overrides {
+            for &(rule, created) in atoms {
+                brackets[rule].push((created, values));
+            }
+        }
+
+        let tree = self.net.tree();
         let mut overrides = FxHashMap::default();
-        // The net of a system without variables also has internal transitions, and one transition for each choice
-        // of an interaction's moves.
-        let interactions = net.transitions().iter().filter(|transition| transition.interaction.is_some());
-        for transition in interactions.unique_by(|transition| (transition.node, transition.interaction)) {
-            let participants = transition.moves.iter().map(participant).collect_vec();
-            let Participant { component, port } = participants[0];
-            if let Some(&link) = links.get(&port) {
-                self.links[link]
-                    .insert(participants.iter().map(|participant| participant.component).collect());
-            } else if let Some(values) = markers.get(&port) {
-                overrides.extend(values.iter().map(|(variable, initial)| ((component, *variable), initial)));
-            } else if let Some(written) = transition.interaction {
-                self.interactions.push(Interaction { node: transition.node, written, participants });
+        for (node, bound) in tree.nodes.iter().zip_eq(bound_components(system, tree)) {
+            for applied in &system.rules[node.rule].links {
+                self.links[applied.link]
+                    .insert(applied.arguments.iter().map(|argument| bound[*argument]).collect());
+            }
+            for &(created, values) in &brackets[node.rule] {
+                overrides
+                    .extend(values.iter().map(|(variable, initial)| ((bound[created], *variable), initial)));
             }
         }
         overrides
+    }
+
+    /// Adds the interactions that have no quantified participants.
+    fn add_interactions(&mut self) {
+        // The net of a system without variables also has internal transitions, and one transition for each choice
+        // of an interaction's moves.
+        let transitions = self.net.transitions().iter();
+        for transition in transitions.unique_by(|transition| (transition.node, transition.interaction)) {
+            let Some(written) = transition.interaction else { continue };
+            let participants = transition
+                .moves
+                .iter()
+                .map(|taken| Participant::of(self.protocol, self.net, taken))
+                .collect();
+            self.interactions.push(Interaction { node: transition.node, written, participants });
+        }
     }
 
     /// Adds each quantified interaction once for each choice of its participants.
@@ -350,16 +369,8 @@ impl<'a> Instance<'a> {
 
     /// Returns the name and the arguments of each link that holds, in a fixed order.
     pub fn linked(&self) -> impl Iterator<Item = (&'a str, &[ComponentId])> {
-        self.protocol.links.iter().zip(&self.links).flat_map(|(link, tuples)| {
+        self.protocol.architecture.links.iter().zip(&self.links).flat_map(|(link, tuples)| {
             tuples.iter().sorted().map(|tuple| (link.name.as_str(), tuple.as_slice()))
-        })
-    }
-
-    /// Whether a transition of the net encodes a link or initial values, rather than an interaction.
-    pub fn is_marker(&self, transition: &NetTransition) -> bool {
-        transition.moves.iter().any(|taken| {
-            let ty = &self.protocol.architecture.types[self.type_of(taken.component)];
-            ty.transitions[taken.transition].port.is_some_and(|port| self.protocol.is_marker(port))
         })
     }
 

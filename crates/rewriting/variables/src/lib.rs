@@ -9,12 +9,15 @@
 
 pub mod codes;
 pub mod instance;
+mod lint;
 pub mod lower;
 pub mod model;
 pub mod monitor;
 pub mod numbers;
 pub mod plain;
+mod print;
 pub mod product;
+pub mod property;
 pub mod semantics;
 pub mod temporal;
 pub mod theory;

@@ -5,15 +5,17 @@
 //! 3. `steps` lowers initial values, actions, transitions and properties, using `statement` and `expression`.
 //!    Records and sets exist only during this pass; see `value`. `assumptions` then analyzes the parameters, and
 //!    `temporal` lowers the fairness declarations.
-//! 4. `warnings` looks for variables without effect and for misplaced quantifiers.
+//! 4. The module `lint` of this crate adds warnings.
+//!
+//! Lowering translates each construct by its definition, and leaves optimization to the engines.
 //!
 //! Each item reports only its first error. A pass runs only if the earlier ones have reported none.
 
-mod architecture;
+pub(crate) mod architecture;
 mod assumptions;
 mod counts;
 mod declarations;
-mod expression;
+pub(crate) mod expression;
 mod faults;
 mod operators;
 mod places;
@@ -23,7 +25,6 @@ mod steps;
 mod temporal;
 mod types;
 mod value;
-mod warnings;
 
 use std::collections::BTreeMap;
 
@@ -38,12 +39,16 @@ use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 pub use temporal::{lower_ltl, lower_response};
 
+use crate::lint;
 use crate::model::notation::{DataType, Notation};
 use crate::model::{Domain, LinkId, Protocol, Safety, SymbolId, VariableId};
 use crate::temporal::Response;
 
 /// The name of the built-in property that no step has a runtime error.
 pub const FAULT: &str = "fault";
+
+/// The built-in names. A model cannot declare them, except for `none` as a value or a state.
+const BUILT_IN: [&str; 8] = ["any", "bool", "deadlock", "false", FAULT, "none", "self", "true"];
 
 /// The result of [`lower`].
 #[derive(Clone, Debug)]
@@ -144,8 +149,10 @@ pub fn lower_safety(
 fn passes(model: &ast::Model, constants: &Constants, report: &mut Vec<Diagnostic>) -> Option<Protocol> {
     let is_valid = |report: &[Diagnostic]| !report.iter().any(Diagnostic::is_error);
     let model = expand_shape(model).map_err(|error| report.push(error)).ok()?;
-    let system = architecture::lower(&model, report)?;
-    let mut protocol = declarations::declare(&model, system, constants, report);
+    let architecture = architecture::lower(&model);
+    report.extend(lint::architecture(&model, architecture.diagnostics));
+
+    let mut protocol = declarations::declare(&model, architecture.system?, constants, report);
     is_valid(report).then(|| steps::check_definitions(&model, &protocol, report))?;
     is_valid(report).then(|| steps::lower(&model, &mut protocol, report))?;
     is_valid(report).then(|| report.extend(assumptions::lower(&model, &mut protocol).err()))?;
@@ -159,7 +166,7 @@ fn passes(model: &ast::Model, constants: &Constants, report: &mut Vec<Diagnostic
             Err(error) => report.push(error),
         }
     }
-    is_valid(report).then(|| warnings::warn(&protocol, report))?;
+    is_valid(report).then(|| report.extend(lint::declarations(&model, &protocol)))?;
     Some(protocol)
 }
 
@@ -181,4 +188,4 @@ macro_rules! items {
         })
     };
 }
-use items;
+pub(crate) use items;

@@ -3,17 +3,19 @@
 //! Every value is an `i64`, whose meaning depends on its [`Type`]. The depth and the size of expressions and
 //! blocks are bounded by lowering, so clients may recurse over them.
 
+pub mod build;
 mod expression;
 pub(crate) mod notation;
 mod types;
 
 use std::sync::Arc;
 
-pub use expression::{Expr, ExprKind, Local, Place, Relation, Statement};
+pub use expression::{Evaluation, Expr, ExprKind, Local, OwnFault, Place, Reads, Relation, Statement};
 use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
 use paramcheck_rewriting_model::linear::Inequality;
 use paramcheck_rewriting_model::live::Fairness;
-use paramcheck_rewriting_model::lower::MARKER;
+pub use paramcheck_rewriting_model::rule::LinkId;
+use paramcheck_rewriting_model::rule::{self, RuleId};
 pub use paramcheck_rewriting_model::syntax::ast::data::{Arithmetic, Quantifier, SafetyKind};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::define_index;
@@ -30,8 +32,6 @@ define_index! {
     pub struct PortTransitionId;
     /// A parameter, a quantified name or a name bound by `let`. Ids are unique within one step or condition.
     pub struct LocalId;
-    /// A link.
-    pub struct LinkId;
     /// The name of an enumeration value or a state. Enumerations that list the same name share its id.
     pub struct SymbolId;
     /// An opaque or ordered type.
@@ -42,8 +42,7 @@ define_index! {
 #[derive(Clone, Debug)]
 pub struct Protocol {
     /// The rules, as a plain system whose instances are those of the protocol. Only its structure has a meaning:
-    /// each type has its declared states, and one self-loop for each port. Links and initial values appear as
-    /// interactions on marker ports (see [`Protocol::is_marker`]). Never check a property on it.
+    /// each type has its declared states, and one self-loop for each port. Never check a property on it.
     pub architecture: Arc<System>,
     /// The names of the enumeration values and states.
     pub symbols: IndexVec<SymbolId, String>,
@@ -53,8 +52,7 @@ pub struct Protocol {
     pub variables: IndexVec<VariableId, Variable>,
     /// For each component type, its states; `None` if it declares none.
     pub states: IndexVec<TypeId, Option<States>>,
-    /// The links.
-    pub links: IndexVec<LinkId, Link>,
+
     /// The initial values that atoms give in brackets.
     pub overrides: Vec<Override>,
     /// The actions and the transitions without ports, in source order.
@@ -142,20 +140,11 @@ pub struct States {
     pub values: IndexVec<StateId, i64>,
 }
 
-/// A link, as a relation between components.
-#[derive(Clone, Debug)]
-pub struct Link {
-    /// The name.
-    pub name: String,
-    /// The marker port of each parameter. The link holds for the participants of the interactions on these ports.
-    pub ports: Vec<PortId>,
-}
-
 /// The initial values in the brackets of one atom.
 #[derive(Clone, Debug)]
 pub struct Override {
-    /// The marker port. The values apply to the components that have an interaction on it.
-    pub port: PortId,
+    /// The atom, as a rule and the variable whose component it creates. A shape repeats an atom in several rules.
+    pub atoms: Vec<(RuleId, rule::VariableId)>,
     /// The variables and their initial values.
     pub values: Vec<(VariableId, Initial)>,
 }
@@ -230,12 +219,8 @@ pub struct Safety {
     pub span: Option<Span>,
 }
 
+#[deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
 impl Protocol {
-    /// Whether `port` encodes a link or initial values, rather than being a port of the model.
-    pub fn is_marker(&self, port: PortId) -> bool {
-        self.architecture.ports[port].contains(MARKER)
-    }
-
     /// Returns the transitions of a component type on a port.
     pub fn transitions_on(
         &self,
@@ -277,9 +262,7 @@ impl Protocol {
     pub fn deadlock(&self) -> Expr {
         let is_stuck = Expr::condition(ExprKind::Deadlock, Span::default());
         match self.termination.clone() {
-            Some(is_over) => {
-                Expr::condition(ExprKind::And(vec![is_stuck, is_over.negated()]), Span::default())
-            }
+            Some(is_over) => Expr::all(vec![is_stuck, is_over.negated()], Span::default()),
             None => is_stuck,
         }
     }
@@ -287,25 +270,31 @@ impl Protocol {
     /// Whether the types leave room for a fault in some step. If not, the property `fault` holds for all sizes.
     pub fn can_fault(&self) -> bool {
         let mut can_fault = false;
-        self.visit(&mut |expression| can_fault |= self.is_unsafe_read(expression));
+        self.visit(&mut |expression| can_fault |= self.has_own_fault(expression));
         for body in self.bodies() {
-            Statement::visit(&body.block, &mut |statement| can_fault |= self.is_unsafe_assignment(statement));
+            Statement::visit(&body.block, &mut |statement| can_fault |= self.is_unsafe_statement(statement));
         }
         can_fault
     }
 
-    /// Whether `expression` is a read that can have a fault even if its operands have none.
-    pub(crate) fn is_unsafe_read(&self, expression: &Expr) -> bool {
-        matches!(&expression.kind, ExprKind::Read(place) if self.is_unsafe(place))
+    /// Whether the types allow a fault in `expression` even if its operands have none.
+    pub(crate) fn has_own_fault(&self, expression: &Expr) -> bool {
+        match expression.kind.own_fault() {
+            OwnFault::Never => false,
+            OwnFault::Access(place) => self.is_unsafe(place),
+        }
     }
 
     /// Whether `statement` can have a fault even if its expressions and nested blocks have none.
-    pub(crate) fn is_unsafe_assignment(&self, statement: &Statement) -> bool {
-        let Statement::Assign { place, value } = statement else {
-            return matches!(statement, Statement::Fail(_));
-        };
-        let ty = &self.variables[place.variable].ty;
-        self.is_unsafe(place) || value.as_ref().is_some_and(|value| !ty.includes(&value.ty))
+    pub(crate) fn is_unsafe_statement(&self, statement: &Statement) -> bool {
+        match statement {
+            Statement::Assign { place, value } => {
+                let ty = &self.variables[place.variable].ty;
+                self.is_unsafe(place) || value.as_ref().is_some_and(|value| !ty.includes(&value.ty))
+            }
+            Statement::Fail(_) => true,
+            Statement::Let(..) | Statement::If(..) | Statement::For(..) => false,
+        }
     }
 
     fn is_unsafe(&self, place: &Place) -> bool {

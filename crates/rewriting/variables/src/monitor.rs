@@ -5,7 +5,6 @@
 //! refinement mappings*, 1991). It also has the conditions under which steps fire and fair actions are enabled. A
 //! [`Rewriter`] combines these into safety properties. `docs/internals/rankings.md` has the proof rule.
 
-pub mod build;
 mod faults;
 mod precondition;
 
@@ -19,10 +18,10 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::source::Span;
 pub use precondition::{Rewriter, Time};
 
-use self::build::{all, any, exists, is, not, place, read, truth, value, values};
 use self::precondition::{Binding, Bindings, bindings};
+use crate::model::build::{all, any, exists, is, not, place, read, truth, value, values};
 use crate::model::{
-    ActionId, Body, Expr, ExprKind, Initial, Local, Protocol, Quantifier, Statement, Type, Variable,
+    ActionId, Body, Expr, ExprKind, Initial, Local, Protocol, Quantifier, Reads, Statement, Type, Variable,
     VariableId,
 };
 use crate::product::LiveGoal;
@@ -67,7 +66,10 @@ impl Condition {
 
     /// Whether the condition has an operand that only properties may have.
     pub fn is_only_for_properties(&self) -> bool {
-        self.body.contains(&|part| matches!(part.kind, ExprKind::Count(_) | ExprKind::Formula(_)))
+        self.body.contains(&|part| match part.kind.reads() {
+            Reads::States | Reads::Guards => true,
+            Reads::Nothing | Reads::Variable(_) => false,
+        })
     }
 }
 
@@ -117,12 +119,9 @@ impl StepKind {
         })
     }
 
-    /// Returns `None` if the rules have no interactions but those that encode links and initial values.
+    /// Returns `None` if the rules have no interactions.
     fn of_interactions(protocol: &Protocol) -> Option<StepKind> {
-        let mut interactions = protocol.architecture.rules.iter().flat_map(|rule| &rule.interactions);
-        let has_steps = interactions.any(|interaction| {
-            interaction.participants.first().is_none_or(|(port, _)| !protocol.is_marker(*port))
-        });
+        let has_steps = protocol.architecture.rules.iter().any(|rule| !rule.interactions.is_empty());
         has_steps.then(|| StepKind {
             action: None,
             fires: Condition { names: Vec::new(), body: truth(true) },
@@ -135,10 +134,7 @@ impl StepKind {
     pub fn affects(&self, condition: &Condition) -> bool {
         let is_assigned =
             |variable| self.assigned.contains(&variable) || self.assigned_by_ports.contains(&variable);
-        condition.is_only_for_properties()
-            || condition
-                .body
-                .contains(&|part| matches!(&part.kind, ExprKind::Read(place) if is_assigned(place.variable)))
+        condition.is_only_for_properties() || condition.body.mentions(is_assigned)
     }
 
     /// Returns the parameters that are components.
@@ -235,6 +231,8 @@ fn waits(protocol: &Protocol, goal: LiveGoal<'_>) -> Vec<Wait> {
             return vec![Wait { subjects, from: from.cloned(), to: response.to.clone() }];
         }
     };
+
+    // A property of states has one wait for each type that can wait, or else one without subjects.
     let mut rewriter = Rewriter::new(protocol);
     let by_some = rewriter.some_in(&violation.avoided);
     let Some(waiting) = &violation.waiting else {
@@ -289,6 +287,7 @@ impl Monitor {
         let mut steps: Vec<_> =
             protocol.actions.indices().map(|id| StepKind::of_action(protocol, id)).try_collect()?;
         steps.extend(StepKind::of_interactions(protocol));
+
         let mut monitor = Monitor {
             protocol: protocol.clone(),
             history: None,
@@ -299,6 +298,7 @@ impl Monitor {
             is_termination: matches!(goal, LiveGoal::States(Liveness::Terminates)),
             is_possibility: goal.is_possibility(),
         };
+
         // A fault on the left of `~>` counts as true.
         let begins = Condition::new(protocol, subjects, &from.clone().map_or(truth(true), not))?.negated();
         // An interaction has no block that could update the history. Without one, a wait may have begun at any time.
@@ -322,8 +322,10 @@ impl Monitor {
             span: Span::default(),
         });
         self.history = Some(history);
+
         let has_waited = read(&self.protocol, history, values(&begins.names));
         self.has_begun = Condition { body: any([begins.body, has_waited]), ..begins };
+
         for id in self.protocol.actions.indices().collect_vec() {
             // The update comes last, so it may reuse all names but the parameters.
             let mut rewriter = Rewriter::new(&self.protocol);

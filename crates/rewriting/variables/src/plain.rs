@@ -20,12 +20,12 @@ use layout::{Home, Layout};
 use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::source::Span;
 use rules::{Move, Rewritten};
 pub use unused::lower_system;
 
+use crate::model::build::{all, any, condition, constant, equal, value};
 use crate::model::{
     Action, Arrow, Body, Domain, Expr, ExprKind, Initial, Local, LocalId, Override, Place, PortTransition,
     Protocol, Statement, States, Type, Variable, VariableId,
@@ -78,27 +78,15 @@ struct Builder<'a> {
     digits: IndexVec<TypeId, Vec<Digit>>,
 }
 
-fn condition(kind: ExprKind) -> Expr {
-    Expr::condition(kind, Span::default())
-}
-
-fn compare(comparison: Comparison, left: Expr, right: Expr) -> Expr {
-    condition(ExprKind::Compare(comparison, Box::new([left, right])))
-}
-
 fn local(number: usize, host: TypeId) -> Local {
     Local { id: LocalId::new(number), name: format!("x{number}"), ty: Domain::Component(host).into() }
-}
-
-fn named(local: &Local) -> Expr {
-    Expr { kind: ExprKind::Local(local.id), ty: local.ty.clone(), span: Span::default() }
 }
 
 impl<'a> Builder<'a> {
     fn build(system: &'a System, layout: &'a Layout, errors: &[&ErrorFormula]) -> Option<Embedding> {
         let mut own = Builder { system, layout, variables: IndexVec::new(), digits: IndexVec::new() };
         let symbols = own.declare_variables();
-        let Rewritten { architecture, ports, starts, links } = rules::rewrite(system, layout)?;
+        let Rewritten { architecture, ports, starts } = rules::rewrite(system, layout)?;
         let mut port_transitions = IndexVec::new();
         for (port, host, moves) in ports {
             let choices = moves.iter().map(|&Move { ty, port }| own.edges(ty, Some(port))).collect_vec();
@@ -112,9 +100,10 @@ impl<'a> Builder<'a> {
             }
         }
         let values = |(ty, states): (TypeId, Vec<StateId>)| own.initial(ty, &states).collect_vec();
-        let overrides = starts
-            .into_iter()
-            .map(|(port, members)| Override { port, values: members.into_iter().flat_map(values).collect() });
+        let overrides = starts.into_iter().map(|(members, atoms)| Override {
+            atoms,
+            values: members.into_iter().flat_map(values).collect(),
+        });
         let states = architecture.types.indices().map(|ty| {
             let Digit { variable, values } = own.digits[ty].first().filter(|_| !layout.is_regrouped)?;
             Some(States { variable: *variable, values: values.clone() })
@@ -128,7 +117,6 @@ impl<'a> Builder<'a> {
             termination: None,
             numbers: Numbers::default(),
             parameters: Default::default(),
-            links,
             overrides: overrides.collect(),
             actions: edges.map(|edges| own.action(edges)).collect(),
             port_transitions,
@@ -219,31 +207,25 @@ impl<'a> Builder<'a> {
     }
 
     fn place(&self, digit: &Digit, host: &Local) -> Place {
-        let owner = self.variables[digit.variable].owner.map(|_| Box::new(named(host)));
+        let owner = self.variables[digit.variable].owner.map(|_| Box::new(value(host)));
         Place { variable: digit.variable, owner, indices: Vec::new(), span: Span::default() }
-    }
-
-    /// Returns an expression that has the type of `digit`.
-    fn typed(&self, digit: &Digit, kind: ExprKind) -> Expr {
-        Expr { kind, ty: self.variables[digit.variable].ty.clone(), span: Span::default() }
     }
 
     /// Returns the condition that the component of type `ty` in `host` is in one of `states`, which are ascending.
     fn test(&self, ty: TypeId, host: &Local, states: &[StateId]) -> Expr {
         let is = |digit: &Digit, state: StateId| {
-            let sides = [ExprKind::Read(self.place(digit, host)), ExprKind::Constant(digit.values[state])];
-            let [read, value] = sides.map(|side| self.typed(digit, side));
-            compare(Comparison::Equal, read, value)
+            let ty = &self.variables[digit.variable].ty;
+            equal(Expr::read(self.place(digit, host), ty.clone()), constant(digit.values[state], ty))
         };
         let (last, others) =
             self.digits[ty].split_last().unwrap_or_else(|| unreachable!("a type has a variable"));
         let is_alike =
             |x: &StateId, y: &StateId| others.iter().all(|digit| digit.values[*x] == digit.values[*y]);
         let block = |block: &[StateId]| {
-            let inside = condition(ExprKind::Or(block.iter().map(|state| is(last, *state)).collect()));
-            condition(ExprKind::And(others.iter().map(|digit| is(digit, block[0])).chain([inside]).collect()))
+            let inside = any(block.iter().map(|state| is(last, *state)));
+            all(others.iter().map(|digit| is(digit, block[0])).chain([inside]))
         };
-        condition(ExprKind::Or(states.chunk_by(is_alike).map(block).collect()))
+        any(states.chunk_by(is_alike).map(block))
     }
 
     /// Returns the guard and the block with which `host` takes all of `edges`.
@@ -254,7 +236,7 @@ impl<'a> Builder<'a> {
         let block = changes.flat_map(|Edges { ty, to, .. }| {
             self.digits[*ty].iter().map(|digit| Statement::Assign {
                 place: self.place(digit, host),
-                value: Some(self.typed(digit, ExprKind::Constant(digit.values[*to]))),
+                value: Some(constant(digit.values[*to], &self.variables[digit.variable].ty)),
             })
         });
         Body { guard: condition(ExprKind::And(tests.collect())), block: block.collect() }

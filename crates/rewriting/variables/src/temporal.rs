@@ -12,14 +12,12 @@ use paramcheck_rewriting_model::property::{Component, Owner};
 use paramcheck_rewriting_model::rule::InteractionId;
 use paramcheck_temporal::formula::Formula;
 use paramcheck_temporal::system::Kind;
-use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::Idx;
 use paramcheck_text::source::Span;
 
 use crate::instance::{Instance, Participant, component, reference};
-use crate::model::{
-    ActionId, Domain, Expr, ExprKind, Local, Place, PortTransitionId, Protocol, Quantifier, Type,
-};
+use crate::model::build::{any, constant, equal, read, truth};
+use crate::model::{ActionId, Domain, Expr, ExprKind, Local, PortTransitionId, Protocol, Quantifier};
 use crate::semantics::Origin;
 
 /// A liveness property `forall x in T: from ~> to`, whose sides are conditions.
@@ -258,24 +256,22 @@ impl Instance<'_> {
 
     /// Returns the condition that `component`, or else some component, is in one of these states.
     pub fn is_in(&self, component: Option<ComponentId>, places: &Places) -> Expr {
-        let span = Span::default();
-        let constant = |value, ty: &Type| Expr { kind: ExprKind::Constant(value), ty: ty.clone(), span };
         let components =
-            self.net.components().indices().filter(|own| component.is_none_or(|wanted| wanted == *own));
-        let test = |(own, (ty, state)): (ComponentId, &(TypeId, StateId))| {
-            let Some(states) = self.protocol.states[*ty].as_ref() else { return constant(1, &Type::BOOL) };
-            let owner = constant(reference(own), &Domain::Component(*ty).into());
-            let values = &self.protocol.variables[states.variable].ty;
-            let place =
-                Place { variable: states.variable, owner: Some(Box::new(owner)), indices: Vec::new(), span };
-            let operands = [
-                Expr { kind: ExprKind::Read(place), ty: values.clone(), span },
-                constant(states.values[*state], values),
-            ];
-            Expr::condition(ExprKind::Compare(Comparison::Equal, Box::new(operands)), span)
-        };
-        let pairs = components.cartesian_product(places).filter(|(own, (ty, _))| self.type_of(*own) == *ty);
-        Expr::condition(ExprKind::Or(pairs.map(test).collect()), span)
+            self.net.components().indices().filter(|id| component.is_none_or(|wanted| wanted == *id));
+        let mut tests = Vec::new();
+        for (id, &(ty, state)) in components.cartesian_product(places) {
+            if self.type_of(id) != ty {
+                continue;
+            }
+
+            // A type that declares no states has only one.
+            let Some(states) = &self.protocol.states[ty] else { return truth(true) };
+            let owner = constant(reference(id), &Domain::Component(ty).into());
+            let current = read(self.protocol, states.variable, vec![owner]);
+            let wanted = constant(states.values[state], &current.ty);
+            tests.push(equal(current, wanted));
+        }
+        any(tests)
     }
 
     /// Returns the obligations that a liveness property consists of.
@@ -309,18 +305,14 @@ impl Instance<'_> {
     pub fn responses(&self, response: &Response) -> Vec<Obligation> {
         let values = response.locals.iter().map(|local| self.values(&local.ty).collect_vec());
         let obligation = |values: Vec<i64>| {
-            let bound = |body: Expr| {
-                let bind =
-                    |body: Expr, (local, value): (&Local, &i64)| {
-                        let span = body.span;
-                        let operands = [ExprKind::Local(local.id), ExprKind::Constant(*value)]
-                            .map(|kind| Expr { kind, ty: local.ty.clone(), span });
-                        let is_chosen =
-                            Expr::condition(ExprKind::Compare(Comparison::Equal, Box::new(operands)), span);
-                        let both = Box::new(Expr::condition(ExprKind::And(vec![is_chosen, body]), span));
-                        Expr::condition(ExprKind::Quantified(Quantifier::Exists, local.clone(), both), span)
-                    };
-                Formula::Atom(Atom::Condition(response.locals.iter().zip(&values).rev().fold(body, bind)))
+            let bound = |mut body: Expr| {
+                let span = body.span;
+                for (local, value) in response.locals.iter().zip(&values).rev() {
+                    let is_chosen = equal(Expr::local(local, span), constant(*value, &local.ty));
+                    let both = Expr::all(vec![is_chosen, body], span);
+                    body = Expr::quantified(Quantifier::Exists, local.clone(), both, span);
+                }
+                Formula::Atom(Atom::Condition(body))
             };
             let to = bound(response.to.clone().negated()).negated();
             let first = response.locals.first().filter(|local| local.ty.component().is_some());

@@ -21,7 +21,7 @@ use std::sync::Arc;
 use expression::Cases;
 use intervals::{Interval, approximated};
 use itertools::Itertools;
-use paramcheck_rewriting_model::component::{PortId, TypeId};
+use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_model::logic::formula::{self, Atom, Formula, Mask, Name};
 use paramcheck_rewriting_model::logic::theory::{
@@ -96,6 +96,17 @@ impl Source {
             .map_or(self.values[position], |last| self.values.get(position + 1).map_or(last, |next| next - 1))
     }
 
+    /// Returns the values of the field, which has this range, that an initial value allows.
+    fn initial_mask(&self, range: &Range, initial: &Initial) -> Mask {
+        match initial {
+            Initial::OneOf(values) if !self.values.is_empty() => {
+                values.iter().fold(0, |mask, value| mask | self.mask(Interval::point(*value)))
+            }
+            Initial::OneOf(values) if values[..] == [NONE] => formula::NONE,
+            Initial::OneOf(_) | Initial::Any | Initial::Owner => range.all(),
+        }
+    }
+
     fn interval(&self, position: usize) -> Interval {
         Interval { low: self.values[position], high: self.high(position) }
     }
@@ -121,7 +132,7 @@ pub struct Translation<'a> {
     /// For each threshold variable, whether the model writes it with `>` rather than with `>=`.
     pub is_strict: FxHashMap<FieldId, bool>,
     variables: FxHashMap<(VariableId, Vec<Option<i64>>), FieldId>,
-    /// The relations of the links and the interactions, with the port and the possible types of each named participant.
+    /// The relations of the interactions, with the port and the possible types of each named participant.
     meetings: Vec<interactions::Meeting>,
     /// The conditions under which some step has a fault.
     faults: Vec<Formula>,
@@ -161,25 +172,49 @@ impl<'a> Translation<'a> {
     /// # Errors
     /// The protocol has an unsupported construct or is too large, or the budget is exhausted.
     pub fn new(protocol: &'a Protocol, budget: &Budget) -> Translated<Self> {
-        let architecture = Arc::clone(&protocol.architecture);
+        let mut translation = Translation::empty(protocol, budget);
+        translation.declare_relations()?;
+
+        // Parameters are not fields, and the theory already has the assumptions about them.
+        let mut initial = Vec::new();
+        for variable in protocol.variables.indices() {
+            if !protocol.parameters.variables.contains(&variable) {
+                translation.declare_variable(variable, &mut initial)?;
+            }
+        }
+        for condition in &protocol.initial[protocol.parameters.conditions..] {
+            let condition = translation.condition(condition)?;
+            // An instance with a fault here is an error of the model, which must not be hidden.
+            initial.push(Formula::any([condition.fault, condition.holds]));
+        }
+        translation.theory.initial = approximated(Formula::all(initial), true);
+
+        for (id, action) in protocol.actions.enumerate() {
+            translation.action(id, action)?;
+        }
+        translation.interactions()?;
+        Ok(translation)
+    }
+
+    /// Returns a translation with the component types and the parameters, but without fields and steps.
+    fn empty(protocol: &'a Protocol, budget: &Budget) -> Self {
         let left = FieldId::new(0);
-        let sorts =
-            architecture.types.iter().map(|ty| Sort { name: ty.name.clone(), order: Some(left) }).collect();
-        let fields = IndexVec::new();
-        let steps = IndexVec::new();
-        let parameters = protocol.parameters.variables.iter().map(|id| protocol.variables[*id].name.clone());
-        let mut own = Translation {
+        let types = protocol.architecture.types.iter();
+        let parameters = protocol.parameters.variables.iter();
+        let theory = Theory {
+            architecture: Arc::clone(&protocol.architecture),
+            sorts: types.map(|ty| Sort { name: ty.name.clone(), order: Some(left) }).collect(),
+            fields: IndexVec::new(),
+            left,
+            initial: Formula::constant(true),
+            steps: IndexVec::new(),
+            parameters: parameters.map(|id| protocol.variables[*id].name.clone()).collect(),
+            assumptions: protocol.parameters.assumptions.clone(),
+        };
+
+        Translation {
             protocol,
-            theory: Theory {
-                architecture,
-                sorts,
-                fields,
-                left,
-                initial: Formula::constant(true),
-                steps,
-                parameters: parameters.collect(),
-                assumptions: protocol.parameters.assumptions.clone(),
-            },
+            theory,
             sources: FxHashMap::default(),
             relations: FxHashMap::default(),
             actions: IndexVec::new(),
@@ -190,24 +225,7 @@ impl<'a> Translation<'a> {
             locals: FxHashMap::default(),
             names: 0,
             budget: budget.clone(),
-        };
-        own.declare_relations()?;
-        let mut initial = Vec::new();
-        for variable in protocol.variables.indices().filter(|id| !protocol.parameters.variables.contains(id))
-        {
-            own.declare_variable(variable, &mut initial)?;
         }
-        for condition in &protocol.initial[protocol.parameters.conditions..] {
-            let condition = own.condition(condition)?;
-            // An instance with a fault here is an error of the model, which must not be hidden.
-            initial.push(Formula::any([condition.fault, condition.holds]));
-        }
-        own.theory.initial = approximated(Formula::all(initial), true);
-        for (id, action) in protocol.actions.enumerate() {
-            own.action(id, action)?;
-        }
-        own.interactions()?;
-        Ok(own)
     }
 
     /// Translates a safety property.
@@ -271,17 +289,11 @@ impl<'a> Translation<'a> {
         }
     }
 
-    /// Returns the uses of the interaction whose first participant has the marker port `first`.
-    fn marked(&self, first: PortId) -> Uses {
-        let all = self.protocol.architecture.rules.enumerate();
-        let all = all.flat_map(|(id, rule)| rule.interactions.iter().map(move |own| (id, &own.participants)));
-        let own = all.filter(|(_, named)| named.first().is_some_and(|(port, _)| *port == first));
-        own.map(|(id, named)| (id, named.iter().map(|(_, variable)| *variable).collect())).collect()
-    }
-
     fn declare_relations(&mut self) -> Translated<()> {
         let protocol = self.protocol;
         let system = &*self.protocol.architecture;
+
+        // The relations of the rewriting tree.
         let within = system
             .predicates
             .enumerate()
@@ -291,9 +303,12 @@ impl<'a> Translation<'a> {
             let field = self.add_relation(name, 2, Meaning::Tree(relation))?;
             self.relations.insert(Relation::Tree(relation), field);
         }
+        assert_eq!(self.relations[&Relation::Tree(TreeRelation::Left)], self.theory.left);
         for (id, predicate) in system.predicates.enumerate() {
             self.add_relation(format!("created by {}", predicate.name), 1, Meaning::CreatedBy(id))?;
         }
+
+        // The opaque and ordered types follow the component types.
         for sort in &protocol.sorts {
             let name = format!("{} <", sort.name);
             let arguments = vec![Some(theory::SortId::new(self.theory.sorts.len())); 2];
@@ -301,21 +316,26 @@ impl<'a> Translation<'a> {
             let order = sort.is_ordered.then(|| self.add_field(less)).transpose()?;
             self.theory.sorts.push(Sort { name: sort.name.clone(), order });
         }
-        // A wider link has no field, so `literal` and `meets` decline the conditions that depend on it.
-        for (id, link) in
-            protocol.links.enumerate().filter(|(_, link)| (1..=MAX_ARITY).contains(&link.ports.len()))
-        {
-            let field = self.bound(link.name.clone(), link.ports.len(), self.marked(link.ports[0]))?;
+
+        // A wider link has no field, so `literal` declines the conditions that depend on it.
+        for (id, link) in system.links.enumerate().filter(|(_, link)| (1..=MAX_ARITY).contains(&link.arity)) {
+            let mut uses = Uses::new();
+            for (rule, definition) in system.rules.enumerate() {
+                uses.extend(definition.applications(id).map(|arguments| (rule, arguments.to_vec())));
+            }
+            let field = self.bound(link.name.clone(), link.arity, uses)?;
             self.relations.insert(Relation::Link(id), field);
-            let types = vec![system.types.indices().collect(); link.ports.len()];
-            self.meetings.push(interactions::Meeting { field, ports: link.ports.clone(), types });
-            if link.ports.len() == 2 {
+            if link.arity == 2 {
                 let closure = self.add_relation(format!("{}+", link.name), 2, Meaning::Closure(field))?;
                 self.relations.insert(Relation::Closure(id), closure);
             }
         }
+
+        // The patterns are declared now, so that the theory does not depend on the property.
         for (id, rule) in system.rules.enumerate() {
-            rule.patterns.iter().try_for_each(|pattern| self.pattern_relation(id, pattern).map(drop))?;
+            for pattern in &rule.patterns {
+                self.pattern_relation(id, pattern)?;
+            }
         }
         Ok(())
     }
@@ -324,45 +344,24 @@ impl<'a> Translation<'a> {
     /// constraints on their initial values to `initial`.
     fn declare_variable(&mut self, id: VariableId, initial: &mut Vec<Formula>) -> Translated<()> {
         let protocol = self.protocol;
-        let variable = &self.protocol.variables[id];
-        let mut values = finite_values(&variable.ty, MAX_VALUES);
-        let mut last = None;
-        if let (None, &Domain::Range { high, .. }) = (&values, &variable.ty.domain) {
-            values = intervals::cuts(protocol, id);
-            last = Some(high);
-        }
-        let (range, values) = match (self.sort(&variable.ty), values) {
-            (Some(sort), _) => (Range::Reference { sort, is_optional: variable.ty.is_optional }, Vec::new()),
-            (None, None) if protocol.is_state(id) => {
-                return unsupported(format!("a type has more than {MAX_VALUES} states"));
-            }
-            (None, None) => return Ok(()),
-            (None, Some(values)) => (
-                Range::Finite(
-                    values.iter().map(|value| protocol.constant_name(&variable.ty, *value)).collect(),
-                ),
-                values,
-            ),
-        };
-        let source = Source { variable: id, indices: Vec::new(), values, last };
-        let mask = |initial: &Initial| match initial {
-            Initial::OneOf(all) if !source.values.is_empty() => {
-                all.iter().fold(0, |mask, own| mask | source.mask(Interval::point(*own)))
-            }
-            Initial::OneOf(all) if all[..] == [NONE] => formula::NONE,
-            _ => range.all(),
-        };
+        let variable = &protocol.variables[id];
+        let Some((range, source)) = self.representation(id)? else { return Ok(()) };
+
+        // An initial value in brackets applies to the components of a unary relation.
         let mut options = vec![&variable.initial];
         let mut overrides = Vec::new();
-        for (number, own) in protocol.overrides.iter().enumerate() {
-            for (_, value) in own.values.iter().filter(|(variable, _)| *variable == id) {
-                overrides.push((
-                    self.bound(format!("start {}", number + 1), 1, self.marked(own.port))?,
-                    mask(value),
-                ));
+        for (number, brackets) in protocol.overrides.iter().enumerate() {
+            for (_, value) in brackets.values.iter().filter(|(variable, _)| *variable == id) {
+                let uses = brackets.atoms.iter().map(|&(rule, created)| (rule, vec![created])).collect();
+                let relation = self.bound(format!("start {}", number + 1), 1, uses)?;
+                overrides.push((relation, source.initial_mask(&range, value)));
                 options.push(value);
             }
         }
+        let meaning =
+            Meaning::Variable { initial: source.initial_mask(&range, &variable.initial), overrides };
+
+        // The owner and the indices that are components become arguments. The other indices select the field.
         let components =
             variable.owner.into_iter().chain(variable.indices.iter().filter_map(Type::component));
         let sorts = components.map(component_sort).collect_vec();
@@ -371,27 +370,71 @@ impl<'a> Translation<'a> {
             None => vec![None],
         });
         for indices in indices.multi_cartesian_product() {
-            let owner = variable.owner.map(|owner| format!("{}.", protocol.architecture.types[owner].name));
-            let fixed = variable.indices.iter().zip(&indices);
-            let fixed =
-                fixed.filter_map(|(ty, index)| Some(format!("[{}]", protocol.constant_name(ty, (*index)?))));
             let field = self.add_field(Field {
-                name: owner.into_iter().chain([variable.name.clone()]).chain(fixed).collect(),
+                name: self.field_name(id, &indices),
                 arguments: sorts.iter().copied().map(Some).collect(),
                 range: range.clone(),
-                meaning: Meaning::Variable { initial: mask(&variable.initial), overrides: overrides.clone() },
+                meaning: meaning.clone(),
             })?;
-            let atom = Atom::new(field, sorts.iter().map(|_| self.fresh()));
-            let body = Formula::any(options.iter().map(|option| match option {
-                Initial::Owner => atom.points_to(atom.arguments[0]),
-                _ if mask(option) == range.all() => Formula::constant(true),
-                _ => atom.within(mask(option)),
-            }));
-            let quantified = atom.arguments.iter().zip(&sorts);
-            initial.push(quantified.rfold(body, |body, (name, sort)| Formula::forall(*name, *sort, body)));
             self.variables.insert((id, indices.clone()), field);
             self.sources.insert(field, Source { indices, ..source.clone() });
+            initial.push(self.starts_among(field, &sorts, &options));
         }
         Ok(())
+    }
+
+    /// Returns the range of a variable's fields, and their source without indices; `None` if it has no abstraction.
+    fn representation(&self, id: VariableId) -> Translated<Option<(Range, Source)>> {
+        let ty = &self.protocol.variables[id].ty;
+        let mut source = Source { variable: id, indices: Vec::new(), values: Vec::new(), last: None };
+        if let Some(sort) = self.sort(ty) {
+            return Ok(Some((Range::Reference { sort, is_optional: ty.is_optional }, source)));
+        }
+
+        if let Some(values) = finite_values(ty, MAX_VALUES) {
+            source.values = values;
+        } else if let Some(cuts) = intervals::cuts(self.protocol, id) {
+            source.values = cuts;
+            source.last = Some(Interval::of(ty).high);
+        } else if self.protocol.is_state(id) {
+            return unsupported(format!("a type has more than {MAX_VALUES} states"));
+        } else {
+            return Ok(None);
+        }
+        let names = source.values.iter().map(|value| self.protocol.constant_name(ty, *value));
+        Ok(Some((Range::Finite(names.collect()), source)))
+    }
+
+    /// Returns the name of the field for these indices, as in `Node.seen[2]`.
+    fn field_name(&self, id: VariableId, indices: &[Option<i64>]) -> String {
+        let variable = &self.protocol.variables[id];
+        let mut name = match variable.owner {
+            Some(owner) => format!("{}.{}", self.protocol.architecture.types[owner].name, variable.name),
+            None => variable.name.clone(),
+        };
+        for (ty, index) in variable.indices.iter().zip_eq(indices) {
+            if let Some(index) = index {
+                name += &format!("[{}]", self.protocol.constant_name(ty, *index));
+            }
+        }
+        name
+    }
+
+    /// Returns the formula that a field has one of these initial values, for all arguments of these sorts.
+    fn starts_among(&mut self, field: FieldId, sorts: &[theory::SortId], options: &[&Initial]) -> Formula {
+        let atom = Atom::new(field, sorts.iter().map(|_| self.fresh()));
+        let range = &self.theory.fields[field].range;
+        let mut cases = Vec::new();
+        for option in options {
+            let mask = self.sources[&field].initial_mask(range, option);
+            cases.push(match option {
+                Initial::Owner => atom.points_to(atom.arguments[0]),
+                _ if mask == range.all() => Formula::constant(true),
+                _ => atom.within(mask),
+            });
+        }
+
+        let quantified = atom.arguments.iter().zip(sorts);
+        quantified.rfold(Formula::any(cases), |body, (name, sort)| Formula::forall(*name, *sort, body))
     }
 }

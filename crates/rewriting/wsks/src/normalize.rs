@@ -117,6 +117,7 @@ fn fresh(
     let head = PredicateId::new(system.predicates.len());
     let id = system.rules.push(Rule {
         head,
+        links: Vec::new(),
         label: format!("{label}/{piece}"),
         parameter_count: arguments.len(),
         variables,

@@ -8,6 +8,7 @@ use paramcheck_ccs_model::lower::Lowered;
 use paramcheck_ccs_model::model::{Check, Comparison, Goal, Satisfaction, System};
 use paramcheck_ccs_model::semantics::explore::with_interpreter;
 use paramcheck_ccs_model::show;
+use paramcheck_ccs_model::{Language, workbench};
 use paramcheck_dispatch::{counting, export, verifiers};
 use paramcheck_driver::text::plural;
 use paramcheck_driver::{Declaration, Walk};
@@ -32,6 +33,7 @@ pub(super) struct ProcessModel {
     pub(super) info: &'static Info,
     pub(super) source: Arc<SourceFile>,
     pub(super) text: Text,
+    is_notation_guessed: bool,
     /// The system, without its properties.
     pub(super) system: System,
     pub(super) settings: Settings,
@@ -74,7 +76,13 @@ pub(super) fn load(
         let error = Diagnostic { code: &INVALID_VALUE, message, labels: Vec::new(), help };
         return Loaded { diagnostics: vec![error], ..Loaded::default() };
     }
-    let (text, Lowered { system, diagnostics }) = Text::load(&source.text, language.dialect_of(&source));
+
+    let (text, Lowered { system, mut diagnostics }) = Text::load(&source.text, language.dialect_of(&source));
+    match language.ambiguity(&source) {
+        Some(error) if error.is_error() => return Loaded { diagnostics: vec![error], ..Loaded::default() },
+        warning => diagnostics.extend(warning),
+    }
+
     let model = system.and_then(|mut system| {
         let agents = match with_interpreter(&system, budget, |interpreter| interpreter.agent_names()) {
             Ok(agents) => agents,
@@ -85,6 +93,7 @@ pub(super) fn load(
         let settings = settings.clone();
         let mut model = ProcessModel {
             info: language.info,
+            is_notation_guessed: language.is_guessed(&source),
             source,
             text,
             system,
@@ -151,11 +160,14 @@ impl Model for ProcessModel {
             0 => show::term(&self.system, self.system.root, 80),
             count => plural(count, "agent"),
         };
-        let title = match &self.text.main {
+        let mut title = match &self.text.main {
             Main::Declared => title,
             Main::Chosen { name, .. } => format!("{name} as the system, {title}"),
             Main::Missing(_) => "no system".to_owned(),
         };
+        if self.is_notation_guessed && self.text.language == Language::Workbench {
+            title += ", in the notation of CAAL";
+        }
         Summary { title, scope: self.scope(), details: Vec::new() }
     }
 
@@ -193,7 +205,18 @@ impl Model for ProcessModel {
         while self.has_property(&unused) {
             unused.push('_');
         }
-        let head = format!("{}\ncheck {unused} = {before}", self.text.complete);
+
+        let start = format!("check {unused} = {before}");
+        if self.is_notation_guessed
+            && let Some(error) = workbench::ambiguity(&format!("{start}{}\n{after};", declaration.formula))
+        {
+            return Defined {
+                property: None,
+                diagnostics: declaration.diagnostics(vec![error], start.len()),
+            };
+        }
+
+        let head = format!("{}\n{start}", self.text.complete);
         let longer = paramcheck_ccs_model::load(
             &format!("{head}{}\n{after};", declaration.formula),
             self.text.language,

@@ -35,19 +35,15 @@ pub(super) enum Main {
 impl Text {
     /// Lowers `written`, which is in `language`.
     pub(super) fn load(written: &str, language: Language) -> (Text, Lowered) {
-        let mut lowered = load(written, language);
+        let lowered = load(written, language);
         let as_written = Text { complete: written.to_owned(), language, main: Main::Declared };
-        let errors: Vec<_> =
-            lowered.diagnostics.iter_mut().filter(|diagnostic| diagnostic.is_error()).collect();
+        let errors: Vec<_> = lowered.diagnostics.iter().filter(|diagnostic| diagnostic.is_error()).collect();
         let missing = match <[_; 1]>::try_from(errors) {
             Ok([error]) if error.code == &NO_SYSTEM && language != Language::Chor => error,
             _ => return (as_written, lowered),
         };
         let model = parse(written, language).model;
         if model.items.iter().any(|item| matches!(item, Item::Check(_))) {
-            return (as_written, lowered);
-        } else if language == Language::Ccs && workbench::is_ambiguous(written) {
-            missing.help = Some("add `system P;`. If this is a file of CAAL, whose operators have other precedences, begin it with a `*` comment instead".to_owned());
             return (as_written, lowered);
         }
         let missing = missing.clone();

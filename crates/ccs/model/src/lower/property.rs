@@ -10,6 +10,7 @@ use rustc_hash::FxHashMap;
 use super::report::{Report, end, systems};
 use crate::ast::{self, Action, ActionKind, CheckItem, Item, Model, Place};
 use crate::codes::meaning as codes;
+use crate::codes::syntax::RESERVED_WORD;
 use crate::model::{Atom, Check, Formula, Goal, Label, LabelId, System, Term, tau};
 use crate::show;
 
@@ -126,7 +127,15 @@ impl<'a> Resolution<'a> {
             ast::Atom::Can(action) => Atom::Can(self.labels(action, report)),
             ast::Atom::Terminated(_) => Atom::Terminated,
             ast::Atom::Takes(action) => Atom::Takes(self.labels(action, report)),
-            ast::Atom::TakesAny(_) => Atom::TakesAny,
+            ast::Atom::TakesAny(span) => {
+                if self.by_name.contains_key("true") {
+                    let message = "`true` could mean any step, or the action with this name";
+                    let help =
+                        "write `did true` for the action, or rename the action and keep `true` for any step";
+                    report.push(Diagnostic::new(&RESERVED_WORD, message, *span, "").help(help));
+                }
+                Atom::TakesAny
+            }
         })
     }
 

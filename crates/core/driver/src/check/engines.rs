@@ -83,7 +83,7 @@ impl<'a> Engines<'a> {
     ) -> Result<Vec<Decided>, Failure> {
         let mut results = self.run(model, group, budget, &mut |id, result| {
             // A conditional proof may still be withdrawn.
-            if result.scope.assumption.is_none() {
+            if result.scope.assumption != Some(Assumption::NoOverflow) {
                 report(id, result);
             }
         })?;
@@ -209,7 +209,9 @@ fn is_fault(result: &CheckResult) -> bool {
 
 /// Makes `result` unknown if it is a proof that disregards a kind of runtime error.
 fn withdraw_conditional_proof(result: &mut CheckResult) {
-    let Some(Assumption::NoOverflow) = result.scope.assumption.take() else { return };
+    if result.scope.assumption.take_if(|assumption| *assumption == Assumption::NoOverflow).is_none() {
+        return;
+    }
     result.status = Unknown::runtime_error().into();
     for run in result.engines.iter_mut().filter(|run| run.verdict == Verdict::Proved) {
         run.verdict = Verdict::Unknown;

@@ -41,6 +41,7 @@ const HAS_DIAGRAMS: bool = !cfg!(target_family = "wasm");
 /// A way to decide a program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Method {
+    Execution,
     Random,
     Diagrams,
     Ic3,
@@ -72,7 +73,7 @@ impl Symbolic {
         Some(Symbolic::new(method, options))
     }
 
-    fn new(method: Method, options: &Options<'_>) -> Symbolic {
+    pub(super) fn new(method: Method, options: &Options<'_>) -> Symbolic {
         let order = options.bit_order.map(|position| Order::ALL[position]);
         Symbolic { method, work: options.max_work, max_states: options.max_states, order, seed: options.seed }
     }
@@ -92,6 +93,10 @@ impl Symbolic {
         };
         budget.progress.enter(Phase::Solving);
         match self.method {
+            Method::Execution => match super::execution::search(program, budget) {
+                Err(Stop::Work) => Symbolic { method: Method::Diagrams, ..self }.search(program, budget),
+                found => Ok(found?),
+            },
             Method::Diagrams if !HAS_DIAGRAMS => unknown(
                 Reason::EngineFailed,
                 "decision diagrams do not run in a browser; use the command line",

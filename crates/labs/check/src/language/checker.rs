@@ -2,14 +2,14 @@
 
 use paramcheck_dispatch::concrete::{fault_position, to_result};
 use paramcheck_dispatch::verifiers::Verifier;
-use paramcheck_dispatch::{Finding, Status};
+use paramcheck_dispatch::{Finding, Proof, Status};
 use paramcheck_driver::schedule::Method;
 use paramcheck_driver::text::{grouped, plural};
 use paramcheck_interface::{
     Checker, Decided, Detail, Failure, Options, Property, PropertyId, Reason, Unknown,
 };
+use paramcheck_labs_engine::program;
 use paramcheck_labs_model::model;
-use paramcheck_labs_model::model::Modality;
 use paramcheck_text::limits::Budget;
 use serde_json::json;
 
@@ -143,15 +143,39 @@ impl Engine<'_> {
         to_result(finding, property, model.scope(max_steps), budget, trace)
     }
 
+    /// Decides `goals` by explicit search. A proof stands only if runtime errors are excluded in all reachable states.
     fn search(&self, goals: &[Goal<'_>], budget: &Budget) -> Result<Results, NoStart> {
         let found = verdict::decide(&self.model.system, goals, self.model.rules, &self.options, budget)?;
-        // A proof that covers all states also excludes runtime errors.
-        let excluded = goals.iter().zip(&found.results).find_map(|(goal, finding)| {
-            let Finding { status: Ok(Status::Proved(ref proof)), states, by_symmetry, is_alone, elapsed, .. } = *finding else { return None };
-            let is_partial = matches!(goal, Goal::Property(property) if !matches!(property.modality, Modality::Always | Modality::FairlyInfinite));
-            (!is_partial).then(|| Finding { states, by_symmetry, is_alone, elapsed, ..Finding::new(Ok(Status::Proved(proof.clone()))) })
-        });
-        Ok((found.results, found.fault.map(Finding::violated).or(excluded)))
+        let mut pairs = goals.iter().zip(&found.results);
+        let complete = pairs.find(|(goal, finding)| finding.is_proved() && goal.covers_all_states());
+        let fault = match (found.fault, complete) {
+            (Some(run), _) => Finding::violated(run),
+            (None, Some((_, proof))) => about_faults(proof),
+            (None, None) if found.results.iter().any(Finding::is_proved) => self.search_for_faults(budget)?,
+            (None, None) => return Ok((found.results, None)),
+        };
+
+        let results = found.results.into_iter().map(|finding| finding.unless_faulty(&fault)).collect();
+        Ok((results, Some(fault)))
+    }
+
+    /// Searches all reachable states for a runtime error.
+    fn search_for_faults(&self, budget: &Budget) -> Result<Finding<FaultyRun>, NoStart> {
+        let LabsModel { system, rules, .. } = self.model;
+        if self
+            .model
+            .translation(None)
+            .program(program::Goal::Fault, budget)
+            .is_ok_and(|program| !program.may_fault)
+        {
+            return Ok(Finding::new(Ok(Status::Proved(Proof::NoFailingStep))));
+        }
+
+        // The other processes of a cluster may not have reached this point.
+        let options = Options { cluster: None, ..self.options };
+        let found =
+            verdict::decide(system, &[Goal::Property(&verdict::always_true())], *rules, &options, budget)?;
+        Ok(found.fault.map_or_else(|| about_faults(&found.results[0]), Finding::violated))
     }
 
     fn sample(&self, goals: &[Goal<'_>], steps: usize, budget: &Budget) -> Result<Results, NoStart> {
@@ -177,6 +201,11 @@ impl Engine<'_> {
         let is_partial = replies.fault.is_proved() && replies.properties.iter().any(is_open);
         Ok((replies.properties, (!is_partial).then_some(replies.fault)))
     }
+}
+
+/// Restates the result of a search of all states, which has found neither a counterexample nor a runtime error.
+fn about_faults(finding: &Finding<Violation>) -> Finding<FaultyRun> {
+    finding.clone().map(|_| unreachable!("the search has found no counterexample"))
 }
 
 /// The declared properties among `goals`, that is, all except deadlock.

@@ -60,7 +60,7 @@ pub(super) fn search<'g>(
             return ControlFlow::Break(unsupported("a state has too many successors to be listed"));
         }
         if successors.is_empty() && !state.terms.iter().all(|term| stepper.control().is_done(*term)) {
-            stepper.set_budget(&super::for_replay(budget));
+            stepper.set_budget(&budget.for_evidence());
             return ControlFlow::Break(Claim::Deadlock(run_to(&mut stepper, tree)));
         }
         for (label, outcome) in successors {

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use paramcheck_dispatch::budget::{for_replay, roll_call, share};
+use paramcheck_dispatch::budget::{roll_call, share};
 use paramcheck_explicit::cluster::Job;
 use paramcheck_explicit::result::{Incomplete, Limits};
 use paramcheck_interface::{Bug, Choice, Options, Reason, Unknown};
@@ -291,7 +291,7 @@ impl Search<'_> {
         {
             return open;
         }
-        match replay_all(system, rules, &open.run, &Ending::Stuck, &for_replay(budget)) {
+        match replay_all(system, rules, &open.run, &Ending::Stuck, &budget.for_evidence()) {
             // The final recheck is stopped too. With an open ending it would report a bug instead.
             Ok(_) | Err(NoRun::Stopped(_)) => Violation { ending: Ending::Stuck, ..open },
             Err(_) => open,

@@ -4,7 +4,6 @@
 //! become unreachable, the closed set of states after its end is explored too. The recheck shares only the
 //! language's rules with the search. [`proof`] rechecks proofs.
 
-use paramcheck_dispatch::budget::for_replay;
 use paramcheck_dispatch::{Rechecked, Status};
 use paramcheck_interface::{Bug, Failure, Reason, Unknown};
 use paramcheck_labs_model::model::{Property, System};
@@ -44,7 +43,7 @@ pub(super) fn unroll_lasso(
 ) -> (Run, Ending) {
     let round = run.steps.get(step..).unwrap_or_default().to_vec();
     let mut longer = run.clone();
-    let budget = for_replay(budget);
+    let budget = budget.for_evidence();
     for rounds in 0..MAX_ROUNDS {
         for begin in (0..=rounds).rev().map(|before| step + before * round.len()) {
             let ending = Ending::BackTo(begin);
@@ -77,7 +76,7 @@ pub(super) fn confirm(
 ) -> Result<super::Violation, Failure> {
     let Violation { run, ending, searched } = violation;
     let mut replayed =
-        replay_all(system, rules, run, ending, &for_replay(budget)).map_err(|reason| match reason {
+        replay_all(system, rules, run, ending, &budget.for_evidence()).map_err(|reason| match reason {
             NoRun::Stopped(stop) => Failure::Stopped(stop),
             NoRun::TooMuch => Stop::Work.into(),
             NoRun::Initial | NoRun::Step(_) | NoRun::Ending => {

@@ -7,7 +7,6 @@ use std::panic::resume_unwind;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use paramcheck_dispatch::budget::for_replay;
 use paramcheck_dispatch::{Rechecked, Status};
 use paramcheck_interface::{Failure, Options, Reason, Unknown};
 use paramcheck_labs_engine::Unsupported;
@@ -157,7 +156,7 @@ impl Again<'_> {
         let run = run(evidence);
         let ending = if end == End::Stuck { Ending::Stuck } else { Ending::Open };
         let claimed = Claimed { run, ending, searched: None };
-        let judging = for_replay(self.budget);
+        let judging = self.budget.for_evidence();
         confirm(self.system, self.rules, property, &claimed, Some(self.steps), self.budget, &judging)
     }
 
@@ -180,7 +179,8 @@ impl Again<'_> {
             End::Stuck => Ending::Stuck,
             End::Fault(label, fault) => Ending::Fault(label, fault),
         };
-        let replayed = replay_all(self.system, self.rules, &run, &ending, &for_replay(self.budget)).ok()?;
+        let replayed =
+            replay_all(self.system, self.rules, &run, &ending, &self.budget.for_evidence()).ok()?;
         Some(ReplayedRun::new(&run, replayed, ending))
     }
 }

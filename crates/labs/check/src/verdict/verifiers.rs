@@ -3,7 +3,7 @@
 //! A counterexample is accepted only after a replay with the reference semantics has confirmed the violation.
 //! A proof is accepted only if the verifier has also excluded runtime errors.
 
-use paramcheck_dispatch::budget::{for_replay, share};
+use paramcheck_dispatch::budget::share;
 use paramcheck_dispatch::verifiers::Verifier;
 use paramcheck_dispatch::{Finding, Status};
 use paramcheck_emulation::expression::terms::FALSE;
@@ -93,8 +93,14 @@ impl Translation<'_> {
         match initial_values(self.system, &self.rules, 1, budget) {
             Ok(values) if values.is_empty() => return Err(NoStart::NoInitialState),
             Err(NoSpace::Fault(fault)) => return Err(NoStart::Assumption(fault)),
-            // Either an initial state exists, or the budget is exhausted and the verifier will report that.
-            Ok(_) | Err(_) => {}
+            Err(NoSpace::Foreign) => unreachable!("a loaded system calls no C function"),
+            Err(NoSpace::Stopped(stop)) => {
+                return Ok(Replies {
+                    fault: Finding::unknown(stop),
+                    properties: vec![Finding::unknown(stop); goals.len()],
+                });
+            }
+            Ok(_) | Err(NoSpace::TooMany) => {}
         }
         let mut fault = self.run(verifier, Goal::Fault, budget, |run| Ok(self.fault(run, budget)?));
         if fault.is_proved() && !self.has_safe_assumptions(budget)? {
@@ -203,15 +209,15 @@ impl Translation<'_> {
 
     /// Confirms a run to a deadlock.
     fn deadlock(&self, run: &Run, budget: &Budget) -> Result<Violation, Failure> {
-        let mut replayed = match replay_all(self.system, self.rules, run, &Ending::Stuck, &for_replay(budget))
-        {
-            Ok(replayed) => replayed,
-            Err(NoRun::Stopped(stop)) => return Err(stop.into()),
-            Err(NoRun::TooMuch) => return Err(Stop::Work.into()),
-            Err(why) => {
-                return Err(Bug::new(format!("the run to a deadlock does not replay: {why:?}")).into());
-            }
-        };
+        let mut replayed =
+            match replay_all(self.system, self.rules, run, &Ending::Stuck, &budget.for_evidence()) {
+                Ok(replayed) => replayed,
+                Err(NoRun::Stopped(stop)) => return Err(stop.into()),
+                Err(NoRun::TooMuch) => return Err(Stop::Work.into()),
+                Err(why) => {
+                    return Err(Bug::new(format!("the run to a deadlock does not replay: {why:?}")).into());
+                }
+            };
         if !replayed.ends_in_deadlock() {
             return Err(Bug::new("every agent has terminated").into());
         }

@@ -381,9 +381,10 @@ impl Family for Agents {
         &self,
         results: &[CheckResult],
         max_size: usize,
+        engines: &[&str],
         options: &Options<'_>,
         budget: &Budget,
     ) -> Crosscheck {
-        crosscheck::crosscheck(self, results, max_size, options, &detached(budget))
+        crosscheck::crosscheck(self, results, max_size, engines, options, &detached(budget))
     }
 }

@@ -4,7 +4,7 @@
 //! any. Its proofs count only if it has ruled those out. A counterexample is replayed on the triples, the engine and
 //! the reference semantics.
 
-use paramcheck_dispatch::budget::{for_replay, share};
+use paramcheck_dispatch::budget::share;
 use paramcheck_dispatch::verifiers::Verifier;
 use paramcheck_dispatch::{Finding, Status};
 use paramcheck_emulation::program::Program;
@@ -78,7 +78,7 @@ impl Foreign<'_> {
     /// Confirms a run of a program as a violation.
     fn violation(&self, goal: Goal, made: &Sequential, replayed: &Replayed) -> Result<Violation, Failure> {
         let system = self.system;
-        let budget = &for_replay(self.budget);
+        let budget = &self.budget.for_evidence();
         let space = self.engine.space(budget);
         let mut run = made.run(space, replayed).ok_or_else(|| Bug::new("the system has no such steps"))?;
         // The automaton may recognize a bad prefix earlier than the definition, which then needs a complete

@@ -32,9 +32,8 @@ use paramcheck_text::limits::Budget;
 use tableau::{Branch, Tableau};
 
 use self::read::reject;
-use super::{FORMAT, Rejection, compare};
-use crate::data::VERSION;
-use crate::data::clauses::{ClauseCertificate, KIND};
+use super::{Rejection, compare};
+use crate::data::clauses::ClauseCertificate;
 
 /// The maximum number of nested splits on witness variables.
 const MAX_SPLITS: usize = 2;
@@ -121,12 +120,7 @@ impl Invariant {
         certificate: &ClauseCertificate,
         budget: &Budget,
     ) -> Result<(), Rejection> {
-        compare([
-            ("format", certificate.format.clone(), FORMAT.to_owned()),
-            ("version", certificate.version.to_string(), VERSION.to_string()),
-            ("kind", certificate.kind.clone(), KIND.to_owned()),
-            ("error", certificate.error.clone(), name.to_owned()),
-        ])?;
+        compare([("error", certificate.error.clone(), name.to_owned())])?;
         let own = &self.certificate;
         let other = certificate;
         if (&own.witnesses, &own.clauses, &own.start) != (&other.witnesses, &other.clauses, &other.start) {
@@ -268,23 +262,31 @@ impl Checker<'_> {
             if !search.is_thorough {
                 witnesses = self.forced(clauses, &mut branch.clone(), &witnesses)?;
             }
+
             for (depth, witness) in (0..search.depth).cartesian_product(witnesses) {
-                let is_true = tableau.theory.definition(&witness).into_iter().chain([witness.within(TRUE)]);
-                let mut cases = tableau.saturate(branch.clone().with(Formula::all(is_true)))?.into_iter();
-                if cases
-                    .find_map(|case| {
-                        self.covers_case(clauses, case, Search { depth, ..search })
-                            .map(|is| (!is).then_some(()))
-                            .transpose()
-                    })
-                    .transpose()?
-                    .is_none()
-                {
+                if self.covers_if_true(clauses, &branch, &witness, Search { depth, ..search })? {
                     branch.assume_false(&witness);
                     continue 'covering;
                 }
             }
             return Ok(false);
+        }
+        Ok(true)
+    }
+
+    /// Whether `clauses` cover the states of `branch` in which `witness` is true.
+    fn covers_if_true(
+        &self,
+        clauses: &Clauses,
+        branch: &Branch,
+        witness: &Atom,
+        search: Search,
+    ) -> Result<bool, Rejection> {
+        let is_true = self.tableau.theory.definition(witness).into_iter().chain([witness.within(TRUE)]);
+        for case in self.tableau.saturate(branch.clone().with(Formula::all(is_true)))? {
+            if !self.covers_case(clauses, case, search)? {
+                return Ok(false);
+            }
         }
         Ok(true)
     }

@@ -137,6 +137,7 @@ impl<'a> Closure<'a> {
     }
 
     fn check_rule(&mut self, rule_id: RuleId) -> Result<(), Rejection> {
+        // Join the atoms. Only the parameters may remain.
         let rule = &self.query.system.rules[rule_id];
         let mut items = self.query.items(rule_id);
         let Table { variables, rows } = self.fold(rule_id, rule, &mut items)?;
@@ -144,12 +145,15 @@ impl<'a> Closure<'a> {
             let problem = "some variable has no owner".to_owned();
             return Err(Rejection::Model { rule: rule.label.clone(), problem });
         }
+
         let end = End::Rule(rule_id);
         let rows = self.map_rows(
             rows,
             |store, marking, notes| store.extensions.markings.end(&mut store.context, end, marking, notes),
             |store, shape, notes| store.extensions.sets.end(&mut store.context, end, shape, notes),
         )?;
+
+        // Each row needs a listed configuration of the head, all of whose claims it supports.
         let mut available: FxHashMap<EntrySetId, Available> = FxHashMap::default();
         for (cell, entry_sets) in rows {
             let candidates = self.candidates(rule.head, &cell)?;
@@ -342,6 +346,7 @@ impl<'a> Closure<'a> {
         let mut rows = Rows::default();
         let mut entries: FxHashMap<u32, Option<Entry>> = FxHashMap::default();
         let mut entry_sets: FxHashMap<EntrySetId, EntrySetId> = FxHashMap::default();
+
         for (Cell { mut marking, notes }, old_sets) in old {
             store.context.meter.tick()?;
             let Some(notes) = of_marking(store, &mut marking, notes)? else { continue };
@@ -350,6 +355,8 @@ impl<'a> Closure<'a> {
                 row.extend(old_sets);
                 continue;
             }
+
+            // Rows share sets of entries, and sets share entries. Each is mapped only once.
             for old in old_sets {
                 store.context.meter.tick()?;
                 if let hash_map::Entry::Vacant(new) = entry_sets.entry(old) {

@@ -21,16 +21,16 @@ mod read;
 
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::live::violation::{Exclusion, Violation, excluded};
-use paramcheck_rewriting_model::live::{Fairness, NamedLiveness, print};
+use paramcheck_rewriting_model::live::{Fairness, NamedLiveness};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::Budget;
 
 use self::query::malformed;
 use self::read::Reader;
 use super::rejection::Rejection;
-use super::{FORMAT, clauses, compare, premises};
+use super::{clauses, compare, premises};
 use crate::data::LemmaProof;
-use crate::data::live::{LivenessCertificate, VERSION};
+use crate::data::live::LivenessCertificate;
 
 /// A liveness property of a system.
 pub struct Claim<'a> {
@@ -79,8 +79,6 @@ pub fn check_claim(
     let Claim { system, violation, .. } = *claim;
     budget.check()?;
     compare([
-        ("format", certificate.format.clone(), FORMAT.to_owned()),
-        ("version", certificate.version.to_string(), VERSION.to_string()),
         ("system", certificate.system.clone(), system.name().to_owned()),
         ("liveness property", certificate.live.clone(), claim.name.to_owned()),
         ("definition", certificate.property.clone(), claim.text.to_owned()),
@@ -125,14 +123,4 @@ fn check_safety(
 /// The certificate names something that the system does not have.
 pub fn lemmas(system: &System, certificate: &LivenessCertificate) -> Result<Vec<Exclusion>, Rejection> {
     Reader::new(system, certificate)?.lemmas()
-}
-
-/// Describes the claim that an accepted certificate proves, in the model's own terms.
-pub fn statement(system: &System, live: &NamedLiveness, granted: &Fairness) -> String {
-    let under = match print::fairness(system, granted) {
-        _ if live.form.is_possibility() => String::new(),
-        declared if declared.is_empty() => ", without fairness".to_owned(),
-        declared => format!(", under `{declared}`"),
-    };
-    format!("`{}` ({}) holds in every instance of {}{under}", live.name, live.text, system.name())
 }

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use itertools::Itertools;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::error::{Comparison, Count, ErrorFormula};
-use paramcheck_rewriting_model::rule::{Atom, Ownership, PredicateId, Rule, VariableId};
+use paramcheck_rewriting_model::rule::{Atom, Ownership, Predicate, PredicateId, Rule, VariableId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
@@ -90,31 +90,18 @@ pub(super) fn check(
     let counts = Counts::new(error).filter(|_| !system.has_quantified_interactions());
     let counts =
         &counts.ok_or(Rejection::Unsupported { what: "network invariants for this model and error" })?;
+
+    // Each predicate has well-formed automata.
     let names = system.predicates.iter().map(|predicate| &predicate.name);
     require(names.eq(claims.iter().map(|claim| &claim.predicate)), || {
         "it lists other predicates".to_owned()
     })?;
     for (claim, predicate) in claims.iter().zip(system.predicates.iter()) {
-        let is_on = |action: &Action, ownership| {
-            let has =
-                |at: &usize| predicate.parameters.get(*at).is_some_and(|own| own.ownership == ownership);
-            !action.is_empty()
-                && action.is_sorted_by(|one, next| one.0 < next.0)
-                && action.iter().all(|(at, _)| has(at))
-        };
-        let is_valid = |class: &Class, State { steps, observations }: &State| {
-            let is_known = |action| claim.offered.contains(action) || is_on(action, Ownership::Borrowed);
-            steps.iter().all(|(action, next)| is_known(action) && *next < class.len())
-                && steps.iter().map(|(action, _)| action).all_unique()
-                && observations.iter().all(|it| it.counts.len() == counts.0.len())
-        };
-        let is_valid = claim.offered.iter().all(|action| is_on(action, Ownership::Owned))
-            && claim
-                .classes
-                .iter()
-                .all(|class| !class.is_empty() && class.iter().all(|state| is_valid(class, state)));
+        let is_valid = is_well_formed(claim, predicate, counts.0.len());
         require(is_valid, || format!("the automata of `{}` are malformed", predicate.name))?;
     }
+
+    // For each choice of classes and initial states in a rule, one class of its head accepts the body.
     let of = |predicate: PredicateId| &claims[predicate.index()];
     for rule in premises::occurring_rules(system).into_iter().map(|id| &system.rules[id]) {
         let choices = rule.atoms.iter().map(|atom| match atom {
@@ -134,8 +121,43 @@ pub(super) fn check(
             })?;
         }
     }
+
+    // So every instance has a class of the root.
     let mut observations = of(system.root).classes.iter().flatten().flat_map(|state| &state.observations);
     require(!observations.any(|it| is_error(error, it)), || "it allows the error".to_owned())
+}
+
+/// Whether the automata of `claim` are deterministic, act on the parameters of `predicate`, and observe this many `counts`.
+fn is_well_formed(claim: &Behaviors, predicate: &Predicate, counts: usize) -> bool {
+    for class in &claim.classes {
+        for State { steps, observations } in class {
+            for (action, next) in steps {
+                let is_known =
+                    claim.offered.contains(action) || acts_on(action, predicate, Ownership::Borrowed);
+                if !is_known || *next >= class.len() {
+                    return false;
+                }
+            }
+
+            let is_deterministic = steps.iter().map(|(action, _)| action).all_unique();
+            if !is_deterministic || observations.iter().any(|observation| observation.counts.len() != counts)
+            {
+                return false;
+            }
+        }
+    }
+
+    claim.classes.iter().all(|class| !class.is_empty())
+        && claim.offered.iter().all(|action| acts_on(action, predicate, Ownership::Owned))
+}
+
+/// Whether `action` lists at least one parameter, in ascending order, and each has this `ownership`.
+fn acts_on(action: &Action, predicate: &Predicate, ownership: Ownership) -> bool {
+    let fits =
+        |at: usize| predicate.parameters.get(at).is_some_and(|parameter| parameter.ownership == ownership);
+    !action.is_empty()
+        && action.is_sorted_by(|one, next| one.0 < next.0)
+        && action.iter().all(|(at, _)| fits(*at))
 }
 
 fn require(condition: bool, problem: impl FnOnce() -> String) -> Result<(), Rejection> {

@@ -106,6 +106,8 @@ impl Query<'_> {
             let dropped = self.dropped_of(rule_id, id).map(pre_places).collect();
             items.push((variables, Item::Interaction { id, ports, dropped }));
         }
+
+        // `meets` also observes the named participants of quantified interactions.
         let mut relations = self.formula.structures().iter().flat_map(|formula| formula.relations());
         if relations.any(|relation| matches!(relation, Relation::Meets(..))) {
             let named = rule.interactions.iter().map(|interaction| interaction.participants.clone());
@@ -113,6 +115,8 @@ impl Query<'_> {
                 named.map(|named| (named.iter().map(|named| named.1).collect(), Item::Tie { named })),
             );
         }
+
+        // If a combination is to be shown dead, the only pattern is that it is enabled.
         match self.suspect {
             Some(suspect)
                 if suspect.rule == rule_id && !rule.interactions[suspect.interaction].is_quantified() =>
@@ -175,6 +179,8 @@ impl Query<'_> {
     /// number of transitions is exponential.
     pub(super) fn keeps(&self, rule: RuleId, id: InteractionId, kind: Kind, parts: &[&Part]) -> bool {
         let interaction: &Interaction = &self.system.rules[rule].interactions[id];
+
+        // Count the combinations by the weights that they take and give, one participant at a time.
         let mut histogram: Histogram = smallvec![((0, 0), 1)];
         for ((port, _), part) in interaction.participants.iter().zip(parts) {
             let mut next = Histogram::new();
@@ -191,6 +197,8 @@ impl Query<'_> {
             }
             histogram = next;
         }
+
+        // Subtract the dropped combinations of these component types.
         for combination in self.dropped_of(rule, id) {
             let types = combination.moves.iter().map(|(component, _, _)| *component);
             if !types.eq(parts.iter().map(|part| part.component)) {
@@ -206,6 +214,7 @@ impl Query<'_> {
                 *count = count.saturating_sub(1);
             }
         }
+
         histogram.iter().all(|((pre, post), count)| *count == 0 || kind.admits(*pre, *post))
     }
 

@@ -7,10 +7,10 @@ use paramcheck_rewriting_model::logic::formula::Formula;
 use paramcheck_rewriting_model::logic::theory::Goal;
 use paramcheck_rewriting_model::syntax::parser::parse_safety;
 use paramcheck_rewriting_variables::lower::lower_safety;
-use paramcheck_rewriting_variables::model::{Action, Body, Expr, ExprKind, Local, Protocol, SafetyKind};
-use paramcheck_rewriting_variables::monitor::build::{
+use paramcheck_rewriting_variables::model::build::{
     all, any, equal, exists, forall, is, none, truth, values,
 };
+use paramcheck_rewriting_variables::model::{Action, Body, Expr, ExprKind, Local, Protocol, SafetyKind};
 use paramcheck_rewriting_variables::monitor::{Condition, Inexpressible, Monitor, Rewriter, StepKind, Time};
 use paramcheck_rewriting_variables::product::{self, LiveGoal};
 use paramcheck_rewriting_variables::theory::{NoTheory, Translation};
@@ -19,9 +19,9 @@ use paramcheck_text::limits::Budget;
 use paramcheck_text::source::Span;
 
 use super::clauses::Invariant;
-use super::{FORMAT, Rejection, compare};
+use super::{Rejection, compare};
 use crate::data::clauses::ClauseCertificate;
-use crate::data::ranking::{Argument, Assumed, Claim, Premise, Ranking, RankingCertificate, Set, VERSION};
+use crate::data::ranking::{Argument, Assumed, Claim, Premise, Ranking, RankingCertificate, Set};
 
 fn reject<T>(problem: impl Into<String>) -> Result<T, Rejection> {
     Err(Rejection::Ranking(problem.into()))
@@ -55,11 +55,7 @@ pub fn check(
     budget: &Budget,
 ) -> Result<(), Rejection> {
     let monitors = Monitor::all(protocol, goal)?;
-    compare([
-        ("format", certificate.format.clone(), FORMAT.to_owned()),
-        ("version", certificate.version.to_string(), VERSION.to_string()),
-        ("number of rankings", certificate.rankings.len().to_string(), monitors.len().to_string()),
-    ])?;
+    compare([("number of rankings", certificate.rankings.len().to_string(), monitors.len().to_string())])?;
     for (monitor, Ranking { argument, proofs }) in monitors.iter().zip(&certificate.rankings) {
         Obligations::new(monitor, granted, argument, budget)?.check(proofs, budget)?;
     }
@@ -128,6 +124,7 @@ impl Obligations {
         argument: &Argument,
         budget: &Budget,
     ) -> Result<Self, Rejection> {
+        // Each lemma may rely only on earlier ones, and must hold for every step that is not known to stop.
         let mut known = Known { monitor, claims: Vec::new() };
         let mut all = Vec::new();
         for (position, lemma) in argument.lemmas.iter().enumerate() {
@@ -143,6 +140,8 @@ impl Obligations {
             }
             known.claims.push(claim);
         }
+
+        // The lemmas must contradict an infinite run, or an endless wait.
         let mut protocol = monitor.protocol.clone();
         if monitor.is_termination {
             known.check_that_all_steps_stop()?;
@@ -258,6 +257,8 @@ impl Known<'_> {
         let parameters = wait.rewriter.names(&kind.fires.names);
         let arguments = &values(&parameters);
         let after = Time::After(kind, arguments);
+
+        // The step does what the claim excludes.
         let refutes = match claim {
             Claim::Stops(stopped) => truth(*stopped == step),
             Claim::Constant { set, grows } => wait.changes(set, *grows, kind, arguments),
@@ -268,15 +269,21 @@ impl Known<'_> {
                 any([fires, wait.changes(lasting, true, kind, arguments)])
             }
         };
+
+        // It fires while the subjects wait, and does not end their wait.
         let mut conjuncts = vec![wait.rewriter.apply(&kind.fires, arguments)?, refutes, wait.is_on()?];
         if kind.affects(&monitor.goes_on) {
             conjuncts.push(wait.rewriter.may_be(true, &monitor.goes_on, &values(&wait.subjects), after));
         }
+
+        // It respects the earlier lemmas. A set that has become constant does not change in its own direction either.
         for premise in premises.iter().filter(|premise| premise.step == step) {
             conjuncts.push(match self.claims.get(premise.lemma) {
                 Some(Claim::Constant { set, grows }) => wait.keeps(set, !grows, after),
-                Some(Claim::Disabled { action, set, .. }) => wait
-                    .is_empty(&self.enabled(*action, set)?, if premise.is_after { after } else { Time::Now }),
+                Some(Claim::Disabled { action, set, .. }) => {
+                    let time = if premise.is_after { after } else { Time::Now };
+                    wait.is_empty(&self.enabled(*action, set)?, time)
+                }
                 Some(Claim::Stops(_)) | None => {
                     return reject(format!(
                         "lemma {} cannot be a premise of lemma {}",

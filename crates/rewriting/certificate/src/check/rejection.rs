@@ -33,6 +33,17 @@ pub enum Rejection {
         /// The expected value.
         expected: String,
     },
+    /// Neither the model nor the user has defined the property with this name.
+    #[error(
+        "the certificate is about `{0}`, which the model does not define; a property from the command line needs `-p '{0} = ...'` again"
+    )]
+    UndefinedProperty(String),
+    /// The kind of proof does not apply to the model or the property, for this reason.
+    #[error("the certificate does not apply: {0}")]
+    Inapplicable(String),
+    /// The certificate does not show that an instance has an initial state.
+    #[error("the initial state: {0}")]
+    InitialState(String),
     /// The model itself is ill-formed. The parser never produces such a model.
     #[error("the model is not well-formed at rule {rule}: {problem}")]
     Model {

@@ -217,6 +217,8 @@ impl Resolver<'_> {
     ) -> Result<Configuration, String> {
         let predicate = self.names.predicate(&configuration.predicate)?;
         self.arity(predicate, configuration.places.len())?;
+
+        // Each parameter has a type that the predicate allows, and a state of that type.
         let mut places = Tuple::with_capacity(configuration.places.len());
         for (position, place) in configuration.places.iter().enumerate() {
             let allowed = parameter_types(self.system, predicate, position);
@@ -228,6 +230,8 @@ impl Resolver<'_> {
         if let Some(fault) = self.query.formula.fault_in(&configuration.error) {
             return Err(fault);
         }
+
+        // Each claim is about a set of the same predicate and types. One that can refute nothing is omitted.
         let mut refuting = Vec::with_capacity(configuration.refuting.len());
         for (position, entry) in configuration.refuting.iter().enumerate() {
             let Set { predicate: owner, shape } =
@@ -246,6 +250,8 @@ impl Resolver<'_> {
                 refuting.push(Claim { position, set: entry.set, marked: entry.marked });
             }
         }
+
+        // The extensions read their own fields.
         let error = ErrorState {
             terms: Vec::new(),
             interior: Vec::new(),

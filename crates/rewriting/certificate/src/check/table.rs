@@ -152,6 +152,8 @@ impl Plan {
         is_needed: impl Fn(VariableId) -> bool,
     ) -> Plan {
         let find = |variables: &[VariableId], wanted| variables.iter().position(|known| *known == wanted);
+
+        // The joined row has the left variables, and then those that only the right table has.
         let mut joined: Vec<VariableId> = left.to_vec();
         let mut shared = Vec::new();
         let mut new = Vec::new();
@@ -164,6 +166,8 @@ impl Plan {
                 }
             }
         }
+
+        // An item is evaluated as soon as the row has all its variables.
         let mut planned = Vec::new();
         items.retain(|(variables, item)| {
             let positions: Option<Vec<usize>> =
@@ -172,6 +176,8 @@ impl Plan {
             planned.extend(positions.map(|positions| PlacedItem { positions, item: item.clone() }));
             is_waiting
         });
+
+        // The result keeps the variables that are still needed, in the order of the rule.
         let mut kept: Vec<(VariableId, usize)> = Vec::new();
         for (position, variable) in joined.iter().enumerate() {
             if is_needed(*variable) || items.iter().any(|(variables, _)| variables.contains(variable)) {
@@ -340,6 +346,8 @@ impl Store<'_> {
         if let Some(known) = memory.sets.get(&(left, right)) {
             return Ok(*known);
         }
+
+        // Entries can be joined only if they agree on the shared variables, so partners are found by a hash.
         let groups = memory.groups.entry(right).or_insert_with(|| self.group(plan, right));
         let mut joined: Tuple<u32> = Tuple::new();
         for number in self.entry_sets.get(left.number()).clone() {
@@ -359,6 +367,8 @@ impl Store<'_> {
                 joined.extend(known);
             }
         }
+
+        // Equal sets must get the same id.
         joined.sort_unstable();
         joined.dedup();
         let result = EntrySetId(self.entry_sets.intern(joined));
@@ -385,11 +395,15 @@ impl Store<'_> {
         {
             return Ok(None);
         }
+
+        // The counts add up.
         let initial = kind.add_initial(left.initial, right.initial);
         let marked = kind.add_marked(one.marked, other.marked);
         if !kind.is_useful(initial, marked) {
             return Ok(None);
         }
+
+        // If the join has an aim, other sets are not needed.
         let mut parts = Tuple::from_slice(&left.parts);
         parts.extend(plan.new.iter().map(|position| right.parts[*position]));
         let kept: Tuple<PartId> = plan.keep.iter().map(|position| parts[*position]).collect();
@@ -398,6 +412,8 @@ impl Store<'_> {
         {
             return Ok(None);
         }
+
+        // Each interaction that this join completes must preserve the invariant.
         for (number, PlacedItem { positions, item }) in plan.join.items.iter().enumerate() {
             let Item::Interaction { id, .. } = item else { continue };
             let of_item: Tuple<PartId> = positions.iter().map(|position| parts[*position]).collect();
@@ -410,6 +426,7 @@ impl Store<'_> {
                 return Ok(None);
             }
         }
+
         let shape = Shape { kind, parts: kept, initial };
         let notes =
             self.extensions.sets.join(&mut self.context, &plan.join, &shape, [one.notes, other.notes])?;

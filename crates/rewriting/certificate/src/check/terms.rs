@@ -281,6 +281,7 @@ impl Automaton {
         if let Some(known) = self.leaves.get(&(of, component, chosen)) {
             return Ok(*known);
         }
+
         let term = match &Arc::clone(&self.formula).subformulas[of] {
             Subformula::Literal(atom, _) => {
                 return Ok(self.literal(of, literal::leaf(atom, component, chosen)));
@@ -291,6 +292,8 @@ impl Automaton {
                 self.compound(of, parts, BTreeSet::new())
             }
             Subformula::Quantified(quantifier, variable, scope) => {
+                // The variable avoids the component or takes it. A first-order one that avoids it is still to be
+                // placed elsewhere, while a set has made its choice either way.
                 let bit = 1 << variable.index();
                 let not_it = self.leaf(*scope, component, chosen, meter)?;
                 let it = component.map(|_| self.leaf(*scope, component, chosen | bit, meter)).transpose()?;
@@ -300,6 +303,7 @@ impl Automaton {
                 }
             }
         };
+
         self.leaves.insert((of, component, chosen), term);
         Ok(term)
     }

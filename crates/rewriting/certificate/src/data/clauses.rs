@@ -12,9 +12,6 @@ use serde::{Deserialize, Serialize};
 use super::Certificate;
 use super::induction::Induction;
 
-/// The value of [`ClauseCertificate::kind`].
-pub const KIND: &str = "clauses";
-
 /// The word that turns the listed values of a reference into their complement.
 pub const NOT: &str = "not";
 
@@ -22,16 +19,8 @@ pub const NOT: &str = "not";
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ClauseCertificate {
-    /// Always `paramcheck-certificate`.
-    pub format: String,
-    /// The format version, which must be [`VERSION`](super::VERSION).
-    pub version: u32,
-    /// Always [`KIND`].
-    pub kind: String,
     /// The name of the property.
     pub error: String,
-    /// The error condition, in the model's language. It defines the property only if the model does not.
-    pub formula: String,
     /// The witness variables.
     pub witnesses: Vec<Witness>,
     /// The cubes of the clauses.

@@ -12,9 +12,6 @@ use serde::{Deserialize, Serialize};
 
 use super::{LemmaProof, ParameterSet};
 
-/// The version of this format.
-pub const VERSION: u32 = 4;
-
 /// A position in one of the [tables](Table) of a certificate. The types that refer to sets are generic, because the
 /// engine and the checker replace each position by the set itself.
 pub type SetId = usize;
@@ -35,10 +32,6 @@ pub type Convert<'a, S, T, E> = &'a mut dyn FnMut(Table, &S) -> Result<T, E>;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LivenessCertificate {
-    /// Always `paramcheck-certificate`.
-    pub format: String,
-    /// [`VERSION`].
-    pub version: u32,
     /// The system's name.
     pub system: String,
     /// The property's name.
@@ -67,18 +60,6 @@ pub struct LivenessCertificate {
     pub sets: Vec<Set>,
     /// The summaries of the limits of subtrees.
     pub configurations: Vec<Configuration>,
-}
-
-/// The field that distinguishes a [`LivenessCertificate`] from one for safety. Any JSON object
-/// deserializes to this type.
-#[derive(Debug, Deserialize)]
-pub struct Heading {
-    /// Present if the certificate is for a liveness property.
-    pub live: Option<serde::de::IgnoredAny>,
-    /// Present if the certificate is a proof by clauses.
-    pub clauses: Option<serde::de::IgnoredAny>,
-    /// Present if the certificate is a liveness proof by rankings.
-    pub rankings: Option<serde::de::IgnoredAny>,
 }
 
 /// An item of a fairness declaration, with its strength.

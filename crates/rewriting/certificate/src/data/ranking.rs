@@ -7,21 +7,10 @@ use serde::{Deserialize, Serialize};
 
 use super::clauses::ClauseCertificate;
 
-/// The format version.
-pub const VERSION: u32 = 1;
-
 /// A certificate: no fair run of any instance has a wait that never ends.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RankingCertificate {
-    /// Always `paramcheck-certificate`.
-    pub format: String,
-    /// Always [`VERSION`].
-    pub version: u32,
-    /// The name of the property.
-    pub live: String,
-    /// Its definition, which applies only if the model has none.
-    pub property: String,
     /// A proof for each monitor of the property.
     pub rankings: Vec<Ranking>,
 }

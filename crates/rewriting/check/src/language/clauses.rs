@@ -5,6 +5,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_driver::text::{grouped, plural};
 use paramcheck_interface::{Bug, CheckResult, Decided, Detail, Failure, Needs, Output, Property};
+use paramcheck_rewriting_certificate::data::document::AnyProof;
 use paramcheck_rewriting_clauses::induction::Diagnosis;
 use paramcheck_rewriting_clauses::print::{Printer, unused_numbers};
 use paramcheck_rewriting_clauses::{Depth, Obstacle, Outcome, Outcomes, smt};
@@ -19,7 +20,7 @@ use paramcheck_rewriting_variables::theory::{NoTheory, Translation};
 use paramcheck_text::limits::{Budget, Phase};
 use paramcheck_text::reading::excerpt;
 
-use super::certificate::{Certificate, Evidence, by_clauses, error_text};
+use super::certificate::{Evidence, by_clauses};
 use super::emit::formula;
 use super::instance::Instance;
 use super::model::RewritingModel;
@@ -57,7 +58,7 @@ fn claims<'a>(
                     is_wanted,
                     is_obligation: false,
                 };
-                claims.push(Claim { property: own, name: &property.name, formula: error_text(property) });
+                claims.push(Claim { property: own, name: &property.name });
             }
             Ok(_) => {}
             Err(reason) => failures.push((property.name.as_str(), reason)),
@@ -101,7 +102,6 @@ pub(super) fn prove(
     let Searched { outcomes: Outcomes { theory, outcomes, enabled, size, samples }, certificates } =
         search(&translation, &claims, Depth::Thorough, budget)?;
     enabled.into_iter().for_each(|action| totals.was_enabled[action] = true);
-    totals.has_initial_state |= samples > 0;
     let printer = Printer { translation: &translation, theory: &theory };
     let mut numbers = unused_numbers(sweep.model.properties.iter().map(|property| &*property.name));
     let preface = sweep
@@ -123,7 +123,7 @@ pub(super) fn prove(
                 let count = proof.clauses.len() + proof.lemmas().len();
                 let size = Detail::verbose("clauses", grouped(count)).with_value(count);
                 let evidence = Evidence {
-                    certificate: Some(Certificate::Clauses(certificate.clone())),
+                    certificate: Some(AnyProof::Clauses(certificate.clone().into())),
                     explanation: preface
                         .map(str::to_owned)
                         .into_iter()

@@ -1,20 +1,30 @@
-//! Comparison of results for all sizes with the exhaustive exploration of small instances.
+//! Comparison of results for all sizes with small instances: their exhaustive exploration and their sequential
+//! emulation. The lowering and the translations that the proofs trust are validated first.
 
+mod emulation;
+mod firing;
+
+use itertools::Itertools;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{
-    CheckResult, Comparison, Crosscheck, Extent, Options, Reason, SizeCount, Unknown, Validation, Verdict,
+    CheckResult, Comparison, Crosscheck, Emulated, Extent, Failure, Options, Reason, SizeCount, Unknown,
+    Validation, Verdict,
 };
+use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_variables::product::LiveProduct;
 use paramcheck_rewriting_variables::validation::{Monitored, Projected, Properties, Safety};
 use paramcheck_text::limits::Budget;
 
+use self::firing::Unfired;
 use super::instance::Selected;
 use super::model::RewritingModel;
 use super::properties::{Goal, net_error};
+use super::prover::MONA;
+use super::search::search_limits;
 use super::sizes;
-use super::sweep::{Sweep, Task};
-use super::validation::validate;
+use super::sweep::{Sweep, Task, Totals};
+use super::validation::{validate, validate_lowering};
 use crate::verdict::live::granted;
 
 /// The default limit on the total number of states of all instances.
@@ -29,13 +39,33 @@ struct Seen {
     smallest: Option<(usize, usize)>,
 }
 
-/// The results of exploration for one property.
-#[derive(Default)]
-struct Row {
+/// The results of exploration and emulation for one property.
+struct Row<'a> {
+    /// The task from which the exploration of each size starts.
+    task: Task<'a>,
     by_size: Vec<Option<Verdict>>,
+    emulations: Vec<Emulated>,
     seen: Seen,
-    /// A description of an internal error.
+    /// The sizes at which a runtime error is reachable.
+    faulty: Vec<usize>,
+    /// The instance of the smallest counterexample.
+    instance: Option<String>,
+    /// A description of an internal error, or of a contradiction between engines.
     bug: Option<String>,
+}
+
+/// The results for the sizes so far.
+struct Table<'a> {
+    model: &'a RewritingModel,
+    options: Options<'a>,
+    rows: Vec<Row<'a>>,
+    sizes: Vec<SizeCount>,
+    /// `None` if a limit has left it open what fires.
+    unfired: Option<Unfired>,
+    /// The number of states that may still be explored.
+    states_left: usize,
+    /// The first limit that has left a gap in the table.
+    incomplete: Option<Unknown>,
 }
 
 /// Implements [`paramcheck_interface::Family::crosscheck`].
@@ -43,71 +73,154 @@ pub(super) fn crosscheck(
     model: &RewritingModel,
     results: &[CheckResult],
     max_size: usize,
+    engines: &[&str],
     options: &Options<'_>,
     budget: &Budget,
 ) -> Crosscheck {
-    let sweep = Sweep { model, options: Options { reduction: Some("none"), ..*options }, prover: None };
-    let mut rows: Vec<Row> = results.iter().map(|_| Row::default()).collect();
+    let tasks = results.iter().map(|result| task(model, result)).collect_vec();
+    let lowering = validate_lowering(model, &tasks, budget);
     let validation = validation(model, results, budget);
-    let mut crosscheck = Crosscheck { validation, ..Crosscheck::default() };
+
     let max_states = options.max_states.unwrap_or(CROSSCHECK_STATES);
-    let mut left = max_states;
-    for size in 1..=max_size {
-        let mut tasks: Vec<_> = results.iter().map(|result| task(model, result)).collect();
-        let totals = match sweep.count(&Selected::Sizes(size..=size), left, &mut tasks, budget) {
-            Ok(totals) => totals,
-            Err(failure) => {
-                crosscheck.incomplete = Some(Unknown::new(Reason::RuntimeError, failure.to_string()));
-                break;
-            }
-        };
+    let mut table = Table {
+        model,
+        options: Options { reduction: Some("none"), ..*options },
+        rows: tasks.into_iter().map(|task| Row::new(task, engines)).collect(),
+        sizes: Vec::new(),
+        unfired: Some(Unfired::new(&model.protocol)),
+        states_left: max_states,
+        incomplete: None,
+    };
+    let stop = (1..=max_size).try_for_each(|size| table.add_size(size, budget)).err();
+
+    // Each search gets only the states that are left, but the user has limited their total.
+    let incomplete = stop.or(table.incomplete).map(|limit| match limit.reason {
+        Reason::StateLimit => Unknown::state_limit(max_states),
+        _ => limit,
+    });
+    let unfired = table.unfired.filter(|_| table.states_left < max_states);
+    Crosscheck {
+        sizes: table.sizes,
+        comparisons: results
+            .iter()
+            .zip(table.rows)
+            .map(|(result, row)| compare(model, result, row))
+            .collect(),
+        never_fired: unfired.map_or_else(Vec::new, |unfired| unfired.names(&model.protocol)),
+        lowering,
+        validation,
+        incomplete,
+    }
+}
+
+impl Table<'_> {
+    /// Explores and emulates the instances of one size. The error is the limit that ends the table.
+    fn add_size(&mut self, size: usize, budget: &Budget) -> Result<(), Unknown> {
+        let selected = Selected::Sizes(size..=size);
+        let sweep = Sweep { model: self.model, options: self.options, prover: None };
+        let mut tasks = self.rows.iter().map(|row| row.task.clone()).collect_vec();
+        let totals = sweep.count(&selected, self.states_left, &mut tasks, budget).map_err(runtime_error)?;
         if let Some(limit) = totals.incomplete {
-            crosscheck.incomplete = Some(if limit.reason == Reason::StateLimit {
-                Unknown::state_limit(max_states)
-            } else {
-                limit
-            });
-            break;
+            return Err(limit);
         }
-        left = left.saturating_sub(totals.states);
+
+        self.states_left = self.states_left.saturating_sub(totals.states);
         let instances = (totals.instances - totals.excluded).to_string();
-        let states = Some(totals.states.to_string());
-        crosscheck.sizes.push(SizeCount { size, instances, states });
-        for (row, task) in rows.iter_mut().zip(tasks) {
-            let verdict = match (task.result, task.limit) {
-                (Some(Ok(result)), _) => {
-                    row.seen.smallest =
-                        row.seen.smallest.or(result.trace().map(|trace| (size, trace.steps.len())));
-                    result.verdict()
+        self.sizes.push(SizeCount { size, instances, states: Some(totals.states.to_string()) });
+        for (row, task) in self.rows.iter_mut().zip(tasks) {
+            let limit = row.add_size(size, task, &totals);
+            self.incomplete = self.incomplete.take().or(limit);
+        }
+
+        self.visit_instances(&selected, budget).inspect_err(|limit| {
+            self.rows.iter_mut().for_each(|row| row.give_up(limit));
+            self.unfired = None;
+        })
+    }
+
+    /// Emulates each instance, and records what fires in it.
+    fn visit_instances(&mut self, selected: &Selected, budget: &Budget) -> Result<(), Unknown> {
+        let model = self.model;
+        let mut instances =
+            selected.all(&model.core.system, model.signature(self.rows.iter().map(|row| row.task.goal)));
+        while let Some(unfolded) = instances.next(budget)? {
+            let limits = &search_limits(&self.options, &unfolded, budget);
+            let encoded = model.encode(&unfolded, limits).map_err(runtime_error)??;
+            if !encoded.has_initial_state() {
+                continue;
+            }
+
+            let tree = print_term(&model.core.system, &unfolded.tree);
+            for row in self.rows.iter_mut().filter(|row| !row.emulations.is_empty()) {
+                row.emulate(&encoded, &tree, &self.options, limits);
+            }
+
+            if let Some(unfired) = self.unfired.as_mut().filter(|unfired| !unfired.is_empty()) {
+                let prepared = model.prepare(&unfolded, limits).map_err(runtime_error)?;
+                if let Err(limit) = prepared.and_then(|prepared| unfired.explore(&prepared, limits)) {
+                    self.incomplete.get_or_insert(limit);
+                    self.unfired = None;
                 }
-                (Some(Err(bug)), _) => {
-                    row.bug = Some(bug.message);
-                    Verdict::Unknown
-                }
-                (None, Some((limit, _))) => {
-                    crosscheck.incomplete.get_or_insert(match limit.reason {
-                        Reason::StateLimit => Unknown::state_limit(max_states),
-                        Reason::Unsupported => Unknown::new(
-                            limit.reason,
-                            format!("`{}` has no result for all sizes to compare", task.property.name),
-                        ),
-                        _ => limit,
-                    });
-                    Verdict::Unknown
-                }
-                (None, None) if totals.has_fault && matches!(task.goal, Goal::Temporal(_)) => {
-                    Verdict::Unknown
-                }
-                (None, None) => Verdict::Proved,
-            };
-            row.seen.holds_up_to +=
-                usize::from(verdict == Verdict::Proved && row.seen.holds_up_to + 1 == size);
-            row.by_size.push(totals.has_initial_state.then_some(verdict));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Describes a runtime error in an `init` condition.
+fn runtime_error(failure: Failure) -> Unknown {
+    Unknown::new(Reason::RuntimeError, failure.to_string())
+}
+
+impl<'a> Row<'a> {
+    fn new(task: Task<'a>, engines: &[&str]) -> Self {
+        let emulations = emulation::columns(engines);
+        Row {
+            task,
+            by_size: Vec::new(),
+            emulations,
+            seen: Seen::default(),
+            faulty: Vec::new(),
+            instance: None,
+            bug: None,
         }
     }
-    crosscheck.comparisons =
-        results.iter().zip(rows).map(|(result, row)| compare(model, result, row)).collect();
-    crosscheck
+
+    /// Records the exploration of one size. Returns the limit that has left it without a verdict, if any.
+    fn add_size(&mut self, size: usize, task: Task<'_>, totals: &Totals) -> Option<Unknown> {
+        let limit = task.limit.filter(|_| task.result.is_none()).map(|(limit, _)| match limit.reason {
+            Reason::Unsupported => Unknown::new(
+                limit.reason,
+                format!("`{}` has no result for all sizes to compare", task.property.name),
+            ),
+            _ => limit,
+        });
+
+        let verdict = match task.result {
+            Some(Ok(result)) => {
+                if let (Some(trace), Extent::Instance { instance, .. }) =
+                    (result.trace(), &result.scope.extent)
+                {
+                    self.seen.smallest.get_or_insert((size, trace.steps.len()));
+                    self.instance.get_or_insert(instance.clone());
+                }
+                result.verdict()
+            }
+            Some(Err(bug)) => {
+                self.bug = Some(bug.message);
+                Verdict::Unknown
+            }
+            None if limit.is_some() => Verdict::Unknown,
+            None if totals.has_fault && matches!(task.goal, Goal::Temporal(_)) => Verdict::Unknown,
+            None => Verdict::Proved,
+        };
+
+        self.faulty.extend(totals.has_fault.then_some(size));
+        self.seen.holds_up_to += usize::from(verdict == Verdict::Proved && self.seen.holds_up_to + 1 == size);
+        self.by_size.push(totals.has_initial_state.then_some(verdict));
+        self.emulations.iter_mut().for_each(|column| column.by_size.push(None));
+        limit
+    }
 }
 
 /// Returns the task that tests a result. A proof is tested under the fairness that it claims to suffice.
@@ -157,18 +270,47 @@ fn validation(model: &RewritingModel, results: &[CheckResult], budget: &Budget) 
     })
 }
 
-fn compare(model: &RewritingModel, result: &CheckResult, Row { by_size, seen, bug }: Row) -> Comparison {
-    let contradicts = match (result.verdict(), &result.scope.extent) {
-        (Verdict::Proved, _) => seen.smallest.is_some(),
-        (Verdict::Violated, Extent::Instance { size, .. }) => {
-            by_size.get(size - 1) == Some(&Some(Verdict::Proved))
+fn compare(model: &RewritingModel, result: &CheckResult, mut row: Row<'_>) -> Comparison {
+    let system = &model.core.system;
+    // The sizes without instances have not tested anything.
+    if row.by_size[..row.seen.holds_up_to].iter().all(Option::is_none) {
+        row.seen.holds_up_to = 0;
+    }
+    let mut comparison =
+        Comparison::new(result, row.by_size, row.emulations, describe(system, result, row.seen));
+
+    if comparison.agrees == Some(false) {
+        let instance = match &result.scope.extent {
+            Extent::Instance { instance, .. } => Some(instance),
+            _ => row.instance.as_ref(),
+        };
+        comparison.text.extend(instance.map(|instance| format!("; see the instance {instance}")));
+    }
+
+    // A property holds only where no runtime error is reachable, and every proof includes one of `fault`.
+    let emulated = comparison.emulations.iter_mut().map(|column| &mut column.by_size);
+    for column in emulated.chain([&mut comparison.by_size]) {
+        for size in &row.faulty {
+            if column[size - 1] == Some(Verdict::Proved) {
+                column[size - 1] = Some(Verdict::Unknown);
+            }
         }
-        _ => false,
-    };
-    let agrees = !contradicts && bug.is_none();
-    let property = result.property.name.clone();
-    let text = bug.unwrap_or_else(|| describe(&model.core.system, result, seen));
-    Comparison { property, verdict: result.verdict(), by_size, agrees, text }
+    }
+    if let Some(&size) = row.faulty.first().filter(|_| row.seen.smallest.is_none()) {
+        comparison.text += &format!("; runs end at a runtime error with {}", sizes::of_total(system, size));
+        if result.verdict() == Verdict::Proved {
+            comparison.agrees = Some(false);
+        }
+    }
+
+    // The engine `mona` passes these properties on to the direct one.
+    if matches!(row.task.goal, Goal::Temporal(_)) {
+        for prover in comparison.provers.iter_mut().filter(|prover| prover.engine == MONA) {
+            prover.verdict = Verdict::Unknown;
+            prover.unknown = Some(Unknown::new(Reason::Unsupported, "MONA does not check liveness"));
+        }
+    }
+    comparison.unless(row.bug)
 }
 
 /// Describes a result that is consistent with exploration.
@@ -195,7 +337,7 @@ fn describe(system: &System, result: &CheckResult, seen: Seen) -> String {
             sizes::of_total(system, size),
             steps(length)
         ),
-        _ if seen.holds_up_to == 0 => format!("{verdict}, and no size was explored completely"),
+        _ if seen.holds_up_to == 0 => format!("{verdict}, and no size was decided by exploration"),
         _ => format!(
             "{verdict}, and exploration finds no counterexample with {}",
             sizes::up_to(system, seen.holds_up_to)

@@ -9,7 +9,7 @@ use paramcheck_interface::{
 };
 use paramcheck_rewriting_cubicle::{EXTENSION, import};
 use paramcheck_rewriting_model::lower::Constants;
-use paramcheck_rewriting_variables::codes::{NEVER_ASSIGNED, NEVER_READ};
+use paramcheck_rewriting_variables::codes::{NEVER_ASSIGNED, NEVER_READ, UNCLEAR_OTHER};
 use paramcheck_rewriting_variables::instance::Instance;
 use paramcheck_rewriting_variables::semantics::Interpreter;
 use paramcheck_text::diagnostic::Diagnostic;
@@ -59,11 +59,13 @@ impl Language for Cubicle {
         };
         let (model, mut diagnostics) =
             RewritingModel::load(source, &imported.model, Constants::default(), settings, dialect);
-        // Constant arrays and unused history variables are common in Cubicle files.
-        diagnostics.retain(|diagnostic| ![&NEVER_READ, &NEVER_ASSIGNED].contains(&diagnostic.code));
+        // Constant arrays, unused history variables and `forall_other` after several parameters are common in Cubicle.
+        diagnostics
+            .retain(|diagnostic| ![&NEVER_READ, &NEVER_ASSIGNED, &UNCLEAR_OTHER].contains(&diagnostic.code));
         let model = model.map(|mut model| {
             Arc::make_mut(&mut model.protocol).numbers = imported.numbers;
             model.assumed = imported.assumed;
+            model.abstraction = imported.abstraction;
             model.remove_unpreserved();
             Box::new(model) as Box<dyn Model>
         });

@@ -8,8 +8,8 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{Bug, CheckResult, Detail, Explanation, Failure, Options, Property, Selection};
-use paramcheck_rewriting_certificate::check::Rejection;
-use paramcheck_rewriting_certificate::check::live::{Claim, check_claim};
+use paramcheck_rewriting_certificate::check::live::Claim;
+use paramcheck_rewriting_certificate::data::document::AnyProof;
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
 use paramcheck_rewriting_explanation::live;
 use paramcheck_rewriting_explanation::live::Translation;
@@ -17,11 +17,11 @@ use paramcheck_rewriting_instance::enumerate::smallest_size;
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_rewriting_variables::product::{LiveGoal, LiveProduct, NoProduct, Product};
+use paramcheck_rewriting_variables::product::{LiveProduct, NoProduct, Product};
 use paramcheck_rewriting_variables::temporal::Assumption;
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::certificate::{Certificate, Evidence};
+use super::certificate::Evidence;
 use super::explain::{height, liveness_argument};
 use super::instance::{Instance, Selected};
 use super::model::RewritingModel;
@@ -50,17 +50,6 @@ pub(super) struct Proved {
     fairness: Fairness,
     /// An instance of the protocol that violates the property under weaker fairness.
     telling: Option<RewritingTree>,
-}
-
-impl Temporal {
-    /// Returns the property as the goal of a product, unless it is an LTL property.
-    pub(super) fn goal(&self) -> Option<LiveGoal<'_>> {
-        match self {
-            Temporal::Liveness(live) => Some(LiveGoal::States(&live.form)),
-            Temporal::Response(response) => Some(LiveGoal::Response(response)),
-            Temporal::Ltl(_) => None,
-        }
-    }
 }
 
 fn claim<'a>(product: &'a LiveProduct, property: &'a Property, granted: &'a Fairness) -> Claim<'a> {
@@ -123,7 +112,7 @@ pub(super) fn prove(
         details.extend(omitted.clone().map(|text| Detail::verbose("projection", text)));
         let telling = levels.into_iter().rev().find_map(|(_, tree)| tree);
         let evidence = Evidence {
-            certificate: Some(Certificate::Liveness(certificate)),
+            certificate: Some(AnyProof::Liveness(certificate)),
             explanation: Vec::from_iter(omitted),
             liveness: Some(Proved { product, fairness, telling }),
             ..Evidence::default()
@@ -206,18 +195,4 @@ pub(super) fn explain(
         remarks: [preface, &argument].concat(),
         ..Explanation::default()
     })
-}
-
-/// Checks a certificate against a product that is built from the model.
-pub(super) fn certify(
-    model: &RewritingModel,
-    property: &Property,
-    goal: LiveGoal<'_>,
-    certificate: &LivenessCertificate,
-    budget: &Budget,
-) -> Result<Result<(), Rejection>, NoProduct> {
-    let product = LiveProduct::new(&model.protocol, goal, budget)?;
-    let fairness =
-        product.fairness(&model.protocol, &granted(model.core.settings.fairness, &model.protocol.fairness));
-    Ok(check_claim(&claim(&product, property, &fairness), certificate, budget))
 }

@@ -12,6 +12,7 @@ use paramcheck_interface::{
     Family, Grown, Growth, Instances, Kind, Model, Options, Property, Scope, Selection, Settings, StateSpace,
     Summary, WithSimulator,
 };
+use paramcheck_rewriting_certificate::data::document::AnyProof;
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::structure::Signature;
@@ -30,6 +31,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 use super::certificate::{Evidence, SystemVerdict};
+use super::conclusion::Concluder;
 use super::instance::Selected;
 use super::properties::Goal;
 use super::prover::{DIRECT, MONA, Prover, Results};
@@ -45,12 +47,18 @@ use super::{
 #[derive(Clone)]
 pub(super) struct RewritingModel {
     pub(super) core: Core,
+    /// The syntax tree, with which `crosscheck` validates the protocol.
+    pub(super) syntax: Arc<ast::Model>,
+    /// The kind and the text of each property that was defined later.
+    pub(super) defined: Vec<(paramcheck_rewriting_variables::property::Kind, String)>,
     pub(super) protocol: Arc<Protocol>,
     /// The correspondence between the protocol and the nets of `core.system`, if the model has no variables.
     pub(super) plain: Option<Arc<Exact>>,
     pub(super) dialect: Dialect,
     /// The properties that Cubicle assumes, if the model is one of its files.
     pub(super) assumed: Vec<paramcheck_rewriting_cubicle::Assumed>,
+    /// The limits on further properties, if the model is a Cubicle file.
+    pub(super) abstraction: paramcheck_rewriting_cubicle::Abstraction,
     pub(super) properties: Vec<Property>,
     /// The meaning of each property.
     pub(super) goals: Vec<Goal>,
@@ -58,6 +66,8 @@ pub(super) struct RewritingModel {
     pub(super) selected: Option<Selected>,
     /// The scope of the results. Describing a range of sizes is expensive.
     scope: OnceLock<Scope>,
+    /// Whether every instance is known to have an initial state.
+    pub(super) every_instance_starts: OnceLock<bool>,
     pub(super) results: Arc<Results>,
 }
 
@@ -100,14 +110,18 @@ impl RewritingModel {
                 constants,
                 settings: settings.clone(),
             },
+            syntax: Arc::new(syntax.clone()),
+            defined: Vec::new(),
             protocol,
             plain,
             dialect,
             assumed: Vec::new(),
+            abstraction: paramcheck_rewriting_cubicle::Abstraction::default(),
             properties: Vec::new(),
             goals: Vec::new(),
             selected: None,
             scope: OnceLock::new(),
+            every_instance_starts: OnceLock::new(),
             results: Arc::default(),
         };
         model.add_declared(syntax);
@@ -217,11 +231,13 @@ impl Model for RewritingModel {
                 return Err(Failure::invalid(message, "omit either --invariants or the selection"));
             }
             if let Some(verifier) = paramcheck_dispatch::concrete::verifier(engine, options)? {
-                return Ok(Box::new(foreign::Engine { model: self, options: *options, verifier }));
+                let engine = Box::new(foreign::Foreign { model: self, options: *options, verifier });
+                return Ok(Box::new(Concluder { model: self, engine }));
             }
         }
         let prover = self.selected.is_none().then(|| Prover::new(self, engine, options)).transpose()?;
-        Ok(Box::new(Sweep { model: self, options: *options, prover }))
+        let engine = Box::new(Sweep { model: self, options: *options, prover });
+        Ok(Box::new(Concluder { model: self, engine }))
     }
 
     fn explore(
@@ -295,7 +311,7 @@ impl Family for RewritingModel {
     }
 
     fn certificate(&self, result: &CheckResult) -> Option<String> {
-        Evidence::of(result)?.write()
+        certificate::write(self, result)
     }
 
     fn certify(&self, certificate: &SourceFile, budget: &Budget) -> Result<Certified, Failure> {
@@ -317,7 +333,7 @@ impl Family for RewritingModel {
             return explain::explain(&self.core.system, result, shown, with_pictures, budget);
         }
         if let Some(evidence @ Evidence { liveness: Some(proved), .. }) = Evidence::of(result)
-            && let Some(certificate::Certificate::Liveness(certificate)) = &evidence.certificate
+            && let Some(AnyProof::Liveness(certificate)) = &evidence.certificate
         {
             return liveness::explain(self, proved, certificate, &evidence.explanation, shown, budget);
         }
@@ -329,9 +345,10 @@ impl Family for RewritingModel {
         &self,
         results: &[CheckResult],
         max_size: usize,
+        engines: &[&str],
         options: &Options<'_>,
         budget: &Budget,
     ) -> Crosscheck {
-        crosscheck::crosscheck(self, results, max_size, options, budget)
+        crosscheck::crosscheck(self, results, max_size, engines, options, budget)
     }
 }

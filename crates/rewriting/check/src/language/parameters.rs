@@ -31,7 +31,7 @@ enum Admitted {
 
 impl RewritingModel {
     /// Returns the parameters that the settings do not fix, with their names.
-    fn free_parameters(&self) -> impl Iterator<Item = (VariableId, String)> {
+    pub(super) fn free_parameters(&self) -> impl Iterator<Item = (VariableId, String)> {
         let named = self
             .protocol
             .parameters

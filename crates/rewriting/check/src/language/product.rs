@@ -6,7 +6,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{Bug, CheckResult, Detail, Property, Reason};
-use paramcheck_rewriting_certificate::data::Certificate;
+use paramcheck_rewriting_certificate::data::document::AnyProof;
 use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
@@ -14,13 +14,13 @@ use paramcheck_rewriting_variables::model::{Arrow, Domain, ExprKind, Variable};
 use paramcheck_rewriting_variables::product::{NoProduct, Product, Variables};
 use paramcheck_text::limits::{Budget, Phase};
 
-use super::certificate::{Evidence, error_text};
+use super::certificate::Evidence;
 use super::instance::{Instance, Selected};
 use super::model::RewritingModel;
 use super::properties::Goal;
 use super::prover::Prover;
 use super::sweep::{Attempt, SWEEP_STATES, Sweep, Task};
-use super::{certificate, safety, words};
+use super::{safety, words};
 use crate::verdict::protocol::Violation;
 use crate::verdict::{Decider, InvariantChoice, Proved, Status, Tuning, proof_by_counting};
 
@@ -241,9 +241,8 @@ fn proof(sweep: &Sweep<'_>, task: &Task<'_>, system: &System, proved: Proved) ->
         None => "no combination of these states violates the property".to_owned(),
     });
     let details = safety::proof_details(&proved).into_iter().chain([size]).collect();
-    let certificate = proved.certificate.map(|own| Certificate { formula: error_text(task.property), ..own });
     let evidence = Arc::new(Evidence {
-        certificate: certificate.map(certificate::Certificate::Sets),
+        certificate: proved.certificate.map(Box::new).map(AnyProof::Sets),
         explanation,
         ..Evidence::default()
     });

@@ -15,7 +15,9 @@ use super::model::RewritingModel;
 use super::properties::{Goal, net_error};
 use super::temporal::Temporal;
 use super::{liveness, safety};
-use crate::verdict::{Decider, EngineChoice, MonaProgram, MonaSetup, Tuning, Verdict, live, reconcile};
+use crate::verdict::{
+    Decider, EngineChoice, MonaProgram, MonaSetup, Status, Tuning, Verdict, live, reconcile,
+};
 
 pub(super) const DIRECT: &str = "direct";
 pub(super) const MONA: &str = "mona";
@@ -93,13 +95,17 @@ impl<'a> Prover<'a> {
             Goal::Safety(violation) => {
                 let verdict = Arc::new(self.decider.decide(&net_error(property, violation), &tuning)?);
                 model.results.add(id, &tuning.engine, &verdict)?;
-                verdict.status.record(&property.name, budget);
+                if let Status::Violated(_) = verdict.status {
+                    model.announce_violation(property, budget);
+                }
                 (safety::to_result(model, property, &verdict)?, SystemVerdict::Safety(verdict))
             }
             Goal::Temporal(Temporal::Liveness(goal)) => {
                 let verdict =
                     Box::new(live::decide(&model.core.system, goal, model.core.settings.fairness, &tuning)?);
-                verdict.status.record(&property.name, budget);
+                if let Status::Violated(_) = verdict.status {
+                    model.announce_violation(property, budget);
+                }
                 let mut result = liveness::to_result(model, property, &verdict, budget)?;
                 if tuning.engine != EngineChoice::Direct {
                     result

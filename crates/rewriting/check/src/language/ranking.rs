@@ -4,8 +4,9 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_interface::{Bug, CheckResult, Detail, Proof};
-use paramcheck_rewriting_certificate::check::{FORMAT, Rejection, ranking};
-use paramcheck_rewriting_certificate::data::ranking::{Ranking, RankingCertificate, VERSION};
+use paramcheck_rewriting_certificate::check::{Rejection, ranking};
+use paramcheck_rewriting_certificate::data::document::AnyProof;
+use paramcheck_rewriting_certificate::data::ranking::{Ranking, RankingCertificate};
 use paramcheck_rewriting_clauses::Depth;
 use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_ranking::{Gap, explain};
@@ -13,7 +14,7 @@ use paramcheck_rewriting_variables::monitor::Monitor;
 use paramcheck_rewriting_variables::product::LiveGoal;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
-use super::certificate::{Certificate, Evidence, by_clauses};
+use super::certificate::{Evidence, by_clauses};
 use super::properties::Goal;
 use super::prover::Prover;
 use super::sweep::{Attempt, Sweep, Task};
@@ -102,13 +103,7 @@ fn conclude(
         .zip_eq(&rankings)
         .flat_map(|(monitor, ranking)| explain::argument(monitor, &ranking.argument))
         .collect();
-    let certificate = RankingCertificate {
-        format: FORMAT.to_owned(),
-        version: VERSION,
-        live: task.property.name.clone(),
-        property: task.property.formula.clone(),
-        rankings,
-    };
+    let certificate = RankingCertificate { rankings };
     match ranking::check(&sweep.model.protocol, goal, assumed, &certificate, &budget.with_work(u64::MAX)) {
         Ok(()) => {}
         Err(Rejection::Stopped(_)) => {
@@ -116,14 +111,17 @@ fn conclude(
             return Ok(());
         }
         Err(rejection) => {
-            return Err(Bug::new(format!("the ranking for `{}` is rejected: {rejection}", certificate.live)));
+            return Err(Bug::new(format!(
+                "the ranking for `{}` is rejected: {rejection}",
+                task.property.name
+            )));
         }
     }
     let mut result = sweep.result(task, proof(&certificate).into());
     result.scope.settings.fairness =
         if goal.is_possibility() { None } else { Some(level(strongest(assumed))) };
     let evidence =
-        Evidence { certificate: Some(Certificate::Ranking(certificate)), explanation, ..Evidence::default() };
+        Evidence { certificate: Some(AnyProof::Ranking(certificate)), explanation, ..Evidence::default() };
     task.attempt =
         Some(Attempt::Proved(Box::new(CheckResult { evidence: Some(Arc::new(evidence)), ..result })));
     Ok(())

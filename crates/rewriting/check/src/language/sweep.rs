@@ -11,9 +11,10 @@ use paramcheck_dispatch::concrete::relevant_scope;
 use paramcheck_driver::text::plural;
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{
-    Advice, Bug, CheckResult, CheckedBy, Checker, Decided, Detail, Failure, Options, Proof, Property,
-    PropertyId, Reason, Status, Unknown,
+    Advice, Bug, CheckResult, CheckedBy, Decided, Detail, Failure, Options, Proof, Property, PropertyId,
+    Reason, Status, Unknown,
 };
+use paramcheck_rewriting_certificate::data::document::AnyProof;
 use paramcheck_rewriting_engine::nets::system::search::Reduction;
 use paramcheck_rewriting_instance::enumerate::smallest_size;
 use paramcheck_rewriting_model::system::System;
@@ -27,14 +28,15 @@ use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Outcome, Phase};
 use paramcheck_text::source::Span;
 
-use super::certificate::Evidence;
+use super::certificate::{BY_TYPES, Evidence};
+use super::conclusion::{Early, Engine, Provisional, Purpose, Support};
 use super::instance::{Instance, MAX_SIZE, Selected};
 use super::model::RewritingModel;
 use super::properties::{Goal, net_error};
 use super::prover::{Prover, only_on_instances};
 use super::search::{Encoded, Prepared, Wanted, reduction, search_limits, withdraw};
 use super::temporal::Temporal;
-use super::vacuity::Vacuity;
+use super::vacuity::{Coverage, Vacuity};
 use super::{sizes, temporal};
 use crate::verdict::order::Method;
 use crate::verdict::protocol::walk::Walk;
@@ -56,10 +58,7 @@ const SWEEP_SIZES: usize = 20;
 /// The maximum number of rules for which the largest instance is computed. It takes quadratic time.
 const MAX_RULES: usize = 200;
 
-/// The remark on a result of a model that has a runtime error.
-const RUNS_END: &str = "runs end at a runtime error; see the property `fault`";
-
-/// The checker of a model.
+/// The default engine of a model.
 pub(super) struct Sweep<'a> {
     pub(super) model: &'a RewritingModel,
     pub(super) options: Options<'a>,
@@ -72,6 +71,7 @@ pub(super) struct Sweep<'a> {
 pub(super) struct Task<'a> {
     pub(super) property: &'a Property,
     pub(super) goal: &'a Goal,
+    purpose: Purpose,
     /// The violation, or the internal error. It is unknown if the counterexample is spurious.
     pub(super) result: Option<Decided>,
     /// The limit that stopped the search, and the size at which it did.
@@ -111,6 +111,7 @@ impl<'a> Task<'a> {
         Task {
             property,
             goal,
+            purpose: Purpose::Report,
             result: None,
             limit: None,
             inconclusive: None,
@@ -169,7 +170,7 @@ pub(super) struct Totals {
     /// The cost of the transitions of one state, on average in the last instance.
     branching: usize,
     pub(super) has_initial_state: bool,
-    vacuity: Vacuity,
+    pub(super) vacuity: Vacuity,
     pub(super) has_fault: bool,
     /// For each action, whether it has been enabled.
     pub(super) was_enabled: IndexVec<ActionId, bool>,
@@ -179,6 +180,11 @@ impl Totals {
     /// Returns the totals before the first pass.
     pub(super) fn new(model: &RewritingModel) -> Self {
         Totals { was_enabled: model.protocol.actions.iter().map(|_| false).collect(), ..Totals::default() }
+    }
+
+    /// Whether instances were searched, and none had an initial state.
+    fn is_vacuous(&self) -> bool {
+        !self.has_initial_state && self.instances > 0
     }
 
     /// Adds the search of one instance.
@@ -200,146 +206,176 @@ impl Totals {
     }
 }
 
-impl Checker for Sweep<'_> {
-    fn decide(&mut self, properties: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
-        self.decide_and_report(properties, budget, &mut |_, _| {})
-    }
-
-    fn decide_and_report(
-        &mut self,
+impl Engine for Sweep<'_> {
+    fn decide(
+        &self,
         properties: &[PropertyId],
+        purpose: Purpose,
         budget: &Budget,
-        report: &mut dyn FnMut(PropertyId, CheckResult),
-    ) -> Result<Vec<Decided>, Failure> {
+        report: &mut dyn FnMut(Early),
+    ) -> Result<Vec<Result<Provisional, Bug>>, Failure> {
         let model = self.model;
         if model.plain.is_some()
             && let Some(prover) = &self.prover
         {
-            return Ok(properties.iter().map(|&id| prover.decide_on_system(id, budget)).collect());
+            let support = Vacuity::default().support(model, Coverage::Some);
+            let decide = |&id| Ok(Provisional::new(prover.decide_on_system(id, budget)?, support.clone()));
+            return Ok(properties.iter().map(decide).collect());
         }
-        let system = &*model.core.system;
-        let smallest = usize::try_from(smallest_size(system)).unwrap_or(MAX_SIZE).min(MAX_SIZE);
-        let largest = largest_size(system).filter(|size| *size <= MAX_SIZE);
-        let is_exhaustive = model.selected.is_some() || largest.is_some();
-        // If the assumptions exclude most of the usual sizes, the search starts after them.
-        let admitted = model.first_admitted_size(smallest..=MAX_SIZE);
-        let smallest =
-            admitted.filter(|size| !is_exhaustive && *size > smallest + SWEEP_SIZES / 2).unwrap_or(smallest);
-        let sizes = smallest..=largest.unwrap_or((smallest + SWEEP_SIZES).min(MAX_SIZE));
-        let selected = model.selected.clone().unwrap_or(Selected::Sizes(sizes));
-        let allowance = (!is_exhaustive).then(|| self.options.max_states.unwrap_or(SWEEP_STATES));
 
-        let mut tasks: Vec<_> = properties.iter().map(|&id| self.task(id)).try_collect()?;
-        for task in &mut tasks {
+        let (selected, coverage) = self.searched_instances();
+        let mut tasks = Vec::new();
+        for &id in properties {
+            let mut task = Task { purpose, ..self.task(id)? };
             // A search that can prove the property also finds the weakest fairness that suffices.
-            if is_exhaustive && let Goal::Temporal(temporal) = task.goal {
+            if coverage == Coverage::All
+                && let Goal::Temporal(temporal) = task.goal
+            {
                 task.assumptions = model.assumptions(temporal);
             }
+            tasks.push(task);
         }
-        let totals = match allowance {
-            Some(allowance) => {
-                self.search_and_prove(&selected, allowance, &mut tasks, budget, &mut |position, result| {
-                    report(properties[position], result)
-                })?
-            }
-            None => self.pass(&selected, None, &mut tasks, budget)?,
+
+        let totals = match coverage {
+            Coverage::All => self.pass(&selected, None, &mut tasks, budget)?,
+            Coverage::Some => self.search_and_prove(&selected, properties, &mut tasks, budget, report)?,
         };
-        let is_typed = |task: &Task<'_>| self.is_typed(task);
-        let covered = tasks.iter().filter_map(|task| task.limit.as_ref()).map(|(_, size)| size - 1).min();
-        let is_complete = is_exhaustive && tasks.iter().any(Task::is_open);
-        let is_vacuous = !totals.has_initial_state && totals.instances > 0;
-        if is_vacuous && is_complete {
-            return Err(model.no_initial_state(&selected.components(system)));
+        if totals.is_vacuous() && coverage == Coverage::All && tasks.iter().any(Task::is_open) {
+            return Err(model.no_initial_state(&selected.components(&model.core.system)));
         }
-        // A search that ends at its last counterexample may not have tried every action.
-        let is_searched = |task: &Task<'_>| task.result.is_none() && (is_exhaustive || !is_typed(task));
-        let mut warnings = match tasks.iter().any(is_searched) && model.selected.is_none() && !is_vacuous {
-            true => self.never_enabled(&totals, covered.is_none_or(|size| size > smallest)),
-            false => Vec::new(),
-        };
-        if tasks.iter().any(|task| matches!(task.attempt, Some(Attempt::Proved(_)))) {
-            warnings.splice(0..0, totals.vacuity.warning(model));
-        }
-        let mut results = Vec::new();
-        for task in &mut tasks {
-            // A run that ends at a runtime error is no counterexample, so the property may hold vacuously.
-            if is_exhaustive && task.is_open() && totals.has_fault && matches!(task.goal, Goal::Temporal(_)) {
-                task.limit = Some((Unknown::runtime_error(), *selected.sizes().start()));
-            }
-            if is_exhaustive && task.is_open() && totals.has_initial_state {
-                let reason =
-                    "the model has finitely many instances and all their reachable states were visited";
-                task.attempt = Some(Attempt::Proved(Box::new(self.proved(
-                    task,
-                    task.tally.proof(totals.instances - totals.excluded),
-                    reason,
-                ))));
-            }
-            let mut decided = self.verdict(task, &totals, budget).unwrap_or_else(|| {
-                let mut result = self.unknown(task, &selected, &totals.vacuity, allowance.is_some());
-                if is_vacuous {
-                    result.warnings.extend(totals.vacuity.warning(model));
-                } else if let Some(Attempt::Failed { remarks, details }) = task.attempt.take() {
-                    result.remarks.extend(remarks);
-                    result.details.extend(details);
-                }
-                result.remarks.extend(self.unused_reductions(task));
-                if totals.has_fault && matches!(task.goal, Goal::Temporal(_)) {
-                    result.remarks.push(RUNS_END.to_owned());
-                }
-                Ok(CheckResult { elapsed: task.elapsed, ..result })
-            });
-            // Some results may have been reported already, so all carry the warnings. The driver prints each once.
-            if let Ok(result) = &mut decided {
-                if self.options.cluster.is_some() && matches!(task.goal, Goal::Temporal(_)) {
-                    result.details.push(Detail::not_distributed());
-                }
-                result.warnings.retain(|warning| !warnings.contains(warning));
-                result.warnings.extend_from_slice(&warnings);
-            }
-            results.push(decided);
-        }
-        Ok(results)
+
+        // Some results may have been reported already, so all carry the warnings. The driver prints each once.
+        let warnings = self.warnings(&tasks, &totals, &selected, coverage);
+        Ok(tasks.into_iter().map(|task| self.finish(task, &totals, &selected, coverage, &warnings)).collect())
     }
 }
 
 impl<'a> Sweep<'a> {
-    /// Returns the result of a task, unless it is undecided.
-    pub(super) fn verdict(&self, task: &Task<'_>, totals: &Totals, budget: &Budget) -> Option<Decided> {
-        let name = &task.property.name;
+    /// Returns the instances to search, and whether these are all that a verdict is about.
+    fn searched_instances(&self) -> (Selected, Coverage) {
+        let model = self.model;
+        if let Some(selected) = &model.selected {
+            return (selected.clone(), Coverage::All);
+        }
+
+        let system = &*model.core.system;
+        let smallest = usize::try_from(smallest_size(system)).unwrap_or(MAX_SIZE).min(MAX_SIZE);
+        if let Some(largest) = largest_size(system).filter(|size| *size <= MAX_SIZE) {
+            return (Selected::Sizes(smallest..=largest), Coverage::All);
+        }
+
+        // If the assumptions exclude most of the usual sizes, the search starts after them.
+        let admitted = model.first_admitted_size(smallest..=MAX_SIZE);
+        let first = admitted.filter(|size| *size > smallest + SWEEP_SIZES / 2).unwrap_or(smallest);
+        (Selected::Sizes(first..=(first + SWEEP_SIZES).min(MAX_SIZE)), Coverage::Some)
+    }
+
+    /// Returns the warnings about the model after the last pass.
+    fn warnings(
+        &self,
+        tasks: &[Task<'_>],
+        totals: &Totals,
+        selected: &Selected,
+        coverage: Coverage,
+    ) -> Vec<Diagnostic> {
+        let mut warnings = Vec::new();
+        if !totals.has_initial_state
+            || tasks.iter().any(|task| matches!(task.attempt, Some(Attempt::Proved(_))))
+        {
+            warnings.extend(totals.vacuity.warning(self.model));
+        }
+
+        // A search that ends at its last counterexample may not have tried every action.
+        let is_searched =
+            |task: &Task<'_>| task.result.is_none() && (coverage == Coverage::All || !self.is_typed(task));
+        if tasks.iter().any(is_searched) && self.model.selected.is_none() && totals.has_initial_state {
+            let covered = tasks.iter().filter_map(|task| task.limit.as_ref()).map(|(_, size)| size - 1).min();
+            warnings.extend(
+                self.never_enabled(totals, covered.is_none_or(|size| size > *selected.sizes().start())),
+            );
+        }
+        warnings
+    }
+
+    /// Returns the result of a task after the last pass.
+    fn finish(
+        &self,
+        mut task: Task<'_>,
+        totals: &Totals,
+        selected: &Selected,
+        coverage: Coverage,
+        warnings: &[Diagnostic],
+    ) -> Result<Provisional, Bug> {
+        let support = if coverage == Coverage::All && task.is_open() {
+            let reason = "the model has finitely many instances and all their reachable states were visited";
+            let proof = task.tally.proof(totals.instances - totals.excluded);
+            task.attempt = Some(Attempt::Proved(Box::new(self.proved(&task, proof, None, reason))));
+            let excludes_faults = !totals.has_fault && !task.tally.is_incomplete;
+            Support { excludes_faults, ..totals.vacuity.support(self.model, Coverage::All) }
+        } else {
+            totals.vacuity.support(self.model, Coverage::Some)
+        };
+
+        let mut result = match self.verdict(&task, totals) {
+            Some(decided) => decided?,
+            None => {
+                let mut result = self.unknown(&task, selected, &totals.vacuity, coverage == Coverage::Some);
+                if !totals.is_vacuous()
+                    && let Some(Attempt::Failed { remarks, details }) = task.attempt.take()
+                {
+                    result.remarks.extend(remarks);
+                    result.details.extend(details);
+                }
+                result.remarks.extend(self.unused_reductions(&task));
+                CheckResult { elapsed: task.elapsed, ..result }
+            }
+        };
+
+        if self.options.cluster.is_some() && matches!(task.goal, Goal::Temporal(_)) {
+            result.details.push(Detail::not_distributed());
+        }
+        result.warnings.retain(|warning| !warnings.contains(warning));
+        result.warnings.extend_from_slice(warnings);
+        Ok(Provisional::new(result, support))
+    }
+
+    /// Returns the proof or the counterexample of a task, if it has one.
+    pub(super) fn verdict(&self, task: &Task<'_>, totals: &Totals) -> Option<Decided> {
         let mut result = match (&task.result, &task.attempt) {
             (Some(Err(bug)), _) => return Some(Err(bug.clone())),
             (Some(Ok(_)), Some(Attempt::Proved(_))) => {
-                return Some(Err(Bug::new(format!("`{name}` has a proof and a counterexample"))));
+                return Some(Err(Bug::new(format!(
+                    "`{}` has a proof and a counterexample",
+                    task.property.name
+                ))));
             }
             (Some(Ok(violated)), _) => violated.clone(),
-            (None, Some(Attempt::Proved(proved)))
-                if totals.has_initial_state
-                    || totals.instances == 0 && self.model.protocol.parameters.conditions == 0 =>
-            {
-                (**proved).clone()
-            }
-            (None, _) if self.is_typed(task) && totals.has_initial_state => {
+            (None, _) if totals.is_vacuous() => return None,
+            (None, Some(Attempt::Proved(proved))) => (**proved).clone(),
+            (None, _) if self.is_typed(task) => {
                 let reason = "no step reads through an optional reference \
                     and every assigned value and every index is in its type";
-                self.proved(task, Proof::new("by the types", CheckedBy::None), reason)
+                self.proved(task, Proof::new(BY_TYPES, CheckedBy::None), Some(AnyProof::Types), reason)
             }
             (None, _) => return None,
         };
+
         if let Status::Proved { .. } = result.status {
-            budget.progress.record(name, Outcome::Proved);
-            if totals.has_fault {
-                result.remarks.push(RUNS_END.to_owned());
-            }
             result.warnings.extend(totals.vacuity.warning(self.model));
         }
         result.remarks.extend(self.unused_reductions(task));
         Some(Ok(CheckResult { elapsed: task.elapsed, ..result }))
     }
 
-    /// Returns the result for a proof without a certificate.
-    fn proved(&self, task: &Task<'_>, proof: Proof, reason: &str) -> CheckResult {
-        let evidence = Evidence { explanation: vec![reason.to_owned()], ..Evidence::default() };
+    /// Returns the result for a proof without an invariant.
+    fn proved(
+        &self,
+        task: &Task<'_>,
+        proof: Proof,
+        certificate: Option<AnyProof>,
+        reason: &str,
+    ) -> CheckResult {
+        let evidence = Evidence { certificate, explanation: vec![reason.to_owned()], ..Evidence::default() };
         let mut result =
             CheckResult { evidence: Some(Arc::new(evidence)), ..self.result(task, proof.into()) };
         if let Goal::Temporal(temporal) = task.goal
@@ -363,7 +399,9 @@ impl<'a> Sweep<'a> {
     /// Whether a search of all sizes has nothing left to do for `task`. It goes on for a proved property while some
     /// action has not been enabled, so that the warning about such actions is reliable.
     pub(super) fn is_settled(&self, task: &Task<'_>, totals: &Totals) -> bool {
-        let is_tested = !self.reports_idle_actions() || totals.was_enabled.iter().all(|was| *was);
+        let is_tested = task.purpose == Purpose::Premise
+            || !self.reports_idle_actions()
+            || totals.was_enabled.iter().all(|was| *was);
         task.result.is_some()
             || self.is_typed(task) && totals.has_initial_state
             || matches!(task.attempt, Some(Attempt::Proved(_))) && is_tested && totals.has_initial_state

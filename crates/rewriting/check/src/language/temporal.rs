@@ -7,11 +7,12 @@ use paramcheck_interface::{Bug, CheckResult, End, Failure, Fairness, Property, T
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_model::live;
-use paramcheck_rewriting_model::live::{Liveness, NamedLiveness, Places, Strength};
+use paramcheck_rewriting_model::live::{Liveness, Places, Strength};
 use paramcheck_rewriting_model::property::Component;
 use paramcheck_rewriting_variables::instance::Instance;
+pub(super) use paramcheck_rewriting_variables::property::Temporal;
 use paramcheck_rewriting_variables::semantics::Interpreter;
-use paramcheck_rewriting_variables::temporal::{Assumption, Ltl, Obligation, Response};
+use paramcheck_rewriting_variables::temporal::{Assumption, Obligation};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::NO_COMPONENT;
 use paramcheck_text::limits::Budget;
@@ -29,14 +30,6 @@ use crate::verdict::protocol::temporal::{Lasso, Refutation, check};
 
 /// The default state limit for a temporal property, whose search needs more time and memory per state.
 pub(super) const MAX_STATES: usize = 5_000_000;
-
-/// A temporal property.
-#[derive(Clone, Debug)]
-pub(super) enum Temporal {
-    Liveness(NamedLiveness),
-    Response(Box<Response>),
-    Ltl(Ltl),
-}
 
 impl RewritingModel {
     /// The fairness assumption of a property, from the declarations and the settings.

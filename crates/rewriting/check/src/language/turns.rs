@@ -4,30 +4,31 @@ use std::ops::ControlFlow;
 
 use itertools::Itertools;
 use paramcheck_driver::schedule::{Turn, take_turns};
-use paramcheck_interface::{Bug, CheckResult, Failure, Inclusion, Reason};
+use paramcheck_interface::{Bug, Failure, Inclusion, PropertyId, Reason};
 use paramcheck_text::limits::{Budget, Instant, Stop};
 
+use super::conclusion::{Early, Provisional};
 use super::instance::Selected;
 use super::properties::Goal;
 use super::prover::Prover;
-use super::sweep::{Attempt, Sweep, Task, Totals};
+use super::sweep::{Attempt, SWEEP_STATES, Sweep, Task, Totals};
+use super::vacuity::Coverage;
 use super::{clauses, product};
 use crate::verdict::order::{Method, TURNS};
-use crate::verdict::protocol::Violation;
 
 impl Sweep<'_> {
-    /// Decides the tasks for all sizes. `allowance` limits the states of a pass. A result that is ready before the others
-    /// goes to `report`, with the position of its task.
+    /// Decides the tasks for all sizes, one for each of `ids`. A result that is ready before the others goes to `report`.
     pub(super) fn search_and_prove(
         &self,
         selected: &Selected,
-        allowance: usize,
+        ids: &[PropertyId],
         tasks: &mut [Task<'_>],
         budget: &Budget,
-        report: &mut dyn FnMut(usize, CheckResult),
+        report: &mut dyn FnMut(Early),
     ) -> Result<Totals, Failure> {
         let prover = self.prover.as_ref().ok_or_else(|| Bug::new("there is no engine for all sizes"))?;
-        let unreported = (0..tasks.len()).collect();
+        let allowance = self.options.max_states.unwrap_or(SWEEP_STATES);
+        let unreported = ids.iter().copied().enumerate().collect();
         let totals = Totals::new(self.model);
         let mut turns =
             Turns { sweep: self, prover, tasks, totals, searched: None, unreported, report, budget };
@@ -78,8 +79,8 @@ struct Turns<'a, 's, 't> {
     /// The limit on states of the last pass.
     searched: Option<usize>,
     /// The positions of the tasks whose results have not been passed to `report`.
-    unreported: Vec<usize>,
-    report: &'a mut dyn FnMut(usize, CheckResult),
+    unreported: Vec<(usize, PropertyId)>,
+    report: &'a mut dyn FnMut(Early),
     budget: &'a Budget,
 }
 
@@ -109,10 +110,15 @@ impl<'s> Turns<'_, 's, '_> {
             .iter()
             .positions(|task| self.searched.is_none() && task.attempt.is_none() || sweep.is_undecided(task))
             .collect_vec();
-        self.searched = Some(states);
+        let is_first = self.searched.replace(states).is_none();
         self.tasks.iter_mut().for_each(|task| task.limit = None);
         let known = std::mem::take(&mut self.totals).restarted();
         self.totals = sweep.pass_from(known, selected, Some(states), self.tasks, self.budget)?;
+        if is_first {
+            // The enumeration of initial states may have been too slow, or may not have reached a large enough instance.
+            self.totals.vacuity.find_start(sweep.model, selected.sizes(), self.budget);
+            self.totals.has_initial_state |= self.totals.vacuity.has_start(sweep.model);
+        }
         for position in waiting {
             self.tasks[position].elapsed += begin.elapsed();
         }
@@ -189,29 +195,27 @@ impl<'s> Turns<'_, 's, '_> {
         }
     }
 
-    /// Reports the new verdicts, provided that a result remains to carry the warnings of later turns.
+    /// Reports the new results. They are shown only if another remains to carry the warnings of later turns.
     fn report_verdicts(&mut self) {
         // Only a search shows that a proof is not vacuous.
         if self.searched.is_none() {
             return;
         }
-        self.totals.has_fault |= self.tasks.iter().any(|task| {
-            let is_violated = task.result.is_some() || matches!(task.attempt, Some(Attempt::Walk(..)));
-            is_violated && matches!(task.goal, Goal::Safety(Violation::Fault))
-        });
         let remains = |task: &Task<'_>| {
             self.sweep.is_undecided(task) && task.property.inclusion != Inclusion::IfViolated
         };
-        let may_report = self.tasks.iter().any(remains);
-        self.unreported.retain(|&position| {
-            // This also records a proof in the budget's progress, where it survives the end of the process.
-            match self.sweep.verdict(&self.tasks[position], &self.totals, self.budget) {
-                Some(Ok(result)) if may_report => {
-                    (self.report)(position, result);
-                    false
-                }
-                _ => true,
+        let may_be_shown = self.tasks.iter().any(remains);
+        let support = self.totals.vacuity.support(self.sweep.model, Coverage::Some);
+        self.unreported.retain(|&(position, id)| {
+            let Some(Ok(result)) = self.sweep.verdict(&self.tasks[position], &self.totals) else {
+                return true;
+            };
+            let provisional = Provisional::new(result, support.clone());
+            if provisional.has_proof() && support.start.is_none() {
+                return true;
             }
+            (self.report)(Early { id, provisional, may_be_shown });
+            false
         });
     }
 }

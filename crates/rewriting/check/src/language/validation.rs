@@ -3,9 +3,13 @@
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::Validation;
+use paramcheck_rewriting_interpreter::comparison::{Failure, Lowering};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_variables::validation::{Coverage, NotValidated, Validator};
 use paramcheck_text::limits::Budget;
+
+use super::model::RewritingModel;
+use super::sweep::Task;
 
 /// The number of states that are sampled in each instance.
 const STATES: usize = 100;
@@ -22,7 +26,7 @@ pub(super) fn validate(
         Ok(()) => {}
         Err(NotValidated::Stopped(_)) => return None,
         Err(NotValidated::Mismatch(mismatch)) => {
-            return Some(Validation { agrees: false, text: mismatch.to_string() });
+            return Some(Validation { agrees: Some(false), text: mismatch.to_string() });
         }
     }
     let Coverage { translations, instances, skipped } = validator.coverage;
@@ -42,5 +46,39 @@ pub(super) fn validate(
     if missing > 0 {
         text += &format!("; not covered: {}", plural(missing, "rule"));
     }
-    Some(Validation { agrees: true, text })
+    Some(Validation { agrees: (!translations.is_empty()).then_some(true), text })
+}
+
+/// Compares the lowered model and the properties of `tasks` with the interpreter. Returns `None` if the budget is
+/// exhausted.
+pub(super) fn validate_lowering(
+    model: &RewritingModel,
+    tasks: &[Task<'_>],
+    budget: &Budget,
+) -> Option<Validation> {
+    let lowering = Lowering {
+        syntax: &model.syntax,
+        defined: &model.defined,
+        fixed: &model.core.settings.parameters,
+        protocol: &model.protocol,
+        is_plain: model.plain.is_some(),
+        properties: tasks.iter().map(|task| (task.property.name.as_str(), task.goal)).collect(),
+    };
+    let coverage = match lowering.compare(STATES, budget) {
+        Ok(coverage) => coverage,
+        Err(Failure::Stopped(_)) => return None,
+        Err(Failure::Mismatch(text)) => return Some(Validation { agrees: Some(false), text }),
+    };
+
+    let mut text = format!(
+        "lowering, compared with an interpreter of the text in {} of {}",
+        plural(coverage.states, "state"),
+        plural(coverage.instances, "instance")
+    );
+    let import = model.dialect.is_imported.then(|| "the import".to_owned());
+    let omitted = import.iter().chain(&coverage.omitted).join(", ");
+    if !omitted.is_empty() {
+        text += &format!("; not compared: {omitted}");
+    }
+    Some(Validation { agrees: (coverage.states > 0).then_some(true), text })
 }

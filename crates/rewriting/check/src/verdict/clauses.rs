@@ -109,7 +109,7 @@ fn prove_all<T: Clone>(
             is_wanted: position < errors.len(),
             is_obligation: false,
         };
-        let claim = Claim { property, name: &error.name, formula: print_formula(system, &error.formula) };
+        let claim = Claim { property, name: &error.name };
         (claim.property.is_wanted || !claim.property.goal.is_deadlock).then_some((position, claim))
     });
     let (positions, claims): (Vec<_>, Vec<_>) = claims.unzip();

@@ -10,7 +10,7 @@ mod search;
 
 use std::ops::ControlFlow;
 
-pub use fairness::{below, granted, level, ltl_assumption, strongest};
+pub use fairness::{below, granted, level, ltl_assumption, strength, strongest};
 use paramcheck_driver::schedule::take_turns;
 use paramcheck_interface::{Bug, Fairness as Level, Reason, Unknown};
 use paramcheck_rewriting_certificate::check;

@@ -7,6 +7,7 @@
 pub mod clauses;
 pub mod cycle;
 pub mod foreign;
+pub mod initial;
 pub mod numbers;
 pub mod ranking;
 pub mod temporal;
@@ -25,35 +26,14 @@ use paramcheck_rewriting_engine::system::symmetry::Quotient;
 use paramcheck_rewriting_engine::system::symmetry::families_of;
 use paramcheck_rewriting_engine::system::{NoSystem, ProtocolSystem};
 use paramcheck_rewriting_variables::instance::{Instance, NotBuilt, State};
-use paramcheck_rewriting_variables::model::{Expr, NONE, SortId};
-use paramcheck_rewriting_variables::product;
+use paramcheck_rewriting_variables::model::{NONE, SortId};
+pub use paramcheck_rewriting_variables::property::Violation;
 use paramcheck_rewriting_variables::semantics::{
     Interpreter, Known, Origin, Step, UNIT, {self},
 };
 use paramcheck_text::limits::Stop;
 
 use crate::verdict::Status;
-
-/// The states that violate a safety property.
-#[derive(Clone, Debug)]
-pub enum Violation {
-    /// The states in which some step has a fault.
-    Fault,
-    /// The states in which an error condition holds or has a fault.
-    Condition(Expr),
-}
-
-impl Violation {
-    /// Returns the property for the engines for all sizes.
-    pub fn goal(&self) -> product::Goal<'_> {
-        self.condition().map_or(product::Goal::Fault, product::Goal::Condition)
-    }
-
-    /// Returns the error condition, if there is one.
-    pub fn condition(&self) -> Option<&Expr> {
-        if let Violation::Condition(error) = self { Some(error) } else { None }
-    }
-}
 
 /// A finite run of the reference semantics.
 #[derive(Clone, Debug)]

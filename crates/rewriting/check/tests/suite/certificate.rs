@@ -110,8 +110,6 @@ fn seen(pattern: bool) -> ErrorState {
 
 fn certificate(system: &str, error: &str, formula: &str, proof: Proof) -> Certificate {
     Certificate {
-        format: "paramcheck-certificate".to_owned(),
-        version: data::VERSION,
         system: system.to_owned(),
         error: error.to_owned(),
         formula: formula.to_owned(),

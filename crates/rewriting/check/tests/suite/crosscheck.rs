@@ -261,10 +261,13 @@ fn a_proof_about_another_model_is_reported_as_a_contradiction() {
     let one_token = text.replace("(Holder(x1), Chain(y, x2))", "(Node(x1), Chain(y, x2))");
     let proof = check(&mut *model(&one_token, &Settings::default()), "critical");
     let faulty = model(&text, &Settings::default());
-    let found = faulty.family().unwrap().crosscheck(&[proof], 4, &Default::default(), &Budget::unlimited());
+    let found =
+        faulty.family().unwrap().crosscheck(&[proof], 4, &[], &Default::default(), &Budget::unlimited());
     let comparison = &found.comparisons[0];
     assert!(
-        !comparison.agrees && comparison.text.contains("a counterexample with 3 components"),
+        comparison.agrees == Some(false)
+            && comparison.text.contains("see the instance Ring.")
+            && comparison.text.contains("a counterexample with 3 components"),
         "{comparison:?}"
     );
 }

@@ -204,8 +204,13 @@ fn false_verdicts_are_contradicted() {
     });
     assert_eq!([proved.verdict(), violated.verdict()], [Verdict::Proved, Verdict::Violated]);
     let agrees = |model: &dyn Model, result: &CheckResult| {
-        model.family().unwrap().crosscheck(std::slice::from_ref(result), 3, &options, &budget).comparisons[0]
+        model
+            .family()
+            .unwrap()
+            .crosscheck(std::slice::from_ref(result), 3, &[], &options, &budget)
+            .comparisons[0]
             .agrees
+            .unwrap()
     };
     assert!(agrees(&*fair, &proved));
     assert!(agrees(&*unfair, &violated));

@@ -13,6 +13,7 @@ mod notation;
 mod product;
 mod quorums;
 mod rankings;
+mod readings;
 mod schedule;
 mod shapes;
 mod symmetry;

@@ -386,7 +386,9 @@ impl<'a> Translator<'a> {
             return Ok(instance.clone());
         }
         let number = predicate.instances.len() + 1;
-        let translated = if number == 1 { unreserved(&name.text) } else { format!("{}'{number}", name.text) };
+        // In Cubicle, a predicate may have the name of a type.
+        let is_free = number == 1 && !self.sorts.iter().any(|sort| sort.0 == name.text);
+        let translated = if is_free { unreserved(&name.text) } else { format!("{}'{number}", name.text) };
         self.definitions += 1;
         if self.definitions > MAX_DEFINITIONS {
             return Err(too_large(&format!("more than {MAX_DEFINITIONS} predicates"), name.span));

@@ -14,12 +14,6 @@ use crate::ground::{Command, Effect, Values};
 /// The distance between consecutive ordered values while a command runs. New values bisect the gaps.
 const GAP: i64 = 1 << 40;
 
-/// The maximum number of values that one command tries in one state.
-const MAX_TRIES: usize = 1 << 22;
-
-/// Like [`MAX_TRIES`], for the initial states.
-const MAX_INITIAL_TRIES: usize = 1 << 26;
-
 /// The number of tries between two checks of the budget.
 const TRIES_PER_CHECK: usize = 1 << 12;
 
@@ -111,7 +105,7 @@ impl ProtocolSystem {
         scratch.remaining.resize_with(scratch.remaining.len().max(count), Remaining::default);
         let mut depth = 0;
         self.offer(command, depth, scratch)?;
-        for tries in 1..if command.origin.is_some() { MAX_TRIES } else { MAX_INITIAL_TRIES } {
+        for tries in 1..compiled.max_tries {
             if tries % TRIES_PER_CHECK == 0
                 && let Err(stop) = self.budget.check()
             {

@@ -386,18 +386,12 @@ pub fn families_of(
     let interactions = instance.interactions.iter().map(|interaction| {
         interaction.participants.iter().map(|participant| (participant.component, participant.port)).collect()
     });
-    let links = instance.links.iter().zip(&protocol.links).flat_map(|(tuples, link)| {
-        tuples.iter().map(|tuple| tuple.iter().copied().zip(link.ports.iter().copied()).collect())
-    });
+    let links = instance
+        .links
+        .enumerate()
+        .flat_map(|(link, tuples)| tuples.iter().map(move |tuple| (link, tuple.as_slice())));
     let signature = signature(protocol, conditions.iter().copied());
-    families(
-        &protocol.architecture,
-        instance.net,
-        interactions.chain(links),
-        &signature,
-        &formulas,
-        &system.budget,
-    )
+    families(&protocol.architecture, instance.net, interactions, links, &signature, &formulas, &system.budget)
 }
 
 /// Returns the components that select a slot.

@@ -12,7 +12,7 @@ use paramcheck_text::index::IndexVec;
 use rustc_hash::FxHashMap;
 
 use crate::component::{PortId, StateId, TypeId};
-use crate::rule::PredicateId;
+use crate::rule::{LinkId, PredicateId};
 pub use crate::syntax::ast::{Order, Quantifier};
 
 pub mod terms;
@@ -205,4 +205,7 @@ pub enum Relation {
     /// x and y differ, and some interaction of the instance names x with the first port and y with the
     /// second. `None` matches any port.
     Meets(Option<PortId>, Option<PortId>),
+    /// A rule applies this link, which has two parameters, to x and y. Only the architecture of a protocol has links, so
+    /// this relation is evaluated in single instances only.
+    Link(LinkId),
 }

@@ -84,6 +84,17 @@ pub struct Class {
 }
 
 impl Fairness {
+    /// Returns the fairness that applies if the user asks for `choice` instead of the declared strengths. Actions that are
+    /// declared `unfair` stay so.
+    #[must_use]
+    pub fn granted(&self, choice: Option<Strength>) -> Fairness {
+        match choice {
+            None => self.clone(),
+            Some(Strength::Unfair | Strength::Progress) => self.at_most(Strength::Progress),
+            Some(strength @ (Strength::Weak | Strength::Strong)) => self.throughout(strength),
+        }
+    }
+
     /// Returns the assumption that every combination of transitions is a strongly fair action.
     pub fn finest() -> Fairness {
         let otherwise = Declared { strength: Strength::Strong, grouping: Grouping::Each };

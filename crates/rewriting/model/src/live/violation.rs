@@ -431,6 +431,7 @@ fn add_switch(system: &mut System, fairness: &Fairness, mut unfair: Vec<(RuleId,
     let variable = VariableId::new(0);
     let rule = system.rules.push(Rule {
         head: PredicateId::new(system.predicates.len()),
+        links: Vec::new(),
         label: format!("{name}.1"),
         parameter_count: 0,
         variables: [Variable { name: "switch".to_owned(), types: vec![component] }].into_iter().collect(),

@@ -176,19 +176,9 @@ impl Theory {
         sort.unwrap_or_else(|| unreachable!("the formula binds a name"))
     }
 
-    /// Whether `step` may change the value of a formula without witness variables.
+    /// Whether `step` may change the value of a formula.
     pub fn affects(&self, step: &Step, formula: &Formula) -> bool {
         formula.atoms().any(|atom| self.changes(step, atom.field))
-    }
-
-    fn changes(&self, step: &Step, field: FieldId) -> bool {
-        match &self.fields[field].meaning {
-            Meaning::Threshold(threshold) => {
-                threshold.counts.iter().any(|count| self.affects(step, &count.condition))
-            }
-            Meaning::Witness(_) => unreachable!("lemmas have no witness variables"),
-            _ => step.updates.contains_key(&field),
-        }
     }
 
     /// Returns a formula that holds before `step` if `formula`, which has no [`Name::Local`], holds after it.
@@ -337,8 +327,10 @@ impl Theory {
         let is_universal = |formula: &Formula| matches!(formula, Formula::Forall(..));
         let (blockers, tests): (Vec<_>, Vec<_>) =
             conjuncts.iter().partition(|part| part.subformulas().any(is_universal));
+
         let mut laws = Vec::new();
         for &(name, sort) in step.parameters.iter().filter(|(_, sort)| self.is_component(*sort)) {
+            // The candidates pass the tests that mention this parameter and no other.
             let others = step.parameters.iter().map(|(other, _)| *other).filter(|other| *other != name);
             let is_about_it =
                 |test: &&&Formula| mentions(test, name) && !others.clone().any(|other| mentions(test, other));
@@ -346,20 +338,30 @@ impl Theory {
             if self.has_threshold(&test) {
                 continue;
             }
+
+            // Each field by which a blocker compares the parameter suggests an order.
             let atoms =
                 blockers.iter().flat_map(|part| part.atoms()).filter(|atom| atom.arguments.contains(&name));
-            let [extreme, other] = [0, 1].map(Name::Witness);
-            let passes = |component| test.renamed(&|_| component);
-            let is_empty = Formula::forall(other, sort, passes(other).negated());
-            for (field, pair) in
-                atoms.map(|atom| atom.field).unique().cartesian_product([[extreme, other], [other, extreme]])
-            {
-                let Some(is_beyond) = self.precedes(field, pair) else { continue };
-                let is_not_beyond = Formula::all([passes(other), is_beyond]).negated();
-                let is_extreme = Formula::all([passes(extreme), Formula::forall(other, sort, is_not_beyond)]);
-                let law = Formula::any([is_empty.clone(), Formula::exists(extreme, sort, is_extreme)]);
-                laws.push(self.normalized(&law, &[]));
+            for field in atoms.map(|atom| atom.field).unique() {
+                laws.extend(self.extremes(sort, &test, field));
             }
+        }
+        laws
+    }
+
+    /// Returns the laws that the components that pass `test` have a last and a first one by `field`, unless there are none.
+    fn extremes(&self, sort: SortId, test: &Formula, field: FieldId) -> Vec<Formula> {
+        let [extreme, other] = [0, 1].map(Name::Witness);
+        let passes = |component| test.renamed(&|_| component);
+        let is_empty = Formula::forall(other, sort, passes(other).negated());
+
+        let mut laws = Vec::new();
+        for pair in [[extreme, other], [other, extreme]] {
+            let Some(is_beyond) = self.precedes(field, pair) else { continue };
+            let is_not_beyond = Formula::all([passes(other), is_beyond]).negated();
+            let is_extreme = Formula::all([passes(extreme), Formula::forall(other, sort, is_not_beyond)]);
+            let law = Formula::any([is_empty.clone(), Formula::exists(extreme, sort, is_extreme)]);
+            laws.push(self.normalized(&law, &[]));
         }
         laws
     }

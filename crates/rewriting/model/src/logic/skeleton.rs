@@ -46,6 +46,8 @@ impl Skeleton {
     /// Builds the skeleton. It does not depend on the witness variables of `theory`.
     pub fn new(theory: &Theory) -> Skeleton {
         let original = &*theory.architecture;
+
+        // A relation is local if it is unary, and the rule that creates a component decides it.
         let relations = theory.fields.enumerate().filter_map(|(id, field)| match &field.meaning {
             Meaning::Bound(uses) => Some((id, field.arguments.len(), uses)),
             _ => None,
@@ -54,6 +56,8 @@ impl Skeleton {
             original.rules[*rule].instance_atoms().any(|atom| variables[..] == [atom.variable])
         };
         let (local, others): (Vec<_>, Vec<_>) = relations.partition(|(.., uses)| uses.iter().all(is_created));
+
+        // Only the atoms of the rules remain. Each gets a class: its type, and the local relations that hold of it.
         let mut system = System {
             types: IndexVec::new(),
             ports: IndexVec::new(),
@@ -72,10 +76,12 @@ impl Skeleton {
                 let own = local.iter().filter(|(.., uses)| uses.contains(&(id, vec![atom.variable])));
                 let class = (atom.component, own.map(|(field, ..)| *field).collect_vec());
                 let known = classes.iter().position(|known| *known == class).map(TypeId::new);
-                (atom.component, atom.initial) =
-                    (known.unwrap_or_else(|| classes.push(class)), vec![StateId::new(0)]);
+                atom.component = known.unwrap_or_else(|| classes.push(class));
+                atom.initial = vec![StateId::new(0)];
             }
         }
+
+        // A relation among several components becomes an interaction, with one port for each argument.
         let mut ports = BTreeMap::new();
         for (field, arity, uses) in others.into_iter().filter(|(_, arity, _)| *arity > 1) {
             let own = (0..arity).map(|_| system.ports.push(format!("p{}", system.ports.len()))).collect_vec();
@@ -89,6 +95,8 @@ impl Skeleton {
             }
             ports.insert(field, own);
         }
+
+        // Each class becomes a type with one state, in which every port is enabled.
         let only = StateId::new(0);
         for (id, (original_type, _)) in classes.enumerate() {
             let loops =
@@ -100,6 +108,8 @@ impl Skeleton {
                 transitions: loops.collect(),
             });
         }
+
+        // Wherever a type was allowed, all its classes are.
         let variables =
             system.rules.iter_mut().flat_map(|rule| rule.variables.iter_mut().map(|it| &mut it.types));
         let parameters =

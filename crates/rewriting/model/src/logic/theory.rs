@@ -3,6 +3,8 @@
 //! A state is a structure: some elements of each sort, and a value for each field at each tuple of elements. An
 //! opaque or ordered type has infinitely many elements.
 
+#![deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -115,6 +117,39 @@ pub enum Meaning {
     Threshold(Threshold),
 }
 
+/// The way in which steps can change a field.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Dependence {
+    /// No step changes it.
+    Constant,
+    /// A step changes it only by its own update.
+    Assigned,
+    /// It has no update, and changes only if one of these fields does.
+    Derived(Vec<FieldId>),
+}
+
+impl Meaning {
+    /// Returns the way in which steps can change a field with this definition. Every pre-image relies on it.
+    pub fn dependence(&self) -> Dependence {
+        match self {
+            Meaning::Variable { .. } => Dependence::Assigned,
+            Meaning::Less
+            | Meaning::Tree(_)
+            | Meaning::CreatedBy(_)
+            | Meaning::Bound(_)
+            | Meaning::Closure(_) => Dependence::Constant,
+            Meaning::Witness(cubes) => {
+                let literals = cubes.iter().flat_map(|cube| &cube.literals);
+                Dependence::Derived(literals.map(|(atom, _)| atom.field).collect())
+            }
+            Meaning::Threshold(threshold) => {
+                let atoms = threshold.counts.iter().flat_map(|count| count.condition.atoms());
+                Dependence::Derived(atoms.map(|atom| atom.field).collect())
+            }
+        }
+    }
+}
+
 /// A step, which fires for any values of its parameters that satisfy the guard.
 #[derive(Clone, Debug)]
 pub struct Step {
@@ -171,6 +206,14 @@ impl Field {
             || self.is_order()
     }
 
+    /// Whether the field is defined in terms of others that can change.
+    pub fn is_derived(&self) -> bool {
+        match self.meaning.dependence() {
+            Dependence::Derived(_) => true,
+            Dependence::Constant | Dependence::Assigned => false,
+        }
+    }
+
     /// Whether the field is a threshold variable.
     pub fn is_threshold(&self) -> bool {
         matches!(self.meaning, Meaning::Threshold(_))
@@ -201,6 +244,15 @@ impl Step {
 }
 
 impl Theory {
+    /// Whether `step` may change the value of a field.
+    pub fn changes(&self, step: &Step, field: FieldId) -> bool {
+        match self.fields[field].meaning.dependence() {
+            Dependence::Constant => false,
+            Dependence::Assigned => step.updates.contains_key(&field),
+            Dependence::Derived(sources) => sources.into_iter().any(|source| self.changes(step, source)),
+        }
+    }
+
     /// Returns the component type of a sort, unless it is an opaque or ordered type.
     pub fn component_type(&self, sort: SortId) -> Option<TypeId> {
         (sort.index() < self.architecture.types.len()).then(|| TypeId::new(sort.index()))

@@ -15,7 +15,7 @@ use crate::codes::{errors, warnings};
 use crate::component::{
     ComponentType, PortId, State, StateId, Transition, TransitionId, Transitions, TypeId,
 };
-use crate::rule::PredicateId;
+use crate::rule::{Link, LinkId, PredicateId};
 use crate::syntax::ast::{self, ComponentItem, StateSet};
 use crate::system::System;
 
@@ -24,13 +24,15 @@ const MAX_ABBREVIATED: usize = 1_000_000;
 
 /// The component types and their symbol tables.
 #[derive(Default)]
-pub(super) struct Components<'a> {
+pub(crate) struct Components<'a> {
     /// The types in source order. A type with a duplicate name is included, but cannot be referred to.
     pub(crate) types: IndexVec<TypeId, ComponentType>,
     /// The declaration of each type.
     pub(crate) declarations: IndexVec<TypeId, &'a ast::Component>,
     /// The ports, in source order.
     pub(crate) ports: IndexVec<PortId, String>,
+    /// The links that conditions can test.
+    pub(crate) links: IndexVec<LinkId, Link>,
     /// The types by name.
     pub(crate) type_named: FxHashMap<&'a str, TypeId>,
     /// The ports by name, with the span of their first occurrence.
@@ -80,8 +82,12 @@ pub(super) fn lower_components<'a>(model: &'a ast::Model, report: &mut Report) -
 impl<'a> Components<'a> {
     /// Builds the symbol tables of a lowered system. `declarations` and `offers` remain empty.
     pub(crate) fn of_system(system: &'a System) -> Self {
-        let mut components =
-            Components { types: system.types.clone(), ports: system.ports.clone(), ..Components::default() };
+        let mut components = Components {
+            types: system.types.clone(),
+            ports: system.ports.clone(),
+            links: system.links.clone(),
+            ..Components::default()
+        };
         for (id, component) in system.types.enumerate() {
             components.type_named.insert(&component.name, id);
             for (state, definition) in component.states.enumerate() {
@@ -242,7 +248,7 @@ impl<'a> Components<'a> {
     }
 
     /// Resolves a set of states to a list in ascending order.
-    pub(crate) fn resolve_set(&self, id: TypeId, set: &StateSet, report: &mut Report) -> Vec<StateId> {
+    pub(super) fn resolve_set(&self, id: TypeId, set: &StateSet, report: &mut Report) -> Vec<StateId> {
         let names = match set {
             StateSet::All(_) => return self.types[id].states.indices().collect(),
             StateSet::Names(names) => names,
@@ -267,7 +273,7 @@ impl<'a> Components<'a> {
     }
 
     /// Looks up the state `name` in a type, and reports an error if there is none.
-    pub(crate) fn state_of(&self, id: TypeId, name: &Ident, report: &mut Report) -> Option<StateId> {
+    pub(super) fn state_of(&self, id: TypeId, name: &Ident, report: &mut Report) -> Option<StateId> {
         let found = self.state_in.get(&(id, name.text.as_str())).copied();
         // A type without states has already been reported.
         if found.is_none() && !self.types[id].states.is_empty() {
@@ -304,7 +310,7 @@ impl<'a> Components<'a> {
 }
 
 /// Returns the states that a statement declares.
-pub(super) fn states_of(item: &ComponentItem) -> &[Ident] {
+pub(crate) fn states_of(item: &ComponentItem) -> &[Ident] {
     match item {
         ComponentItem::States(names) => names,
         _ => &[],

@@ -1,24 +1,21 @@
 //! Drafts: rules whose names are resolved, but which may still be invalid.
 
-use paramcheck_text::define_index;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::Purpose;
 use super::component::Components;
 use crate::component::{PortId, StateId, TypeId};
 use crate::quantified_interaction::{Quantified, Quantifier, Region, Side};
-use crate::rule::{PatternGroupId, PredicateId, RuleId, VariableId};
+use crate::rule::{AppliedLink, LinkId, PatternGroupId, PredicateId, RuleId, VariableId};
 use crate::syntax::ast;
 
-define_index! {
-    /// The index of a link.
-    pub(crate) struct LinkId;
-}
-
 /// The whole model except its properties, with names resolved.
-pub(super) struct Draft<'a> {
+pub(crate) struct Draft<'a> {
+    /// The use of the resulting system.
+    pub(crate) purpose: Purpose,
     /// The component types.
     pub(crate) components: Components<'a>,
     /// The pattern groups, including empty ones.
@@ -36,7 +33,7 @@ pub(super) struct Draft<'a> {
 }
 
 /// A predicate that has at least one rule.
-pub(super) struct PredicateDraft<'a> {
+pub(crate) struct PredicateDraft<'a> {
     /// The name in the head of its first rule.
     pub(crate) head: &'a Ident,
     /// The number of parameters in its first rule.
@@ -48,7 +45,7 @@ pub(super) struct PredicateDraft<'a> {
 }
 
 /// One alternative of a rule.
-pub(super) struct RuleDraft<'a> {
+pub(crate) struct RuleDraft<'a> {
     /// The predicate that the rule rewrites.
     pub(crate) head: PredicateId,
     /// The source rule that contains this alternative.
@@ -65,11 +62,13 @@ pub(super) struct RuleDraft<'a> {
     pub(crate) interactions: Vec<InteractionDraft>,
     /// The patterns, with links expanded and duplicates removed.
     pub(crate) patterns: Vec<PatternDraft<'a>>,
+    /// The applications of links, with duplicates removed.
+    pub(crate) links: Vec<AppliedLink>,
 }
 
 /// A variable of a rule or a parameter of a link.
 #[derive(Clone, Copy)]
-pub(super) struct VariableDraft<'a> {
+pub(crate) struct VariableDraft<'a> {
     /// The name at the binding site, or at the first use of an unbound variable.
     pub(crate) name: &'a Ident,
     /// Whether the variable is a parameter or is bound by `new`.
@@ -77,7 +76,7 @@ pub(super) struct VariableDraft<'a> {
 }
 
 /// An atom of a rule.
-pub(super) struct AtomDraft<'a> {
+pub(crate) struct AtomDraft<'a> {
     /// The component type or predicate that the atom refers to.
     pub(crate) target: Target,
     /// The arguments.
@@ -89,7 +88,7 @@ pub(super) struct AtomDraft<'a> {
 }
 
 /// The definition that an atom refers to.
-pub(super) enum Target {
+pub(crate) enum Target {
     /// A component type, with the possible initial states of the component.
     Instance(TypeId, Vec<StateId>),
     /// A predicate.
@@ -100,7 +99,7 @@ pub(super) enum Target {
 
 /// An interaction.
 #[derive(Clone)]
-pub(super) struct InteractionDraft {
+pub(crate) struct InteractionDraft {
     /// The named participants.
     pub(crate) participants: Vec<Participant>,
     /// The `all` and `some` participants.
@@ -113,7 +112,7 @@ pub(super) struct InteractionDraft {
 
 /// A named participant of an interaction: a port applied to a variable.
 #[derive(Clone, Copy)]
-pub(super) struct Participant {
+pub(crate) struct Participant {
     /// The port.
     pub(crate) port: PortId,
     /// The variable.
@@ -126,7 +125,7 @@ pub(super) struct Participant {
 
 /// A quantified participant.
 #[derive(Clone)]
-pub(super) struct QuantifiedDraft {
+pub(crate) struct QuantifiedDraft {
     /// `all` or `some`.
     pub(crate) quantifier: Quantifier,
     /// The port.
@@ -141,7 +140,7 @@ pub(super) struct QuantifiedDraft {
 
 /// A [`Region`] whose side refers to a variable instead of an atom, because a link has no atoms.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(super) enum RegionDraft {
+pub(crate) enum RegionDraft {
     /// The positions of the atoms, in ascending order.
     In(Vec<usize>),
     /// `left of x within P`
@@ -186,7 +185,7 @@ pub(super) fn predicates_by_name(model: &ast::Model) -> FxHashMap<&str, Predicat
 
 /// A pattern.
 #[derive(Clone)]
-pub(super) struct PatternDraft<'a> {
+pub(crate) struct PatternDraft<'a> {
     /// The group that the pattern belongs to.
     pub(crate) group: PatternGroupId,
     /// The conditions, which must all hold at once.
@@ -197,7 +196,7 @@ pub(super) struct PatternDraft<'a> {
 
 /// A condition of a pattern: a state applied to a variable.
 #[derive(Clone, Copy)]
-pub(super) struct Condition<'a> {
+pub(crate) struct Condition<'a> {
     /// The component type before the dot, if any.
     pub(crate) component: Option<TypeId>,
     /// The name of a state of that type, or of any type if there is no qualifier.
@@ -211,7 +210,7 @@ pub(super) struct Condition<'a> {
 }
 
 /// The pattern groups that occur in the model, in source order.
-pub(super) struct Groups<'a> {
+pub(crate) struct Groups<'a> {
     /// The name of each group and the span of its first occurrence.
     pub(crate) groups: IndexVec<PatternGroupId, (&'a str, Span)>,
     /// The groups by name.

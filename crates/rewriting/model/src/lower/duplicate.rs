@@ -14,7 +14,7 @@ use rustc_hash::FxHasher;
 use super::draft::{Draft, RegionDraft, RuleDraft, Target};
 use crate::component::{PortId, StateId, TypeId};
 use crate::quantified_interaction::{Quantified, Region};
-use crate::rule::{PatternGroupId, PredicateId, VariableId};
+use crate::rule::{LinkId, PatternGroupId, PredicateId, VariableId};
 
 /// The number of rounds of color refinement.
 const ROUNDS: usize = 3;
@@ -26,6 +26,7 @@ pub(super) struct Canonical<'a> {
     atoms: Vec<(AtomKey, Vec<usize>)>,
     interactions: Vec<InteractionForm>,
     patterns: Vec<PatternForm<'a>>,
+    links: Vec<(LinkId, Vec<usize>)>,
 }
 
 /// An interaction with numbered variables and atoms.
@@ -65,6 +66,8 @@ pub(super) fn canonical<'a>(rule: &RuleDraft<'a>, is_ordered: bool) -> Canonical
         order.sort_by_key(|&atom| (&atoms[atom].0, &atoms[atom].1));
     }
     let atoms: Vec<_> = order.iter().map(|&atom| atoms[atom].clone()).collect();
+
+    // Number the variables by their first occurrence.
     let mut numbers: IndexVec<VariableId, usize> = rule.variables.iter().map(|_| usize::MAX).collect();
     let parameters = rule.variables.indices().take(rule.parameter_count);
     let in_atoms = atoms.iter().flat_map(|(_, _, arguments)| arguments.iter().copied());
@@ -78,6 +81,7 @@ pub(super) fn canonical<'a>(rule: &RuleDraft<'a>, is_ordered: bool) -> Canonical
     let atoms = atoms
         .into_iter()
         .map(|(key, _, arguments)| (key, arguments.iter().map(|&argument| numbers[argument]).collect()));
+
     let mut interactions: Vec<InteractionForm> = rule
         .interactions
         .iter()
@@ -91,6 +95,7 @@ pub(super) fn canonical<'a>(rule: &RuleDraft<'a>, is_ordered: bool) -> Canonical
         })
         .collect();
     interactions.sort_unstable();
+
     let mut patterns: Vec<PatternForm> = rule
         .patterns
         .iter()
@@ -101,7 +106,12 @@ pub(super) fn canonical<'a>(rule: &RuleDraft<'a>, is_ordered: bool) -> Canonical
         })
         .collect();
     patterns.sort_unstable();
-    Canonical { head: rule.head, atoms: atoms.collect(), interactions, patterns }
+
+    let mut links = Vec::new();
+    for applied in &rule.links {
+        links.push((applied.link, applied.arguments.iter().map(|argument| numbers[*argument]).collect()));
+    }
+    Canonical { head: rule.head, atoms: atoms.collect(), interactions, patterns, links: sorted(links) }
 }
 
 /// Renumbers the atoms in a region according to `order`. A region with a side needs no change, because its

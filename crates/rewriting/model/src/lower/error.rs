@@ -11,14 +11,14 @@ use rustc_hash::FxHashMap;
 
 use super::component::Components;
 use super::draft::{Draft, FORBIDDEN, forbids, group_name};
-use super::exclusion::excluding;
 use super::link::{report_cycle, used_first};
 use super::names::{Report, defined_twice, listed, with_help};
 use super::resolve::find_places;
 use super::wsks::{lower_arrangement, lower_wsks};
-use crate::codes::{errors, warnings};
+use crate::codes::errors;
 use crate::component::{StateId, TypeId};
 use crate::error::{Comparison, Count, ErrorFormula, NamedError};
+use crate::lint::exclusion;
 use crate::syntax::ast::{self, CountTerm, ErrorExpression};
 use crate::system::System;
 
@@ -154,7 +154,7 @@ fn definitions<'a>(
 
 /// Whether `name` is the name of a built-in error condition.
 pub(super) fn is_reserved(name: &str) -> bool {
-    [DEADLOCK, CRITICAL, FORBIDDEN].contains(&name)
+    [DEADLOCK, CRITICAL, FORBIDDEN, "true", "false"].contains(&name)
 }
 
 /// Reports an error if the name of a separately given property is reserved or already defined in `system`.
@@ -179,7 +179,8 @@ pub(super) fn check_name(name: &Ident, report: &mut Report) {
     let help = match name.text.as_str() {
         DEADLOCK => "`deadlock` is built in and needs no definition",
         CRITICAL => "write `critical s, t;`, or choose another name",
-        _ => "`forbidden` refers to all unnamed `forbid` patterns; choose another name",
+        FORBIDDEN => "`forbidden` refers to all unnamed `forbid` patterns; choose another name",
+        _ => "choose another name",
     };
     report.add(
         Diagnostic::new(
@@ -347,7 +348,7 @@ impl Lowerer<'_, '_, '_> {
             ErrorExpression::And(parts) => {
                 let lowered = self.parts(parts, depth, ErrorFormula::And, report)?;
                 if let ErrorFormula::And(formulas) = &lowered.formula {
-                    warn_of_exclusion(parts, formulas, report);
+                    report.extend(exclusion::contradiction(parts, formulas));
                 }
                 Some(lowered)
             }
@@ -424,14 +425,7 @@ impl Lowerer<'_, '_, '_> {
     /// Lowers a comparison.
     fn count(&self, count: &ast::Count, report: &mut Report) -> Option<ErrorFormula> {
         let weights = self.sum(&count.terms, report)?;
-        if let Some(holds) = constant(count.comparison, count.bound, weights.values().copied()) {
-            report.add(Diagnostic::new(
-                &warnings::CONSTANT_COMPARISON,
-                format!("this comparison is always {holds}"),
-                count.span,
-                if holds { "always true" } else { "always false" },
-            ));
-        }
+        report.extend(exclusion::constant_comparison(count, weights.values().copied()));
         let weights = weights.into_iter().map(|((component, state), weight)| (component, state, weight));
         Some(ErrorFormula::Count(Count {
             weights: weights.collect(),
@@ -482,41 +476,8 @@ impl Lowerer<'_, '_, '_> {
     }
 }
 
-/// Returns the truth value of a comparison if it is the same for all counts with these weights.
-fn constant(comparison: Comparison, bound: u64, weights: impl Iterator<Item = u64>) -> Option<bool> {
-    let divisor = weights.fold(0, gcd);
-    let is_hit = bound.is_multiple_of(divisor);
-    match comparison {
-        Comparison::AtLeast if bound == 0 => Some(true),
-        Comparison::Less if bound == 0 => Some(false),
-        Comparison::Equal if !is_hit => Some(false),
-        Comparison::NotEqual if !is_hit => Some(true),
-        _ => None,
-    }
-}
-
-/// Returns the greatest common divisor.
-fn gcd(mut a: u64, mut b: u64) -> u64 {
-    while b != 0 {
-        (a, b) = (b, a % b);
-    }
-    a
-}
-
-/// Warns if operands of a conjunction contradict each other, so that no global state satisfies it.
-fn warn_of_exclusion(parts: &[ErrorExpression], formulas: &[ErrorFormula], report: &mut Report) {
-    let Some(positions) = excluding(formulas) else { return };
-    let mut spans = positions.iter().filter_map(|&position| span_of(parts.get(position)?));
-    let Some(first) = spans.next() else { return };
-    let message = "these conditions contradict each other";
-    let diagnostic = Diagnostic::new(&warnings::EXCLUDED, message, first, "this condition");
-    let diagnostic = spans
-        .fold(diagnostic, |diagnostic, span| diagnostic.label(span, "cannot hold together with this one"));
-    report.add(diagnostic.help("no state satisfies the conjunction, so it is trivially unreachable"));
-}
-
 /// Returns a representative span of a formula.
-fn span_of(expression: &ErrorExpression) -> Option<Span> {
+pub(crate) fn span_of(expression: &ErrorExpression) -> Option<Span> {
     let mut expression = expression;
     loop {
         match expression {

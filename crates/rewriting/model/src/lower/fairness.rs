@@ -10,7 +10,7 @@ use rustc_hash::FxHashSet;
 use super::component::Components;
 use super::names::{Report, listed, with_help};
 use super::resolve::{find_places, find_type};
-use crate::codes::{errors, warnings};
+use crate::codes::errors;
 use crate::component::{PortId, Transition, TransitionId, TypeId};
 use crate::live::fairness::{Declared, Grouping, Subject};
 use crate::live::print::declaration;
@@ -37,7 +37,7 @@ pub struct Declarations<'a> {
     entries: BTreeMap<Subject, &'a FairItem>,
 }
 
-fn declarations(model: &Model) -> impl Iterator<Item = &FairnessDeclaration> {
+pub(crate) fn declarations(model: &Model) -> impl Iterator<Item = &FairnessDeclaration> {
     model
         .items
         .iter()
@@ -363,20 +363,6 @@ fn internal(
         Diagnostic::new(&errors::NO_INTERNAL_TRANSITION, message, item.span(), "matches no transition");
     report.add(with_help(diagnostic, all.iter().find_map(port).map(help)));
     None
-}
-
-/// Returns a warning if a model declares fairness but has no liveness property.
-pub fn unused(model: &Model) -> Option<Diagnostic> {
-    let first = declarations(model).next()?;
-    let message = "fairness is declared, but the model has no liveness property";
-    let warning = Diagnostic::new(
-        &warnings::FAIRNESS_UNUSED,
-        message,
-        first.span,
-        "has no effect on safety properties",
-    );
-    let is_used = model.items.iter().any(|item| matches!(item, Item::Liveness(_) | Item::Response(_)));
-    (!is_used).then(|| warning.help("add a liveness property, such as `live served = waits ~> holds;`"))
 }
 
 /// Looks up a port by name, in the given type or in all types. Returns `None` after reporting an unknown

@@ -5,6 +5,7 @@ use paramcheck_text::index::IndexVec;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
+use super::Purpose;
 use super::draft::{AtomDraft, Draft, Participant, PatternDraft, RuleDraft, Target};
 use super::duplicate;
 use super::names::Report;
@@ -20,10 +21,11 @@ use crate::rule::{
     Atom, InstanceAtom, Interaction, Ownership, Parameter, Pattern, Predicate, PredicateAtom, PredicateId,
     Rule, RuleId, Variable,
 };
+use crate::syntax::ast;
 use crate::system::System;
 
 /// The results of the earlier passes.
-pub(super) struct Findings<'f, 'a> {
+pub(crate) struct Findings<'f, 'a> {
     /// The drafted rules.
     pub(crate) draft: &'f Draft<'a>,
     /// The productive and the reachable predicates.
@@ -39,7 +41,7 @@ pub(super) struct Findings<'f, 'a> {
 /// Builds the system if no error has been reported. Duplicate rules are dropped with a warning.
 pub(super) fn finish(
     findings: &Findings,
-    order: super::AtomOrder,
+
     named: Vec<NamedError>,
     lives: Vec<NamedLiveness>,
     fairness: Fairness,
@@ -49,9 +51,11 @@ pub(super) fn finish(
     let root = draft.root.filter(|_| !report.has_errors())?;
     let mut predicates = findings.predicates();
     let mut rules = IndexVec::new();
-    let is_ordered = order == super::AtomOrder::Significant
+    let is_architecture = draft.purpose == Purpose::Architecture;
+    let is_ordered = is_architecture
         || duplicate::is_ordered(draft)
         || named.iter().any(|error| error.formula.relations().contains(&Relation::Left));
+
     let mut reordered_duplicate = None;
     let mut seen = FxHashMap::default();
     let mut ordinals: FxHashMap<PredicateId, usize> = FxHashMap::default();
@@ -60,7 +64,10 @@ pub(super) fn finish(
         let ordinal = ordinals.entry(rule.head).or_default();
         *ordinal += 1;
         let label = format!("{}.{ordinal}", predicates[rule.head].name);
-        if let Some(first) = seen.insert(duplicate::canonical(rule, is_ordered), id) {
+
+        // An architecture lacks the initial values, which may distinguish two rules.
+        let is_complete = !(is_architecture && rule.body.atoms.iter().any(ast::Atom::has_brackets));
+        if is_complete && let Some(first) = seen.insert(duplicate::canonical(rule, is_ordered), id) {
             let span = rule_span(rule);
             let first_span = rule_span(&draft.rules[first]);
             let message = format!("duplicate rule for `{}`", draft.predicates[rule.head].head.text);
@@ -74,6 +81,7 @@ pub(super) fn finish(
         let predicate: &mut Predicate = &mut predicates[rule.head];
         predicate.rules.push(rules.push(findings.rule(id, rule, label)));
     }
+
     findings.reject_explosions(report);
     if report.has_errors() {
         return None;
@@ -81,6 +89,7 @@ pub(super) fn finish(
     Some(System {
         types: draft.components.types.clone(),
         ports: draft.components.ports.clone(),
+        links: draft.components.links.clone(),
         predicates,
         rules,
         root,
@@ -172,6 +181,7 @@ impl Findings<'_, '_> {
             atoms: rule.atoms.iter().map(atom).map(resolved).collect(),
             interactions: interactions.collect(),
             patterns: patterns.map(|(pattern, matches)| finish_pattern(pattern, matches)).collect(),
+            links: rule.links.clone(),
         }
     }
 }

@@ -12,22 +12,14 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
+use super::Purpose;
 use super::component::Components;
-use super::draft::{Groups, InteractionDraft, LinkId, PatternDraft, RegionDraft, predicates_by_name};
+use super::draft::{Groups, InteractionDraft, PatternDraft, RegionDraft, predicates_by_name};
 use super::names::{Report, defined_twice};
 use super::resolve::{Collector, LinkUse, Resolved, Resolver, Scope};
 use crate::codes::errors;
-use crate::rule::{NamedLink, PredicateId, VariableId};
+use crate::rule::{AppliedLink, LinkId, NamedLink, PredicateId, VariableId};
 use crate::syntax::ast;
-
-/// The character that distinguishes the names of marker ports, which encode links and initial values in the
-/// architecture of a protocol. No name in a model can contain it.
-pub const MARKER: char = '.';
-
-/// Returns the name of the marker port for the parameter of `link` at `position`, counted from 0.
-pub fn link_marker(link: &str, position: usize) -> String {
-    format!("{link}{MARKER}{}", position + 1)
-}
 
 /// The maximum total number of participants that all link uses may expand to.
 const MAX_EXPANSION: usize = 2_000_000;
@@ -37,7 +29,9 @@ const MAX_EXPANSION: usize = 2_000_000;
 type Place<'a> = (&'a mut VariableId, &'a mut Span, &'a mut Option<Span>);
 
 /// The links of a model.
-pub(super) struct Links<'a> {
+pub(crate) struct Links<'a> {
+    /// The use of the resulting system.
+    pub(crate) purpose: Purpose,
     /// The links by name.
     pub(crate) named: FxHashMap<&'a str, LinkId>,
     /// The link declarations, excluding those with a duplicate name.
@@ -52,13 +46,14 @@ pub(super) struct Links<'a> {
 
 /// The expansion of a link, in terms of its parameters.
 #[derive(Default)]
-pub(super) struct Expanded<'a> {
+pub(crate) struct Expanded<'a> {
     interactions: Vec<InteractionDraft>,
     patterns: Vec<PatternDraft<'a>>,
+    links: Vec<AppliedLink>,
 }
 
 /// The remaining number of participants that links may expand to.
-pub(super) struct Budget {
+pub(crate) struct Budget {
     left: usize,
 }
 
@@ -72,6 +67,7 @@ impl Budget {
 /// Finds and expands all links.
 pub(super) fn expand_links<'a>(
     model: &'a ast::Model,
+    purpose: Purpose,
     components: &Components<'a>,
     groups: &Groups<'a>,
     budget: &mut Budget,
@@ -88,6 +84,7 @@ pub(super) fn expand_links<'a>(
         })
         .collect();
     let mut links = Links {
+        purpose,
         expanded: declarations.iter().map(|_| Expanded::default()).collect(),
         named,
         declarations,
@@ -229,12 +226,16 @@ impl<'a> Links<'a> {
             self.collect(&link.interactions, &link.forbids, resolver, &mut scope, budget, report);
         let unused = scope.unused().map(|name| (id, name));
         self.unused_parameters.extend(unused);
-        self.expanded[id] = Expanded { interactions: collector.interactions, patterns: collector.patterns };
+        self.expanded[id] = Expanded {
+            interactions: collector.interactions,
+            patterns: collector.patterns,
+            links: collector.links,
+        };
     }
 
     /// Resolves interactions and patterns, and expands the links in them. Also returns the links that were
     /// used.
-    pub(crate) fn collect(
+    pub(super) fn collect(
         &self,
         interactions: &'a [ast::Interaction],
         forbids: &'a [ast::Forbid],
@@ -251,6 +252,9 @@ impl<'a> Links<'a> {
                 Some(Resolved::Use(link_use)) => {
                     used_links.push(link_use.link);
                     self.insert(&link_use, &mut collector, budget, report);
+                    if self.purpose == Purpose::Architecture {
+                        self.relate(&link_use, &mut collector, budget, report);
+                    }
                 }
                 None => {}
             }
@@ -341,6 +345,41 @@ impl<'a> Links<'a> {
                 .label(first, "substituted here")
                 .label(second, "and here"),
             );
+        }
+    }
+
+    /// Records that a link, and the links inside it, hold for the arguments of a use.
+    fn relate(
+        &self,
+        link_use: &LinkUse,
+        collector: &mut Collector<'a>,
+        budget: &mut Budget,
+        report: &mut Report,
+    ) {
+        let LinkUse { link, arguments, span } = link_use;
+        if !arguments.iter().all_unique() {
+            let message =
+                format!("link `{}` relates a component to itself", self.declarations[*link].name.text);
+            let error = Diagnostic::new(
+                &errors::REPEATED_VARIABLE,
+                message,
+                *span,
+                "the same variable is passed twice",
+            );
+            return report
+                .add(error.help("in a model with variables, the arguments of a link must be distinct"));
+        }
+
+        if !arguments.is_empty() {
+            collector.add_link(AppliedLink { link: *link, arguments: arguments.clone() }, *span, report);
+        }
+        for inner in &self.expanded[*link].links {
+            if budget.left < inner.arguments.len() {
+                return self.too_large(link_use, budget, report);
+            }
+            budget.left -= inner.arguments.len();
+            let arguments = inner.arguments.iter().map(|parameter| arguments[parameter.index()]).collect();
+            collector.add_link(AppliedLink { link: inner.link, arguments }, *span, report);
         }
     }
 

@@ -1,20 +1,20 @@
-//! Lowers liveness properties: resolves their states, and warns about vacuous properties.
+//! Lowers liveness properties by resolving their states.
 
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::graph;
 use paramcheck_text::source::Span;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashMap;
 
 use super::component::Components;
 use super::draft::Draft;
 use super::error::{check_external_name, check_name, is_reserved};
 use super::names::Report;
 use super::resolve::{find_places, find_type};
-use crate::codes::{errors, warnings};
-use crate::component::{PortId, StateId, TypeId};
+use crate::codes::errors;
+use crate::component::TypeId;
+use crate::lint;
 use crate::live::{Liveness, NamedLiveness, Places};
 use crate::syntax::ast::live::{Form, LivenessDefinition, States};
 use crate::syntax::ast::{Item, Model};
@@ -35,14 +35,15 @@ pub fn lower_live(
     check_external_name(system, &definition.name, &mut report);
     match named(&Components::of_system(system), definition, &mut report) {
         Some(live) if !report.has_errors() => {
-            warn_of(definition, &live.form, &entered(system), &mut report);
-            Ok((live, report.into_diagnostics()))
+            let mut warnings = report.into_diagnostics();
+            warnings.extend(lint::live::vacuous(system, [(definition, &live)]));
+            Ok((live, warnings))
         }
         _ => Err(report.into_diagnostics()),
     }
 }
 
-fn definitions(model: &Model) -> impl Iterator<Item = &LivenessDefinition> {
+pub(crate) fn definitions(model: &Model) -> impl Iterator<Item = &LivenessDefinition> {
     model.items.iter().filter_map(|item| if let Item::Liveness(live) = item { Some(live) } else { None })
 }
 
@@ -126,7 +127,7 @@ fn never_served(component: &str, definition: &LivenessDefinition) -> Diagnostic 
     )
 }
 
-fn span_of(side: &[States]) -> Span {
+pub(crate) fn span_of(side: &[States]) -> Span {
     Span::covering(side.iter().map(States::span))
 }
 
@@ -142,66 +143,4 @@ fn places(components: &Components, side: &[States], report: &mut Report) -> Opti
     });
     let each: Option<Vec<Places>> = each.collect_vec().into_iter().collect();
     Some(each?.into_iter().flatten().sorted().dedup().collect())
-}
-
-/// Warns about response properties that hold vacuously.
-pub(super) fn warn(model: &Model, system: &System, report: &mut Report) {
-    if system.lives.is_empty() {
-        return;
-    }
-    let entered = entered(system);
-    for (definition, live) in definitions(model).zip(&system.lives) {
-        warn_of(definition, &live.form, &entered, report);
-    }
-}
-
-fn warn_of(
-    definition: &LivenessDefinition,
-    live: &Liveness,
-    entered: &FxHashSet<(TypeId, StateId)>,
-    report: &mut Report,
-) {
-    let (Liveness::Response { from, to } | Liveness::ResponseBySome { from, to }) = live else { return };
-    let name = &definition.name.text;
-    let help = "the property holds regardless of how the system behaves";
-    if from.iter().all(|place| to.binary_search(place).is_ok()) {
-        let message = format!("`{name}` holds trivially: every waiting state is also a target state");
-        let label = "includes every waiting state";
-        report.add(
-            Diagnostic::new(&warnings::SERVED_AT_ONCE, message, span_of(&definition.to), label).help(help),
-        );
-    } else if !definition.from.is_empty() && !from.iter().any(|place| entered.contains(place)) {
-        let verb = if definition.from.len() == 1 { "is" } else { "are" };
-        let states = definition.from.iter().join("`, `");
-        let message = format!("`{name}` holds vacuously: `{states}` {verb} never entered");
-        let label = "not reachable by any transition that can fire";
-        report.add(
-            Diagnostic::new(&warnings::VACUOUS_LEADS_TO, message, span_of(&definition.from), label)
-                .help(help),
-        );
-    }
-}
-
-/// Returns the states that are reachable in the graph of each component type, using internal transitions and
-/// the ports that occur in interactions.
-fn entered(system: &System) -> FxHashSet<(TypeId, StateId)> {
-    let rules = || system.rules.iter().filter(|rule| system.predicates[rule.head].is_reachable);
-    let mut used: FxHashSet<PortId> = FxHashSet::default();
-    for interaction in rules().flat_map(|rule| &rule.interactions) {
-        used.extend(interaction.participants.iter().map(|&(port, _)| port));
-        used.extend(interaction.quantified.iter().map(|part| part.port));
-    }
-    let mut successors: FxHashMap<_, Places> = FxHashMap::default();
-    for (id, component) in system.types.enumerate() {
-        for transition in component
-            .transitions
-            .iter()
-            .filter(|transition| transition.port.is_none_or(|port| used.contains(&port)))
-        {
-            successors.entry((id, transition.from)).or_default().push((id, transition.to));
-        }
-    }
-    let atoms = rules().flat_map(|rule| rule.instance_atoms());
-    let starts = atoms.flat_map(|atom| atom.initial.iter().map(|&state| (atom.component, state)));
-    graph::reachable(starts, |place| successors.get(&place).into_iter().flatten().copied())
 }

@@ -35,6 +35,13 @@ impl Report {
         self.diagnostics.push(diagnostic);
     }
 
+    /// Adds several diagnostics.
+    pub(crate) fn extend(&mut self, diagnostics: impl IntoIterator<Item = Diagnostic>) {
+        for diagnostic in diagnostics {
+            self.add(diagnostic);
+        }
+    }
+
     /// Whether some diagnostic is an error.
     pub(crate) fn has_errors(&self) -> bool {
         self.has_errors

@@ -25,7 +25,7 @@ use crate::rule::{PredicateId, RuleId, VariableId};
 const SHOWN_ATOMS: usize = 4;
 
 /// The result of ownership inference.
-pub(super) struct Owners {
+pub(crate) struct Owners {
     /// The ownership of the parameters.
     pub(crate) parameters: Parameters,
     /// For each rule and variable, the position of the atom that creates the component.
@@ -33,7 +33,7 @@ pub(super) struct Owners {
 }
 
 /// The ownership of all parameters, indexed by predicate and position.
-pub(super) struct Parameters {
+pub(crate) struct Parameters {
     /// A rule that creates the parameter's component, if the parameter is owned.
     owned: IndexVec<PredicateId, Vec<Option<RuleId>>>,
     /// An invalid rule on which the ownership of the parameter depends, if any.

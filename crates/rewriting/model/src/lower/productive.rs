@@ -14,7 +14,7 @@ use crate::rule::{PredicateId, RuleId};
 const SHOWN_RULES: usize = 6;
 
 /// The productive and the reachable predicates.
-pub(super) struct Derivable {
+pub(crate) struct Derivable {
     /// Whether each predicate derives a finite tree.
     pub(crate) is_productive: Predicates,
     /// Whether each predicate is reachable from the root predicate. None is if there is no root.
@@ -22,10 +22,10 @@ pub(super) struct Derivable {
 }
 
 /// A set of predicates.
-pub(super) type Predicates = IndexVec<PredicateId, bool>;
+pub(crate) type Predicates = IndexVec<PredicateId, bool>;
 
 /// Returns the position and the predicate of each predicate atom in a rule.
-pub(super) fn calls(rule: &RuleDraft) -> impl Iterator<Item = (usize, PredicateId)> {
+pub(crate) fn calls(rule: &RuleDraft) -> impl Iterator<Item = (usize, PredicateId)> {
     rule.atoms.iter().enumerate().filter_map(|(position, atom)| match atom.target {
         Target::Predicate(callee) => Some((position, callee)),
         _ => None,
@@ -33,12 +33,12 @@ pub(super) fn calls(rule: &RuleDraft) -> impl Iterator<Item = (usize, PredicateI
 }
 
 /// Returns the predicates that occur in the rules of `head`.
-pub(super) fn callees(draft: &Draft, head: PredicateId) -> impl Iterator<Item = PredicateId> {
+pub(crate) fn callees(draft: &Draft, head: PredicateId) -> impl Iterator<Item = PredicateId> {
     draft.predicates[head].rules.iter().flat_map(|&rule| calls(&draft.rules[rule])).map(|(_, callee)| callee)
 }
 
 /// Returns the predicates that are reachable from `starts` along `next`, including `starts`.
-pub(super) fn reached<I: Iterator<Item = PredicateId>>(
+pub(crate) fn reached<I: Iterator<Item = PredicateId>>(
     draft: &Draft,
     starts: impl IntoIterator<Item = PredicateId>,
     next: impl Fn(PredicateId) -> I,

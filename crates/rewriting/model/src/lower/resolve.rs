@@ -9,14 +9,14 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::component::Components;
 use super::draft::{
-    Condition, Groups, InteractionDraft, LinkId, Participant, PatternDraft, RegionDraft, VariableDraft,
+    Condition, Groups, InteractionDraft, Participant, PatternDraft, RegionDraft, VariableDraft,
 };
 use super::names::{Report, counted, listed, with_help};
 use crate::codes::{errors, warnings};
 use crate::component::{PortId, TypeId};
 use crate::live::Places;
 use crate::quantified_interaction::Quantifier;
-use crate::rule::{PatternGroupId, PredicateId, VariableId};
+use crate::rule::{AppliedLink, LinkId, PatternGroupId, PredicateId, VariableId};
 use crate::syntax::ast;
 
 mod quantified;
@@ -437,6 +437,9 @@ pub(super) struct Collector<'a> {
     pub(crate) interactions: Vec<InteractionDraft>,
     /// The patterns.
     pub(crate) patterns: Vec<PatternDraft<'a>>,
+    /// The applications of links.
+    pub(crate) links: Vec<AppliedLink>,
+    seen_links: FxHashMap<AppliedLink, Span>,
     seen: FxHashMap<InteractionKey, Span>,
     seen_patterns: FxHashMap<PatternKey<'a>, Span>,
     warned: Option<Span>,
@@ -477,6 +480,17 @@ impl<'a> Collector<'a> {
             None => {
                 self.seen_patterns.insert((pattern.group, conditions), pattern.span);
                 self.patterns.push(pattern);
+            }
+        }
+    }
+
+    /// Adds the application of a link, or warns if it is a duplicate.
+    pub(crate) fn add_link(&mut self, applied: AppliedLink, span: Span, report: &mut Report) {
+        match self.seen_links.get(&applied) {
+            Some(&first) => self.warn("link", span, first, false, report),
+            None => {
+                self.seen_links.insert(applied.clone(), span);
+                self.links.push(applied);
             }
         }
     }

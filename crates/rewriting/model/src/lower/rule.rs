@@ -5,6 +5,7 @@ use paramcheck_text::index::IndexVec;
 use paramcheck_text::reading::Ident;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::Purpose;
 use super::component::{Components, set_span};
 use super::draft::{AtomDraft, Draft, Groups, PredicateDraft, RuleDraft, Target, predicates_by_name};
 use super::link::{Budget, Links};
@@ -25,6 +26,7 @@ pub(super) fn draft_rules<'a>(
     report: &mut Report,
 ) -> Draft<'a> {
     let mut draft = Draft {
+        purpose: links.purpose,
         components,
         groups,
         predicates: IndexVec::new(),
@@ -86,6 +88,7 @@ pub(super) fn draft_rules<'a>(
                 atoms,
                 interactions: collector.interactions,
                 patterns: collector.patterns,
+                links: collector.links,
             });
             draft.used_links.extend(used_links);
             draft.predicates[head].rules.push(id);
@@ -248,7 +251,9 @@ impl<'a> Draft<'a> {
 
     /// Returns the possible initial states of an atom's component, in ascending order.
     fn initial(&self, component: TypeId, atom: &ast::Atom, report: &mut Report) -> Vec<StateId> {
-        if let Some(set) = &atom.initial {
+        if let Some(set) = &atom.initial
+            && self.purpose == Purpose::System
+        {
             return self.components.resolve_set(component, set, report);
         }
         let definition = &self.components.types[component];

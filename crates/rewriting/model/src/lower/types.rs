@@ -30,7 +30,7 @@ const SHOWN_TYPES: usize = 5;
 type TypeSet = BTreeMap<TypeId, Span>;
 
 /// The types of variables and parameters.
-pub(super) struct Types {
+pub(crate) struct Types {
     /// The flow graph node of each predicate's first parameter.
     parameters: IndexVec<PredicateId, usize>,
     /// The flow graph node of each rule's first variable.
@@ -192,7 +192,7 @@ pub(super) fn drop_interactions_without_ports(draft: &mut Draft, types: &Types) 
 }
 
 /// The states that match a condition.
-pub(super) type Matches = Vec<(TypeId, StateId)>;
+pub(crate) type Matches = Vec<(TypeId, StateId)>;
 
 /// Checks that ports and states fit the types of their variables. Returns the matching states, indexed by
 /// rule, pattern and condition.

@@ -345,3 +345,10 @@ pub struct SystemDeclaration {
     /// The span of the item.
     pub span: Span,
 }
+
+impl Atom {
+    /// Whether the atom gives initial states or values in brackets.
+    pub fn has_brackets(&self) -> bool {
+        self.initial.is_some() || !self.values.is_empty()
+    }
+}

@@ -101,6 +101,10 @@ const LANGUAGES: [Language; 9] = [
     },
 ];
 
+/// The section headers of R-CHECK. One of them decides, because its other lines resemble many languages.
+const RCHECK_SECTIONS: [&str; 4] =
+    ["message-structure", "communication-variables", "property-variables", "receive-guard"];
+
 /// Returns the diagnostic for an unparsable text, if it appears to be in another language.
 pub(super) fn recognized(text: &str) -> Option<Diagnostic> {
     let mut counts = [0_usize; LANGUAGES.len()];
@@ -113,6 +117,10 @@ pub(super) fn recognized(text: &str) -> Option<Diagnostic> {
             return None;
         }
         let start = begin + (whole.len() - whole.trim_start().len());
+        if RCHECK_SECTIONS.iter().any(|section| line.starts_with(section)) {
+            let help = "to check an R-CHECK model, use the extension `.rcp` or pass `--language rcheck`";
+            return Some(looks_like("R-CHECK", Span::new(start, start + line.len())).help(help));
+        }
         for (number, language) in LANGUAGES.iter().enumerate() {
             if (language.has)(line, has_peers) {
                 counts[number] += 1;
@@ -124,9 +132,16 @@ pub(super) fn recognized(text: &str) -> Option<Diagnostic> {
     let most = counts.iter().copied().max().filter(|most| *most > 0)?;
     let number = counts.iter().position(|count| *count == most)?;
     let language = &LANGUAGES[number];
-    let span = first[number]?;
-    let message = format!("this is not a rewriting system: it looks like {}", language.what);
-    Some(Diagnostic::new(&OTHER_LANGUAGE, message, span, "").help(language.help))
+    Some(looks_like(language.what, first[number]?).help(language.help))
+}
+
+fn looks_like(what: &str, span: Span) -> Diagnostic {
+    Diagnostic::new(
+        &OTHER_LANGUAGE,
+        format!("this is not a rewriting system: it looks like {what}"),
+        span,
+        "",
+    )
 }
 
 /// Whether a line starts with one of these space-separated words.
@@ -162,7 +177,8 @@ mod tests {
     use crate::codes::syntax::OTHER_LANGUAGE;
     use crate::syntax::parser::parse;
 
-    const TEXTS: [(&str, &str); 15] = [
+    const TEXTS: [(&str, &str); 16] = [
+        ("R-CHECK", "message-structure: bit: bool\nagent A\n  init: x == 1\nSPEC G x == 1;\n"),
         (
             "Cubicle",
             "type state = Idle | Crit\narray A[proc] : state\nvar Turn : proc\n\ninit (z) { A[z] = Idle }\n\nunsafe (z1 z2) { A[z1] = Crit && A[z2] = Crit }\n\ntransition enter (i)\nrequires { A[i] = Idle }\n{ A[i] := Crit; }\n",

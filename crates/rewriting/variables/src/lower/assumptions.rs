@@ -14,9 +14,8 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::source::Span;
 
-use super::expression::{Lowering, Scope, constant, too_large};
+use super::expression::{Lowering, Scope, too_large};
 use super::items;
-use super::value::compared;
 use crate::codes;
 use crate::model::{Arithmetic, Expr, ExprKind, MAX_COUNT, Place, Protocol, Type, Variable, VariableId};
 
@@ -36,6 +35,7 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol) -> Lowering<()> {
         let message = format!("the model has more than {MAX_UNKNOWNS} parameters and component types");
         return spans.next().map_or(Ok(()), |span| Err(too_large(message, span)));
     }
+
     let mut scope = Scope::new(protocol);
     let mut conditions: Vec<_> =
         items!(model, Assumption).map(|item| scope.condition(&item.condition)).try_collect()?;
@@ -43,6 +43,8 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol) -> Lowering<()> {
     for condition in &conditions {
         rows.add(condition, &mut assumptions)?;
     }
+
+    // Some instance must satisfy the assumptions.
     if let Some(last) = items!(model, Assumption).next_back()
         && is_infeasible(assumptions.clone())
     {
@@ -59,12 +61,15 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol) -> Lowering<()> {
         let error = Diagnostic::new(&codes::CONTRADICTORY, message, last.span, "");
         return Err(error.help("weaken the assumptions, or add a rule for the sizes that they need"));
     }
+
+    // A value that the user has fixed is a further assumption.
     for &parameter in &protocol.parameters.variables {
         conditions.extend(rows.fix(parameter, &mut assumptions)?);
     }
     let positions = 0..protocol.parameters.variables.len();
     protocol.parameters.upper_bounds =
         positions.map(|position| rows.upper_bounds(position, &assumptions)).try_collect()?;
+
     protocol.parameters.assumptions = assumptions;
     protocol.parameters.texts =
         items!(model, Assumption).map(|item| print::one_line(&item.condition)).collect();
@@ -184,8 +189,8 @@ impl Rows<'_> {
     }
 
     fn not_linear(&self, part: &Expr) -> Diagnostic {
-        let is_variable = |part: &Expr| matches!(&part.kind, ExprKind::Read(place) if !self.protocol.parameters.variables.contains(&place.variable));
-        let message = match part.contains(&is_variable) {
+        let is_variable = |id| !self.protocol.parameters.variables.contains(&id);
+        let message = match part.mentions(is_variable) {
             true => "an assumption cannot read a variable",
             false => "an assumption must be a conjunction of linear comparisons",
         };
@@ -197,13 +202,13 @@ impl Rows<'_> {
     fn fix(&self, variable: VariableId, rows: &mut Vec<Inequality>) -> Lowering<Option<Expr>> {
         let Variable { name, ty, span, .. } = self.protocol.variables[variable].clone();
         let Some(value) = self.protocol.names.constants.fixed_parameter(&name) else { return Ok(None) };
-        let read = Expr {
-            kind: ExprKind::Read(Place { variable, owner: None, indices: Vec::new(), span }),
-            ty,
+        let read = Expr::read(Place { variable, owner: None, indices: Vec::new(), span }, ty);
+        let condition = Expr::compare(
+            read,
+            Comparison::Equal,
+            Expr::constant(value, Type::range(value, value), span),
             span,
-        };
-        let condition =
-            compared(read, Comparison::Equal, constant(value, Type::range(value, value), span), span);
+        );
         self.add(&condition, rows)?;
         if !(0..=MAX_COUNT).contains(&value)
             || is_infeasible(rows.clone())

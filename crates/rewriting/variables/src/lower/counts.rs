@@ -6,14 +6,12 @@ use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::syntax::ast::data::{Binder, Expression, Kind};
 use paramcheck_rewriting_model::syntax::ast::{Comparison, Count, CountTerm, ErrorExpression};
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
 use super::Global;
-use super::expression::{Context, Lowering, Scope, constant, too_large};
+use super::expression::{Context, Lowering, Scope, ambiguous, too_large};
 use super::places::not_local;
 use super::types::value_count;
-use super::value::{all, compared, local_value};
 use crate::codes;
 use crate::model::notation::DataType;
 use crate::model::{Arithmetic, Domain, Expr, ExprKind, Local, MAX_COUNT, Place, Quantifier, Type};
@@ -36,10 +34,9 @@ fn sum(locals: Vec<Local>, condition: Expr, span: Span) -> Lowering<Expr> {
 /// Returns the condition that a sum is positive.
 fn is_positive(sum: Expr) -> Expr {
     match sum.kind {
-        ExprKind::Sum(local, body) => Expr::condition(
-            ExprKind::Quantified(Quantifier::Exists, local, Box::new(is_positive(*body))),
-            sum.span,
-        ),
+        ExprKind::Sum(local, body) => {
+            Expr::quantified(Quantifier::Exists, local, is_positive(*body), sum.span)
+        }
         _ => sum,
     }
 }
@@ -48,12 +45,12 @@ fn is_positive(sum: Expr) -> Expr {
 pub(super) fn compare_count(left: Expr, comparison: Comparison, right: Expr, span: Span) -> Expr {
     use Comparison::{AtLeast, AtMost, Equal, Greater, Less, NotEqual};
     let (ExprKind::Sum(..), &ExprKind::Constant(bound)) = (&left.kind, &right.kind) else {
-        return compared(left, comparison, right, span);
+        return Expr::compare(left, comparison, right, span);
     };
     match (comparison, bound) {
         (Greater | NotEqual, 0) | (AtLeast, 1) => is_positive(Expr { span, ..left }),
         (Equal | AtMost, 0) | (Less, 1) => is_positive(Expr { span, ..left }).negated(),
-        _ => compared(left, comparison, right, span),
+        _ => Expr::compare(left, comparison, right, span),
     }
 }
 
@@ -76,13 +73,13 @@ impl Scope<'_> {
         let (locals, filters): (Vec<_>, Vec<_>) = self.binder(binder, "a count")?.into_iter().unzip();
         let condition = self.nested(locals.len() + 1, span, |scope| scope.condition(written))?;
         self.bindings.truncate(count);
-        sum(locals, all(filters.into_iter().flatten().chain([condition]).collect(), written.span), span)
+        sum(locals, Expr::all(filters.into_iter().flatten().chain([condition]).collect(), written.span), span)
     }
 
     /// Lowers the size of a set.
     pub(super) fn set_size(&mut self, written: &Expression, span: Span) -> Lowering<Expr> {
         let set = self.set(written)?;
-        let Some(member) = &set.member else { return Ok(constant(0, Type::range(0, 0), span)) };
+        let Some(member) = &set.member else { return Ok(Expr::constant(0, Type::range(0, 0), span)) };
         let (candidate, locals) = self.candidate(member, span)?;
         let is_member = self.nested(locals.len(), span, |scope| scope.contains(&set, &candidate, span))?;
         sum(locals, is_member, span)
@@ -97,16 +94,18 @@ impl Scope<'_> {
             self.is_declared(&first.text) && !is_symbol || self.own_variable(&first.text).is_some();
         let is_state = is_symbol
             && self.protocol.architecture.types.iter().any(|ty| ty.state_named(&first.text).is_some());
+
         let operand = Expression { kind: Kind::Name(first.clone()), span: first.span };
         Ok(match (&term.component, ty) {
-            (None, Some(_)) if is_state => return Err(ambiguous(first, "a state")),
-            (_, Some(_)) if is_value => return Err(ambiguous(first, "a value")),
+            (_, Some(_)) if is_value => return Err(ambiguous(first, "type", "value")),
             (None, Some(ty)) => Counted::Type(ty),
             (None, None) if is_value => Counted::Set(operand),
             (Some(_), None) if is_value => Counted::Set(Expression {
                 kind: Kind::Field(Box::new(operand), term.state.clone()),
                 span: first.span.to(term.span),
             }),
+
+            // Two mistakes get a better message than that for an unknown state.
             (None, None) if !is_state && names.types.contains_key(&first.text) => {
                 let error = Diagnostic::new(
                     &codes::WRONG_TYPE,
@@ -144,7 +143,7 @@ impl Scope<'_> {
         let terms = count.terms.iter().map(|term| self.count(term)).try_collect()?;
         let bound =
             i32::try_from(count.bound).map_err(|_| too_large("the bound is too large", count.span))?.into();
-        let bound = constant(bound, Type::range(bound, bound), count.span);
+        let bound = Expr::constant(bound, Type::range(bound, bound), count.span);
         Ok(compare_count(self.total(terms, count.span)?, count.comparison, bound, count.span))
     }
 
@@ -184,22 +183,22 @@ impl Scope<'_> {
         let ty = &protocol.variables[states.variable].ty;
         let place = Place {
             variable: states.variable,
-            owner: Some(Box::new(local_value(&local, span))),
+            owner: Some(Box::new(Expr::local(&local, span))),
             indices: Vec::new(),
             span,
         };
         // The count reads the state of every component.
         self.check_unwritten(&Place { owner: None, ..place.clone() })?;
-        let current = Expr { kind: ExprKind::Read(place), ty: ty.clone(), span };
+        let current = Expr::read(place, ty.clone());
         sum(
             vec![local],
-            compared(current, Comparison::Equal, constant(states.values[state], ty.clone(), span), span),
+            Expr::compare(
+                current,
+                Comparison::Equal,
+                Expr::constant(states.values[state], ty.clone(), span),
+                span,
+            ),
             span,
         )
     }
-}
-
-fn ambiguous(name: &Ident, other: &str) -> Diagnostic {
-    let message = format!("`{}` is both a component type and {other}", name.text);
-    Diagnostic::new(&codes::HIDDEN_NAME, message, name.span, "ambiguous after `#`").help("rename one of them")
 }

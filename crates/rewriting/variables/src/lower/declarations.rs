@@ -5,10 +5,8 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_rewriting_model::codes::errors;
 use paramcheck_rewriting_model::component::TypeId;
-use paramcheck_rewriting_model::lower::{Constants, link_marker, used_first};
-use paramcheck_rewriting_model::syntax::ast::data::{
-    self, Behavior, Block, Expression, StatementKind, TypeBody, Variables,
-};
+use paramcheck_rewriting_model::lower::{Constants, used_first};
+use paramcheck_rewriting_model::syntax::ast::data::{self, TypeBody, Variables};
 use paramcheck_rewriting_model::syntax::ast::{Component, ComponentItem, Item, Model};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::diagnostic::Diagnostic;
@@ -20,11 +18,14 @@ use rustc_hash::FxHashMap;
 use super::architecture::states;
 use super::expression::Lowering;
 use super::types::{check_elements, resolve, resolve_index, resolve_optional, resolve_record};
-use super::{FAULT, Global, NamedCondition, Names, items};
+use super::{BUILT_IN, FAULT, Global, NamedCondition, Names, did_you_mean, items};
 use crate::codes;
 use crate::model::notation::{DataType, Part};
-use crate::model::{Domain, Initial, Link, MAX_COUNT, Protocol, Sort, States, Type, Variable, VariableId};
+use crate::model::{Domain, Initial, MAX_COUNT, Protocol, Sort, States, Type, Variable, VariableId};
 use crate::numbers::Numbers;
+
+/// The built-in names that are conditions, and so cannot name a property.
+const BUILT_IN_CONDITIONS: [&str; 4] = ["deadlock", FAULT, "false", "true"];
 
 /// Returns the protocol with all its declarations, but without initial values, steps and properties.
 pub(super) fn declare(
@@ -39,7 +40,7 @@ pub(super) fn declare(
         sorts: IndexVec::new(),
         variables: IndexVec::new(),
         states: IndexVec::new(),
-        links: IndexVec::new(),
+
         overrides: Vec::new(),
         actions: IndexVec::new(),
         port_transitions: IndexVec::new(),
@@ -52,12 +53,16 @@ pub(super) fn declare(
         parameters: Default::default(),
         names: Names { constants: constants.clone(), ..Names::default() },
     };
+
     let mut declarer = Declarer { protocol: &mut protocol, report };
     for item in &model.items {
         declarer.globals(item);
     }
+    declarer.parameter_values(model);
     declarer.links(model);
     declarer.types(model);
+
+    // The variables need valid types.
     if !declarer.report.iter().any(Diagnostic::is_error) {
         for name in items!(model, Parameters).flat_map(|parameters| &parameters.names) {
             let id = declarer.add(name, None, &[], DataType::Scalar(Type::range(0, MAX_COUNT)));
@@ -68,6 +73,8 @@ pub(super) fn declare(
             declarer.component(TypeId::new(position), component);
         }
     }
+
+    declarer.check_type_names(model);
     declarer.properties(model);
     protocol
 }
@@ -92,8 +99,23 @@ pub(super) fn hidden(name: &Ident, first: Span) -> Diagnostic {
         .help(format!("rename one of them, for example to `{}'`", name.text))
 }
 
+/// Rejects the declaration of a built-in name.
+pub(super) fn check_unreserved(name: &Ident) -> Lowering<()> {
+    let text = name.text.as_str();
+    if !BUILT_IN.contains(&text) {
+        return Ok(());
+    }
+    let error = Diagnostic::new(&codes::HIDDEN_NAME, format!("the name `{text}` is built in"), name.span, "");
+    Err(error.help(format!("choose another name, such as `{text}'`")))
+}
+
 impl Declarer<'_> {
     fn global(&mut self, name: &Ident, meaning: Global) {
+        // No type has both the value `none` of an enumeration and the built-in one, so a use has only one reading.
+        if !(name.text == "none" && matches!(meaning, Global::Symbol(_))) {
+            self.report.extend(check_unreserved(name).err());
+        }
+
         match self.protocol.names.globals.get(&name.text) {
             Some((_, first)) => self.report.push(hidden(name, *first)),
             None => drop(self.protocol.names.globals.insert(name.text.clone(), (meaning, name.span))),
@@ -109,9 +131,9 @@ impl Declarer<'_> {
         }
     }
 
-    /// Declares the constant or the definition that `item` is, and the enumeration values and states in it.
+    /// Declares the constant or the definition that `item` is, or the states and values of its types and variables.
     fn globals(&mut self, item: &Item) {
-        let mut written = WrittenTypes::default();
+        let mut written = Vec::new();
         match item {
             Item::Constant(constant) => {
                 let value = self.protocol.names.constants.get(&constant.name.text);
@@ -120,44 +142,58 @@ impl Declarer<'_> {
             }
             Item::Definition(definition) => {
                 self.global(&definition.name, Global::Definition(Box::new(definition.clone())));
-                written.0.extend(definition.parameters.iter().map(|parameters| &parameters.domain));
-                written.expression(&definition.body);
             }
-            Item::Type(definition) => written.0.extend(constituents(&definition.body)),
-            Item::Variables(variables) => written.variables(variables),
-            Item::Action(action) => written.behavior(&action.behavior),
-            Item::Initial(constraint) | Item::Final(constraint) => written.expression(&constraint.condition),
-            Item::Safety(safety) => written.expression(&safety.body),
+            Item::Type(definition) => written.extend(constituents(&definition.body)),
+            Item::Variables(variables) => written.extend(variable_types(variables)),
             Item::Component(component) => {
                 self.symbols(states(component));
                 for item in &component.items {
-                    match item {
-                        ComponentItem::Variables(variables) => written.variables(variables),
-                        ComponentItem::Transition(transition) => written.behavior(&transition.behavior),
-                        _ => {}
+                    if let ComponentItem::Variables(variables) = item {
+                        written.extend(variable_types(variables));
                     }
                 }
             }
             _ => {}
         }
-        for ty in written.0 {
+
+        for ty in written {
             if let data::Type::Enumeration(values) = innermost(ty) {
                 self.symbols(values);
             }
         }
     }
 
+    /// Declares the enumerations that only parameters have. One that lists a value of a type or a variable declares
+    /// nothing, so that a misspelled value in it is unknown.
+    fn parameter_values(&mut self, model: &Model) {
+        let mut new = Vec::new();
+        for group in model.items.iter().flat_map(parameters) {
+            if let data::Type::Enumeration(values) = innermost(&group.domain)
+                && !values.iter().any(|value| self.protocol.declares(&value.text))
+            {
+                new.extend(values);
+            }
+        }
+        self.symbols(new);
+    }
+
+    /// Checks that no type has a built-in name, or that of a value.
+    fn check_type_names(&mut self, model: &Model) {
+        let components = items!(model, Component).map(|component| &component.name);
+        for name in components.chain(items!(model, Type).map(|definition| &definition.name)) {
+            self.report.extend(check_unreserved(name).err());
+            if let Some((_, value)) = self.protocol.names.globals.get(&name.text) {
+                let later = Ident { text: name.text.clone(), span: name.span.max(*value) };
+                self.report.push(hidden(&later, name.span.min(*value)));
+            }
+        }
+    }
+
     fn links(&mut self, model: &Model) {
-        let system = self.protocol.architecture.clone();
-        let ports: FxHashMap<_, _> = system.ports.enumerate().map(|(id, name)| (name.as_str(), id)).collect();
-        for link in items!(model, Link) {
+        for (id, link) in self.protocol.architecture.links.indices().zip_eq(items!(model, Link)) {
             if let Some((Global::Definition(_), first)) = self.protocol.names.globals.get(&link.name.text) {
                 self.report.push(hidden(&link.name, *first));
             }
-            let ports = (0..link.parameters.len())
-                .map(|position| ports[link_marker(&link.name.text, position).as_str()])
-                .collect();
-            let id = self.protocol.links.push(Link { name: link.name.text.clone(), ports });
             self.protocol.names.links.insert(link.name.text.clone(), id);
         }
     }
@@ -258,6 +294,8 @@ impl Declarer<'_> {
         if let Some(first) = owner.and_then(|owner| field(self.protocol, owner, &name.text)) {
             self.report.push(defined_twice("variable", name, self.protocol.variables[first].span));
         }
+
+        // A set is a Boolean array, with one further index for each field of its members.
         let first = VariableId::new(self.protocol.variables.len());
         for (path, leaf) in declared.leaves() {
             let (ty, member) = match leaf {
@@ -289,42 +327,49 @@ impl Declarer<'_> {
                 self.protocol.names.notation.parts.insert(id, part);
             }
         }
+
         self.protocol.names.declared.insert(first, declared);
         match owner {
-            Some(_) => self.protocol.names.fields.entry(name.text.clone()).or_default().push(first),
+            Some(_) => {
+                self.report.extend(check_unreserved(name).err());
+                self.protocol.names.fields.entry(name.text.clone()).or_default().push(first);
+            }
             None => self.global(name, Global::Variable(first)),
         }
         first
     }
 
+    /// Declares the names of the safety properties, and checks that all properties have distinct names.
     fn properties(&mut self, model: &Model) {
         let names = &mut self.protocol.names;
         for error in &self.protocol.architecture.errors {
             names.errors.insert(error.name.clone(), NamedCondition::Formula(error.formula.clone()));
         }
-        let mut spans: FxHashMap<&str, Span> =
-            items!(model, Liveness).map(|live| (&*live.name.text, live.name.span)).collect();
-        for response in items!(model, Response) {
-            if let Some(first) = spans.insert(&response.name.text, response.name.span) {
-                self.report.push(defined_twice("property", &response.name, first));
-            }
+
+        // Several `forbid` clauses may share a name.
+        let in_rules = items!(model, Rule).flat_map(|rule| &rule.bodies).flat_map(|body| &body.forbids);
+        let forbids = in_rules.chain(items!(model, Link).flat_map(|link| &link.forbids));
+        for name in forbids.filter_map(|forbid| forbid.name.as_ref()) {
+            self.report.extend(check_unreserved(name).err());
         }
+
+        let mut spans: FxHashMap<&str, Span> = FxHashMap::default();
         for item in &model.items {
             let (name, condition) = match item {
-                Item::Safety(safety) => (&safety.name, NamedCondition::Expression(safety.clone())),
-                Item::Error(error) => (&error.name, NamedCondition::Counts(error.body.clone())),
+                Item::Safety(safety) => (&safety.name, Some(NamedCondition::Expression(safety.clone()))),
+                Item::Error(error) => (&error.name, Some(NamedCondition::Counts(error.body.clone()))),
+                Item::Liveness(live) => (&live.name, None),
+                Item::Response(response) => (&response.name, None),
                 _ => continue,
             };
             if let Some(first) = spans.insert(&name.text, name.span) {
                 self.report.push(defined_twice("property", name, first));
-            } else if names.errors.insert(name.text.clone(), condition).is_some()
-                || [FAULT, "deadlock"].contains(&&*name.text)
-            {
+            } else if names.errors.contains_key(&name.text) || BUILT_IN_CONDITIONS.contains(&&*name.text) {
                 let message = format!("there is already a property `{}`", name.text);
-                self.report.push(
-                    Diagnostic::new(&errors::RESERVED_NAME, message, name.span, "")
-                        .help("choose another name"),
-                );
+                let error = Diagnostic::new(&errors::RESERVED_NAME, message, name.span, "");
+                self.report.push(error.help("choose another name"));
+            } else if let Some(condition) = condition {
+                names.errors.insert(name.text.clone(), condition);
             }
         }
     }
@@ -344,13 +389,16 @@ pub(super) fn symbol(protocol: &Protocol, name: &Ident) -> Result<i64, Diagnosti
     match protocol.names.globals.get(&name.text) {
         Some((Global::Symbol(symbol), _)) => Ok(symbol.index() as i64),
         Some((_, first)) => Err(hidden(name, *first)),
-        None => Err(Diagnostic::new(
-            &codes::UNKNOWN_NAME,
-            format!("unknown value `{}`", name.text),
-            name.span,
-            "",
-        )
-        .help("declare it in an enumeration")),
+        None => {
+            let near = did_you_mean(&name.text, protocol.symbols.iter().map(String::as_str));
+            let error = Diagnostic::new(
+                &codes::UNKNOWN_NAME,
+                format!("unknown value `{}`", name.text),
+                name.span,
+                "",
+            );
+            Err(error.help(near.unwrap_or_else(|| "declare it in the enumeration of a `type`".to_owned())))
+        }
     }
 }
 
@@ -368,47 +416,25 @@ fn innermost(ty: &data::Type) -> &data::Type {
     if let data::Type::Set(member) = ty { innermost(member) } else { ty }
 }
 
-/// A collector of the types that are written in an item.
-#[derive(Default)]
-struct WrittenTypes<'a>(Vec<&'a data::Type>);
+/// Returns the types that are written in a declaration of variables.
+fn variable_types(variables: &Variables) -> impl Iterator<Item = &data::Type> {
+    variables.declared.iter().flat_map(|declared| &declared.indices).chain([&variables.domain])
+}
 
-impl<'a> WrittenTypes<'a> {
-    fn variables(&mut self, variables: &'a Variables) {
-        self.0.extend(variables.declared.iter().flat_map(|declared| &declared.indices));
-        self.0.push(&variables.domain);
-    }
-
-    fn behavior(&mut self, behavior: &'a Behavior) {
-        self.0.extend(behavior.parameters.iter().map(|parameters| &parameters.domain));
-        behavior.guard.iter().for_each(|guard| self.expression(guard));
-        behavior.block.iter().for_each(|block| self.block(block));
-    }
-
-    fn block(&mut self, block: &'a Block) {
-        for statement in &block.statements {
-            match &statement.kind {
-                StatementKind::Assign(sides) | StatementKind::Update(_, sides) => self.expression(&sides[1]),
-                StatementKind::Let(_, value) | StatementKind::Assert(value) => self.expression(value),
-                StatementKind::If(branches, otherwise) => {
-                    branches.iter().for_each(|(condition, _)| self.expression(condition));
-                    branches
-                        .iter()
-                        .map(|(_, block)| block)
-                        .chain(otherwise)
-                        .for_each(|block| self.block(block));
-                }
-                StatementKind::For(binder, body) => {
-                    self.0.push(&binder.domain);
-                    self.block(body);
+/// Returns the parameters of the steps or the definition in `item`.
+fn parameters(item: &Item) -> Vec<&data::Parameters> {
+    let mut parameters = Vec::new();
+    match item {
+        Item::Definition(definition) => parameters.extend(&definition.parameters),
+        Item::Action(action) => parameters.extend(&action.behavior.parameters),
+        Item::Component(component) => {
+            for item in &component.items {
+                if let ComponentItem::Transition(transition) = item {
+                    parameters.extend(&transition.behavior.parameters);
                 }
             }
         }
+        _ => {}
     }
-
-    fn expression(&mut self, expression: &'a Expression) {
-        if let data::Kind::Quantified(_, binder, _) | data::Kind::Cardinality(binder, _) = &expression.kind {
-            self.0.push(&binder.domain);
-        }
-        expression.operands().into_iter().for_each(|operand| self.expression(operand));
-    }
+    parameters
 }

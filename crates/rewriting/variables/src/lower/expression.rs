@@ -12,13 +12,14 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-use super::declarations::{field, hidden};
+use super::declarations::{check_unreserved, field, hidden};
 use super::places::declared_name;
 use super::sets::Set;
 use super::types::{check_finite, resolve};
-use super::value::{Measure, Value, all, compared, local_value};
+use super::value::{Measure, Value};
 use super::{Global, NamedCondition, did_you_mean};
 use crate::codes;
+use crate::lint;
 use crate::model::notation::DataType;
 use crate::model::{
     Domain, Expr, ExprKind, Local, LocalId, NONE, Place, Protocol, Quantifier, Relation, Type, VariableId,
@@ -46,12 +47,23 @@ pub(super) enum Context {
 }
 
 /// A name in scope.
-pub(super) struct Binding {
-    pub(super) name: Ident,
+pub(crate) struct Binding {
+    pub(crate) name: Ident,
+    pub(crate) origin: Origin,
     /// The expression that replaces the name.
     pub(super) value: Value,
-    /// The declared type, from which `other` excludes this value. A name that `let` binds has none.
-    pub(super) declared: Option<DataType>,
+    /// The declared type, or that of the value for a `let`.
+    declared: DataType,
+}
+
+/// The construct that binds a name.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Origin {
+    /// A step or a definition. This includes `self`.
+    Parameter,
+    /// A quantifier, a count or a loop.
+    Binder,
+    Let,
 }
 
 /// The state of lowering within one item.
@@ -63,6 +75,10 @@ pub(super) struct Scope<'a> {
     pub(super) bindings: Vec<Binding>,
     /// The places that the block has assigned so far.
     pub(super) written: Vec<Place>,
+    /// The places that the ports of an action may assign before its block.
+    pub(super) written_by_ports: Vec<Place>,
+    /// The name of the safety property that is being lowered.
+    property: Option<String>,
     pub(super) warnings: Vec<Diagnostic>,
     /// The number of bindings that the innermost definition cannot see.
     hidden: usize,
@@ -82,6 +98,8 @@ impl<'a> Scope<'a> {
             owner: None,
             bindings: Vec::new(),
             written: Vec::new(),
+            written_by_ports: Vec::new(),
+            property: None,
             warnings: Vec::new(),
             hidden: 0,
             expanding: Vec::new(),
@@ -97,15 +115,22 @@ impl<'a> Scope<'a> {
         *self = Scope { context, warnings, expansion: self.expansion, ..Scope::new(self.protocol) };
     }
 
+    /// Starts the safety property `name`.
+    pub(super) fn enter_property(&mut self, name: &Ident) {
+        self.enter(Context::Property);
+        self.property = Some(name.text.clone());
+    }
+
     /// Starts a transition of `owner`, and returns its parameter `self`.
     pub(super) fn enter_component(&mut self, context: Context, owner: TypeId, span: Span) -> Local {
         self.enter(context);
         self.owner = Some(owner);
         let local = self.fresh("self".to_owned(), Domain::Component(owner).into());
-        let value = Value::from(local_value(&local, span));
+        let value = Value::from(Expr::local(&local, span));
         self.bindings.push(Binding {
             name: Ident { text: local.name.clone(), span },
-            declared: Some(value.ty()),
+            origin: Origin::Parameter,
+            declared: value.ty(),
             value,
         });
         local
@@ -118,17 +143,27 @@ impl<'a> Scope<'a> {
     }
 
     /// Declares a parameter or a quantified name. Returns its value, and one local name for each field.
-    pub(super) fn bind(&mut self, name: &Ident, ty: &DataType) -> Lowering<(Value, Vec<Local>)> {
+    pub(super) fn bind(
+        &mut self,
+        name: &Ident,
+        ty: &DataType,
+        origin: Origin,
+    ) -> Lowering<(Value, Vec<Local>)> {
         self.check_fresh(name)?;
         let (value, locals) = self.symbolic(&name.text, ty, name.span);
-        self.bindings.push(Binding { name: name.clone(), value: value.clone(), declared: Some(ty.clone()) });
+        self.bindings.push(Binding {
+            name: name.clone(),
+            value: value.clone(),
+            origin,
+            declared: ty.clone(),
+        });
         Ok((value, locals))
     }
 
     /// Declares the name of a `let`.
     pub(super) fn bind_value(&mut self, name: &Ident, value: Value) -> Lowering<()> {
         self.check_fresh(name)?;
-        self.bindings.push(Binding { name: name.clone(), value, declared: None });
+        self.bindings.push(Binding { name: name.clone(), origin: Origin::Let, declared: value.ty(), value });
         Ok(())
     }
 
@@ -139,6 +174,8 @@ impl<'a> Scope<'a> {
         if self.bindings.iter().map(width).sum::<usize>() >= MAX_DEPTH {
             return Err(too_large(format!("more than {MAX_DEPTH} names are in scope"), name.span));
         }
+
+        check_unreserved(name)?;
         let local = self.binding(&name.text).map(|binding| binding.name.span);
         let own = self.own_variable(&name.text).map(|id| self.protocol.variables[id].span);
         let global = self.protocol.names.globals.get(&name.text).map(|(_, span)| *span);
@@ -198,7 +235,7 @@ impl<'a> Scope<'a> {
     fn scalar_form(&mut self, expression: &Expression) -> Lowering<Expr> {
         let span = expression.span;
         match &expression.kind {
-            Kind::Number(number) => Ok(constant(*number, Type::range(*number, *number), span)),
+            Kind::Number(number) => Ok(Expr::constant(*number, Type::range(*number, *number), span)),
             Kind::Closure(name, arguments) => self.link(name, arguments, Relation::Closure, span),
             Kind::Quantified(quantifier, binder, body) => self.quantified(*quantifier, binder, body, span),
             Kind::Formula(formula) => self.error_formula(formula, span),
@@ -256,19 +293,46 @@ impl<'a> Scope<'a> {
                 _ => self.charge_copy(value.measure(), span).map(|()| value),
             };
         }
-        match protocol.names.globals.get(&name.text).filter(|_| self.own_variable(&name.text).is_none()) {
+
+        let value = match protocol
+            .names
+            .globals
+            .get(&name.text)
+            .filter(|_| self.own_variable(&name.text).is_none())
+        {
             Some((Global::Constant(value), _)) => {
-                Ok(constant(*value, Type::range(*value, *value), span).into())
+                Ok(Expr::constant(*value, Type::range(*value, *value), span).into())
             }
             Some((Global::Symbol(symbol), _)) => {
                 let value = symbol.index() as i64;
-                Ok(constant(value, Domain::Enumeration([value].into()).into(), span).into())
+                Ok(Expr::constant(value, Domain::Enumeration([value].into()).into(), span).into())
             }
             Some((Global::Definition(definition), _)) => self.expand(definition, &[], span),
             _ if self.is_declared(&name.text) => {
                 self.read(&Expression { kind: Kind::Name(name.clone()), span })
             }
-            _ => self.word(name).map(Value::from),
+            _ => return self.word(name).map(Value::from),
+        }?;
+        self.check_not_property(name, &value)?;
+        Ok(value)
+    }
+
+    /// Rejects the name of a Boolean variable or definition where it could also denote another property.
+    fn check_not_property(&self, name: &Ident, value: &Value) -> Lowering<()> {
+        let text = &name.text;
+        let is_in_other_property = self.context == Context::Property
+            && self.expanding.is_empty()
+            && self.property.as_ref() != Some(text);
+        if !is_in_other_property || value.ty() != DataType::Scalar(Type::BOOL) {
+            return Ok(());
+        }
+
+        // With `error lost = lost;`, both readings agree.
+        match self.protocol.names.errors.get(text) {
+            None => Ok(()),
+            Some(NamedCondition::Expression(safety)) if safety.body.is_word(text) => Ok(()),
+            Some(NamedCondition::Counts(ErrorExpression::Name(body))) if body.text == *text => Ok(()),
+            Some(_) => Err(ambiguous(name, "property", "value")),
         }
     }
 
@@ -279,8 +343,8 @@ impl<'a> Scope<'a> {
         let misplaced =
             |message: &str, help: &str| Diagnostic::new(&codes::MISPLACED, message, span, "").help(help);
         match (name.text.as_str(), protocol.names.errors.get(&name.text)) {
-            ("true" | "false", _) => Ok(constant(i64::from(name.text == "true"), Type::BOOL, span)),
-            ("none", _) => Ok(constant(NONE, Domain::Empty.into(), span)),
+            ("true" | "false", _) => Ok(Expr::constant(i64::from(name.text == "true"), Type::BOOL, span)),
+            ("none", _) => Ok(Expr::constant(NONE, Domain::Empty.into(), span)),
             ("self", _) => {
                 Err(misplaced("`self` is available only inside a component", "use a parameter instead"))
             }
@@ -306,7 +370,7 @@ impl<'a> Scope<'a> {
                 self.within(&name, condition.span, Vec::new(), |scope| scope.condition(condition))?.negated(),
             );
         }
-        Ok(all(conjuncts, span))
+        Ok(Expr::all(conjuncts, span))
     }
 
     fn named_condition(&mut self, name: &Ident, named: &NamedCondition) -> Lowering<Expr> {
@@ -337,6 +401,8 @@ impl<'a> Scope<'a> {
         let known = self.bindings[self.hidden..].iter().map(|binding| binding.name.text.as_str());
         let known =
             known.chain(own.map(declared_name)).chain(protocol.names.globals.keys().map(String::as_str));
+
+        // A name of another kind is a likelier cause than a typo.
         let owner = protocol.names.fields.get(text).and_then(|named| protocol.variables[named[0]].owner);
         let help = match owner {
             Some(owner) => format!(
@@ -399,7 +465,7 @@ impl<'a> Scope<'a> {
         let first_error = |all: Vec<Diagnostic>| all.into_iter().find(Diagnostic::is_error);
         let (formula, warnings) = lower_formula(&self.protocol.architecture, formula)
             .map_err(|all| first_error(all).unwrap_or_else(|| unreachable!("lowering has failed")))?;
-        self.warnings.extend(warnings.into_iter().filter(|_| self.expanding.is_empty()));
+        self.warn(warnings);
         Ok(formula)
     }
 
@@ -444,19 +510,18 @@ impl<'a> Scope<'a> {
             let message = format!("unknown link or definition `{}`", name.text);
             return Err(Diagnostic::new(&codes::UNKNOWN_NAME, message, name.span, "not declared").help(help));
         };
-        let ports = &protocol.links[id].ports;
+
+        let arity = protocol.architecture.links[id].arity;
         let relation = relation(id);
-        check_arity(name, ports.len(), arguments.len(), span)?;
-        if matches!(relation, Relation::Closure(_)) && ports.len() != 2 {
+        check_arity(name, arity, arguments.len(), span)?;
+        if matches!(relation, Relation::Closure(_)) && arity != 2 {
             let message = "only a link with two parameters has a transitive closure";
             return Err(Diagnostic::new(&errors::ARITY, message, span, "").help("remove the `+`"));
         }
+
         let system = &protocol.architecture;
-        let rules = system.rules.iter().filter(|rule| system.predicates[rule.head].is_reachable);
-        let mut first_ports = rules
-            .flat_map(|rule| &rule.interactions)
-            .filter_map(|interaction| interaction.participants.first());
-        if !first_ports.any(|(port, _)| ports.first() == Some(port)) {
+        let mut rules = system.rules.iter().filter(|rule| system.predicates[rule.head].is_reachable);
+        if !rules.any(|rule| rule.applications(id).next().is_some()) {
             let message = format!("the link `{}` never holds, because no rule applies it", name.text);
             let help =
                 format!("use it in a rule or in the shape, as in `system ring many Node by {};`", name.text);
@@ -489,7 +554,7 @@ impl<'a> Scope<'a> {
             let declared = resolve(self.protocol, domain)?;
             // The body was checked for the declared type, so a narrower one must not make it invalid.
             let value = self.typed(argument, &declared)?.widened(&declared);
-            bindings.push(Binding { name: name.clone(), value, declared: Some(declared) });
+            bindings.push(Binding { name: name.clone(), value, origin: Origin::Parameter, declared });
         }
         self.within(&name, definition.body.span, bindings, |scope| scope.operand(&definition.body))
     }
@@ -507,6 +572,7 @@ impl<'a> Scope<'a> {
             let help = "a definition is expanded where it is used; for a chain of links, write `next+(x, y)`";
             return Err(Diagnostic::new(&codes::RECURSIVE, message, name.span, "").help(help));
         }
+
         let outer = self.hidden;
         let count = self.bindings.len();
         self.hidden = count;
@@ -516,6 +582,7 @@ impl<'a> Scope<'a> {
         self.expanding.pop();
         self.bindings.truncate(count);
         self.hidden = outer;
+
         // The body is valid by itself, so the use is at fault. It may also be in another text.
         lowered.map_err(|error| match self.context {
             Context::Definition => error,
@@ -527,11 +594,13 @@ impl<'a> Scope<'a> {
     }
 
     /// Lowers the set over which a binder ranges, unless it ranges over a type.
-    pub(super) fn bound_set(&mut self, domain: &data::Type) -> Lowering<Option<Box<Set>>> {
-        let is_type = |name: &str| name == "bool" || self.protocol.names.types.contains_key(name);
+    fn bound_set(&mut self, domain: &data::Type) -> Lowering<Option<Box<Set>>> {
         match domain {
             data::Type::Members(set) => self.set(set).map(Some),
-            data::Type::Named(name) if !is_type(&name.text) && self.is_declared(&name.text) => {
+            data::Type::Named(name) if self.is_declared(&name.text) => {
+                if self.protocol.names.types.contains_key(&name.text) {
+                    return Err(ambiguous(name, "type", "value"));
+                }
                 self.set(&Expression { kind: Kind::Name(name.clone()), span: name.span }).map(Some)
             }
             _ => Ok(None),
@@ -551,12 +620,20 @@ impl<'a> Scope<'a> {
             })?,
         };
         check_finite(self.protocol, &ty, what, span)?;
+        if binder.is_other {
+            self.check_other(binder, &ty)?;
+            self.warn(lint::binders::other(binder, &self.skipped(&ty)));
+        }
+
         let mut bound = Vec::new();
         for name in &binder.names {
-            let excluded = if binder.is_other { self.bound_values(&ty) } else { Vec::new() };
-            let (own, locals) = self.bind(name, &ty)?;
+            // `other` also skips the earlier names of this binder.
+            let skipped = if binder.is_other { self.skipped(&ty) } else { Vec::new() };
+            let excluded = skipped.iter().map(|outer| outer.value.clone()).collect_vec();
+            let (own, locals) = self.bind(name, &ty, Origin::Binder)?;
             let mut filters: Vec<Expr> =
                 excluded.iter().map(|outer| self.differs(&own, outer, name.span)).try_collect()?;
+
             bound.extend(locals.into_iter().map(|local| (local, None)));
             if let Some(set) = &set {
                 filters.push(self.nested(2 * bound.len(), span, |scope| scope.contains(set, &own, span))?);
@@ -564,23 +641,62 @@ impl<'a> Scope<'a> {
             if let Some((_, filter)) = bound.last_mut()
                 && !filters.is_empty()
             {
-                *filter = Some(Expr::condition(ExprKind::And(filters), name.span));
+                *filter = Some(Expr::all(filters, name.span));
             }
         }
         Ok(bound)
     }
 
-    /// Returns the values that `other` excludes from `ty`.
-    fn bound_values(&self, ty: &DataType) -> Vec<Value> {
+    /// Returns the parameters and the names of the enclosing binders.
+    fn outer_names(&self) -> impl Iterator<Item = &Binding> {
         // A definition means the same wherever it is used, so the names of its caller do not count.
         let visible = self.bindings[self.hidden..].iter();
-        visible.filter(|outer| outer.declared.as_ref() == Some(ty)).map(|outer| outer.value.clone()).collect()
+        visible.filter(|outer| outer.origin != Origin::Let)
+    }
+
+    /// Returns the names whose values `other` excludes from `ty`.
+    fn skipped(&self, ty: &DataType) -> Vec<&Binding> {
+        self.outer_names().filter(|outer| outer.declared == *ty).collect()
+    }
+
+    /// Rejects `other` if an outer name is a record with a field of type `ty`, which it may or may not be meant to skip.
+    fn check_other(&self, binder: &Binder, ty: &DataType) -> Lowering<()> {
+        let mut fields = Vec::new();
+        for outer in self.outer_names() {
+            for (path, leaf) in outer.declared.leaves() {
+                let is_alike = leaf == ty || ty.component().is_some() && leaf.component() == ty.component();
+                if is_alike && !path.is_empty() {
+                    fields.push(format!("{}{path}", outer.name.text));
+                }
+            }
+        }
+        let Some(field) = fields.first() else { return Ok(()) };
+
+        let name = &binder.names[0].text;
+        let mut tests =
+            self.skipped(ty).iter().map(|outer| format!("{name} != {}", outer.name.text)).collect_vec();
+        let including =
+            if tests.is_empty() { "nothing".to_owned() } else { format!("`{}`", tests.join(" & ")) };
+        tests.push(format!("{name} != {field}"));
+        let message = format!("it is unclear whether `other` skips `{field}`");
+        let help = format!(
+            "remove `other`; then test `{}` to skip it, or {including} to include it",
+            tests.join(" & ")
+        );
+        Err(Diagnostic::new(&codes::AMBIGUOUS_OTHER, message, binder.domain.span(), "").help(help))
+    }
+
+    /// Reports the warnings of a lint, unless they are about a definition that is being used rather than checked.
+    fn warn(&mut self, warnings: impl IntoIterator<Item = Diagnostic>) {
+        if self.expanding.len() == usize::from(self.context == Context::Definition) {
+            self.warnings.extend(warnings);
+        }
     }
 
     fn differs(&mut self, own: &Value, outer: &Value, span: Span) -> Lowering<Expr> {
         match (own, outer) {
             (Value::Scalar(own), Value::Scalar(outer)) => {
-                Ok(compared(Expr::clone(own), Comparison::NotEqual, self.copy(outer, span)?, span))
+                Ok(Expr::compare(Expr::clone(own), Comparison::NotEqual, self.copy(outer, span)?, span))
             }
             _ => self.equal(own, outer, span).map(Expr::negated),
         }
@@ -599,21 +715,15 @@ impl<'a> Scope<'a> {
         let mut body = self.condition(written)?;
         self.depth -= 2 * bound.len();
         self.bindings.truncate(count);
-        if quantifier == Quantifier::Forall
-            && self.expanding.len() == usize::from(self.context == Context::Definition)
-        {
-            self.warnings.extend(super::warnings::swallowed(binder, written));
-        }
+        self.warn(lint::binders::swallowed(quantifier, binder, written));
+
         for (local, is_included) in bound.into_iter().rev() {
             let kind = match (is_included, quantifier) {
                 (None, _) => body.kind,
                 (Some(is_included), Quantifier::Forall) => ExprKind::Or(vec![is_included.negated(), body]),
                 (Some(is_included), Quantifier::Exists) => ExprKind::And(vec![is_included, body]),
             };
-            body = Expr::condition(
-                ExprKind::Quantified(quantifier, local, Box::new(Expr::condition(kind, written.span))),
-                span,
-            );
+            body = Expr::quantified(quantifier, local, Expr::condition(kind, written.span), span);
         }
         Ok(body)
     }
@@ -628,12 +738,16 @@ pub(super) fn conjunction(operands: Vec<Expr>) -> ExprKind {
     ExprKind::And(flattened.collect())
 }
 
-pub(super) fn constant(value: i64, ty: Type, span: Span) -> Expr {
-    Expr { kind: ExprKind::Constant(value), ty, span }
-}
-
 pub(super) fn too_large(message: impl Into<String>, span: Span) -> Diagnostic {
     Diagnostic::new(&errors::TOO_LARGE, message, span, "").help("simplify it, or split it into several parts")
+}
+
+/// Returns the diagnostic for a use of `name` that could denote two kinds of things.
+pub(super) fn ambiguous(name: &Ident, first: &str, second: &str) -> Diagnostic {
+    let text = &name.text;
+    let message = format!("`{text}` is both a {first} and a {second}");
+    let help = format!("rename one of them, so that `{text}` is the {first} and `{text}'` the {second}");
+    Diagnostic::new(&codes::HIDDEN_NAME, message, name.span, "ambiguous").help(help)
 }
 
 fn check_arity(name: &Ident, expected: usize, given: usize, span: Span) -> Lowering<()> {

@@ -6,8 +6,8 @@
 use paramcheck_temporal::formula::{Binary, Formula, Modality, Unary};
 use paramcheck_text::source::Span;
 
-use super::expression::{Lowering, constant, too_large};
-use crate::model::{Expr, ExprKind, Protocol, Type};
+use super::expression::{Lowering, too_large};
+use crate::model::{Expr, Protocol, Type};
 use crate::temporal::Atom;
 
 /// The maximum number of atoms in a formula that can have a runtime error. The result can be quadratically larger.
@@ -34,7 +34,7 @@ pub(super) fn without_faults(
 /// Returns the condition of an atom, if the types allow a runtime error in it.
 fn unsafe_condition<'a>(protocol: &Protocol, atom: &'a Atom) -> Option<&'a Expr> {
     let Atom::Condition(condition) = atom else { return None };
-    condition.contains(&|part| protocol.is_unsafe_read(part)).then_some(condition)
+    condition.contains(&|part| protocol.has_own_fault(part)).then_some(condition)
 }
 
 /// Returns the formula that the evaluation of `formula` at the current position reaches a runtime error.
@@ -52,8 +52,8 @@ fn fault(protocol: &Protocol, formula: &Formula<Atom>) -> Formula<Atom> {
     match formula {
         Formula::Atom(Atom::Condition(condition)) => {
             // An atom is true if its condition holds or has a fault, and this condition never holds.
-            let never = ExprKind::And(vec![condition.clone(), constant(0, Type::BOOL, condition.span)]);
-            Formula::Atom(Atom::Condition(Expr::condition(never, condition.span)))
+            let never = vec![condition.clone(), Expr::constant(0, Type::BOOL, condition.span)];
+            Formula::Atom(Atom::Condition(Expr::all(never, condition.span)))
         }
         Formula::True | Formula::False | Formula::Atom(Atom::State(..) | Atom::Step(..)) => Formula::False,
         Formula::Not(inner) => fault(inner),

@@ -12,8 +12,8 @@ use paramcheck_text::source::Span;
 
 use super::counts::compare_count;
 use super::did_you_mean;
-use super::expression::{Lowering, Scope, conjunction, constant, too_large};
-use super::value::{Value, all};
+use super::expression::{Lowering, Scope, conjunction, too_large};
+use super::value::Value;
 use crate::codes;
 use crate::model::{Arithmetic, Domain, Expr, ExprKind, NONE, Relation, Type};
 
@@ -29,7 +29,7 @@ impl Scope<'_> {
             Kind::And(parts) => conjunction(parts.iter().map(|part| self.condition(part)).try_collect()?),
             Kind::Or(parts) => ExprKind::Or(parts.iter().map(|part| self.condition(part)).try_collect()?),
             Kind::Negative(inner) => {
-                let operands = [constant(0, Type::range(0, 0), span), self.value(inner)?];
+                let operands = [Expr::constant(0, Type::range(0, 0), span), self.value(inner)?];
                 return self.arithmetic(Arithmetic::Subtract, operands, span);
             }
             Kind::Binary(operator, operands) => match (operator, &**operands) {
@@ -71,7 +71,7 @@ impl Scope<'_> {
     pub(super) fn compatible(&mut self, expression: &Expression, ty: &Type) -> Lowering<Expr> {
         // An enumeration may have a value `none`. Next to a reference or a sort, the word keeps its meaning.
         if expression.is_word("none") && (ty.component().is_some() || ty.sort().is_some()) {
-            return Ok(constant(NONE, Domain::Empty.into(), expression.span));
+            return Ok(Expr::constant(NONE, Domain::Empty.into(), expression.span));
         }
         let value = self.value(expression)?;
         self.check_compatible(&value, ty).map(|()| value)
@@ -178,6 +178,8 @@ impl Scope<'_> {
             let right = self.compatible(right, &left.ty)?;
             (left, right)
         };
+
+        // Only numbers and ordered values have an order.
         let ty = if left.ty.domain == Domain::Empty { &right.ty } else { &left.ty };
         let name = self.protocol.type_name(&Type { is_optional: false, ..ty.clone() });
         let help = match ty.domain {
@@ -218,7 +220,7 @@ impl Scope<'_> {
             (_, Comparison::NotEqual, _) => return self.equal(left, &right, span).map(Expr::negated),
             (Value::Set(subset), Comparison::AtMost, Value::Set(superset))
             | (Value::Set(superset), Comparison::AtLeast, Value::Set(subset)) => {
-                return Ok(all(self.inclusion(subset, superset, span)?, span));
+                return Ok(Expr::all(self.inclusion(subset, superset, span)?, span));
             }
             (Value::Set(_), ..) => "write `a <= b` for inclusion, or compare the sizes, as in `#a < #b`",
             _ => "compare the fields",
@@ -246,6 +248,8 @@ impl Scope<'_> {
         };
         let left = bounds(&operands[0])?;
         let right = bounds(&operands[1])?;
+
+        // The type of the result follows from the bounds of the operands.
         let extremes = match (operator, &operands[1].kind) {
             (Arithmetic::Modulo, ExprKind::Constant(divisor @ 1..)) => vec![Some(0), Some(divisor - 1)],
             (Arithmetic::Modulo, _) => {
@@ -267,6 +271,8 @@ impl Scope<'_> {
         else {
             return Err(too_large("the value of this expression can exceed 2^61", span));
         };
+
+        // An operation on constants is a constant, as initial values and divisors require.
         if let [ExprKind::Constant(left), ExprKind::Constant(right)] = [&operands[0].kind, &operands[1].kind]
             && let Some(value) = operator.apply(*left, *right)
         {
@@ -274,7 +280,7 @@ impl Scope<'_> {
             let is_exact = operands
                 .iter()
                 .all(|operand| matches!(operand.ty.domain, Domain::Range { low, high } if low == high));
-            return Ok(constant(
+            return Ok(Expr::constant(
                 value,
                 if is_exact { Type::range(value, value) } else { Type::range(low, high) },
                 span,

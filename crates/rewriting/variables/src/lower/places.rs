@@ -15,7 +15,7 @@ use super::value::{Measure, Value, record_field};
 use super::{Global, did_you_mean};
 use crate::codes;
 use crate::model::notation::DataType;
-use crate::model::{Expr, ExprKind, LocalId, Place, Protocol, Variable, VariableId};
+use crate::model::{Expr, LocalId, Place, Protocol, Variable, VariableId};
 
 /// A variable, an array element or one of their fields. It is stored in consecutive variables, one for each leaf.
 #[derive(Clone)]
@@ -89,7 +89,7 @@ impl<'a> Scope<'a> {
                 self.charge_copy(Measure::above(place.operands().map(Measure::of)), span)?;
             }
             leaves.push(match ty.clone() {
-                DataType::Scalar(ty) => Expr { kind: ExprKind::Read(place), ty, span }.into(),
+                DataType::Scalar(ty) => Expr::read(place, ty).into(),
                 DataType::Set(member) => Set { member, form: Form::Stored(place) }.into(),
                 DataType::Record(_) => unreachable!("a leaf is not a record"),
             });

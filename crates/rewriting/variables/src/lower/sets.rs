@@ -6,10 +6,9 @@ use paramcheck_text::comparison::Comparison;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 
-use super::expression::{Lowering, Scope, constant};
-use super::statement::is_same_place;
+use super::expression::{Lowering, Scope};
 use super::types::check_finite;
-use super::value::{Measure, Value, all, compared};
+use super::value::{Measure, Value};
 use crate::codes;
 use crate::model::notation::DataType;
 use crate::model::{Arithmetic, Domain, Expr, ExprKind, Local, NONE, Place, Quantifier, Statement, Type};
@@ -163,7 +162,7 @@ impl<'a> Scope<'a> {
 
     fn is_listed(&mut self, subject: &Value, members: &[Value], span: Span) -> Lowering<Expr> {
         let equalities = members.iter().map(|member| self.equal(subject, member, span)).try_collect()?;
-        Ok(Expr::condition(ExprKind::Or(equalities), span))
+        Ok(Expr::any(equalities, span))
     }
 
     /// Returns the condition that `subject` is a member. It is false of a value outside the type of the members.
@@ -187,7 +186,7 @@ impl<'a> Scope<'a> {
                 let place = self.element(set, subject)?;
                 let mut conjuncts = self.type_tests(&place)?;
                 conjuncts.push(Expr::condition(ExprKind::Read(place), span));
-                return Ok(all(conjuncts, span));
+                return Ok(Expr::all(conjuncts, span));
             }
         };
         Ok(Expr::condition(kind, span))
@@ -219,8 +218,9 @@ impl<'a> Scope<'a> {
         {
             let span = field.span;
             let mut test = |comparison, value, ty: &Type| {
-                self.copy(field, span)
-                    .map(|field| compared(field, comparison, constant(value, ty.clone(), span), span))
+                self.copy(field, span).map(|field| {
+                    Expr::compare(field, comparison, Expr::constant(value, ty.clone(), span), span)
+                })
             };
             match &ty.domain {
                 Domain::Range { low, high } => {
@@ -229,7 +229,7 @@ impl<'a> Scope<'a> {
                 Domain::Enumeration(values) => {
                     let equalities =
                         values.iter().map(|value| test(Comparison::Equal, *value, ty)).try_collect()?;
-                    tests.push(Expr::condition(ExprKind::Or(equalities), span));
+                    tests.push(Expr::any(equalities, span));
                 }
                 _ => tests.push(test(Comparison::NotEqual, NONE, &Domain::Empty.into())?),
             }
@@ -256,10 +256,8 @@ impl<'a> Scope<'a> {
                 scope.contains(right, &candidate, span)?,
             ])
         })?;
-        let forall = |body, local| {
-            Expr::condition(ExprKind::Quantified(Quantifier::Forall, local, Box::new(body)), span)
-        };
-        Ok(vec![locals.into_iter().rfold(Expr::condition(ExprKind::Or(disjuncts), span), forall)])
+        let forall = |body, local| Expr::quantified(Quantifier::Forall, local, body, span);
+        Ok(vec![locals.into_iter().rfold(Expr::any(disjuncts, span), forall)])
     }
 
     /// Returns the statements that insert all members of `source` into `target`, or remove them.
@@ -293,12 +291,12 @@ impl<'a> Scope<'a> {
             self.check_storable(index, ty)?;
         }
         let tests = if change == Change::Remove { self.type_tests(&place)? } else { Vec::new() };
-        let value = constant((change == Change::Insert).into(), Type::BOOL, target.span);
+        let value = Expr::constant((change == Change::Insert).into(), Type::BOOL, target.span);
         let assignment = Statement::Assign { place, value: Some(value) };
         Ok(if tests.is_empty() {
             assignment
         } else {
-            Statement::If(all(tests, target.span), vec![assignment], Vec::new())
+            Statement::If(Expr::all(tests, target.span), vec![assignment], Vec::new())
         })
     }
 
@@ -310,20 +308,9 @@ impl<'a> Scope<'a> {
 
     /// Returns the statements for `target := source`.
     pub(super) fn store_set(&mut self, target: &Place, source: &Set) -> Lowering<Vec<Statement>> {
-        // An earlier assignment to the target, perhaps through another path, would have to be overridden.
-        let is_unchanged = self.written.iter().all(|place| place.variable != target.variable);
-        let is_target = |set: &Set| {
-            is_unchanged && matches!(&set.form, Form::Stored(place) if is_same_place(place, target))
-        };
-        match &source.form {
-            Form::Union(both) if is_target(&both[0]) => self.change(target, Change::Insert, &both[1]),
-            Form::Difference(both) if is_target(&both[0]) => self.change(target, Change::Remove, &both[1]),
-            _ => {
-                // The insertions read the state before the step, and override the clearing.
-                let mut statements = vec![self.fill(target, Some(constant(0, Type::BOOL, target.span)))?];
-                statements.extend(self.change(target, Change::Insert, source)?);
-                Ok(statements)
-            }
-        }
+        // The insertions read the state before the step, and override the clearing.
+        let mut statements = vec![self.fill(target, Some(Expr::constant(0, Type::BOOL, target.span)))?];
+        statements.extend(self.change(target, Change::Insert, source)?);
+        Ok(statements)
     }
 }

@@ -9,7 +9,7 @@ use paramcheck_text::source::Span;
 use super::expression::{Lowering, Scope, too_large};
 use super::places::Target;
 use super::sets::{Change, Set};
-use super::value::{Value, field_values, local_value};
+use super::value::{Value, field_values};
 use crate::codes;
 use crate::model::notation::DataType;
 use crate::model::{Arithmetic, Expr, ExprKind, Local, LocalId, Place, Statement};
@@ -51,15 +51,11 @@ impl<'a> Scope<'a> {
     /// state that the user did not mean.
     fn check_asserted(&self, expression: &Expr, span: Span) -> Lowering<()> {
         let mut variables = Vec::new();
-        expression.visit(&mut |part| {
-            if let ExprKind::Read(place) = &part.kind {
-                variables.push(place.variable);
-            }
-        });
+        expression.visit(&mut |part| variables.extend(part.kind.variable()));
         variables.into_iter().try_for_each(|variable| {
             let whole = Place { variable, owner: None, indices: Vec::new(), span };
             let help = "`assert` tests the state before the step; move it above the assignment, or declare an `invariant`";
-            self.check_unwritten(&whole).map_err(|error| error.help(help))
+            self.check_read(&whole, || help.to_owned())
         })
     }
 
@@ -81,7 +77,7 @@ impl<'a> Scope<'a> {
                         self.check_asserted(&expression, written.span)?;
                     }
                     let local = self.fresh(format!("{}{path}", name.text), expression.ty.clone());
-                    leaves.push(local_value(&local, name.span).into());
+                    leaves.push(Expr::local(&local, name.span).into());
                     statements.push(Statement::Let(local, *expression));
                 }
                 set => leaves.push(set),
@@ -171,11 +167,6 @@ impl<'a> Scope<'a> {
         Ok(())
     }
 
-    /// Whether `value` is the keyword `any`.
-    pub(super) fn is_any(&self, value: &Expression) -> bool {
-        value.is_word("any") && !self.is_declared("any")
-    }
-
     /// Lowers `target := value`. A record is assigned field by field, so each field can be `any`.
     fn assign(&mut self, target: &Target<'a>, value: &Expression) -> Lowering<Vec<Statement>> {
         let mut statements = Vec::new();
@@ -183,7 +174,7 @@ impl<'a> Scope<'a> {
             for ((_, field), value) in fields.iter().zip(field_values(&fields, written, value.span)?) {
                 statements.extend(self.assign(field, value)?);
             }
-        } else if self.is_any(value) {
+        } else if value.is_word("any") {
             for Target { first: place, ty } in target.leaves() {
                 statements.push(match ty {
                     DataType::Set(_) => self.fill(&place, None)?,
@@ -237,25 +228,53 @@ impl<'a> Scope<'a> {
         )
     }
 
-    /// Rejects a read of `place` if the block has already assigned it.
+    /// Records the assignments in the `block` of a transition that `participant` may take before an action's block.
+    pub(super) fn add_port_assignments(&mut self, participant: &Local, block: &[Statement]) {
+        Statement::visit(block, &mut |statement| {
+            let Statement::Assign { place, .. } = statement else { return };
+            if self.protocol.is_state(place.variable) {
+                return;
+            }
+
+            // Only a constant index is spelled alike in the action. Any other stands for all elements.
+            let mut place = place.clone();
+            let constants =
+                place.indices.iter().take_while(|index| matches!(index.kind, ExprKind::Constant(_))).count();
+            place.indices.truncate(constants);
+            place.owner = Some(Box::new(Expr::local(participant, place.span)));
+            self.written_by_ports.push(place);
+        });
+    }
+
+    /// Rejects a read of `place` if the step has already assigned it.
     pub(super) fn check_unwritten(&self, place: &Place) -> Lowering<()> {
-        let Some(written) = self.written.iter().find(|written| is_same_place(written, place)) else {
+        let name = &self.protocol.variables[place.variable].name;
+        let help = || {
+            format!(
+                "a step reads only the state before it; name the old or the new value above the assignment, as in \
+             `let {}' = …;`",
+                name.replace('.', "_")
+            )
+        };
+        self.check_read(place, help)
+    }
+
+    /// Like [`Scope::check_unwritten`], with the `help` for an assignment in the same block.
+    fn check_read(&self, place: &Place, help: impl FnOnce() -> String) -> Lowering<()> {
+        let is_read = |written: &&Place| is_same_place(written, place);
+        let (written, help) = if let Some(written) = self.written_by_ports.iter().find(is_read) {
+            let help = "the block of a port runs first; move its assignment to the end of the action's block";
+            (written, help.to_owned())
+        } else if let Some(written) = self.written.iter().find(is_read) {
+            (written, help())
+        } else {
             return Ok(());
         };
-        let name = &self.protocol.variables[place.variable].name;
-        let help = format!(
-            "a step reads only the state before it; name the old or the new value above the assignment, as in \
-             `let {}' = …;`",
-            name.replace('.', "_")
-        );
-        Err(Diagnostic::new(
-            &codes::READ_AFTER_WRITE,
-            format!("`{name}` is read after it is assigned"),
-            place.span,
-            "read here",
-        )
-        .label(written.span, "assigned here")
-        .help(help))
+
+        let message =
+            format!("`{}` is read after it is assigned", self.protocol.variables[place.variable].name);
+        let error = Diagnostic::new(&codes::READ_AFTER_WRITE, message, place.span, "read here");
+        Err(error.label(written.span, "assigned here").help(help))
     }
 }
 
@@ -277,21 +296,34 @@ fn guards_assertion(branches: &[(Expression, Block)], otherwise: Option<&Block>)
 }
 
 /// Whether two places are written in the same way, as far as both have operands.
-pub(super) fn is_same_place(left: &Place, right: &Place) -> bool {
+fn is_same_place(left: &Place, right: &Place) -> bool {
     left.variable == right.variable
-        && left.operands().zip(right.operands()).all(|(left, right)| is_same(left, right))
+        && left.operands().zip(right.operands()).all(|(left, right)| is_same(left, right, &[]))
 }
 
-fn is_same(left: &Expr, right: &Expr) -> bool {
-    match (&left.kind, &right.kind) {
+/// Whether two expressions are written in the same way. `bound` pairs the names that they bind.
+fn is_same(left: &Expr, right: &Expr, bound: &[(LocalId, LocalId)]) -> bool {
+    let has_same_operator = match (&left.kind, &right.kind) {
         (ExprKind::Constant(left), ExprKind::Constant(right)) => left == right,
-        (ExprKind::Local(left), ExprKind::Local(right)) => left == right,
-        (ExprKind::Read(left), ExprKind::Read(right)) => is_same_place(left, right),
-        (ExprKind::Arithmetic(first, left), ExprKind::Arithmetic(second, right)) => {
-            first == second && is_same(&left[0], &right[0]) && is_same(&left[1], &right[1])
-        }
-        _ => false,
+        (ExprKind::Local(left), ExprKind::Local(right)) => left == right || bound.contains(&(*left, *right)),
+        (ExprKind::Read(left), ExprKind::Read(right)) => left.variable == right.variable,
+        (ExprKind::Size(left), ExprKind::Size(right)) => left == right,
+        (ExprKind::Arithmetic(left, _), ExprKind::Arithmetic(right, _)) => left == right,
+        (ExprKind::Compare(left, _), ExprKind::Compare(right, _)) => left == right,
+        (ExprKind::Related(left, _), ExprKind::Related(right, _)) => left == right,
+        (ExprKind::Quantified(left, ..), ExprKind::Quantified(right, ..)) => left == right,
+        (left, right) => std::mem::discriminant(left) == std::mem::discriminant(right),
+    };
+
+    let mut bound = bound.to_vec();
+    if let (Some(left), Some(right)) = (left.kind.bound_name(), right.kind.bound_name()) {
+        bound.push((left.id, right.id));
     }
+    let left = left.operands();
+    let right = right.operands();
+    has_same_operator
+        && left.len() == right.len()
+        && left.iter().zip(right).all(|(left, right)| is_same(left, right, &bound))
 }
 
 /// Checks that different rounds of the loop over `local` assign different places.

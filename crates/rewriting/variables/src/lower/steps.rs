@@ -14,9 +14,9 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
-use super::architecture::{atom_marker, atoms};
+use super::architecture::{atoms, bracketed_atoms};
 use super::declarations::{defined_twice, field};
-use super::expression::{Context, Lowering, Scope, constant};
+use super::expression::{Context, Lowering, Origin, Scope};
 use super::places::known_field;
 use super::types::{check_bindable, resolve};
 use super::value::{Value, field_values};
@@ -35,7 +35,7 @@ pub(super) fn check_definitions(model: &Model, protocol: &Protocol, report: &mut
         scope.enter(Context::Definition);
         let bound = definition.parameters.iter().try_for_each(|group| {
             let ty = resolve(protocol, &group.domain)?;
-            group.names.iter().try_for_each(|name| scope.bind(name, &ty).map(drop))
+            group.names.iter().try_for_each(|name| scope.bind(name, &ty, Origin::Parameter).map(drop))
         });
         let checked = bound.and_then(|()| {
             let bindings = std::mem::take(&mut scope.bindings);
@@ -56,6 +56,14 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
     let ports = declarations.architecture.ports.enumerate().map(|(id, name)| (name.as_str(), id)).collect();
     let mut lowerer =
         Lowerer { scope: Scope::new(&declarations), ports, protocol, actions: FxHashMap::default() };
+
+    // Transitions with ports come first, because the block of an action must know what they assign.
+    for (owner, component) in declarations.architecture.types.indices().zip_eq(items!(model, Component)) {
+        for item in component.items.iter().filter(|item| has_port(item)) {
+            report.extend(lowerer.statement(owner, item).err());
+        }
+    }
+
     let mut types = declarations.architecture.types.indices();
     for item in &model.items {
         let Item::Component(component) = item else {
@@ -64,10 +72,24 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
         };
         let Some(owner) = types.next() else { unreachable!("the architecture has every component type") };
         lowerer.states(owner, component, report);
-        report.extend(component.items.iter().filter_map(|item| lowerer.statement(owner, item).err()));
+        for item in component.items.iter().filter(|item| !has_port(item)) {
+            report.extend(lowerer.statement(owner, item).err());
+        }
     }
-    report.extend(atoms(model).unique_by(|atom| atom.span).filter_map(|atom| lowerer.atom(atom).err()));
+
     let system = &declarations.architecture;
+    let mut located = bracketed_atoms(model, system);
+    for atom in atoms(model).unique_by(|atom| atom.span) {
+        match lowerer.atom(atom) {
+            Ok(values) => lowerer
+                .protocol
+                .overrides
+                .extend(located.remove(&atom.span).map(|atoms| Override { atoms, values })),
+            Err(error) => report.push(error),
+        }
+    }
+
+    // The architecture has lowered `critical` and the `forbid` patterns.
     for error in &system.errors {
         let span =
             items!(model, Critical).next().filter(|_| error.name == "critical").map(|critical| critical.span);
@@ -83,6 +105,10 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol, report: &mut Vec<Dia
     report.extend(lowerer.scope.warnings);
 }
 
+fn has_port(item: &ComponentItem) -> bool {
+    matches!(item, ComponentItem::Guard(_) | ComponentItem::Transition(ast::Transition { port: Some(_), .. }))
+}
+
 /// Returns the disjunction of the `final when` conditions, if there are any.
 fn termination(model: &Model, protocol: &Protocol, report: &mut Vec<Diagnostic>) -> Option<Expr> {
     let mut scope = Scope::new(protocol);
@@ -96,12 +122,12 @@ fn termination(model: &Model, protocol: &Protocol, report: &mut Vec<Diagnostic>)
     }
     report.extend(scope.warnings);
     let span = conditions.first()?.span;
-    Some(Expr::condition(ExprKind::Or(conditions), span))
+    Some(Expr::any(conditions, span))
 }
 
 /// Lowers an invariant or an error condition.
 pub(super) fn safety(scope: &mut Scope<'_>, safety: &data::Safety) -> Lowering<Safety> {
-    scope.enter(Context::Property);
+    scope.enter_property(&safety.name);
     let kind = safety.kind;
     let condition = scope.condition(&safety.body)?;
     let error = if kind == SafetyKind::Invariant { condition.negated() } else { condition };
@@ -120,7 +146,7 @@ fn parameters(scope: &mut Scope<'_>, written: &[Parameters]) -> Lowering<Vec<Loc
         let ty = resolve(scope.protocol, &group.domain)?;
         check_bindable(scope.protocol, &ty, "a parameter", group.domain.span())?;
         for name in &group.names {
-            locals.extend(scope.bind(name, &ty)?.1);
+            locals.extend(scope.bind(name, &ty, Origin::Parameter)?.1);
         }
     }
     Ok(locals)
@@ -171,7 +197,7 @@ impl<'a> Lowerer<'a> {
             Item::Initial(initial) => self.protocol.initial.push(self.scope.condition(&initial.condition)?),
             Item::Safety(written) => self.protocol.properties.push(safety(&mut self.scope, written)?),
             Item::Error(ast::ErrorDefinition { name, body, span }) => {
-                self.scope.enter(Context::Property);
+                self.scope.enter_property(name);
                 let error = self.scope.error_formula(body, *span)?;
                 let text = print::expression(body);
                 self.protocol.properties.push(Safety {
@@ -270,7 +296,7 @@ impl<'a> Lowerer<'a> {
     }
 
     fn initial_leaves(&mut self, ty: &DataType, written: &Expression) -> Lowering<Vec<Initial>> {
-        if self.scope.is_any(written) {
+        if written.is_word("any") {
             return Ok(vec![Initial::Any; ty.leaves().len()]);
         }
         if let (DataType::Record(types), data::Kind::Record(fields)) = (ty, &written.kind) {
@@ -315,17 +341,18 @@ impl<'a> Lowerer<'a> {
     }
 
     /// Lowers the brackets of an atom, and checks that its component has an initial state.
-    fn atom(&mut self, atom: &Atom) -> Lowering<()> {
+    fn atom(&mut self, atom: &Atom) -> Lowering<Vec<(VariableId, Initial)>> {
         let declarations = self.scope.protocol;
         let Some(owner) = declarations.names.types.get(&atom.name.text).and_then(DataType::component) else {
             let message = format!("`{}` is a predicate, so it cannot have initial values", atom.name.text);
             let error = Diagnostic::new(&errors::INITIAL_OF_PREDICATE, message, atom.span, "");
             return if atom.values.is_empty() {
-                Ok(())
+                Ok(Vec::new())
             } else {
                 Err(error.help("give them where the component is created"))
             };
         };
+
         let mut values: Vec<(VariableId, Initial)> = Vec::new();
         if let Some(set) = &atom.initial {
             values.push((self.states_of(owner, atom.span)?.variable, self.state_values(owner, set)?));
@@ -337,6 +364,7 @@ impl<'a> Lowerer<'a> {
             }
             values.extend(self.initial_values(variable, value)?);
         }
+
         if let Some(state) =
             field(declarations, owner, "state").filter(|state| values.iter().all(|(own, _)| own != state))
             && self.protocol.variables[state].initial == Initial::OneOf(Vec::new())
@@ -350,9 +378,7 @@ impl<'a> Lowerer<'a> {
             return Err(error
                 .help(format!("add `init …;` to `{}`, or give the state here in brackets", atom.name.text)));
         }
-        let port = atom_marker(atom).and_then(|marker| self.ports.get(marker.as_str()).copied());
-        self.protocol.overrides.extend(port.map(|port| Override { port, values }));
-        Ok(())
+        Ok(values)
     }
 
     fn states_of(&self, owner: TypeId, span: Span) -> Lowering<&'a States> {
@@ -392,13 +418,21 @@ impl<'a> Lowerer<'a> {
         Ok(Initial::OneOf(states.into_iter().map(|state| values[state]).sorted().collect()))
     }
 
-    fn body(&mut self, behavior: &Behavior, span: Span) -> Lowering<Body> {
-        let guard = behavior.guard.as_ref().map(|guard| self.scope.condition(guard)).transpose()?;
+    /// Lowers a guard, and a block that follows the transitions of some parameters on these `ports`.
+    fn body(&mut self, behavior: &Behavior, ports: &[(PortId, &Local)], span: Span) -> Lowering<Body> {
+        let guard = match &behavior.guard {
+            Some(guard) => self.scope.condition(guard)?,
+            None => Expr::constant(1, Type::BOOL, span),
+        };
+
+        for &(port, participant) in ports {
+            let Some(owner) = participant.ty.component() else { unreachable!("only components have ports") };
+            for (_, transition) in self.protocol.transitions_on(owner, port) {
+                self.scope.add_port_assignments(participant, &transition.body.block);
+            }
+        }
         let block = behavior.block.as_ref().map(|block| self.scope.block(block)).transpose()?;
-        Ok(Body {
-            guard: guard.unwrap_or_else(|| constant(1, Type::BOOL, span)),
-            block: block.unwrap_or_default(),
-        })
+        Ok(Body { guard, block: block.unwrap_or_default() })
     }
 
     fn transition(&mut self, owner: TypeId, written: &WrittenTransition<'_>) -> Lowering<()> {
@@ -417,27 +451,26 @@ impl<'a> Lowerer<'a> {
         let context = if port.is_some() { Context::Port } else { Context::Step };
         let mut locals = vec![self.scope.enter_component(context, owner, span)];
         locals.extend(parameters(&mut self.scope, &behavior.parameters)?);
-        let Body { guard, mut block } = self.body(behavior, span)?;
+        let Body { guard, mut block } = self.body(behavior, &[], span)?;
 
         let states = self.states_of(owner, span)?;
         let declarations = self.scope.protocol;
         let ty = &declarations.variables[states.variable].ty;
-        let own = Expr { kind: ExprKind::Local(LocalId::new(0)), ty: locals[0].ty.clone(), span };
+        let own = Expr::local(&locals[0], span);
         let place =
             Place { variable: states.variable, owner: Some(Box::new(own)), indices: Vec::new(), span };
         let value = |state: StateId| {
-            constant(states.values[state], Domain::Enumeration([states.values[state]].into()).into(), span)
-        };
-        let current = Expr { kind: ExprKind::Read(place.clone()), ty: ty.clone(), span };
-        let is_in = |state: &StateId| {
-            Expr::condition(
-                ExprKind::Compare(Comparison::Equal, Box::new([current.clone(), value(*state)])),
+            Expr::constant(
+                states.values[state],
+                Domain::Enumeration([states.values[state]].into()).into(),
                 span,
             )
         };
-        let is_source = Expr::condition(ExprKind::Or(from.iter().map(is_in).collect()), span);
+        let current = Expr::read(place.clone(), ty.clone());
+        let is_in = |state: &StateId| Expr::compare(current.clone(), Comparison::Equal, value(*state), span);
+        let is_source = Expr::any(from.iter().map(is_in).collect(), span);
         block.splice(0..0, to.map(|to| Statement::Assign { place, value: Some(value(to)) }));
-        let body = Body { guard: Expr::condition(ExprKind::And(vec![is_source, guard]), span), block };
+        let body = Body { guard: Expr::all(vec![is_source, guard], span), block };
 
         let guard = behavior.guard.as_ref().map(|guard| guard.span);
         let block = behavior.block.as_ref().map(|block| block.span);
@@ -483,7 +516,9 @@ impl<'a> Lowerer<'a> {
             }
             ports.push((port, parameter));
         }
-        let body = self.body(behavior, *span)?;
+
+        let participants = ports.iter().map(|(port, id)| (*port, &parameters[id.index()])).collect_vec();
+        let body = self.body(behavior, &participants, *span)?;
         self.add_action(Action {
             name: name.text.clone(),
             arrow: None,

@@ -5,7 +5,7 @@ use paramcheck_rewriting_model::codes::errors;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_model::live::fairness::Subject;
-use paramcheck_rewriting_model::lower::fairness::{Declarations, Resolved, unused};
+use paramcheck_rewriting_model::lower::fairness::{Declarations, Resolved};
 use paramcheck_rewriting_model::property::{Component, Owner};
 use paramcheck_rewriting_model::syntax::ast::Model;
 use paramcheck_rewriting_model::syntax::ast::live::{ResponseDefinition, Transitions};
@@ -23,7 +23,7 @@ use super::did_you_mean;
 use super::expression::{Context, Lowering, Scope};
 use crate::codes::{HIDDEN_NAME, MISPLACED};
 use crate::model::notation::DataType;
-use crate::model::{ActionId, Arrow, Expr, ExprKind, Protocol};
+use crate::model::{ActionId, Arrow, Expr, Protocol, Reads};
 use crate::temporal::{Atom, Ltl, Response, Selector};
 
 /// Combines the fairness declarations of a model whose actions have been lowered.
@@ -31,9 +31,7 @@ pub(super) fn fairness(model: &Model, protocol: &Protocol, report: &mut Vec<Diag
     let mut unresolved = Vec::new();
     let resolve = |item: &Transitions| subjects(protocol, item).map_err(|error| unresolved.push(error)).ok();
     let declarations = Declarations::new(model, resolve, report);
-    report.extend(
-        unresolved.into_iter().chain(declarations.check(&protocol.architecture)).chain(unused(model)),
-    );
+    report.extend(unresolved.into_iter().chain(declarations.check(&protocol.architecture)));
     report.extend(check_unions(protocol, &declarations.fairness).err());
     declarations.fairness
 }
@@ -85,6 +83,7 @@ fn subjects(protocol: &Protocol, item: &Transitions) -> Lowering<Resolved> {
         actions.map(|(id, _)| action(id)).collect_vec()
     };
     let owner = |name: &Option<Ident>| name.as_ref().map(|name| component_type(protocol, name)).transpose();
+
     let keys = match item {
         Transitions::Others(_) => return Ok(Vec::new()),
         Transitions::AllInternal(name) => arrows(Some(component_type(protocol, name)?), &|_| true),
@@ -105,6 +104,7 @@ fn subjects(protocol: &Protocol, item: &Transitions) -> Lowering<Resolved> {
             }
         }
     };
+
     if keys.is_empty() {
         let error = Diagnostic::new(
             &errors::NO_INTERNAL_TRANSITION,
@@ -150,7 +150,7 @@ fn check_owner(protocol: &Protocol, selector: Selector, name: &Ident) -> Lowerin
 
 /// Resolves the name of a port, or else of an action.
 fn selector(protocol: &Protocol, owner: Owner, name: &Ident) -> Lowering<Selector> {
-    let ports = || protocol.architecture.ports.enumerate().filter(|(port, _)| !protocol.is_marker(*port));
+    let ports = || protocol.architecture.ports.enumerate();
     let port = ports().find(|(_, own)| **own == name.text).map(|(port, _)| Selector::Port(owner, port));
     port.or_else(|| Some(Selector::Action(owner, action_named(protocol, &name.text)?))).ok_or_else(|| {
         let actions =
@@ -197,13 +197,13 @@ pub fn lower_response(
     let (locals, guards): (Vec<_>, Vec<_>) = bound.into_iter().flatten().unzip();
     let mut from = definition.from.as_ref().map(|from| scope.condition(from)).transpose()?;
     if from.is_none() {
-        check_eventuality(&mut scope, definition)?;
+        check_eventuality(protocol, definition, &guards)?;
     }
     let mut to = scope.condition(&definition.to)?;
     for guard in guards.into_iter().flatten() {
         match from {
-            Some(waits) => from = Some(Expr::condition(ExprKind::And(vec![guard, waits]), definition.span)),
-            None => to = Expr::condition(ExprKind::Or(vec![guard.negated(), to]), definition.span),
+            Some(waits) => from = Some(Expr::all(vec![guard, waits], definition.span)),
+            None => to = Expr::any(vec![guard.negated(), to], definition.span),
         }
     }
     let name = definition.name.text.clone();
@@ -211,9 +211,13 @@ pub fn lower_response(
     Ok((Response { name, text, locals, from, to, span: None }, scope.warnings))
 }
 
-/// Rejects `eventually` before a state, or for the members of a set, which change over time.
-fn check_eventuality(scope: &mut Scope<'_>, definition: &ResponseDefinition) -> Lowering<()> {
-    let mut states = scope.protocol.architecture.types.iter().flat_map(|ty| ty.states.iter());
+/// Rejects `eventually` before a state, or for the members of a set that can change. `guards` test the membership.
+fn check_eventuality(
+    protocol: &Protocol,
+    definition: &ResponseDefinition,
+    guards: &[Option<Expr>],
+) -> Lowering<()> {
+    let mut states = protocol.architecture.types.iter().flat_map(|ty| ty.states.iter());
     if let Some(state) = states.find(|state| definition.to.is_word(&state.name)) {
         let error = Diagnostic::new(
             &MISPLACED,
@@ -226,8 +230,9 @@ fn check_eventuality(scope: &mut Scope<'_>, definition: &ResponseDefinition) -> 
             state.name
         )));
     }
+
     if let Some(binder) = &definition.binder
-        && scope.bound_set(&binder.domain)?.is_some()
+        && guards.iter().flatten().any(|guard| guard.contains(&|part| part.kind.reads() != Reads::Nothing))
     {
         let error = Diagnostic::new(
             &MISPLACED,
@@ -274,6 +279,7 @@ pub fn lower_ltl(
         check_owner(protocol, selector, &port.name)?;
         Ok(Atom::Step(kind, selector))
     };
+
     let scope = RefCell::new(Scope::new(protocol));
     let atom = |atom: &PropertyAtom| match atom {
         PropertyAtom::Error(formula) => {
@@ -305,6 +311,7 @@ pub fn lower_ltl(
         PropertyAtom::Fires(port) => step(Kind::Step, port),
         PropertyAtom::FiresAny => Ok(Atom::Step(Kind::Step, Selector::Any)),
     };
+
     let formula =
         definition.formula.try_map(&mut |own| atom(own).map(Formula::Atom), &mut |own| atom(own))?;
     let formula = super::faults::without_faults(protocol, formula, definition.name.span)?;

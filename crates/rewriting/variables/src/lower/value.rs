@@ -112,24 +112,6 @@ impl Value {
     }
 }
 
-/// Builds a comparison.
-pub(super) fn compared(left: Expr, comparison: Comparison, right: Expr, span: Span) -> Expr {
-    Expr::condition(ExprKind::Compare(comparison, Box::new([left, right])), span)
-}
-
-/// Builds a conjunction, unless there is exactly one operand.
-pub(super) fn all(operands: Vec<Expr>, span: Span) -> Expr {
-    operands
-        .into_iter()
-        .exactly_one()
-        .unwrap_or_else(|operands| Expr::condition(ExprKind::And(operands.collect()), span))
-}
-
-/// Returns the expression that reads a local name.
-pub(super) fn local_value(local: &Local, span: Span) -> Expr {
-    Expr { kind: ExprKind::Local(local.id), ty: local.ty.clone(), span }
-}
-
 /// Looks up a field, which must exist.
 pub(super) fn record_field<'a, T>(fields: &'a [(String, T)], name: &Ident) -> Lowering<&'a T> {
     field_named(fields, &name.text).ok_or_else(|| {
@@ -237,7 +219,7 @@ impl Scope<'_> {
             match leaf.clone() {
                 DataType::Scalar(ty) => {
                     let local = self.fresh(format!("{name}{path}"), ty);
-                    leaves.push(local_value(&local, span).into());
+                    leaves.push(Expr::local(&local, span).into());
                     locals.push(local);
                 }
                 DataType::Set(member) => leaves.push(Set { member, form: Form::Listed(Vec::new()) }.into()),
@@ -254,7 +236,7 @@ impl Scope<'_> {
         for pair in left.leaves(&ty).into_iter().zip(right.leaves(&ty)) {
             match pair {
                 (Value::Scalar(left), Value::Scalar(right)) => {
-                    conjuncts.push(compared(
+                    conjuncts.push(Expr::compare(
                         self.copy(left, span)?,
                         Comparison::Equal,
                         self.copy(right, span)?,
@@ -268,7 +250,7 @@ impl Scope<'_> {
                 _ => unreachable!("the types are compatible"),
             }
         }
-        Ok(all(conjuncts, span))
+        Ok(Expr::all(conjuncts, span))
     }
 
     /// Lowers `if … then … else …`.

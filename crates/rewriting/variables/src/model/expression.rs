@@ -1,6 +1,11 @@
 //! Typed expressions and statements.
 //!
 //! Lowering has removed the derived forms: records, sets, `=>`, `<=>`, `in`, the sign, `other`, `right of` and `below`.
+//!
+//! Translations ask [`ExprKind`] about a form instead of listing the forms that they know. Each of its methods matches
+//! without a wildcard, so a new form does not compile until all of them handle it.
+
+#![deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
 
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::error::ErrorFormula;
@@ -58,6 +63,138 @@ pub enum ExprKind {
     Formula(ErrorFormula),
     /// No step is enabled or has a fault, and some component is not in a final state. Only in properties.
     Deadlock,
+}
+
+/// A fault that a form can have even if its operands have none.
+#[derive(Clone, Copy, Debug)]
+pub enum OwnFault<'a> {
+    /// There is none.
+    Never,
+    /// The owner of the place is `none`, or an index is outside its type.
+    Access(&'a Place),
+}
+
+/// The part of a state that a form reads, apart from what its operands read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reads {
+    /// Nothing that a step can change.
+    Nothing,
+    /// Elements of one variable.
+    Variable(VariableId),
+    /// The `state` of any component. Only in properties.
+    States,
+    /// The states, and all that decides whether a step is enabled or has a fault. Only in properties.
+    Guards,
+}
+
+/// The operands that a form evaluates. A fault in any other operand does not count.
+#[derive(Clone, Copy, Debug)]
+pub enum Evaluation<'a> {
+    /// All operands, once each.
+    Strict,
+    /// The operands from left to right, until one has this value.
+    Until(bool, &'a [Expr]),
+    /// A condition, and then the first branch if it holds, or else the second.
+    Branch(&'a [Expr; 3]),
+    /// A body, for every value of a name.
+    ForEach(&'a Local, &'a Expr),
+}
+
+impl ExprKind {
+    /// Returns the fault that the form adds to those of its operands.
+    pub fn own_fault(&self) -> OwnFault<'_> {
+        match self {
+            ExprKind::Read(place) => OwnFault::Access(place),
+            ExprKind::Constant(_)
+            | ExprKind::Local(_)
+            | ExprKind::Not(_)
+            | ExprKind::And(_)
+            | ExprKind::Or(_)
+            | ExprKind::Arithmetic(..)
+            | ExprKind::Compare(..)
+            | ExprKind::If(_)
+            | ExprKind::Quantified(..)
+            | ExprKind::Sum(..)
+            | ExprKind::Size(_)
+            | ExprKind::Related(..)
+            | ExprKind::Count(_)
+            | ExprKind::Formula(_)
+            | ExprKind::Deadlock => OwnFault::Never,
+        }
+    }
+
+    /// Returns the part of a state that the form itself reads.
+    pub fn reads(&self) -> Reads {
+        match self {
+            ExprKind::Read(place) => Reads::Variable(place.variable),
+            ExprKind::Count(_) | ExprKind::Formula(_) => Reads::States,
+            ExprKind::Deadlock => Reads::Guards,
+            ExprKind::Constant(_)
+            | ExprKind::Local(_)
+            | ExprKind::Not(_)
+            | ExprKind::And(_)
+            | ExprKind::Or(_)
+            | ExprKind::Arithmetic(..)
+            | ExprKind::Compare(..)
+            | ExprKind::If(_)
+            | ExprKind::Quantified(..)
+            | ExprKind::Sum(..)
+            | ExprKind::Size(_)
+            | ExprKind::Related(..) => Reads::Nothing,
+        }
+    }
+
+    /// Returns the variable that the form itself names. In a step, it reads no other.
+    pub fn variable(&self) -> Option<VariableId> {
+        match self.reads() {
+            Reads::Variable(variable) => Some(variable),
+            Reads::Nothing | Reads::States | Reads::Guards => None,
+        }
+    }
+
+    /// Returns the name that the form binds in its operands.
+    pub fn bound_name(&self) -> Option<&Local> {
+        match self {
+            ExprKind::Quantified(_, name, _) | ExprKind::Sum(name, _) => Some(name),
+            ExprKind::Constant(_)
+            | ExprKind::Local(_)
+            | ExprKind::Read(_)
+            | ExprKind::Not(_)
+            | ExprKind::And(_)
+            | ExprKind::Or(_)
+            | ExprKind::Arithmetic(..)
+            | ExprKind::Compare(..)
+            | ExprKind::If(_)
+            | ExprKind::Size(_)
+            | ExprKind::Related(..)
+            | ExprKind::Count(_)
+            | ExprKind::Formula(_)
+            | ExprKind::Deadlock => None,
+        }
+    }
+
+    /// Returns the operands that the form evaluates.
+    pub fn evaluation(&self) -> Evaluation<'_> {
+        match self {
+            ExprKind::And(operands) => Evaluation::Until(false, operands),
+            ExprKind::Or(operands) => Evaluation::Until(true, operands),
+            ExprKind::If(parts) => Evaluation::Branch(parts),
+            ExprKind::Quantified(_, name, body) | ExprKind::Sum(name, body) => {
+                Evaluation::ForEach(name, body)
+            }
+            ExprKind::Constant(_)
+            | ExprKind::Local(_)
+            | ExprKind::Read(_)
+            | ExprKind::Not(_)
+            | ExprKind::Arithmetic(..)
+            | ExprKind::Compare(..)
+            | ExprKind::Size(_)
+            | ExprKind::Related(..)
+            | ExprKind::Count(_)
+            | ExprKind::Formula(_)
+            | ExprKind::Deadlock => Evaluation::Strict,
+        }
+    }
 }
 
 /// A relation between components.
@@ -123,18 +260,6 @@ impl Place {
 }
 
 impl Expr {
-    /// Creates a Boolean expression.
-    pub fn condition(kind: ExprKind, span: Span) -> Expr {
-        Expr { kind, ty: Type::BOOL, span }
-    }
-
-    /// Returns the negation of a Boolean expression.
-    #[must_use]
-    pub fn negated(self) -> Expr {
-        let span = self.span;
-        Expr::condition(ExprKind::Not(Box::new(self)), span)
-    }
-
     /// Returns the direct subexpressions, in the order of evaluation.
     pub fn operands(&self) -> Vec<&Expr> {
         match &self.kind {
@@ -161,6 +286,11 @@ impl Expr {
     /// Whether some subexpression, or the expression itself, satisfies `test`.
     pub fn contains(&self, test: &impl Fn(&Expr) -> bool) -> bool {
         test(self) || self.operands().into_iter().any(|operand| operand.contains(test))
+    }
+
+    /// Whether some subexpression names a variable that satisfies `test`.
+    pub fn mentions(&self, test: impl Fn(VariableId) -> bool) -> bool {
+        self.contains(&|part| part.kind.variable().is_some_and(&test))
     }
 
     /// Whether the expression is exactly this local name.

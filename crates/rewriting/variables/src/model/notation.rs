@@ -1,9 +1,8 @@
-//! Records and sets, as far as they are needed to print a lowered protocol in the notation of its text.
+//! The types of records and sets, and the variables that they are lowered to.
 //!
 //! A record is lowered to one variable or local name for each field. A set is lowered to a Boolean array with one
 //! further index for each field of its members.
 
-use itertools::Itertools;
 use paramcheck_rewriting_model::component::TypeId;
 use rustc_hash::FxHashMap;
 
@@ -99,37 +98,9 @@ impl DataType {
             _ => None,
         }
     }
-
-    /// Formats a value, taking the text of each leaf from `leaves`.
-    pub(crate) fn text(&self, leaves: &mut dyn Iterator<Item = String>) -> String {
-        let DataType::Record(fields) = self else {
-            return leaves.next().unwrap_or_else(|| unreachable!("every leaf has a text"));
-        };
-        format!(
-            "{{{}}}",
-            fields.iter().map(|(name, field)| format!("{name}: {}", field.text(leaves))).join(", ")
-        )
-    }
-}
-
-/// Formats indices in brackets, unless there are none.
-pub(crate) fn subscript(indices: &[String]) -> String {
-    if indices.is_empty() { String::new() } else { format!("[{}]", indices.join(", ")) }
 }
 
 impl Protocol {
-    /// Formats a type as in a model.
-    pub(crate) fn data_type_name(&self, ty: &DataType) -> String {
-        match ty {
-            DataType::Scalar(ty) => self.type_name(ty),
-            DataType::Record(_) => {
-                ty.text(&mut ty.leaves().into_iter().map(|(_, leaf)| self.data_type_name(leaf)))
-            }
-            DataType::Set(Some(member)) => format!("set of {}", self.data_type_name(member)),
-            DataType::Set(None) => "{}".to_owned(),
-        }
-    }
-
     /// Whether `variable` stores a set.
     pub fn is_set(&self, variable: VariableId) -> bool {
         self.names.notation.parts.get(&variable).is_some_and(|part| part.member.is_some())
@@ -142,39 +113,5 @@ impl Protocol {
             .parts
             .get(&variable)
             .map_or(self.variables[variable].indices.len(), |part| part.dimensions)
-    }
-
-    /// Formats the scalar or the set that `indices` select, as in `log[i].term`.
-    pub(crate) fn part_text(&self, variable: VariableId, indices: &[String]) -> String {
-        match self.names.notation.parts.get(&variable) {
-            Some(part) => format!("{}{}{}", part.name, subscript(&indices[..part.dimensions]), part.path),
-            None => format!("{}{}", self.variables[variable].name, subscript(indices)),
-        }
-    }
-
-    /// Formats the member that `indices` describe, if `variable` stores a set.
-    pub(crate) fn member_text(&self, variable: VariableId, indices: &[String]) -> Option<String> {
-        let part = self.names.notation.parts.get(&variable)?;
-        Some(part.member.as_ref()?.text(&mut indices[part.dimensions..].iter().cloned()))
-    }
-
-    /// Formats a read of `variable` as in a model, given the text of its owner and of all its indices: `n.log[i].term`,
-    /// or `{src: a, dst: b} in net` for a [set](Protocol::is_set).
-    pub fn place_text(&self, variable: VariableId, owner: Option<&str>, indices: &[String]) -> String {
-        let member = self.member_text(variable, indices).map(|member| member + " in ");
-        let owner = owner.map(|owner| format!("{owner}."));
-        member.into_iter().chain(owner).chain([self.part_text(variable, indices)]).collect()
-    }
-
-    /// Groups the texts of an action's arguments into records. Returns the name and the text of each written parameter.
-    pub fn written_arguments(&self, action: ActionId, arguments: Vec<String>) -> Vec<(&str, String)> {
-        let mut arguments = arguments.into_iter();
-        let lowered = &self.actions[action].parameters;
-        match self.names.notation.parameters.get(&action).filter(|_| arguments.len() == lowered.len()) {
-            Some(written) => {
-                written.iter().map(|(name, ty)| (name.as_str(), ty.text(&mut arguments))).collect()
-            }
-            None => lowered.iter().map(|parameter| parameter.name.as_str()).zip(arguments).collect(),
-        }
     }
 }

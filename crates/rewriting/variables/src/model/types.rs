@@ -113,30 +113,6 @@ impl Type {
 }
 
 impl Protocol {
-    /// Formats a type as in a model.
-    pub fn type_name(&self, ty: &Type) -> String {
-        let name = match &ty.domain {
-            Domain::Bool => "bool".to_owned(),
-            Domain::Range { low, high } => format!("{low}..{high}"),
-            Domain::Enumeration(values) => {
-                format!("{{{}}}", values.iter().map(|value| self.symbol(*value)).join(", "))
-            }
-            Domain::Component(component) => self.architecture.types[*component].name.clone(),
-            Domain::Sort(sort) => self.sorts[*sort].name.clone(),
-            Domain::Empty => return "none".to_owned(),
-        };
-        if ty.is_optional { name + "?" } else { name }
-    }
-
-    /// Formats a value of a finite type.
-    pub fn constant_name(&self, ty: &Type, value: i64) -> String {
-        match ty.domain {
-            Domain::Bool => (value != 0).to_string(),
-            Domain::Enumeration(_) => self.symbol(value).to_owned(),
-            _ => value.to_string(),
-        }
-    }
-
     /// Returns the name of a value of an enumeration.
     pub fn symbol(&self, value: i64) -> &str {
         &self.symbols[SymbolId::new(value as usize)]

@@ -1,12 +1,14 @@
 //! Makes faults explicit: conditions without faults that say whether an expression or a block has one.
 
+#![deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
+
 use std::slice;
 
 use itertools::Itertools;
 
-use super::build::{all, any, fits, forall, having, not, place, truth};
 use super::precondition::{Binding, Bindings, Rewriter, Rewritten, Time, bounded};
-use crate::model::{Domain, Expr, ExprKind, Place, Statement, Type};
+use crate::model::build::{all, any, fits, forall, having, not, truth};
+use crate::model::{Domain, Evaluation, Expr, ExprKind, OwnFault, Place, Statement, Type};
 
 /// Returns the condition that `then` or `otherwise` holds, depending on `test`.
 fn by_cases(test: &Expr, then: Expr, otherwise: Expr) -> Expr {
@@ -16,52 +18,72 @@ fn by_cases(test: &Expr, then: Expr, otherwise: Expr) -> Expr {
 impl Rewriter<'_> {
     /// Returns the condition that `condition` is true and has no fault.
     pub(super) fn holds(&self, condition: &Expr) -> Rewritten {
-        let conjuncts = match &condition.kind {
-            ExprKind::And(operands) => operands.iter().map(|operand| self.holds(operand)).try_collect()?,
-            _ => vec![self.is_defined(condition)?, condition.clone()],
+        let conjuncts = if let ExprKind::And(operands) = &condition.kind {
+            operands.iter().map(|operand| self.holds(operand)).try_collect()?
+        } else {
+            vec![self.is_defined(condition)?, condition.clone()]
         };
         bounded(all(conjuncts))
     }
 
     /// Returns the condition that `expression` has no fault.
     fn is_defined(&self, expression: &Expr) -> Rewritten {
-        bounded(match &expression.kind {
-            _ if !expression.contains(&|part| self.protocol.is_unsafe_read(part)) => truth(true),
-            ExprKind::Read(place) => self.exists(place)?,
-            ExprKind::And(operands) | ExprKind::Or(operands) => {
-                let decisive = matches!(expression.kind, ExprKind::Or(_));
-                operands.iter().try_rfold(truth(true), |later, operand| {
-                    bounded(all([self.is_defined(operand)?, any([having(decisive, operand.clone()), later])]))
-                })?
+        if !expression.contains(&|part| self.protocol.has_own_fault(part)) {
+            return Ok(truth(true));
+        }
+
+        // No operand that is evaluated has a fault.
+        let mut conditions = Vec::new();
+        match expression.kind.evaluation() {
+            Evaluation::Strict => {
+                for operand in expression.operands() {
+                    conditions.push(self.is_defined(operand)?);
+                }
             }
-            ExprKind::If(parts) => {
-                let [test, then, otherwise] = &**parts;
-                all([
-                    self.is_defined(test)?,
-                    by_cases(test, self.is_defined(then)?, self.is_defined(otherwise)?),
-                ])
+            Evaluation::Until(decisive, operands) => {
+                let mut later = truth(true);
+                for operand in operands.iter().rev() {
+                    let stops = having(decisive, operand.clone());
+                    later = bounded(all([self.is_defined(operand)?, any([stops, later])]))?;
+                }
+                conditions.push(later);
             }
-            ExprKind::Quantified(_, name, body) | ExprKind::Sum(name, body) => {
-                forall(slice::from_ref(name), self.is_defined(body)?)
+            Evaluation::Branch([test, then, otherwise]) => {
+                conditions.push(self.is_defined(test)?);
+                conditions.push(by_cases(test, self.is_defined(then)?, self.is_defined(otherwise)?));
             }
-            // The other forms evaluate all their operands.
-            _ => expression
-                .operands()
-                .into_iter()
-                .map(|operand| self.is_defined(operand))
-                .process_results(|each| all(each))?,
-        })
+            Evaluation::ForEach(name, body) => {
+                conditions.push(forall(slice::from_ref(name), self.is_defined(body)?));
+            }
+        }
+
+        // Nor has the form itself. This test comes last, because it evaluates the operands.
+        match expression.kind.own_fault() {
+            OwnFault::Never => {}
+            OwnFault::Access(place) => conditions.push(self.is_accessible(place)),
+        }
+        bounded(all(conditions))
     }
 
-    /// Returns the condition that the operands of `place` have no fault, and are in their types.
-    fn exists(&self, place: &Place) -> Rewritten {
+    /// Returns the condition that the operands of `place`, which have no fault, are in their types.
+    fn is_accessible(&self, place: &Place) -> Expr {
         let variable = &self.protocol.variables[place.variable];
         let owner = variable.owner.map(|owner| Type::from(Domain::Component(owner)));
-        let mut conditions = Vec::new();
-        for (operand, ty) in place.operands().zip_eq(owner.iter().chain(&variable.indices)) {
-            conditions.extend([self.is_defined(operand)?, fits(operand, ty)]);
-        }
-        Ok(all(conditions))
+        let types = owner.iter().chain(&variable.indices);
+        all(place.operands().zip_eq(types).map(|(operand, ty)| fits(operand, ty)))
+    }
+
+    /// Returns the condition that an assignment has no fault.
+    fn can_assign(&mut self, target: &Place, value: Option<&Expr>, bindings: &mut Bindings) -> Rewritten {
+        // The target has the faults that a read of it would have.
+        let ty = &self.protocol.variables[target.variable].ty;
+        let current = self.copy(&Expr::read(target.clone(), ty.clone()), bindings, Time::Now)?;
+        let has_target = self.is_defined(&current)?;
+
+        // `any` chooses only values of the type.
+        let Some(value) = value else { return Ok(has_target) };
+        let value = self.copy(value, bindings, Time::Now)?;
+        Ok(all([has_target, self.is_defined(&value)?, fits(&value, ty)]))
     }
 
     /// Returns the condition that `block` has no fault.
@@ -70,17 +92,8 @@ impl Rewriter<'_> {
         for statement in block {
             match statement {
                 Statement::Fail(_) => conditions.push(truth(false)),
-                Statement::Assign { place: target, value } => {
-                    let operands = target
-                        .operands()
-                        .map(|operand| self.copy(operand, bindings, Time::Now))
-                        .try_collect()?;
-                    conditions.push(self.exists(&place(self.protocol, target.variable, operands))?);
-                    if let Some(value) = value {
-                        let value = self.copy(value, bindings, Time::Now)?;
-                        conditions.push(self.is_defined(&value)?);
-                        conditions.push(fits(&value, &self.protocol.variables[target.variable].ty));
-                    }
+                Statement::Assign { place, value } => {
+                    conditions.push(self.can_assign(place, value.as_ref(), bindings)?);
                 }
                 Statement::Let(name, value) => {
                     let value = self.copy(value, bindings, Time::Now)?;
@@ -90,11 +103,9 @@ impl Rewriter<'_> {
                 Statement::If(test, then, otherwise) => {
                     let test = self.copy(test, bindings, Time::Now)?;
                     conditions.push(self.is_defined(&test)?);
-                    conditions.push(by_cases(
-                        &test,
-                        self.completes(then, bindings)?,
-                        self.completes(otherwise, bindings)?,
-                    ));
+                    let then = self.completes(then, bindings)?;
+                    let otherwise = self.completes(otherwise, bindings)?;
+                    conditions.push(by_cases(&test, then, otherwise));
                 }
                 Statement::For(binder, body) => {
                     let name = self.rename(binder, bindings);

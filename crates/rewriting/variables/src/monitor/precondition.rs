@@ -10,11 +10,11 @@ use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::Idx;
 use rustc_hash::FxHashMap;
 
-use super::build::{
+use super::{Condition, Inexpressible, StepKind};
+use crate::model::build::{
     all, any, choice, compare, constant, decided, equal, exists, fits, forall, having, is, junction, not,
     read, truth, value,
 };
-use super::{Condition, Inexpressible, StepKind};
 use crate::model::{
     Domain, Expr, ExprKind, Local, LocalId, Place, Protocol, Quantifier, Statement, VariableId,
 };
@@ -179,6 +179,8 @@ impl<'a> Rewriter<'a> {
                     exists(&name, body)
                 }
             }
+
+            // No negation remains above a literal, so `true` in its place weakens the result.
             _ => match self.copy(condition, bindings, time) {
                 Ok(literal) => having(wanted, literal),
                 Err(Inexpressible) => truth(true),
@@ -192,6 +194,7 @@ impl<'a> Rewriter<'a> {
             // Its names are not those of `bindings`.
             return self.copy(&quantified, &mut Bindings::default(), time);
         }
+
         let mut copy = |operand| self.copy(operand, bindings, time);
         let kind = match &expression.kind {
             ExprKind::Constant(_) | ExprKind::Size(_) => expression.kind.clone(),

@@ -8,8 +8,9 @@ use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::Idx;
 
 use super::rules::{hosts, leader, type_of};
-use super::{Builder, compare, condition, local, named};
-use crate::model::{Expr, ExprKind, LinkId, Local, Quantifier, Relation};
+use super::{Builder, local};
+use crate::model::build::{all, any, compare, condition, exists, truth, value, values};
+use crate::model::{Expr, ExprKind, LinkId, Relation};
 
 /// The maximum number of ways to choose the components of a count.
 const MAX_CHOICES: u64 = 1_000;
@@ -24,27 +25,23 @@ struct Class {
     states: Vec<StateId>,
 }
 
-fn exists(local: Local, body: Expr) -> Expr {
-    condition(ExprKind::Quantified(Quantifier::Exists, local, Box::new(body)))
-}
-
 impl Builder<'_> {
     pub(super) fn error(&self, error: &ErrorFormula) -> Option<Expr> {
-        let all = |parts: &[ErrorFormula]| parts.iter().map(|part| self.error(part)).collect::<Option<_>>();
+        let each = |parts: &[ErrorFormula]| parts.iter().map(|part| self.error(part)).collect::<Option<_>>();
         Some(condition(match error {
             ErrorFormula::Not(inner) => return Some(self.error(inner)?.negated()),
-            ErrorFormula::And(parts) => ExprKind::And(all(parts)?),
-            ErrorFormula::Or(parts) => ExprKind::Or(all(parts)?),
+            ErrorFormula::And(parts) => ExprKind::And(each(parts)?),
+            ErrorFormula::Or(parts) => ExprKind::Or(each(parts)?),
             ErrorFormula::Deadlock if !self.layout.is_regrouped => ExprKind::Deadlock,
             _ if !self.layout.is_regrouped => ExprKind::Formula(error.clone()),
             ErrorFormula::Count(count) => return self.count(count),
             ErrorFormula::Pattern(group) => {
-                let all = self
+                let patterns = self
                     .system
                     .rules
                     .iter()
                     .flat_map(|rule| rule.patterns.iter().map(move |own| (rule, own)));
-                let own = all.enumerate().filter(|(_, (_, pattern))| pattern.group == *group);
+                let own = patterns.enumerate().filter(|(_, (_, pattern))| pattern.group == *group);
                 ExprKind::Or(
                     own.map(|(link, (rule, pattern))| self.pattern(LinkId::new(link), rule, pattern))
                         .collect(),
@@ -65,9 +62,9 @@ impl Builder<'_> {
             // A shared variable needs no host.
             self.test(ty, &locals[position.unwrap_or(0)], states.as_slice())
         });
-        let related = condition(ExprKind::Related(Relation::Link(link), locals.iter().map(named).collect()));
-        let body = condition(ExprKind::And(tests.chain([related]).collect()));
-        locals.into_iter().rfold(body, |body, local| exists(local, body))
+        let related = condition(ExprKind::Related(Relation::Link(link), values(&locals)));
+        let body = all(tests.chain([related]));
+        exists(&locals, body)
     }
 
     fn count(&self, Count { weights, comparison, bound }: &Count) -> Option<Expr> {
@@ -81,8 +78,8 @@ impl Builder<'_> {
         Some(match comparison {
             Comparison::Less => reaches.negated(),
             Comparison::AtMost => exceeds.negated(),
-            Comparison::Equal => condition(ExprKind::And(vec![reaches, exceeds.negated()])),
-            Comparison::NotEqual => condition(ExprKind::Or(vec![reaches.negated(), exceeds])),
+            Comparison::Equal => all([reaches, exceeds.negated()]),
+            Comparison::NotEqual => any([reaches.negated(), exceeds]),
             Comparison::AtLeast => reaches,
             Comparison::Greater => exceeds,
         })
@@ -92,7 +89,7 @@ impl Builder<'_> {
     /// that are counted already. `used` has their types, in the order of the names that are bound to their hosts.
     fn at_least(&self, classes: &[Class], bound: u64, used: &[TypeId]) -> Expr {
         if bound == 0 {
-            return condition(ExprKind::And(Vec::new()));
+            return truth(true);
         }
         let choices = classes.iter().enumerate().filter_map(|(position, Class { ty, weight, states })| {
             let home = self.layout.homes[*ty];
@@ -101,13 +98,12 @@ impl Builder<'_> {
             }
             let own = local(used.len(), home.host);
             let others = used.iter().positions(|other| other == ty).map(|other| local(other, home.host));
-            let distinct = others.map(|other| compare(Comparison::NotEqual, named(&other), named(&own)));
+            let distinct = others.map(|other| compare(value(&other), Comparison::NotEqual, value(&own)));
             let rest =
                 self.at_least(&classes[position..], bound.saturating_sub(*weight), &[used, &[*ty]].concat());
-            let body =
-                condition(ExprKind::And(distinct.chain([self.test(*ty, &own, states), rest]).collect()));
-            Some(if home.is_shared { body } else { exists(own, body) })
+            let body = all(distinct.chain([self.test(*ty, &own, states), rest]));
+            Some(if home.is_shared { body } else { exists(&[own], body) })
         });
-        condition(ExprKind::Or(choices.collect()))
+        any(choices)
     }
 }

@@ -19,9 +19,10 @@ use paramcheck_text::limits::Budget;
 use paramcheck_text::source::Span;
 
 use super::layout::Layout;
-use super::{Builder, Digit, Edges, condition};
+use super::{Builder, Digit, Edges};
 use crate::instance::{Instance, Interaction, NotBuilt, Participant, State, reference};
 use crate::lower::Names;
+use crate::model::build::condition;
 use crate::model::{ActionId, Expr, ExprKind, Initial, PortTransition, PortTransitionId, Protocol, States};
 use crate::numbers::Numbers;
 use crate::semantics::{Origin, Step};
@@ -57,7 +58,7 @@ impl Exact {
             sorts: IndexVec::new(),
             variables: builder.variables.clone(),
             states: states.collect(),
-            links: IndexVec::new(),
+
             overrides: Vec::new(),
             actions: IndexVec::new(),
             port_transitions: IndexVec::new(),

@@ -6,17 +6,15 @@
 use indexmap::IndexMap;
 use itertools::Itertools;
 use paramcheck_rewriting_model::component::{ComponentType, PortId, State, StateId, Transition, TypeId};
-use paramcheck_rewriting_model::lower::MARKER;
 use paramcheck_rewriting_model::quantified_interaction::{Quantified, Quantifier, Region};
 use paramcheck_rewriting_model::rule::{
-    Atom, InstanceAtom, Interaction, Pattern, PredicateAtom, Rule, VariableId,
+    AppliedLink, Atom, InstanceAtom, Interaction, Link, LinkId, PredicateAtom, Rule, RuleId, VariableId,
 };
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxBuildHasher;
 
 use super::layout::Layout;
-use crate::model::{Link, LinkId};
 
 /// A transition that a type of the system takes on a port.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -28,15 +26,16 @@ pub(super) struct Move {
 /// Types of the system, each with initial states.
 type Start = Vec<(TypeId, Vec<StateId>)>;
 
+/// The special initial states, each with the atoms of the architecture that have them.
+type Starts = IndexMap<Start, Vec<(RuleId, VariableId)>, FxBuildHasher>;
+
 /// The architecture, and the meaning of its ports.
 pub(super) struct Rewritten {
+    /// If the layout is regrouped, it has one link for each pattern, in order, which relates the pattern's [`hosts`].
     pub(super) architecture: System,
     /// The ports of each type, with their moves.
     pub(super) ports: Vec<(PortId, TypeId, Vec<Move>)>,
-    /// The marker ports for initial states.
-    pub(super) starts: Vec<(PortId, Start)>,
-    /// If the layout is regrouped, one link for each pattern, in order. It relates the [`hosts`] of the pattern.
-    pub(super) links: IndexVec<LinkId, Link>,
+    pub(super) starts: Starts,
 }
 
 struct Rewriter<'a> {
@@ -44,7 +43,7 @@ struct Rewriter<'a> {
     layout: &'a Layout,
     names: IndexVec<PortId, String>,
     combined: IndexMap<(TypeId, Vec<Move>), PortId, FxBuildHasher>,
-    starts: IndexMap<Start, PortId, FxBuildHasher>,
+    starts: Starts,
     links: IndexVec<LinkId, Link>,
     /// The ports of each type of the protocol.
     loops: IndexVec<TypeId, Vec<PortId>>,
@@ -86,7 +85,7 @@ pub(super) fn rewrite(system: &System, layout: &Layout) -> Option<Rewritten> {
         links: IndexVec::new(),
         loops: layout.groups.iter().map(|_| Vec::new()).collect(),
     };
-    let rules: IndexVec<_, _> = system.rules.iter().map(|rule| own.rule(rule)).collect::<Option<_>>()?;
+    let rules: IndexVec<_, _> = system.rules.indices().map(|rule| own.rule(rule)).collect::<Option<_>>()?;
     let interactions = || rules.iter().flat_map(|rule: &Rule| &rule.interactions);
     let named = interactions().flat_map(|own| &own.participants).map(|(port, _)| *port);
     let used = named.chain(interactions().flat_map(|own| &own.quantified).map(|term| term.port));
@@ -101,6 +100,7 @@ pub(super) fn rewrite(system: &System, layout: &Layout) -> Option<Rewritten> {
     let architecture = System {
         types: layout.groups.indices().map(|host| own.component_type(host)).collect(),
         ports: own.names,
+        links: own.links,
         predicates,
         rules,
         errors: IndexVec::new(),
@@ -109,8 +109,7 @@ pub(super) fn rewrite(system: &System, layout: &Layout) -> Option<Rewritten> {
         fairness: Default::default(),
         ..system.clone()
     };
-    let starts = own.starts.into_iter().map(|(start, port)| (port, start)).collect();
-    Some(Rewritten { architecture, ports, starts, links: own.links })
+    Some(Rewritten { architecture, ports, starts: own.starts })
 }
 
 impl<'a> Rewriter<'a> {
@@ -149,7 +148,8 @@ impl<'a> Rewriter<'a> {
         }
     }
 
-    fn rule(&mut self, rule: &Rule) -> Option<Rule> {
+    fn rule(&mut self, id: RuleId) -> Option<Rule> {
+        let rule = &self.system.rules[id];
         let layout = self.layout;
         let mut interactions = match layout.is_regrouped {
             true => {
@@ -157,12 +157,9 @@ impl<'a> Rewriter<'a> {
             }
             false => rule.interactions.iter().cloned().collect(),
         };
-        let is_leader = |variable: &VariableId| leader(layout, rule, *variable) == *variable;
-        let leaders = rule.instance_atoms().filter(|atom| is_leader(&atom.variable));
-        interactions.extend(leaders.filter_map(|atom| self.start(rule, atom)).collect_vec());
-        let patterns = rule.patterns.iter().filter(|_| layout.is_regrouped);
-        interactions.extend(patterns.map(|pattern| self.link(rule, pattern)).collect_vec());
 
+        // Only the leaders remain, so variables and atoms get new numbers.
+        let is_leader = |variable: &VariableId| leader(layout, rule, *variable) == *variable;
         let kept = rule.variables.indices().filter(is_leader).collect_vec();
         let variable = |old: VariableId| VariableId::new(kept.partition_point(|own| *own < old));
         let is_kept = |atom: &&Atom| atom.variables().iter().all(is_leader);
@@ -182,6 +179,22 @@ impl<'a> Rewriter<'a> {
                 }
             }
         }
+
+        // Initial states become initial values, and patterns become links.
+        for atom in rule.instance_atoms().filter(|atom| is_leader(&atom.variable)) {
+            let start = self.start(rule, atom);
+            if !start.is_empty() {
+                self.starts.entry(start).or_default().push((id, variable(atom.variable)));
+            }
+        }
+        let mut links = Vec::new();
+        for pattern in rule.patterns.iter().filter(|_| layout.is_regrouped) {
+            let hosts = hosts(layout, rule, pattern.conditions.iter().map(|(tested, _)| *tested));
+            let name = format!("{}_{}", self.system.pattern_groups[pattern.group], self.links.len());
+            let link = self.links.push(Link { name, arity: hosts.len() });
+            links.push(AppliedLink { link, arguments: hosts.into_iter().map(variable).collect() });
+        }
+
         let atom = |atom: &Atom| match atom {
             Atom::Instance(own) => Atom::Instance(InstanceAtom {
                 component: layout.homes[own.component].host,
@@ -200,36 +213,17 @@ impl<'a> Rewriter<'a> {
             atoms: rule.atoms.iter().filter(is_kept).map(atom).collect(),
             interactions: interactions.into_iter().collect(),
             patterns: rule.patterns.iter().filter(|_| !layout.is_regrouped).cloned().collect(),
+            links,
             ..rule.clone()
         })
     }
 
-    /// Returns the interaction that marks a leader whose group has special initial states in this rule.
-    fn start(&mut self, rule: &Rule, atom: &InstanceAtom) -> Option<Interaction> {
+    /// Returns the special initial states that the group of a leader has in this rule.
+    fn start(&self, rule: &Rule, atom: &InstanceAtom) -> Start {
         let layout = self.layout;
         let members = rule.instance_atoms().filter(|own| leader(layout, rule, own.variable) == atom.variable);
         let special = members.filter(|own| own.initial != layout.initial[own.component]);
-        let start = special.map(|own| (own.component, own.initial.clone())).collect_vec();
-        let name = format!("start{MARKER}{}", self.starts.len());
-        let port = *self
-            .starts
-            .entry(Some(start).filter(|own| !own.is_empty())?)
-            .or_insert_with(|| self.names.push(name));
-        self.loops[layout.homes[atom.component].host].push(port);
-        Some(Interaction { participants: vec![(port, atom.variable)], quantified: Vec::new(), link: None })
-    }
-
-    /// Declares the link for a pattern, and returns the interaction that marks it.
-    fn link(&mut self, rule: &Rule, pattern: &Pattern) -> Interaction {
-        let name = format!("{}_{}", self.system.pattern_groups[pattern.group], self.links.len());
-        let mut participants = Vec::new();
-        for host in hosts(self.layout, rule, pattern.conditions.iter().map(|(variable, _)| *variable)) {
-            let port = self.names.push(format!("{name}{MARKER}{}", participants.len()));
-            self.loops[self.layout.homes[type_of(rule, host)].host].push(port);
-            participants.push((port, host));
-        }
-        self.links.push(Link { name, ports: participants.iter().map(|(port, _)| *port).collect() });
-        Interaction { participants, quantified: Vec::new(), link: None }
+        special.map(|own| (own.component, own.initial.clone())).collect()
     }
 
     /// Regroups the participants of an interaction. Its variables and atoms keep their numbers.

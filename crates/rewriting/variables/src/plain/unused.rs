@@ -29,9 +29,7 @@ pub fn lower_system(model: &Model, constants: &Constants) -> Option<Lowered> {
         let mut conditions = system.errors.iter().chain(&system.definitions);
         // An instance without a component to refer to has no initial state.
         let needs_component = variable.initial == Initial::Any && variable.ty.component().is_some();
-        needs_component
-            || variable.name == "deadlock"
-            || conditions.any(|condition| condition.name == variable.name)
+        needs_component || conditions.any(|condition| condition.name == variable.name)
     };
     if protocol.variables.iter().any(matters) {
         return None;

@@ -133,9 +133,9 @@ impl<'a> Splitter<'a> {
             budget,
             work: 0,
         };
-        for rule in layout.protocol.architecture.rules.iter() {
+        for (id, rule) in layout.protocol.architecture.rules.enumerate() {
             for atom in rule.instance_atoms() {
-                splitter.intern(atom.component, layout.initial_of(rule, atom)?)?;
+                splitter.intern(atom.component, layout.initial_of(id, atom)?)?;
             }
         }
         splitter.intern(layout.shared, layout.initial(layout.shared, &[])?)?;

@@ -2,12 +2,14 @@
 //!
 //! Dropping the other variables changes neither the enabled steps nor their faults, so it preserves `deadlock` too.
 
+#![deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
+
 use std::collections::BTreeSet;
 
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::Variables;
-use crate::model::{Expr, ExprKind, Protocol, Statement, VariableId};
+use crate::model::{Expr, Protocol, Reads, Statement, VariableId};
 
 /// A protocol that reads only some of its variables.
 pub(super) struct Cone {
@@ -42,12 +44,15 @@ impl Cone {
             for body in sliced.actions.iter_mut().map(|action| &mut action.body).chain(ports) {
                 slice(protocol, &kept, &mut body.block);
             }
-            let mut keep = |part: &Expr| {
-                if let ExprKind::Read(place) = &part.kind
-                    && !omitted.contains(&place.variable)
-                {
-                    kept.insert(place.variable);
+
+            let mut keep = |part: &Expr| match part.kind.reads() {
+                Reads::Variable(variable) => {
+                    if !omitted.contains(&variable) {
+                        kept.insert(variable);
+                    }
                 }
+                // The cone has the states, and visits every guard.
+                Reads::Nothing | Reads::States | Reads::Guards => {}
             };
             sliced.visit(&mut keep);
             goals.iter().for_each(|goal| goal.visit(&mut keep));
@@ -81,8 +86,8 @@ fn slice(protocol: &Protocol, kept: &BTreeSet<VariableId>, block: &mut Vec<State
 pub(super) fn can_fault(protocol: &Protocol, statement: &Statement) -> bool {
     let mut can_fault = false;
     Statement::visit(std::slice::from_ref(statement), &mut |own| {
-        can_fault |= protocol.is_unsafe_assignment(own)
-            || own.expressions().iter().any(|it| it.contains(&|part| protocol.is_unsafe_read(part)));
+        can_fault |= protocol.is_unsafe_statement(own)
+            || own.expressions().iter().any(|it| it.contains(&|part| protocol.has_own_fault(part)));
     });
     can_fault
 }

@@ -495,10 +495,10 @@ impl<'r, 'a> Run<'r, 'a> {
         let mut can_fault = false;
         condition.visit(&mut |part| {
             size += 1;
-            can_fault |= self.splitter.layout.protocol.is_unsafe_read(part);
+            can_fault |= self.splitter.layout.protocol.has_own_fault(part);
             is_plain &= !matches!(part.kind, ExprKind::Quantified(..) | ExprKind::Related(..));
             is_plain &= compared_sort(part).is_none();
-            is_plain &= !matches!(&part.kind, ExprKind::Read(it) if !self.splitter.layout.kept.contains(&it.variable));
+            is_plain &= part.kind.variable().is_none_or(|id| self.splitter.layout.kept.contains(&id));
         });
         self.splitter.spend(size)?;
         let is_error = self.purpose == Purpose::Error;

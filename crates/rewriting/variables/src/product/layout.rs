@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
-use paramcheck_rewriting_model::rule::{InstanceAtom, Rule};
+use paramcheck_rewriting_model::rule::{InstanceAtom, RuleId};
 use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashSet;
 
@@ -103,8 +103,7 @@ impl<'a> Layout<'a> {
     pub(super) fn is_projection(&self) -> bool {
         let mut is_projection = false;
         self.protocol.visit(&mut |part| {
-            is_projection |=
-                matches!(&part.kind, ExprKind::Read(place) if !self.kept.contains(&place.variable));
+            is_projection |= part.kind.variable().is_some_and(|id| !self.kept.contains(&id));
         });
         is_projection
     }
@@ -137,10 +136,9 @@ impl<'a> Layout<'a> {
     }
 
     /// Returns the initial states of the component that an atom of the architecture creates.
-    pub(super) fn initial_of(&self, rule: &Rule, atom: &InstanceAtom) -> Result<Vec<Valuation>, NoProduct> {
-        let is_marked =
-            |port| rule.interactions.iter().any(|marker| marker.participants == [(port, atom.variable)]);
-        let brackets = self.protocol.overrides.iter().find(|brackets| is_marked(brackets.port));
+    pub(super) fn initial_of(&self, rule: RuleId, atom: &InstanceAtom) -> Result<Vec<Valuation>, NoProduct> {
+        let brackets =
+            self.protocol.overrides.iter().find(|brackets| brackets.atoms.contains(&(rule, atom.variable)));
         self.initial(atom.component, brackets.map_or(&[], |brackets| &brackets.values))
     }
 

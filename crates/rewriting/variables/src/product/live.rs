@@ -23,6 +23,7 @@ use super::layout::{Layout, compared_sort};
 use super::projection::candidates;
 use super::rules::{Builder, Origin, hidden};
 use super::{NoProduct, Variables};
+use crate::model::build::truth;
 use crate::model::{Expr, Protocol, VariableId};
 use crate::temporal::Response;
 
@@ -288,7 +289,7 @@ impl Builder<'_> {
                 run.satisfy(condition, true)
             })
         };
-        let always = Expr::condition(crate::model::ExprKind::Constant(1), response.to.span);
+        let always = truth(true);
         let from = cases(response.from.as_ref().unwrap_or(&always))?;
         let to = cases(&response.to)?;
         let starving = response.locals.len();
@@ -296,7 +297,7 @@ impl Builder<'_> {
         let avoided = self.siphon(self.vacant(&[&from.regular[..], &from.faulty].concat()));
         let mut violation =
             Violation { waiting: Some(ascending(waiting.collect())), avoided, ..Violation::default() };
-        if response.to.contains(&|part| protocol.is_unsafe_read(part)) {
+        if response.to.contains(&|part| protocol.has_own_fault(part)) {
             return Ok((violation, true));
         }
         // Cases about the starving component come first, because others rely on them.

@@ -15,7 +15,7 @@ use paramcheck_text::index::Idx;
 use super::cone::can_fault;
 use super::evaluate::{Exit, Run, Running, Taker};
 use super::layout::Cell;
-use crate::model::{ActionId, Body, Domain, Expr, ExprKind, LocalId, NONE, Protocol, Type, VariableId};
+use crate::model::{ActionId, Body, Domain, Expr, LocalId, NONE, Protocol, Type, VariableId};
 
 /// The maximum number of valuations for which one case is tested.
 const MAX_VALUATIONS: usize = 1 << 16;
@@ -34,9 +34,7 @@ pub(super) fn candidates(
     cone: &BTreeSet<VariableId>,
     goals: &[&Expr],
 ) -> Vec<VariableId> {
-    let reads = |condition: &Expr, id: VariableId| {
-        condition.contains(&|part| matches!(&part.kind, ExprKind::Read(place) if place.variable == id))
-    };
+    let reads = |condition: &Expr, id: VariableId| condition.mentions(|variable| variable == id);
     let optional =
         cone.iter().copied().filter(|id| !protocol.is_state(*id) && !goals.iter().any(|it| reads(it, *id)));
     optional.sorted_by_key(|id| protocol.bodies().filter(|body| !reads(&body.guard, *id)).count()).collect()

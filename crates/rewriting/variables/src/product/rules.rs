@@ -102,6 +102,7 @@ impl<'a> Builder<'a> {
         let layout = splitter.layout;
         let protocol = splitter.layout.protocol;
         let system = System {
+            links: IndexVec::new(),
             errors: IndexVec::new(),
             definitions: Vec::new(),
             lives: Vec::new(),
@@ -236,7 +237,7 @@ impl<'a> Builder<'a> {
         copies.map(|own| (ty, own)).collect()
     }
 
-    /// Gives a rule of the architecture the hidden component and the product's states, and removes its markers.
+    /// Gives a rule of the architecture the hidden component and the product's states, and removes its links.
     fn adapt_rule(&mut self, id: RuleId, behavior: &Behavior) -> Result<(), NoProduct> {
         let layout = self.splitter.layout;
         let written = &layout.protocol.architecture.rules[id];
@@ -248,7 +249,7 @@ impl<'a> Builder<'a> {
         for atom in &mut rule.atoms {
             match atom {
                 Atom::Instance(atom) => {
-                    atom.initial = self.splitter.intern(atom.component, layout.initial_of(written, atom)?)?;
+                    atom.initial = self.splitter.intern(atom.component, layout.initial_of(id, atom)?)?;
                     atom.variable = shifted(atom.variable);
                 }
                 Atom::Predicate(call) => {
@@ -257,9 +258,7 @@ impl<'a> Builder<'a> {
                 }
             }
         }
-        let is_real =
-            |own: &&Interaction| own.participants.iter().all(|(port, _)| !layout.protocol.is_marker(*port));
-        rule.interactions = written.interactions.iter().filter(is_real).cloned().collect();
+        rule.links.clear();
         for interaction in rule.interactions.iter_mut() {
             interaction.participants.iter_mut().for_each(|(_, variable)| *variable = shifted(*variable));
             if behavior.start.is_some() {
@@ -295,6 +294,7 @@ impl<'a> Builder<'a> {
         let head = PredicateId::new(system.predicates.len());
         let rule = system.rules.push(Rule {
             head,
+            links: Vec::new(),
             label: format!("{name}.1"),
             parameter_count: 0,
             variables: [Variable { name: "shared".to_owned(), types: vec![shared] }].into_iter().collect(),
@@ -329,19 +329,17 @@ impl<'a> Builder<'a> {
         };
         let mut sites = Vec::new();
         for (id, rule) in protocol.architecture.rules.enumerate() {
-            self.splitter.spend(rule.atoms.len() + rule.interactions.len())?;
+            self.splitter.spend(rule.atoms.len() + rule.links.len())?;
             let Some((link, arguments)) = &case.premises.link else {
                 let atoms = rule.instance_atoms().filter(|atom| atom.component == case.named[first].ty);
                 sites.extend(atoms.map(|atom| site(id, vec![(first, shifted(atom.variable))])));
                 continue;
             };
-            for Interaction { participants, .. } in &rule.interactions {
-                let variables =
-                    arguments.iter().copied().zip(participants.iter().map(|(_, variable)| *variable));
-                if participants.iter().map(|(port, _)| port).eq(&protocol.links[*link].ports)
-                    && variables
-                        .clone()
-                        .all(|(who, variable)| rule.variables[variable].types.contains(&case.named[who].ty))
+            for applied in rule.applications(*link) {
+                let variables = arguments.iter().copied().zip(applied.iter().copied());
+                if variables
+                    .clone()
+                    .all(|(who, variable)| rule.variables[variable].types.contains(&case.named[who].ty))
                 {
                     sites.push(site(id, variables.map(|(who, variable)| (who, shifted(variable))).collect()));
                 }

@@ -5,9 +5,9 @@ use paramcheck_rewriting_model::quantified_interaction::Quantifier;
 
 use super::{Origin, Step, UNIT};
 use crate::instance::{Instance, Participant, SlotId, State, component};
-use crate::model::notation::subscript;
 use crate::model::{Domain, NONE, SortId, Type};
 use crate::numbers::Number;
+use crate::print::subscript;
 
 /// The largest number in the name of an opaque or ordered value. Up to it, an `f64` is exact for all fractions.
 const MAX_NUMBER: f64 = (1 << 20) as f64;

@@ -24,6 +24,11 @@ const MAX_COUNT: i64 = 8;
 /// States with their weights in a count. A state may be repeated.
 pub(super) type Weights = Vec<(TypeId, StateId, u64)>;
 
+/// Returns the total weight of a state.
+pub(super) fn weight(weights: &Weights, ty: TypeId, state: StateId) -> u64 {
+    weights.iter().filter(|entry| (entry.0, entry.1) == (ty, state)).map(|entry| entry.2).sum()
+}
+
 /// A name for a component of a known type.
 pub(super) type Typed = (Name, TypeId);
 
@@ -123,24 +128,23 @@ impl Translation<'_> {
         if bound <= 0 {
             return Ok(Formula::constant(true));
         }
-        self.some_component(&mut |own, x| {
-            let weight =
-                |state| weights.iter().filter(|it| (it.0, it.1) == (x.1, state)).map(|it| it.2).sum::<u64>();
-            let all = own.protocol.architecture.types[x.1].states.indices().map(weight).sorted().dedup();
-            // It suffices to choose the components in the order of their types and weights.
-            let last = used.last().map(|&((_, ty), weight)| (ty, weight));
+
+        // It suffices to choose the components in the order of their types and weights.
+        let last = used.last().map(|&((_, ty), weight)| (ty, weight));
+        self.some_component(&mut |translation, next @ (name, ty)| {
+            let states = translation.protocol.architecture.types[ty].states.indices();
+            let possible = states.map(|state| weight(weights, ty, state)).sorted().dedup();
+            let others = used.iter().filter(|((_, other), _)| *other == ty);
+            let is_new = Formula::all(others.map(|((other, _), _)| Formula::same(*other, name, false)));
+
+            // The next component has some weight, and further ones make up the rest.
             let mut parts = Vec::new();
-            for own_weight in all.filter(|weight| *weight > 0 && Some((x.1, *weight)) >= last) {
-                let others = used.iter().filter(|((_, ty), _)| *ty == x.1);
-                let distinct = Formula::all(others.map(|((name, _), _)| Formula::same(*name, x.0, false)));
-                used.push((x, own_weight));
-                let rest = own.at_least(weights, bound.saturating_sub_unsigned(own_weight), used)?;
+            for chosen in possible.filter(|weight| *weight > 0 && Some((ty, *weight)) >= last) {
+                used.push((next, chosen));
+                let rest = translation.at_least(weights, bound.saturating_sub_unsigned(chosen), used)?;
                 used.pop();
-                parts.push(Formula::all([
-                    distinct,
-                    own.state_in(x, |state| weight(state) == own_weight),
-                    rest,
-                ]));
+                let has_weight = translation.state_in(next, |state| weight(weights, ty, state) == chosen);
+                parts.push(Formula::all([is_new.clone(), has_weight, rest]));
             }
             Ok(Formula::any(parts))
         })
@@ -208,6 +212,8 @@ impl Translation<'_> {
                     parts.iter().map(|part| self.structural(whole, *part, scope)).try_collect()?;
                 Ok(Formula::junction(matches!(whole.subformulas[id], Subformula::And(_)), parts))
             }
+
+            // The variable ranges over all types, but a name of the theory has only one.
             Subformula::Quantified(quantifier, variable, body) if quantifier.order == Order::First => {
                 let mut parts = Vec::new();
                 for ty in self.protocol.architecture.types.indices() {
@@ -221,24 +227,31 @@ impl Translation<'_> {
                 self.bounded(Formula::junction(quantifier.is_universal, parts))
             }
             Subformula::Quantified(..) => unsupported("the property quantifies over sets"),
-            Subformula::Literal(atom, truth) => Ok(match atom {
-                structure::Atom::In(x, set) => self.member(scope[x.index()], set),
-                structure::Atom::Same(x, y) => Formula::same(scope[x.index()].0, scope[y.index()].0, true),
-                structure::Atom::Subset(left, right) => {
-                    let is_outside =
-                        |own: &Self, x| Formula::all([own.member(x, left), own.member(x, right).negated()]);
-                    self.some_component(&mut |own, x| Ok(is_outside(own, x)))?.negated()
-                }
-                structure::Atom::Related(x, structure::Relation::Meets(p, q), y) => {
-                    self.meets([(scope[x.index()], *p), (scope[y.index()], *q)])?
-                }
-                structure::Atom::Related(x, relation, y) => {
-                    let arguments = [x, y].map(|variable| scope[variable.index()].0);
-                    Atom::new(self.relations[&Relation::Tree(*relation)], arguments).within(TRUE)
-                }
-            }
-            .negated_if(!truth)),
+            Subformula::Literal(atom, truth) => Ok(self.structural_atom(atom, scope)?.negated_if(!truth)),
         }
+    }
+
+    /// Translates an atom without set variables. `scope` has the component of each variable.
+    fn structural_atom(&mut self, atom: &structure::Atom, scope: &[Typed]) -> Translated<Formula> {
+        Ok(match atom {
+            structure::Atom::In(x, set) => self.member(scope[x.index()], set),
+            structure::Atom::Same(x, y) => Formula::same(scope[x.index()].0, scope[y.index()].0, true),
+            structure::Atom::Subset(left, right) => {
+                let is_outside =
+                    |own: &Self, x| Formula::all([own.member(x, left), own.member(x, right).negated()]);
+                self.some_component(&mut |own, x| Ok(is_outside(own, x)))?.negated()
+            }
+            structure::Atom::Related(x, structure::Relation::Meets(p, q), y) => {
+                self.meets([(scope[x.index()], *p), (scope[y.index()], *q)])?
+            }
+            structure::Atom::Related(_, structure::Relation::Link(_), _) => {
+                unreachable!("a link occurs only in its closure, which quantifies over sets")
+            }
+            structure::Atom::Related(x, relation, y) => {
+                let arguments = [x, y].map(|variable| scope[variable.index()].0);
+                Atom::new(self.relations[&Relation::Tree(*relation)], arguments).within(TRUE)
+            }
+        })
     }
 
     fn member(&self, x: Typed, set: &Set) -> Formula {

@@ -11,6 +11,7 @@ use paramcheck_rewriting_model::logic::threshold::{Count, MAX_COUNTS, MAX_WEIGHT
 use paramcheck_text::index::Idx;
 use paramcheck_text::source::Span;
 
+use super::conditions::weight;
 use super::expression::{Cases, Condition, Term, only, when};
 use super::{MAX_ITEMS, NoTheory, Translated, Translation, component_sort, intervals};
 use crate::model::{Arithmetic, Domain, Expr, ExprKind, Local, LocalId};
@@ -80,10 +81,13 @@ impl Linear {
 fn free_locals(sum: &Expr) -> Vec<(LocalId, &Expr)> {
     let mut bound = Vec::new();
     let mut free = Vec::new();
-    sum.visit(&mut |part| match &part.kind {
-        ExprKind::Sum(local, _) | ExprKind::Quantified(_, local, _) => bound.push(local.id),
-        ExprKind::Local(id) if !bound.contains(id) => free.push((*id, part)),
-        _ => {}
+    sum.visit(&mut |part| {
+        bound.extend(part.kind.bound_name().map(|local| local.id));
+        if let ExprKind::Local(id) = part.kind
+            && !bound.contains(&id)
+        {
+            free.push((id, part));
+        }
     });
     free.into_iter().unique_by(|(id, _)| *id).collect()
 }
@@ -160,21 +164,17 @@ impl Translation<'_> {
             Term::Constant(value) => self.constant_term(*value).checked(),
             Term::Count(weights, offset) => {
                 let mut linear = self.constant_term(*offset);
-                let weight = |ty, state| -> u64 {
-                    weights
-                        .iter()
-                        .filter(|entry| (entry.0, entry.1) == (ty, state))
-                        .map(|entry| entry.2)
-                        .sum()
-                };
-                for (ty, factor) in weights.iter().map(|&(ty, state, _)| (ty, weight(ty, state))).unique() {
+                // The states of one type that have the same weight share a count.
+                for (ty, factor) in
+                    weights.iter().map(|&(ty, state, _)| (ty, weight(weights, ty, state))).unique()
+                {
                     let name = self.fresh();
                     linear.counts.push(Counted {
                         factor: i64::try_from(factor).unwrap_or(i64::MAX),
                         name,
                         sort: component_sort(ty),
                         anchors: Vec::new(),
-                        condition: self.state_in((name, ty), |state| weight(ty, state) == factor),
+                        condition: self.state_in((name, ty), |state| weight(weights, ty, state) == factor),
                     });
                 }
                 linear.checked()
@@ -229,6 +229,8 @@ impl Translation<'_> {
     /// Returns the formula that a term, whose first factor is positive, is at least `least`, which is 0 or 1.
     fn reaches(&mut self, linear: &Linear, least: i64) -> Translated<Formula> {
         let constant = linear.constant - least;
+
+        // A constant needs no threshold variable. Nor does one count with a small bound.
         if linear.coefficients.iter().all(|coefficient| *coefficient == 0) {
             match &linear.counts[..] {
                 [] => return Ok(Formula::constant(constant >= 0)),
@@ -238,24 +240,13 @@ impl Translation<'_> {
                 _ => {}
             }
         }
+
+        // The free names of the counts become the arguments of the variable.
         let (anchors, sorts): (Vec<_>, Vec<_>) =
             linear.counts.iter().flat_map(|count| count.anchors.iter().copied()).unique().unzip();
         let scale = linear.counts.iter().map(|count| count.factor).fold(0, gcd).max(1);
-        let conditions = || linear.counts.iter().map(|count| &count.condition);
-        if anchors.len() > MAX_ARITY {
-            return linear.declined("depends on more than four components or values");
-        } else if !linear.counts.iter().map(|count| count.sort).all_equal() {
-            return linear.declined("is compared with a count of another type");
-        } else if linear.counts.len() > MAX_COUNTS
-            || linear.counts.iter().any(|count| count.factor.abs() > MAX_WEIGHT * scale)
-            || self.theory.fields.len() >= MAX_ITEMS
-        {
-            return linear.declined("is in a comparison that is too large");
-        } else if conditions().any(|condition| self.theory.has_threshold(condition)) {
-            return linear.declined("contains another count");
-        } else if conditions().any(intervals::is_inexact) {
-            return linear.declined("depends on a variable that has many values");
-        }
+        self.check_threshold(linear, anchors.len(), scale)?;
+
         let counts = linear.counts.iter().map(|count| {
             let names = [&anchors[..], &[count.name]].concat();
             let rename = |name| names.iter().position(|other| *other == name).map_or(name, element);
@@ -271,9 +262,30 @@ impl Translation<'_> {
             coefficients: linear.coefficients.clone(),
             constant,
         };
+
         let field = self.theory.define_threshold(&sorts, threshold);
         self.is_strict.entry(field).or_insert(least == 1);
         Ok(Atom::new(field, anchors).within(TRUE))
+    }
+
+    /// Declines a term that no threshold variable with this arity can compare. `scale` divides the factors of its counts.
+    fn check_threshold(&self, linear: &Linear, arity: usize, scale: i64) -> Translated<()> {
+        let conditions = || linear.counts.iter().map(|count| &count.condition);
+        if arity > MAX_ARITY {
+            return linear.declined("depends on more than four components or values");
+        } else if !linear.counts.iter().map(|count| count.sort).all_equal() {
+            return linear.declined("is compared with a count of another type");
+        } else if linear.counts.len() > MAX_COUNTS
+            || linear.counts.iter().any(|count| count.factor.abs() > MAX_WEIGHT * scale)
+            || self.theory.fields.len() >= MAX_ITEMS
+        {
+            return linear.declined("is in a comparison that is too large");
+        } else if conditions().any(|condition| self.theory.has_threshold(condition)) {
+            return linear.declined("contains another count");
+        } else if conditions().any(intervals::is_inexact) {
+            return linear.declined("depends on a variable that has many values");
+        }
+        Ok(())
     }
 
     /// Returns the formula that at least `needed` components other than `used` satisfy the condition of a count.

@@ -232,29 +232,40 @@ impl Translation<'_> {
         let mut cases = only(Vec::new());
         for (operand, ty) in place.operands().zip(owner.iter().chain(&variable.indices)) {
             let values = self.checked(operand, ty)?;
-            let values = self.then(values, |own, term| match term {
-                Term::Table(..) => {
-                    let is_inside = |case: &Case<Term>| matches!(case.result, Some(Term::Constant(it)) if ty.contains(it));
-                    Ok(own.resolved(term).into_iter().filter(is_inside).collect())
-                }
-                Term::Interval(interval) => {
- let Some(mut values) = finite_values(ty, MAX_ITEMS) else { return unsupported("an array is too large") };
- values.retain(|value| interval.overlaps(Interval::point(*value)));
- Ok(when(values.into_iter().map(|value| (inexact(), Some(Term::Constant(value))))))
-}
-Term::Count(..) => unsupported("a count is used as an index"),
-                other => Ok(only(other)),
-            })?;
+            let values = self.then(values, |own, term| own.index(term, ty))?;
             cases = self.then(cases, |own, before: Vec<Term>| {
                 own.then(values.clone(), |_, term| Ok(only([&before[..], &[term]].concat())))
             })?;
         }
+
+        // The constants select the field, and the components are its arguments.
         self.then(cases, |own, mut operands| {
             let fixed = |term: &Term| if let Term::Constant(value) = term { Some(*value) } else { None };
             let indices = operands[usize::from(owner.is_some())..].iter().map(fixed).collect_vec();
             operands.retain(|term| fixed(term).is_none());
             Ok(only((own.variables.get(&(place.variable, indices)).copied(), operands)))
         })
+    }
+
+    /// Splits an owner or an index, which is known to be in `ty`, into cases in which it is a constant or a component.
+    fn index(&mut self, term: Term, ty: &Type) -> Translated<Cases> {
+        match term {
+            Term::Table(..) => {
+                let mut cases = self.resolved(term);
+                cases.retain(|case| matches!(case.result, Some(Term::Constant(value)) if ty.contains(value)));
+                Ok(cases)
+            }
+            Term::Interval(interval) => {
+                let Some(mut values) = finite_values(ty, MAX_ITEMS) else {
+                    return unsupported("an array is too large");
+                };
+                values.retain(|value| interval.overlaps(Interval::point(*value)));
+                Ok(when(values.into_iter().map(|value| (inexact(), Some(Term::Constant(value))))))
+            }
+            Term::Count(..) | Term::Linear(_) => unsupported("a count is used as an index"),
+            Term::Constant(_) | Term::Element(_) | Term::Reference(_) => Ok(only(term)),
+            Term::New(_) => unreachable!("no index is opaque or ordered"),
+        }
     }
 
     /// Names the targets of some references. The result is `None` if one of them is `none`.
@@ -279,31 +290,32 @@ Term::Count(..) => unsupported("a count is used as an index"),
         {
             return Ok(self.unknown(position, place.span));
         }
+
         let address = self.address(place)?;
         self.then(address, |own, (field, arguments)| {
+            // A variable without a field can have any value.
             let Some(field) = field else {
                 return Ok(only(Interval::of(&own.protocol.variables[place.variable].ty).term()));
             };
+
             // The address has excluded `none`.
             let mut names = own.elements(arguments)?;
             names.retain(|case| !matches!(case.result, Some(None)));
-            own.then(names, |own, names| {
-                let atom = Atom::new(field, names.into_iter().flatten());
-                let source = &own.sources[&field];
-                let values = &source.values;
-                if source.last.is_some() {
-                    return Ok(when(
-                        (0..values.len())
-                            .map(|bit| (atom.within(1 << bit), Some(source.interval(bit).term()))),
-                    ));
-                }
-                Ok(only(if values.is_empty() {
-                    Term::Reference(atom)
-                } else {
-                    Term::Table(atom, values.clone())
-                }))
-            })
+            own.then(names, |own, names| Ok(own.stored(Atom::new(field, names.into_iter().flatten()))))
         })
+    }
+
+    /// Returns the value of the variable that `atom` represents.
+    fn stored(&self, atom: Atom) -> Cases {
+        let source = &self.sources[&atom.field];
+        if source.last.is_some() {
+            let bits = 0..source.values.len();
+            when(bits.map(|bit| (atom.within(1 << bit), Some(source.interval(bit).term()))))
+        } else if source.values.is_empty() {
+            only(Term::Reference(atom))
+        } else {
+            only(Term::Table(atom, source.values.clone()))
+        }
     }
 
     /// Evaluates some expressions from left to right.
@@ -336,7 +348,16 @@ Term::Count(..) => unsupported("a count is used as an index"),
                 let truth = self.truth(&parts[0])?;
                 self.then(truth, |own, truth| own.term(&parts[if truth { 1 } else { 2 }]))
             }
-            _ => {
+
+            // A condition is the number 0 or 1.
+            ExprKind::Not(_)
+            | ExprKind::And(_)
+            | ExprKind::Or(_)
+            | ExprKind::Compare(..)
+            | ExprKind::Quantified(..)
+            | ExprKind::Related(..)
+            | ExprKind::Formula(_)
+            | ExprKind::Deadlock => {
                 let truth = self.truth(expression)?;
                 self.then(truth, |_, truth| Ok(only(Term::Constant(truth.into()))))
             }
@@ -361,6 +382,8 @@ Term::Count(..) => unsupported("a count is used as an index"),
         };
         Ok(only(match (left, right, operator) {
             (Term::Constant(left), Term::Constant(right), _) => Term::Constant(apply(*left, *right)?),
+
+            // A table absorbs a constant. Next to any other term, it is split into its values.
             (Term::Table(atom, table), Term::Constant(right), _) => {
                 Term::Table(atom.clone(), table.iter().map(|left| apply(*left, *right)).try_collect()?)
             }
@@ -371,6 +394,8 @@ Term::Count(..) => unsupported("a count is used as an index"),
                 return self
                     .split_table(left, right, |own, left, right| own.arithmetic(operator, left, right));
             }
+
+            // A count of states keeps its form where it can, because quantifiers can compare it.
             (Term::Count(first, left), Term::Count(second, right), Arithmetic::Add) => {
                 Term::Count([&first[..], second].concat(), apply(*left, *right)?)
             }
@@ -378,6 +403,8 @@ Term::Count(..) => unsupported("a count is used as an index"),
             | (Term::Constant(left), Term::Count(weights, right), Arithmetic::Add) => {
                 Term::Count(weights.clone(), apply(*left, *right)?)
             }
+
+            // The other terms are intervals, or are linear in counts, parameters and sizes.
             _ => match left.interval().zip(right.interval()) {
                 Some((left, right)) => left.apply(operator, right)?.term(),
                 None => Term::Linear(self.linear_arithmetic(operator, left, right)?),
@@ -411,21 +438,28 @@ Term::Count(..) => unsupported("a count is used as an index"),
         use Term::{Constant, Count, Element, New, Reference, Table};
         let holds = |ordering| is_in_order(comparison, ordering);
         let is_equality = holds(Ordering::Less) == holds(Ordering::Greater);
+        // `test` distinguishes the only two orderings that are possible.
         let by = |test: Formula, [yes, no]: [Ordering; 2]| match [holds(yes), holds(no)] {
             [yes, no] if yes == no => Formula::constant(yes),
             [_, no] => test.negated_if(no),
         };
+
         Ok(only(match (left, right) {
+            // A new value exceeds all others. The only constant next to an element is `none`, which is least.
             (Constant(left), Constant(right)) => Formula::constant(holds(left.cmp(right))),
             (New(left), New(right)) => Formula::constant(holds(left.cmp(right))),
             (New(_), _) | (Element(_), Constant(_)) => Formula::constant(holds(Ordering::Greater)),
             (_, New(_)) | (Constant(_), Element(_)) => Formula::constant(holds(Ordering::Less)),
+
+            // A finite field is compared value by value.
             (Table(atom, table), Constant(right)) => self.select(atom, table, |left| holds(left.cmp(right))),
             (Constant(left), Table(atom, table)) => self.select(atom, table, |right| holds(left.cmp(&right))),
             (Table(..), _) | (_, Table(..)) => {
                 return self
                     .split_table(left, right, |own, left, right| own.compare(comparison, left, right, sort));
             }
+
+            // The remaining numbers are counts, linear terms and intervals.
             (Count(weights, offset), Constant(bound)) => {
                 self.count(weights, bound.saturating_sub(*offset), holds)?
             }
@@ -439,16 +473,19 @@ Term::Count(..) => unsupported("a count is used as an index"),
                     None => self.compare_linear(left, right, holds)?,
                 }
             }
+
+            // A test for `none` or for equality needs no name for the target of a reference.
             (Reference(atom), Constant(_)) => by(self.is_none(atom), [Ordering::Equal, Ordering::Greater]),
             (Constant(_), Reference(atom)) => by(self.is_none(atom), [Ordering::Equal, Ordering::Less]),
             (other, Element(name)) | (Element(name), other) if is_equality => {
                 by(denotes(other, *name), [Ordering::Equal, Ordering::Less])
             }
+
             (Element(left), Element(right)) => {
                 let order = sort.and_then(|sort| self.theory.sorts[sort].order);
                 let order =
                     order.unwrap_or_else(|| unreachable!("only ordered values are compared by order"));
-                // The order is irreflexive.
+                // The order is strict and total, so `a <= b` is `!(b < a)`.
                 let (low, high) = if holds(Ordering::Less) == holds(Ordering::Equal) {
                     (right, left)
                 } else {
@@ -456,6 +493,8 @@ Term::Count(..) => unsupported("a count is used as an index"),
                 };
                 Atom::new(order, [*low, *high]).within(TRUE).negated_if(holds(Ordering::Equal))
             }
+
+            // Any other comparison names the targets first.
             (Reference(_), _) => {
                 let targets = self.resolved(left.clone());
                 return self.then(targets, |own, left| own.compare(comparison, &left, right, sort));
@@ -493,18 +532,10 @@ Term::Count(..) => unsupported("a count is used as an index"),
                 let Condition { holds, fault } = self.condition(inner)?;
                 Condition { holds: holds.negated(), fault }
             }
-            ExprKind::And(operands) | ExprKind::Or(operands) => {
-                let is_all = matches!(expression.kind, ExprKind::And(_));
-                let parts: Vec<_> = operands.iter().map(|operand| self.condition(operand)).try_collect()?;
-                let fault = parts.iter().try_rfold(Formula::constant(false), |later, part| {
-                    let goes_on = Formula::all([later, part.holds.clone().negated_if(!is_all)]);
-                    self.bounded(Formula::any([part.fault.clone(), goes_on]))
-                })?;
-                Condition {
-                    holds: Formula::junction(is_all, parts.into_iter().map(|part| part.holds)),
-                    fault,
-                }
-            }
+            ExprKind::And(operands) => self.junction(true, operands)?,
+            ExprKind::Or(operands) => self.junction(false, operands)?,
+
+            // The body is evaluated for every value, so any of them can cause a fault.
             ExprKind::Quantified(quantifier, local, body) => {
                 let (bound, parts) = self.for_each(local, |own| own.condition(body))?;
                 let (holds, faults): (Vec<_>, Vec<_>) =
@@ -512,10 +543,12 @@ Term::Count(..) => unsupported("a count is used as an index"),
                 let holds = quantify(*quantifier == Quantifier::Forall, bound, holds);
                 Condition { holds, fault: quantify(false, bound, faults) }
             }
+
             ExprKind::Formula(error) => {
                 Condition { holds: self.error_formula(error)?, fault: Formula::constant(false) }
             }
             ExprKind::Deadlock => return unsupported("`deadlock` is an operand of the property"),
+
             _ => {
                 let cases = self.literal(expression)?;
                 let holds =
@@ -524,6 +557,20 @@ Term::Count(..) => unsupported("a count is used as an index"),
             }
         };
         Ok(Condition { holds: self.bounded(holds)?, fault: self.bounded(fault)? })
+    }
+
+    /// Translates a conjunction (`is_all`) or a disjunction.
+    fn junction(&mut self, is_all: bool, operands: &[Expr]) -> Translated<Condition> {
+        let parts: Vec<_> = operands.iter().map(|operand| self.condition(operand)).try_collect()?;
+
+        // A fault counts only if no earlier operand has decided the result.
+        let mut fault = Formula::constant(false);
+        for part in parts.iter().rev() {
+            let later = Formula::all([fault, part.holds.clone().negated_if(!is_all)]);
+            fault = self.bounded(Formula::any([part.fault.clone(), later]))?;
+        }
+        let holds = Formula::junction(is_all, parts.into_iter().map(|part| part.holds));
+        Ok(Condition { holds, fault })
     }
 
     /// Translates a Boolean expression whose operands are terms.

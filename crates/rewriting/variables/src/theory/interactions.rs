@@ -9,7 +9,6 @@ use paramcheck_rewriting_model::component::{PortId, TypeId};
 use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
 use paramcheck_rewriting_model::logic::formula::{Atom, Formula, Name, TRUE};
 use paramcheck_rewriting_model::logic::theory::FieldId;
-use paramcheck_rewriting_model::logic::theory::MAX_ARITY;
 use paramcheck_rewriting_model::quantified_interaction::{Quantifier, Region, Side};
 use paramcheck_rewriting_model::rule::{self, Interaction, PredicateId, Rule, VariableId};
 use paramcheck_rewriting_model::system::System;
@@ -21,7 +20,7 @@ use super::steps::{Draft, Members, Party};
 use super::{MAX_ITEMS, Translated, Translation, Uses, argument, component_sort, unsupported};
 use crate::model::Relation;
 
-/// A relation between the participants of a link or an interaction.
+/// A relation between the participants of an interaction.
 #[derive(Clone)]
 pub(super) struct Meeting {
     pub(super) field: FieldId,
@@ -57,6 +56,22 @@ struct Shape {
     arity: usize,
 }
 
+impl Shape {
+    /// Returns the participants with this quantifier.
+    fn with(&self, quantifier: Quantifier) -> impl Iterator<Item = &Collective> {
+        self.collectives.iter().filter(move |collective| collective.quantifier == quantifier)
+    }
+
+    /// Returns the name of the steps, as in `send all receive`.
+    fn name(&self, system: &System) -> String {
+        let mut words = self.ports.iter().map(|port| system.ports[*port].as_str()).collect_vec();
+        for collective in &self.collectives {
+            words.extend([collective.quantifier.word(), &system.ports[collective.port]]);
+        }
+        words.join(" ")
+    }
+}
+
 /// Whether each application of a rule of `head` is below exactly one application of a rule of `bound`, or is one.
 fn is_enclosed(system: &System, head: PredicateId, bound: PredicateId) -> bool {
     let callees = |predicate: PredicateId| {
@@ -75,35 +90,45 @@ fn is_enclosed(system: &System, head: PredicateId, bound: PredicateId) -> bool {
 /// Returns the shape of an interaction, and the variables of its relation.
 fn shape(system: &System, rule: &Rule, interaction: &Interaction) -> (Shape, Vec<VariableId>) {
     let (ports, mut variables): (Vec<_>, Vec<_>) = interaction.participants.iter().copied().unzip();
+
+    // A component that the rule creates stands for its node. A participant is best, since it needs no further argument.
     let created = rule.instance_atoms().map(|atom| atom.variable).min_by_key(|own| !variables.contains(own));
     let mut position = |variable| {
-        variables.extend((!variables.contains(&variable)).then_some(variable));
+        if !variables.contains(&variable) {
+            variables.push(variable);
+        }
         variables.iter().take_while(|own| **own != variable).count()
     };
-    let collectives = interaction.quantified.iter().map(|quantified| {
-        let bounds = match &quantified.region {
-            Region::In(atoms) => {
-                let below = created.map(|variable| Bound::Below(position(variable)));
-                [below]
-                    .into_iter()
-                    .chain((atoms.len() < rule.predicate_atoms().count()).then_some(None))
-                    .collect_vec()
+
+    // A bound that no relation expresses is omitted, which makes the region inexact.
+    let mut collectives = Vec::new();
+    for quantified in &interaction.quantified {
+        let mut bounds = Vec::new();
+        let mut is_exact = true;
+        match quantified.region {
+            Region::In(ref atoms) => {
+                bounds.extend(created.map(|variable| Bound::Below(position(variable))));
+                is_exact = created.is_some() && atoms.len() >= rule.predicate_atoms().count();
             }
             Region::Around { side, within } => {
-                let side = side
-                    .map(|(side, atom)| Some(Bound::Side(side, position(rule.atoms[atom].variables()[0]))));
-                let within = within.map(|bound| {
-                    let variable = created.filter(|_| is_enclosed(system, rule.head, bound))?;
-                    Some(Bound::Within(bound, position(variable)))
-                });
-                side.into_iter().chain(within).collect()
+                if let Some((side, atom)) = side {
+                    bounds.push(Bound::Side(side, position(rule.atoms[atom].variables()[0])));
+                }
+                if let Some(bound) = within {
+                    match created.filter(|_| is_enclosed(system, rule.head, bound)) {
+                        Some(variable) => bounds.push(Bound::Within(bound, position(variable))),
+                        None => is_exact = false,
+                    }
+                }
             }
-        };
-        let is_exact = !bounds.contains(&None);
-        let bounds = bounds.into_iter().flatten().collect();
-        Collective { quantifier: quantified.quantifier, port: quantified.port, bounds, is_exact }
-    });
-    let collectives = collectives.collect();
+        }
+        collectives.push(Collective {
+            quantifier: quantified.quantifier,
+            port: quantified.port,
+            bounds,
+            is_exact,
+        });
+    }
     (Shape { ports, collectives, arity: variables.len() }, variables)
 }
 
@@ -119,7 +144,7 @@ impl Translation<'_> {
                 self.budget.check()?;
                 let is_step = |&(port, variable): &(PortId, VariableId)| {
                     let has_port = |ty: &TypeId| protocol.transitions_on(*ty, port).next().is_some();
-                    !protocol.is_marker(port) && rule.variables[variable].types.iter().any(has_port)
+                    rule.variables[variable].types.iter().any(has_port)
                 };
                 if interaction.participants.iter().all(is_step) {
                     let (shape, variables) = shape(system, rule, interaction);
@@ -138,72 +163,89 @@ impl Translation<'_> {
     /// Adds one step for each combination of the types of the parameters.
     fn interaction(&mut self, shape: &Shape, uses: &Uses) -> Translated<()> {
         let system = &*self.protocol.architecture;
-        let word = |it: &Collective| if it.quantifier == Quantifier::All { "all" } else { "some" };
-        let words = shape.collectives.iter().map(|it| format!("{} {}", word(it), system.ports[it.port]));
-        let name = shape.ports.iter().map(|port| system.ports[*port].clone()).chain(words).join(" ");
-        let field = (shape.arity > 0)
-            .then(|| self.bound(format!("<{name}>"), shape.arity, uses.clone()))
-            .transpose()?;
-        let types = (0..shape.arity).map(|position| {
-            let possible = uses
-                .iter()
-                .flat_map(|(rule, variables)| &system.rules[*rule].variables[variables[position]].types);
-            let has_port = |ty: &TypeId| {
-                shape.ports.get(position).is_none_or(|port| self.types_with(*port).contains(ty))
-            };
-            possible.copied().filter(has_port).sorted().dedup().collect_vec()
-        });
-        let mut types = types.collect_vec();
-        self.meetings.extend(field.map(|field| Meeting {
-            field,
-            ports: shape.ports.clone(),
-            types: types.clone(),
-        }));
-        let (picks, broadcasts): (Vec<_>, Vec<_>) =
-            shape.collectives.iter().partition(|it| it.quantifier == Quantifier::Some);
-        types.extend(picks.iter().map(|pick| self.types_with(pick.port)));
+
+        // The first parameters are the arguments of the relation, and the others are picked by `some`.
+        let mut types =
+            (0..shape.arity).map(|position| self.argument_types(shape, uses, position)).collect_vec();
+        let mut relation = None;
+        if shape.arity > 0 {
+            let field = self.bound(format!("<{}>", shape.name(system)), shape.arity, uses.clone())?;
+            self.meetings.push(Meeting { field, ports: shape.ports.clone(), types: types.clone() });
+            relation = Some(field);
+        }
+        types.extend(shape.with(Quantifier::Some).map(|pick| self.types_with(pick.port)));
+
         let names = types.iter().map(|_| self.fresh()).collect_vec();
-        let (related, picked) = names.split_at(shape.arity);
-        let named = [&related[..shape.ports.len()], picked].concat();
-        let ports = shape.ports.iter().copied().chain(picks.iter().map(|pick| pick.port)).collect_vec();
         for (count, types) in types.into_iter().multi_cartesian_product().enumerate() {
             if count == MAX_ITEMS {
                 return unsupported("an interaction has too many combinations of types");
             }
             let is_trivial = shape.arity == 1 && is_everywhere(system, types[0], uses);
-            let relation = field
-                .filter(|_| !is_trivial)
-                .map(|field| Atom::new(field, related.iter().copied()).within(TRUE));
-            let distinct = named.iter().array_combinations().map(|[x, y]| Formula::same(*x, *y, false));
-            let regions = picks.iter().zip(picked).map(|(pick, name)| self.region(pick, *name, related));
-            let holds = Formula::all(relation.into_iter().chain(distinct).chain(regions));
-            let named_types = types[..shape.ports.len()].iter().chain(&types[shape.arity..]);
-            let one = |((name, port), ty): ((&Name, &PortId), &TypeId)| Party {
-                port: *port,
-                ty: *ty,
-                members: Members::One(*name),
-            };
-            let mut parties = named.iter().zip(&ports).zip(named_types).map(one).collect_vec();
-            for (broadcast, ty) in
-                broadcasts.iter().flat_map(|it| self.types_with(it.port).into_iter().map(move |ty| (it, ty)))
-            {
+            let draft = self.typed_interaction(shape, relation.filter(|_| !is_trivial), &names, &types);
+            self.add_step(draft, None, &[])?;
+        }
+        Ok(())
+    }
+
+    /// Returns the possible types of an argument of an interaction's relation. A participant must have its port.
+    fn argument_types(&self, shape: &Shape, uses: &Uses, position: usize) -> Vec<TypeId> {
+        let rules = &self.protocol.architecture.rules;
+        let possible =
+            uses.iter().flat_map(|(rule, variables)| &rules[*rule].variables[variables[position]].types);
+        let mut types = possible.copied().sorted().dedup().collect_vec();
+        if let Some(port) = shape.ports.get(position) {
+            let offering = self.types_with(*port);
+            types.retain(|ty| offering.contains(ty));
+        }
+        types
+    }
+
+    /// Begins the step of an interaction whose parameters have these names and types.
+    fn typed_interaction(
+        &self,
+        shape: &Shape,
+        relation: Option<FieldId>,
+        names: &[Name],
+        types: &[TypeId],
+    ) -> Draft {
+        let (related, picked) = names.split_at(shape.arity);
+        let named = [&related[..shape.ports.len()], picked].concat();
+
+        // A rule has the interaction, the participants are distinct, and those picked are in their regions.
+        let mut conditions =
+            Vec::from_iter(relation.map(|field| Atom::new(field, related.iter().copied()).within(TRUE)));
+        for [x, y] in named.iter().array_combinations() {
+            conditions.push(Formula::same(*x, *y, false));
+        }
+        for (pick, name) in shape.with(Quantifier::Some).zip_eq(picked) {
+            conditions.push(self.region(pick, *name, related));
+        }
+        let holds = Formula::all(conditions);
+
+        // Each of them is a party by itself. An `all` covers the other components of its region, type by type.
+        let mut parties = Vec::new();
+        let picks = (shape.arity..).zip(shape.with(Quantifier::Some).map(|pick| pick.port));
+        for (position, port) in shape.ports.iter().copied().enumerate().chain(picks) {
+            parties.push(Party { port, ty: types[position], members: Members::One(names[position]) });
+        }
+        for broadcast in shape.with(Quantifier::All) {
+            for ty in self.types_with(broadcast.port) {
                 let others = named.iter().map(|name| Formula::same(argument(0), *name, false));
                 let inside = Formula::all(others.chain([self.region(broadcast, argument(0), related)]));
                 let outside = if broadcast.is_exact { inside.negated() } else { Formula::constant(true) };
                 parties.push(Party { port: broadcast.port, ty, members: Members::All { inside, outside } });
             }
-            // Without a named participant, the rule or the participants may be missing from an instance.
-            let is_exact = !shape.ports.is_empty() && shape.collectives.iter().all(|it| it.is_exact);
-            let draft = Draft {
-                name: name.clone(),
-                parameters: names.iter().copied().zip(types.into_iter().map(component_sort)).collect(),
-                enabled: Formula::all([Formula::constant(is_exact), holds.clone()]),
-                guard: Condition { holds, fault: Formula::constant(false) },
-                parties,
-            };
-            self.add_step(draft, None, &[])?;
         }
-        Ok(())
+
+        // Without a named participant, the rule or the participants may be missing from an instance.
+        let is_exact = !shape.ports.is_empty() && shape.collectives.iter().all(|it| it.is_exact);
+        Draft {
+            name: shape.name(&self.protocol.architecture),
+            parameters: names.iter().copied().zip_eq(types.iter().copied().map(component_sort)).collect(),
+            enabled: Formula::all([Formula::constant(is_exact), holds.clone()]),
+            guard: Condition { holds, fault: Formula::constant(false) },
+            parties,
+        }
     }
 
     /// Returns the formula that `member` is within the bounds of a region.
@@ -223,14 +265,6 @@ impl Translation<'_> {
 
     /// Returns the formula that some interaction names both components, each with its port if it has one.
     pub(super) fn meets(&mut self, both: [(Typed, Option<PortId>); 2]) -> Translated<Formula> {
-        // The arguments of a link meet too, though on no port that a property can name.
-        let has_no_field = self.protocol.links.iter().any(|link| link.ports.len() > MAX_ARITY);
-        if has_no_field && both.iter().all(|(_, port)| port.is_none()) {
-            return unsupported(format!(
-                "the property uses `meets`, and a link has more than {MAX_ARITY} parameters"
-            ));
-        }
-
         let mut parts = Vec::new();
         for Meeting { field, ports, types } in self.meetings.clone() {
             let [first, second] = both.map(|((_, ty), wanted)| {

@@ -121,7 +121,9 @@ impl Interval {
 /// that the variable is compared or combined with. Returns `None` if nothing reads it, or it does not hold integers.
 pub(super) fn cuts(protocol: &Protocol, variable: VariableId) -> Option<Vec<i64>> {
     let Domain::Range { low, high } = protocol.variables[variable].ty.domain else { return None };
-    let reads = |part: &Expr| matches!(&part.kind, ExprKind::Read(place) if place.variable == variable);
+    let reads = |part: &Expr| part.kind.variable() == Some(variable);
+
+    // Collect the bounds that the variable is compared with, and the last values that an addition leaves in range.
     let mut is_read = false;
     let mut constants = Vec::new();
     let mut note = |expression: &Expr| {
@@ -139,6 +141,11 @@ pub(super) fn cuts(protocol: &Protocol, variable: VariableId) -> Option<Vec<i64>
     };
     protocol.visit(&mut note);
     protocol.properties.iter().for_each(|property| property.error.visit(&mut note));
+    if !is_read {
+        return None;
+    }
+
+    // The constants that it is assigned come last, so they are the first to be dropped.
     for body in protocol.bodies() {
         Statement::visit(&body.block, &mut |statement| {
             if let Statement::Assign { place, value: Some(Expr { kind: ExprKind::Constant(value), .. }) } =
@@ -149,8 +156,8 @@ pub(super) fn cuts(protocol: &Protocol, variable: VariableId) -> Option<Vec<i64>
             }
         });
     }
+
+    // Each constant gets an interval of its own. Any choice is sound, provided that it includes `low`.
     let cuts = [low, high].into_iter().chain(constants).flat_map(|value| [value, value.saturating_add(1)]);
-    is_read.then(|| {
-        cuts.filter(|cut| (low..=high).contains(cut)).unique().take(MAX_INTERVALS).sorted().collect()
-    })
+    Some(cuts.filter(|cut| (low..=high).contains(cut)).unique().take(MAX_INTERVALS).sorted().collect())
 }

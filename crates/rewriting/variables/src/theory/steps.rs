@@ -11,7 +11,8 @@ use paramcheck_text::index::Idx;
 use super::expression::{self, Condition, Term, denotes, only, quantify};
 use super::intervals::{Interval, approximated, widened};
 use super::{
-    MAX_ITEMS, MAX_VALUES, Translated, Translation, argument, component_sort, finite_values, unsupported,
+    MAX_ITEMS, MAX_VALUES, Source, Translated, Translation, argument, component_sort, finite_values,
+    unsupported,
 };
 use crate::model::{Action, ActionId, Expr, Local, LocalId, Place, Statement};
 
@@ -59,6 +60,48 @@ pub(super) struct Draft {
     pub(super) parties: Vec<Party>,
 }
 
+/// The transitions of one type on one port, in terms of the first [`argument`]. Each list has one entry for each.
+#[derive(Default)]
+struct Transitions {
+    guards: Vec<Formula>,
+    /// The conditions for a fault in the guard or, if that holds, in the block.
+    faults: Vec<Formula>,
+    /// The conditions that the guard holds and there is no fault.
+    safe: Vec<Formula>,
+    updates: Vec<Updates>,
+}
+
+impl Party {
+    /// Returns a necessary condition for all members, or else for some member, to satisfy `body`, which is about the first
+    /// [`argument`]. It is also sufficient if the members are known exactly. It may bind the name `other`.
+    fn quantified(&self, is_all: bool, other: Name, body: Formula) -> Formula {
+        let body = match &self.members {
+            Members::One(name) => return body.renamed(&at(*name)),
+            Members::All { outside, .. } if is_all => Formula::any([outside.clone(), body]),
+            Members::All { inside, .. } => Formula::all([inside.clone(), body]),
+        };
+        quantify(is_all, Some((other, component_sort(self.ty))), vec![body.renamed(&at(other))])
+    }
+}
+
+/// Returns the update that assigns `term` to a field with this source.
+fn assigning(source: &Source, term: &Term) -> Update {
+    match term {
+        Term::Constant(_) if source.values.is_empty() => Update::Constant(formula::NONE),
+        Term::Constant(value) => Update::Constant(source.mask(Interval::point(*value))),
+        Term::Interval(interval) => {
+            let bits = (0..source.values.len()).filter(|bit| source.interval(*bit).overlaps(*interval));
+            Update::Choice(bits.map(|bit| Update::Constant(1 << bit)).collect())
+        }
+        Term::Element(name) => Update::Element(*name),
+        Term::Reference(atom) => Update::Copy(atom.clone()),
+        Term::Table(atom, table) => {
+            Update::Table(atom.clone(), table.iter().map(|own| source.mask(Interval::point(*own))).collect())
+        }
+        Term::New(_) | Term::Count(..) | Term::Linear(_) => unreachable!("no such term is assigned"),
+    }
+}
+
 /// Returns the substitution of `name` for the first [`argument`].
 fn at(name: Name) -> impl Fn(Name) -> Name {
     move |own| if own == argument(0) { name } else { own }
@@ -91,14 +134,16 @@ fn overlay(
 impl Translation<'_> {
     /// Adds one step for each combination of values of the finite parameters.
     pub(super) fn action(&mut self, id: ActionId, action: &Action) -> Translated<()> {
-        let mut parameters = Vec::new();
-        let mut choices = Vec::new();
         let finite = action.parameters.iter().filter(|parameter| self.sort(&parameter.ty).is_none());
         let sizes = finite
             .map(|parameter| finite_values(&parameter.ty, MAX_ITEMS).map_or(MAX_ITEMS, |all| all.len()));
         // If there are many combinations, a parameter with many values is an unknown value of its type.
         let limit =
             if sizes.fold(1, usize::saturating_mul) <= MAX_UNROLLED { MAX_UNROLLED } else { MAX_VALUES };
+
+        // Components, and opaque and ordered values, remain parameters of the step.
+        let mut parameters = Vec::new();
+        let mut choices = Vec::new();
         for parameter in &action.parameters {
             let element = self.sort(&parameter.ty).map(|sort| (self.fresh(), sort));
             parameters.extend(element);
@@ -108,40 +153,60 @@ impl Translation<'_> {
                 (None, None) => vec![Interval::of(&parameter.ty).term()],
             });
         }
+
         for (count, terms) in choices.into_iter().multi_cartesian_product().enumerate() {
             if count == MAX_ITEMS {
                 return unsupported(format!("the parameters of `{}` have too many values", action.name));
             }
-            let pairs = || action.parameters.iter().zip(&terms).enumerate();
-            let or_new = |position, local: &Local, term: &Term| {
-                local.ty.sort().map_or(term.clone(), |_| Term::New(position))
-            };
-            self.locals = pairs()
-                .map(|(position, (local, term))| (local.id, only(or_new(position, local, term))))
-                .collect();
-            let enabled = self.condition(&action.body.guard)?.holds;
-            self.locals = pairs().map(|(_, (local, term))| (local.id, only(term.clone()))).collect();
-            let guard = self.condition(&action.body.guard)?;
-            let party = |&(port, local): &(PortId, LocalId)| match (
-                &terms[local.index()],
-                action.parameters[local.index()].ty.component(),
-            ) {
-                (Term::Element(name), Some(ty)) => Party { port, ty, members: Members::One(*name) },
-                _ => unreachable!("only components have ports"),
-            };
-            let parties = action.ports.iter().map(party).collect_vec();
-            let names = parties
-                .iter()
-                .filter_map(|it| if let Members::One(name) = it.members { Some(name) } else { None });
-            let distinct = Formula::all(names.array_combinations().map(|[x, y]| Formula::same(x, y, false)));
-            let [holds, fault, enabled] =
-                [guard.holds, guard.fault, enabled].map(|it| Formula::all([distinct.clone(), it]));
-            let name = action.name.clone();
-            let parameters = parameters.clone();
-            let draft = Draft { name, parameters, guard: Condition { holds, fault }, enabled, parties };
+            let draft = self.draft(action, parameters.clone(), &terms)?;
             self.add_step(draft, Some(id), &action.body.block)?;
         }
         Ok(())
+    }
+
+    /// Begins the step in which the parameters of `action` are `terms`, and leaves them bound.
+    fn draft(
+        &mut self,
+        action: &Action,
+        parameters: Vec<(Name, SortId)>,
+        terms: &[Term],
+    ) -> Translated<Draft> {
+        // New opaque and ordered values always exist, so the step is enabled if its guard holds for them.
+        self.locals.clear();
+        for (position, (local, term)) in action.parameters.iter().zip_eq(terms).enumerate() {
+            let term = if local.ty.sort().is_some() { Term::New(position) } else { term.clone() };
+            self.locals.insert(local.id, only(term));
+        }
+        let enabled = self.condition(&action.body.guard)?.holds;
+
+        for (local, term) in action.parameters.iter().zip_eq(terms) {
+            self.locals.insert(local.id, only(term.clone()));
+        }
+        let guard = self.condition(&action.body.guard)?;
+
+        // The guard is evaluated only if the parameters with ports are distinct.
+        let mut parties = Vec::new();
+        let mut names = Vec::new();
+        for &(port, local) in &action.ports {
+            let ty = action.parameters[local.index()].ty.component();
+            let (&Term::Element(name), Some(ty)) = (&terms[local.index()], ty) else {
+                unreachable!("only components have ports")
+            };
+            parties.push(Party { port, ty, members: Members::One(name) });
+            names.push(name);
+        }
+        let distinct =
+            Formula::all(names.into_iter().array_combinations().map(|[x, y]| Formula::same(x, y, false)));
+        let holds = Formula::all([distinct.clone(), guard.holds]);
+        let fault = Formula::all([distinct.clone(), guard.fault]);
+        let enabled = Formula::all([distinct, enabled]);
+        Ok(Draft {
+            name: action.name.clone(),
+            parameters,
+            guard: Condition { holds, fault },
+            enabled,
+            parties,
+        })
     }
 
     /// Completes a step with the transitions of its parties and with `block`, whose parameters are bound.
@@ -152,79 +217,39 @@ impl Translation<'_> {
         block: &[Statement],
     ) -> Translated<()> {
         let Draft { name, parameters, guard, enabled, parties } = draft;
-        let locals = self.locals.clone();
         let mut updates = Updates::new();
         let mut fires = vec![guard.holds.clone()];
         let mut ready = vec![guard.holds];
         let mut enabled = vec![enabled];
         let mut faults = Vec::new();
-        for Party { port, ty, members } in parties {
-            let mut guards = Vec::new();
-            let mut safe = Vec::new();
-            let mut own_faults = Vec::new();
-            let mut blocks = Vec::new();
-            for (_, transition) in self.protocol.transitions_on(ty, port) {
-                self.locals = [(LocalId::new(0), only(Term::Element(argument(0))))].into_iter().collect();
-                let Condition { holds, fault } = self.condition(&transition.body.guard)?;
-                let in_block = Formula::all([holds.clone(), self.fault(&transition.body.block)?]);
-                let fault = Formula::any([fault, in_block]);
-                let mut own = Updates::new();
-                self.block(&transition.body.block, &mut Vec::new(), &mut own)?;
-                safe.push(Formula::all([holds.clone(), fault.negated()]));
-                guards.push(holds);
-                own_faults.push(fault);
-                blocks.push(own);
-            }
-            let (inside, outside) = match &members {
-                Members::One(name) => {
-                    (Formula::same(argument(0), *name, true), Formula::same(argument(0), *name, false))
-                }
-                Members::All { inside, outside } => (inside.clone(), outside.clone()),
-            };
-            for field in blocks.iter().flat_map(Updates::keys).copied().sorted().dedup().collect_vec() {
-                let results =
-                    blocks.iter_mut().map(|own| own.remove(&field).map_or(Update::Keep, |own| own.0));
-                let cases = safe.iter().cloned().zip(results);
-                let never = Formula::constant(false);
-                match members {
-                    // Only an embedded system assigns a shared variable on a port. The value is a constant.
-                    Members::One(name) if self.theory.fields[field].arguments.is_empty() => {
-                        let cases = cases.map(|(safe, update)| (safe.renamed(&at(name)), update));
-                        overlay(&mut updates, field, vec![self.tabulated(field, cases)], &never)?;
-                    }
-                    _ => {
-                        let own = choice(&inside, self.tabulated(field, cases));
-                        overlay(&mut updates, field, own.into_iter().collect(), &outside)?;
-                    }
-                }
-            }
+
+        // Each participant takes a transition. It is *ready* if one is enabled or has a fault.
+        for party in &parties {
+            let transitions = self.transitions(party)?;
+            self.add_moves(party, &transitions, &mut updates)?;
             let other = self.fresh();
-            let of_members = |is_all: bool, parts: &[Formula]| {
-                let body = self.union(parts);
-                match &members {
-                    Members::One(name) => body.renamed(&at(*name)),
-                    Members::All { .. } => {
-                        let body = Formula::junction(
-                            !is_all,
-                            [if is_all { &outside } else { &inside }.clone(), body],
-                        );
-                        quantify(is_all, Some((other, component_sort(ty))), vec![body.renamed(&at(other))])
-                    }
-                }
-            };
-            fires.push(of_members(true, &safe));
-            enabled.push(of_members(true, &guards));
-            ready.push(of_members(true, &[&guards[..], &own_faults].concat()));
-            faults.push(of_members(false, &own_faults));
+            let is_ready = self.union(&[&transitions.guards[..], &transitions.faults].concat());
+            fires.push(party.quantified(true, other, self.union(&transitions.safe)));
+            enabled.push(party.quantified(true, other, self.union(&transitions.guards)));
+            ready.push(party.quantified(true, other, is_ready));
+            faults.push(party.quantified(false, other, self.union(&transitions.faults)));
         }
-        self.locals = locals;
+
+        // The block comes last, so its assignments override those of the ports.
         let in_block = self.fault(block)?;
-        self.block(block, &mut Vec::new(), &mut updates)?;
+        self.block(block, &[], &mut updates)?;
         fires.extend([guard.fault.negated(), in_block.negated()]);
-        ready.push(Formula::any(faults.into_iter().chain([in_block])));
-        let fault = self.bounded(Formula::any([guard.fault, Formula::all(ready)]))?;
-        self.faults
-            .push(parameters.iter().rfold(fault, |body, &(name, sort)| Formula::exists(name, sort, body)));
+        faults.push(in_block);
+
+        // A fault outside the guard counts only if the guard holds and all participants are ready.
+        ready.push(Formula::any(faults));
+        let mut fault = self.bounded(Formula::any([guard.fault, Formula::all(ready)]))?;
+        for &(name, sort) in parameters.iter().rev() {
+            fault = Formula::exists(name, sort, fault);
+        }
+        self.faults.push(fault);
+
+        // Where intervals leave a comparison open, `guard` must stay necessary, and `enabled` sufficient.
         let guard = approximated(self.bounded(Formula::all(fires))?, true);
         let enabled = approximated(self.bounded(Formula::all(enabled))?, false);
         if self.actions.len() == MAX_ITEMS {
@@ -233,6 +258,58 @@ impl Translation<'_> {
             let updates = updates.into_iter().map(|(field, (update, _))| (field, widened(update))).collect();
             self.theory.steps.push(Step { name, parameters, guard, enabled, updates });
             self.actions.push(action);
+        }
+        Ok(())
+    }
+
+    /// Translates the transitions that the members of a party can take.
+    fn transitions(&mut self, party: &Party) -> Translated<Transitions> {
+        // Their only parameter is `self`.
+        let outer = std::mem::take(&mut self.locals);
+        self.locals.insert(LocalId::new(0), only(Term::Element(argument(0))));
+
+        let mut transitions = Transitions::default();
+        for (_, transition) in self.protocol.transitions_on(party.ty, party.port) {
+            let Condition { holds, fault } = self.condition(&transition.body.guard)?;
+            let in_block = Formula::all([holds.clone(), self.fault(&transition.body.block)?]);
+            let fault = Formula::any([fault, in_block]);
+            let mut updates = Updates::new();
+            self.block(&transition.body.block, &[], &mut updates)?;
+
+            transitions.safe.push(Formula::all([holds.clone(), fault.negated()]));
+            transitions.guards.push(holds);
+            transitions.faults.push(fault);
+            transitions.updates.push(updates);
+        }
+        self.locals = outer;
+        Ok(transitions)
+    }
+
+    /// Adds the assignments of a party to `updates`. Each field chooses a transition by itself, which over-approximates.
+    fn add_moves(&self, party: &Party, transitions: &Transitions, updates: &mut Updates) -> Translated<()> {
+        let (inside, outside) = match &party.members {
+            Members::One(name) => {
+                (Formula::same(argument(0), *name, true), Formula::same(argument(0), *name, false))
+            }
+            Members::All { inside, outside } => (inside.clone(), outside.clone()),
+        };
+
+        for &field in transitions.updates.iter().flat_map(Updates::keys).sorted().dedup() {
+            let results = transitions.updates.iter().map(|assigned| match assigned.get(&field) {
+                Some((update, _)) => update.clone(),
+                None => Update::Keep,
+            });
+            let cases = transitions.safe.iter().cloned().zip_eq(results);
+            if let Members::One(name) = party.members
+                && self.theory.fields[field].arguments.is_empty()
+            {
+                // Only an embedded system assigns a shared variable on a port. The value is a constant.
+                let cases = cases.map(|(safe, update)| (safe.renamed(&at(name)), update));
+                overlay(updates, field, vec![self.tabulated(field, cases)], &Formula::constant(false))?;
+            } else {
+                let of_members = choice(&inside, self.tabulated(field, cases));
+                overlay(updates, field, Vec::from_iter(of_members), &outside)?;
+            }
         }
         Ok(())
     }
@@ -279,34 +356,29 @@ impl Translation<'_> {
     fn block<'b>(
         &mut self,
         block: &'b [Statement],
-        frames: &mut Vec<Frame<'b>>,
+        frames: &[Frame<'b>],
         updates: &mut Updates,
     ) -> Translated<()> {
-        let depth = frames.len();
+        let mut frames = frames.to_vec();
         for statement in block {
-            let inner = match statement {
+            let inside = |frame| [&frames[..], &[frame]].concat();
+            match statement {
                 Statement::Assign { place, value } => {
-                    self.assign(frames, Formula::constant(true), place, value.as_ref(), updates)?;
-                    continue;
+                    self.assign(&frames, Formula::constant(true), place, value.as_ref(), updates)?;
                 }
-                Statement::Let(local, value) if frames.len() < MAX_ASSIGNMENTS => {
-                    frames.push(Frame::Let(local, value));
-                    continue;
+                Statement::Let(..) if frames.len() >= MAX_ASSIGNMENTS => {
+                    return unsupported("a step has too many `let` statements");
                 }
-                Statement::Let(..) => return unsupported("a step has too many `let` statements"),
+                Statement::Let(local, value) => frames.push(Frame::Let(local, value)),
                 Statement::If(test, then, otherwise) => {
-                    vec![(Frame::If(test, true), then), (Frame::If(test, false), otherwise)]
+                    self.block(then, &inside(Frame::If(test, true)), updates)?;
+                    self.block(otherwise, &inside(Frame::If(test, false)), updates)?;
                 }
-                Statement::Fail(_) => continue,
-                Statement::For(local, body) => vec![(Frame::For(local), body)],
-            };
-            for (frame, body) in inner {
-                frames.push(frame);
-                self.block(body, frames, updates)?;
-                frames.pop();
+                Statement::For(local, body) => self.block(body, &inside(Frame::For(local)), updates)?,
+                // The guard of the step excludes every fault.
+                Statement::Fail(_) => {}
             }
         }
-        frames.truncate(depth);
         Ok(())
     }
 
@@ -322,8 +394,12 @@ impl Translation<'_> {
         let Some((frame, inner)) = frames.split_first() else {
             return self.write(&path, place, value, updates);
         };
+
         let path = match *frame {
-            Frame::Let(local, bound) => self.bind(local, bound).map(|_| path)?,
+            Frame::Let(local, bound) => {
+                self.bind(local, bound)?;
+                path
+            }
             Frame::If(test, truth) => Formula::all([path, self.condition(test)?.holds.negated_if(!truth)]),
             Frame::For(local) if local.ty.component().is_none() => {
                 return self
@@ -339,9 +415,11 @@ impl Translation<'_> {
                 path
             }
         };
+
         if path.is(false) { Ok(()) } else { self.assign(inner, path, place, value, updates) }
     }
 
+    /// Adds an assignment that is executed if `path` holds. All its local names are bound.
     fn write(
         &mut self,
         path: &Formula,
@@ -352,6 +430,8 @@ impl Translation<'_> {
         let address = self.address(place)?;
         let ty = &self.protocol.variables[place.variable].ty;
         let value = value.map(|value| self.checked(value, ty)).transpose()?;
+
+        // The assignment applies to the arguments of a field that the address denotes.
         for field in address.iter().filter_map(|case| case.result.as_ref()?.0).unique() {
             let is_hit = expression::formula(&address, |address| match address {
                 Some((own, arguments)) if *own == Some(field) => Formula::all(
@@ -359,25 +439,13 @@ impl Translation<'_> {
                 ),
                 _ => Formula::constant(false),
             });
-            let source = &self.sources[&field];
-            let leaf = |term: &Term| match term {
-                Term::Constant(_) if source.values.is_empty() => Update::Constant(formula::NONE),
-                Term::Constant(value) => Update::Constant(source.mask(Interval::point(*value))),
-                Term::Interval(interval) => {
-                    let bits =
-                        (0..source.values.len()).filter(|bit| source.interval(*bit).overlaps(*interval));
-                    Update::Choice(bits.map(|bit| Update::Constant(1 << bit)).collect())
-                }
-                Term::Element(name) => Update::Element(*name),
-                Term::Reference(atom) => Update::Copy(atom.clone()),
-                Term::Table(atom, table) => Update::Table(
-                    atom.clone(),
-                    table.iter().map(|own| source.mask(Interval::point(*own))).collect(),
-                ),
-                Term::New(_) | Term::Count(..) | Term::Linear(_) => unreachable!("no such term is assigned"),
-            };
-            let update = value.as_ref().map_or(Update::Any, |cases| expression::update(cases, leaf));
             let is_hit = self.bounded(Formula::all([path.clone(), is_hit]))?;
+
+            // Wherever it does not, the earlier assignments remain in effect.
+            let update = match &value {
+                Some(cases) => expression::update(cases, |term| assigning(&self.sources[&field], term)),
+                None => Update::Any,
+            };
             overlay(updates, field, choice(&is_hit, update).into_iter().collect(), &is_hit.negated())?;
         }
         Ok(())

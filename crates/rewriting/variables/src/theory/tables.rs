@@ -75,8 +75,10 @@ impl Translation<'_> {
         let mut tables = IndexMap::<Row, Vec<Vec<Mask>>, FxBuildHasher>::default();
         let mut kept = Vec::new();
         let mut others = Vec::new();
+
         for (condition, update) in cases {
             for part in distributed(&condition) {
+                // A case fits a table if it tests a finite field, and assigns a constant or keeps that very field.
                 let row = self.row(&part);
                 let value = constant(&update).filter(|_| range.sort().is_none());
                 let is_own = |(row, _): &(Row, Mask)| row.atom == own && update == Update::Keep;
@@ -87,6 +89,7 @@ impl Translation<'_> {
                     }
                     continue;
                 };
+
                 let length = row.length;
                 let layers = tables.entry(row).or_default();
                 for source in (0..length).filter(|source| mask >> source & 1 == 1) {
@@ -97,10 +100,16 @@ impl Translation<'_> {
                 }
             }
         }
-        let tables = tables.into_iter().flat_map(|(Row { rest, atom, .. }, layers)| {
-            layers.into_iter().filter_map(move |table| choice(&rest, Update::Table(atom.clone(), table)))
-        });
-        Update::Choice(tables.chain(others).chain(choice(&self.union(&kept), Update::Keep)).collect())
+
+        let mut choices = Vec::new();
+        for (Row { rest, atom, .. }, layers) in tables {
+            for table in layers {
+                choices.extend(choice(&rest, Update::Table(atom.clone(), table)));
+            }
+        }
+        choices.extend(others);
+        choices.extend(choice(&self.union(&kept), Update::Keep));
+        Update::Choice(choices)
     }
 }
 

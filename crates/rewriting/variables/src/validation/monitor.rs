@@ -11,8 +11,8 @@ use super::liveness::{Wait, wait_of};
 use super::sample::{Sample, Samples, Source};
 use super::{Compared, Monitored};
 use crate::instance::{Instance, State, reference};
+use crate::model::build::values;
 use crate::model::{Expr, ExprKind, Initial, Local, Statement, Type};
-use crate::monitor::build::values;
 use crate::monitor::{Condition, FairAction, Monitor, Rewriter, StepKind, Time};
 use crate::product::LiveGoal;
 use crate::semantics::{Interpreter, Step};
@@ -90,9 +90,7 @@ fn conditions(monitor: &Monitor) -> Vec<Condition> {
         );
     }
     all.retain(|condition| {
-        !condition.body.contains(
-            &|part| matches!(&part.kind, ExprKind::Read(place) if Some(place.variable) == monitor.history),
-        )
+        !condition.body.contains(&|part| part.kind.variable().is_some_and(|id| Some(id) == monitor.history))
     });
     all
 }

@@ -125,6 +125,7 @@ impl Encoder<'_> {
                     Relation::Within(predicate) => {
                         (self.within(both, up, self.rules_of(predicate)), "within")
                     }
+                    Relation::Link(_) => unreachable!("a system without variables has no links"),
                     Relation::Meets(p, q) => (self.meets(both, [p, q]), "meets"),
                 };
                 let [(x, i), (y, j)] =

@@ -3,13 +3,16 @@
 
 use std::path::Path;
 
+use paramcheck_ccs_check::{CCS, CHOREOGRAPHY};
 use paramcheck_ccs_model::format::format;
 use paramcheck_ccs_model::{Language, load};
 use paramcheck_driver::codes::explanation;
+use paramcheck_interface::{Language as _, Settings};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::count;
 use paramcheck_text::diagnostic::codes;
 use paramcheck_text::diagnostic::render::render;
+use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
@@ -35,7 +38,10 @@ fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
     {
         let found = |heading| {
             let text = example(explanation(code), heading);
-            codes_of(&text, if text.contains('@') { Language::Chor } else { Language::Ccs })
+            let language = if text.contains('@') { &CHOREOGRAPHY } else { &CCS };
+            let source = SourceFile::new("example", text).into();
+            let loaded = language.load(source, &Settings::default(), &Budget::unlimited());
+            loaded.diagnostics.iter().map(|diagnostic| diagnostic.code.id).collect::<Vec<_>>()
         };
         match code.id {
             // The explanation describes the wrong example without showing it.

@@ -45,8 +45,15 @@ struct Bundle {
     obligations: BTreeMap<String, serde_json::Value>,
 }
 
+/// Returns the result for a property whose `obligations` are all proved. It inherits their assumption.
+pub(super) fn proved(agents: &Agents, id: PropertyId, obligations: &[CheckResult]) -> CheckResult {
+    let mut result = agents.result(id, proof(obligations).into());
+    result.scope.assumption = obligations.iter().find_map(|obligation| obligation.scope.assumption);
+    result
+}
+
 /// Combines the proofs of some obligations.
-pub(super) fn proof(results: &[CheckResult]) -> Proof {
+fn proof(results: &[CheckResult]) -> Proof {
     let proofs = results.iter().map(|result| match &result.status {
         Status::Proved { proof } => proof,
         _ => unreachable!("every obligation is proved"),
@@ -107,7 +114,7 @@ pub(super) fn certify(agents: &Agents, file: &SourceFile, budget: &Budget) -> Re
             }
         }
     }
-    Ok(Certified::Accepted(Box::new(agents.result(id, proof(&accepted).into()))))
+    Ok(Certified::Accepted(Box::new(proved(agents, id, &accepted))))
 }
 
 /// Checks the certificate of each obligation of one property.

@@ -2,10 +2,12 @@
 //! agents.
 
 use itertools::Itertools;
+use paramcheck_dispatch::verifiers::EXPLICIT;
 use paramcheck_driver::text::plural;
+use paramcheck_driver::{Plan, check_all};
 use paramcheck_interface::{
-    CheckResult, Comparison, Crosscheck, Extent, Failure, Options, PropertyId, Reason, SizeCount, Unknown,
-    Validation, Verdict,
+    CheckResult, Comparison, Crosscheck, Emulated, Extent, Failure, Model, Options, PropertyId, Reason,
+    SizeCount, Status, Unknown, Validation, Verdict,
 };
 use paramcheck_rcheck_model::semantics::initial::initial_states;
 use paramcheck_text::limits::Budget;
@@ -28,6 +30,7 @@ pub(super) fn crosscheck(
     agents: &Agents,
     results: &[CheckResult],
     max_size: usize,
+    engines: &[&str],
     options: &Options<'_>,
     budget: &Budget,
 ) -> Crosscheck {
@@ -39,9 +42,13 @@ pub(super) fn crosscheck(
     let options = &Options { max_states: options.max_states.or(Some(MAX_STATES)), ..*options };
     let mut crosscheck =
         Crosscheck { validation: validation(agents, &ids, results, budget), ..Crosscheck::default() };
+    let emulations =
+        engines.iter().copied().filter(|engine| *engine != EXPLICIT).map(Emulated::new).collect_vec();
+    let mut others = vec![Others { emulations, contradiction: None }; ids.len()];
+
     let mut rows: Vec<Vec<_>> = Vec::new();
     for size in 1..=max_size {
-        match explore(agents, &ids, size, options, budget) {
+        match explore(agents, &ids, size, &mut others, options, budget) {
             Ok(Explored::Completely(count, verdicts)) => {
                 crosscheck.sizes.push(count);
                 rows.push(verdicts);
@@ -53,15 +60,68 @@ pub(super) fn crosscheck(
                 crosscheck.incomplete = Some(Unknown::new(Reason::Unsupported, error.message))
             }
             Err(Failure::Bug(bug)) => {
-                crosscheck.validation = Some(Validation { agrees: false, text: bug.message })
+                crosscheck.validation = Some(Validation { agrees: Some(false), text: bug.message })
             }
         }
         break;
     }
-    for (column, result) in results.iter().enumerate() {
-        crosscheck.comparisons.push(compare(agents, result, rows.iter().map(|row| row[column]).collect()));
+
+    for (column, (result, mut others)) in results.iter().zip(others).enumerate() {
+        others.emulations.iter_mut().for_each(|emulated| emulated.by_size.truncate(rows.len()));
+        crosscheck.comparisons.push(compare(
+            agents,
+            result,
+            rows.iter().map(|row| row[column]).collect(),
+            others,
+        ));
     }
     crosscheck
+}
+
+/// The results of the engines that the user has added, for one property.
+#[derive(Clone)]
+struct Others {
+    emulations: Vec<Emulated>,
+    contradiction: Option<String>,
+}
+
+impl Others {
+    /// Runs each engine on a system, in which exploration has given the verdict `explored`.
+    fn run(
+        &mut self,
+        model: &RcheckModel,
+        id: PropertyId,
+        explored: Verdict,
+        options: &Options<'_>,
+        budget: &Budget,
+    ) {
+        for column in &mut self.emulations {
+            let engine = column.engine.clone();
+            let system = model.summary().title;
+            let contradiction = column.compare(explored, || {
+                let plan = Plan { engines: &[&engine], ..Plan::default() };
+                match check_all(model, &[id], &plan, options, budget).and_then(|mut all| Ok(all.remove(0)?)) {
+                    Ok(CheckResult { status: Status::Unknown { unknown }, .. }) => Err(unknown),
+                    Ok(result) => Ok(result.verdict()),
+                    Err(Failure::Stopped(stop)) => Err(stop.into()),
+                    Err(Failure::Input(error)) => Err(Unknown::new(Reason::Unsupported, error.message)),
+                    Err(Failure::Bug(bug)) => {
+                        self.contradiction = Some(format!(
+                            "with {system}, the result of {engine} is invalid: {}",
+                            bug.message
+                        ));
+                        Err(Unknown::new(Reason::EngineFailed, bug.message))
+                    }
+                }
+            });
+            if let Some(emulated) = contradiction {
+                let [emulated, explored] = [emulated, explored].map(Verdict::name);
+                self.contradiction.get_or_insert(format!(
+                    "with {system}, {emulated} by {engine} but {explored} by exploration"
+                ));
+            }
+        }
+    }
 }
 
 /// The exploration of the systems of one size.
@@ -75,6 +135,7 @@ fn explore(
     agents: &Agents,
     ids: &[PropertyId],
     size: usize,
+    others: &mut [Others],
     options: &Options<'_>,
     budget: &Budget,
 ) -> Result<Explored, Failure> {
@@ -89,13 +150,15 @@ fn explore(
         states += counted.counts.states;
     }
     let mut row = Vec::new();
-    for &id in ids {
+    for (&id, others) in ids.iter().zip(others) {
+        others.emulations.iter_mut().for_each(|column| column.by_size.push(None));
         let mut verdicts = Vec::new();
         for model in systems(agents, id, size, budget) {
             let model = model?;
-            verdicts.push(
-                search(&model, find(&model, &agents.property(id).name)?, options, budget)?.result.verdict(),
-            );
+            let own = find(&model, &agents.property(id).name)?;
+            let verdict = search(&model, own, options, budget)?.result.verdict();
+            others.run(&model, own, verdict, options, budget);
+            verdicts.push(verdict);
             budget.check()?;
         }
         row.push(
@@ -125,16 +188,18 @@ fn systems(
     })
 }
 
-fn compare(agents: &Agents, result: &CheckResult, by_size: Vec<Option<Verdict>>) -> Comparison {
-    let verdict = result.verdict();
+fn compare(
+    agents: &Agents,
+    result: &CheckResult,
+    by_size: Vec<Option<Verdict>>,
+    others: Others,
+) -> Comparison {
     let smallest =
         by_size.iter().position(|found| *found == Some(Verdict::Violated)).map(|position| position + 1);
     let covered = by_size.iter().take_while(|found| matches!(found, None | Some(Verdict::Proved))).count();
-    let (agrees, claim) = match &result.scope.extent {
-        Extent::Instance { size, components, .. } => {
-            (by_size.get(size - 1) != Some(&Some(Verdict::Proved)), format!("violated with {components}"))
-        }
-        _ => (verdict != Verdict::Proved || smallest.is_none(), verdict.name().to_owned()),
+    let claim = match &result.scope.extent {
+        Extent::Instance { components, .. } => format!("violated with {components}"),
+        _ => result.verdict().name().to_owned(),
     };
     let found = match smallest {
         Some(size) => format!("exploration finds a counterexample with {}", agents.describe_total(size)),
@@ -143,13 +208,8 @@ fn compare(agents: &Agents, result: &CheckResult, by_size: Vec<Option<Verdict>>)
         }
         None => format!("exploration finds no counterexample with up to {}", agents.describe_total(covered)),
     };
-    Comparison {
-        property: result.property.name.clone(),
-        verdict,
-        by_size,
-        agrees,
-        text: format!("{claim}, and {found}"),
-    }
+    Comparison::new(result, by_size, others.emulations, format!("{claim}, and {found}"))
+        .unless(others.contradiction)
 }
 
 /// Validates the translations of the properties, and those that the provers have then applied to them.
@@ -170,7 +230,7 @@ fn validation(
                 states += compared;
             }
             Err(Failure::Bug(bug)) => {
-                return Some(Validation { agrees: false, text: format!("{name}: {}", bug.message) });
+                return Some(Validation { agrees: Some(false), text: format!("{name}: {}", bug.message) });
             }
             Err(failure) => skipped.push(format!("; skipped {name}: {failure}")),
         }
@@ -182,10 +242,11 @@ fn validation(
         .map(|evidence| &evidence.main)
         .dedup_by(|left, right| std::sync::Arc::ptr_eq(left, right))
     {
-        let validation =
-            attempt.target.family().crosscheck(&attempt.results, 0, &Options::default(), budget).validation;
-        if validation.as_ref().is_some_and(|validation| !validation.agrees) {
-            return validation;
+        let found = attempt.target.family().crosscheck(&attempt.results, 0, &[], &Options::default(), budget);
+        if let Some(mismatch) =
+            found.lowering.into_iter().chain(found.validation).find(|own| own.agrees == Some(false))
+        {
+            return Some(mismatch);
         }
     }
     budget.check().ok()?;
@@ -194,7 +255,7 @@ fn validation(
         plural(translations, "translation"),
         plural(states, "sampled state")
     );
-    Some(Validation { agrees: true, text: text + &skipped.concat() })
+    Some(Validation { agrees: (states > 0).then_some(true), text: text + &skipped.concat() })
 }
 
 /// Validates one translation. Returns the number of compared states.

@@ -13,7 +13,7 @@ use paramcheck_rcheck_model::semantics::initial::initial_states;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::{Budget, Instant};
 
-use super::certificate::{Attempt, Evidence, proof};
+use super::certificate::{Attempt, Evidence, proved};
 use super::{Agents, Target, detached, find};
 use crate::language::check::{Searched, search};
 
@@ -183,7 +183,7 @@ impl<'a> Prover<'a> {
         if !open.is_empty() {
             return Ok(self.unproved(id, &open));
         }
-        let mut result = agents.result(id, proof(&attempt.results).into());
+        let mut result = proved(agents, id, &attempt.results);
         result
             .details
             .push(Detail::verbose("obligations", attempt.target.translation.obligations.join(", ")));

@@ -79,20 +79,19 @@ impl Renamings<'_> {
 
 /// Returns the cycles of length three, which no order has. Totality and asymmetry are built into the facts.
 fn cycles(theory: &Theory, sorts: &[SortId]) -> Vec<Vec<Fact>> {
-    let triples = (0..sorts.len() as u8).array_combinations().filter_map(|triple: [u8; 3]| {
-        Some((
-            triple
-                .map(|own| theory.sorts[sorts[usize::from(own)]].order)
-                .into_iter()
-                .all_equal_value()
-                .ok()??,
-            triple,
-        ))
-    });
-    let cycle = |((order, [x, y, z]), [along, against]): ((_, [u8; 3]), [u64; 2])| {
-        vec![(pair(order, x, y), along), (pair(order, y, z), along), (pair(order, x, z), against)]
-    };
-    triples.cartesian_product([[TRUE, FALSE], [FALSE, TRUE]]).map(cycle).collect()
+    let mut cycles = Vec::new();
+    for [x, y, z] in (0..sorts.len() as u8).array_combinations() {
+        let orders = [x, y, z].map(|element| theory.sorts[sorts[usize::from(element)]].order);
+        let Ok(Some(order)) = orders.into_iter().all_equal_value() else { continue };
+        for [along, against] in [[TRUE, FALSE], [FALSE, TRUE]] {
+            cycles.push(vec![
+                (pair(order, x, y), along),
+                (pair(order, y, z), along),
+                (pair(order, x, z), against),
+            ]);
+        }
+    }
+    cycles
 }
 
 /// Shows that every state of `facts` satisfies one of the conjunctions `open`. Returns the places whose facts that
@@ -107,6 +106,8 @@ fn refute(
     let mut forced = Vec::<(Place, &[Fact])>::new();
     let mut needed = 'search: loop {
         tableau.budget.check().and(if depth < MAX_DEPTH { Ok(()) } else { Err(Stop::Work) })?;
+
+        // Unit propagation: a state that escapes a conjunction violates its last open fact.
         let before = forced.len();
         let mut choices = Vec::new();
         for conjunction in std::mem::take(&mut open) {
@@ -126,6 +127,8 @@ fn refute(
                 }
             }
         }
+
+        // Once nothing more is forced, distinguish cases by a fact of the shortest conjunction.
         let Some((_, (place, mask))) = choices.into_iter().min_by_key(|(length, _)| *length) else {
             return Ok(None);
         };
@@ -144,6 +147,8 @@ fn refute(
             break needed;
         }
     };
+
+    // A forced fact needs the other facts of its conjunction.
     for (place, conjunction) in forced.into_iter().rev() {
         if needed.contains(&place) {
             needed.extend(conjunction.iter().map(|(place, _)| *place));

@@ -7,7 +7,7 @@
 use batsat::Lit;
 use indexmap::IndexSet;
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::formula::{Atom, Formula, Name};
+use paramcheck_rewriting_model::logic::formula::{Atom, Formula, Name, Values};
 use paramcheck_rewriting_model::logic::theory::{Field, FieldId, Range, SortId, Theory};
 use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::{FxBuildHasher, FxHashMap};
@@ -213,18 +213,9 @@ impl<'a> Ground<'a> {
             }
             Formula::Same(left, right, true) => self.equal(lookup(scope, *left), lookup(scope, *right)),
             Formula::Same(left, right, false) => !self.equal(lookup(scope, *left), lookup(scope, *right)),
-            Formula::Test(atom, values) => {
-                let place = self.place(atom, scope);
-                let listed = self.values(place).into_iter().filter(|value| match value {
-                    Value::Bit(bit) => values.mask >> bit & 1 == 1,
-                    Value::Constant(constant) => {
-                        values.names.iter().any(|name| lookup(scope, *name) == *constant)
-                    }
-                });
-                let listed = listed.map(|value| self.has(place, value)).collect();
-                if values.is_complement { !self.any(listed) } else { self.any(listed) }
-            }
+            Formula::Test(atom, values) => self.encode_test(atom, values, scope),
             Formula::Target(..) | Formula::Exists(..) | Formula::Forall(..) => {
+                // Until an inference opens it, all that is known is that a target is not `none`.
                 let holds = self.problem.fresh();
                 if let Formula::Target(_, atom, _) = formula {
                     let place = self.place(atom, scope);
@@ -235,6 +226,24 @@ impl<'a> Ground<'a> {
                 holds
             }
         }
+    }
+
+    /// Returns a literal that is true if the value of `atom` is among `values`.
+    fn encode_test(&mut self, atom: &Atom, values: &Values, scope: &Scope) -> Lit {
+        let place = self.place(atom, scope);
+        let mut listed = Vec::new();
+        for value in self.values(place) {
+            let is_listed = match value {
+                Value::Bit(bit) => values.mask >> bit & 1 == 1,
+                Value::Constant(constant) => values.names.iter().any(|name| lookup(scope, *name) == constant),
+            };
+            if is_listed {
+                listed.push(self.has(place, value));
+            }
+        }
+
+        let is_among = self.any(listed);
+        if values.is_complement { !is_among } else { is_among }
     }
 
     /// Whether the results contradict the laws of equality, orders and functions.
@@ -297,6 +306,8 @@ impl<'a> Ground<'a> {
         let field = self.field(place);
         let values =
             self.values(place).into_iter().map(|value| (value, self.has(place, value))).collect_vec();
+
+        // A finite field has one of these values. A reference may have a target that no constant names.
         match field.range {
             Range::Finite(_) => self.problem.add(values.iter().map(|(_, has)| *has)),
             Range::Reference { is_optional: true, .. } => {}
@@ -305,6 +316,8 @@ impl<'a> Ground<'a> {
                 self.problem.add([!is_none]);
             }
         }
+
+        // It has at most one value, although several constants may name it.
         for [&(first, has_first), &(second, has_second)] in values.iter().array_combinations() {
             if let (Value::Constant(x), Value::Constant(y)) = (first, second) {
                 let equal = self.equal(x, y);
@@ -315,12 +328,15 @@ impl<'a> Ground<'a> {
                 self.problem.add([!has_first, !has_second]);
             }
         }
+
+        // A target is an element of the state.
         for (value, has) in values {
             if let Value::Constant(target) = value {
                 let is_present = self.variable(Proposition::Present(target));
                 self.problem.add([!has, is_present]);
             }
         }
+
         if field.is_irreflexive() {
             for [x, y] in self.places[place].arguments.clone().into_iter().array_combinations() {
                 let clause = [!self.has(place, TRUE), !self.equal(x, y)];

@@ -79,6 +79,8 @@ impl Checker<'_> {
         let Some(refutation) = refutation else { return Ok(false) };
         let mut ground = Ground::new(obligation.theory, obligation.constants().collect(), self.budget);
         ground.assume(&obligation.formula, &[])?;
+
+        // Each inference adds a fact about every reachable state that satisfies the obligation.
         for inference in refutation {
             match inference {
                 Inference::Axiom => ground.assume(&self.axiom, &[])?,
@@ -88,18 +90,32 @@ impl Checker<'_> {
                 Inference::Instance(quantifier, constant) => ground.instance(*quantifier, *constant)?,
                 Inference::Witness(quantifier) => ground.witness(*quantifier)?,
                 Inference::Split { over, bounds, above } => {
-                    let sort = counted_sort(obligation.theory, over)?;
-                    let bounds =
-                        bounds.iter().map(|bound| self.bound(&ground.sorts, sort, bound)).try_collect()?;
-                    let split = Pigeonhole { sort, bounds, above: (*above).into() };
-                    if split.bounds.len() > MAX_BOUNDS || !obligation.theory.justifies(&split) {
-                        return reject("the assumptions do not imply the side condition of a split");
-                    }
+                    let split = self.split(&ground.sorts, over, bounds, *above)?;
                     ground.assume(&obligation.split(&split), &split.arguments().collect_vec())?;
                 }
             }
         }
+
         Ok(ground.refute()?)
+    }
+
+    /// Reads a pigeonhole split, and checks its side condition.
+    fn split(
+        &self,
+        constants: &[SortId],
+        over: &str,
+        bounds: &[data::Bound],
+        above: i32,
+    ) -> Read<Pigeonhole> {
+        let theory = self.vocabulary.theory;
+        let sort = counted_sort(theory, over)?;
+        let bounds = bounds.iter().map(|bound| self.bound(constants, sort, bound)).try_collect()?;
+        let split = Pigeonhole { sort, bounds, above: above.into() };
+
+        if split.bounds.len() > MAX_BOUNDS || !theory.justifies(&split) {
+            return reject("the assumptions do not imply the side condition of a split");
+        }
+        Ok(split)
     }
 
     /// Reads a bound on the weights of the components of `sort`. `constants` has the sorts of the constants.
@@ -165,6 +181,7 @@ fn formula(
     let part = |part| formula(vocabulary, scope, part, targets);
     let below =
         |sort, body, targets| formula(vocabulary, &[scope, &[sort]].concat(), body, targets).map(Arc::new);
+
     Ok(match written {
         data::Formula::And(parts) => Formula::And(parts.iter().map(part).try_collect()?),
         data::Formula::Or(parts) => Formula::Or(parts.iter().map(part).try_collect()?),
@@ -176,6 +193,8 @@ fn formula(
             Formula::Same(element(left), element(right), is_equal)
         }
         data::Formula::Same(..) => return reject("a formula has a free name"),
+
+        // A binder binds the next position, so the result is in normal form and no name is captured.
         data::Formula::Target(..) if targets == MAX_TARGETS => return Err(Stop::Work.into()),
         data::Formula::Target(text, body) => {
             let atom = vocabulary.atom(scope, text)?;

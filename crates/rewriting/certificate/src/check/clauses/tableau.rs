@@ -283,17 +283,20 @@ impl Tableau<'_> {
     pub(super) fn before(&self, step: &Step, formula: &Formula) -> Formula {
         formula.map_literals(&|literal| {
             let Formula::Test(atom, values) = literal else { return literal.clone() };
-            match (self.theory.denial(atom), step.updates.get(&atom.field)) {
-                (Some(denial), _) if denial.atoms().any(|own| step.updates.contains_key(&own.field)) => {
-                    self.before(step, &denial)
-                }
-                (_, Some(update)) => {
-                    // The update names the field's arguments by their positions.
-                    let formal = Atom::new(atom.field, (0..atom.arguments.len()).map(Name::argument));
-                    outcome(update, &formal, values).renamed(&|name| atom.actual(name))
-                }
-                _ => literal.clone(),
+            if !self.theory.changes(step, atom.field) {
+                return literal.clone();
             }
+
+            if let Some(update) = step.updates.get(&atom.field) {
+                // The update names the field's arguments by their positions.
+                let formal = Atom::new(atom.field, (0..atom.arguments.len()).map(Name::argument));
+                return outcome(update, &formal, values).renamed(&|name| atom.actual(name));
+            }
+
+            let Some(denial) = self.theory.denial(atom) else {
+                unreachable!("the only derived fields in a cube are witness variables")
+            };
+            self.before(step, &denial)
         })
     }
 }

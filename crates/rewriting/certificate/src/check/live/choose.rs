@@ -173,9 +173,13 @@ impl<'c> Chooser<'c> {
     fn look_ahead(&self, store: &mut Store, outline: &mut Outline) -> Result<BTreeSet<usize>, Rejection> {
         let Chooser { query, junction, .. } = self;
         let numbering = self.query.numbering;
+
+        // The witness must determine the state of every slot.
         let slots = outline.slots.iter().map(|own| store.slots.get(*own).clone()).collect_vec();
         let start: Option<Vec<_>> = slots.iter().map(|own| own.witness.ones().exactly_one().ok()).collect();
         let Some(start) = start else { return Ok(BTreeSet::new()) };
+
+        // Collect the steps among named components, and the internal transitions of those components.
         let edge =
             |party: &Party| Some((junction.slot(party.variable()?), numbering.ends[party.moves.minimum()?]));
         let steps = self.steps().map(|parties| parties.iter().map(edge).collect::<Option<Vec<_>>>());
@@ -186,6 +190,8 @@ impl<'c> Chooser<'c> {
             let internal = &query.actions().moves_on(&[None]) & &numbering.moves_of(slots[slot].component);
             steps.extend(internal.ones().map(|edge| (None, vec![(slot, numbering.ends[edge])])));
         }
+
+        // Search breadth-first, from the witness and from the markings that the parts have reached.
         let changed = |marking: &[usize], edges: &[(usize, [usize; 2])]| {
             let mut next = marking.to_vec();
             edges.iter().for_each(|(slot, ends)| next[*slot] = ends[TARGET]);
@@ -202,13 +208,17 @@ impl<'c> Chooser<'c> {
                 for (position, edges) in &steps {
                     if edges.iter().all(|(slot, ends)| marking[*slot] == ends[SOURCE]) {
                         forced.extend(position);
-                        newest.extend(
-                            Some(changed(&marking, edges)).filter(|next| reached.insert(next.clone())),
-                        );
+                        let next = changed(&marking, edges);
+                        if reached.insert(next.clone()) {
+                            newest.push(next);
+                        }
                     }
                 }
             }
         }
+
+        // Each component visits the states that it reaches. Later junctions continue from such a state only if no
+        // other kept slot has moved.
         let kept = junction.slots(&junction.result);
         for marking in reached {
             let is_moved = |slot: &usize| marking[*slot] != start[*slot];

@@ -68,6 +68,7 @@ pub(super) struct Grammar {
 
 impl Grammar {
     pub(super) fn of(query: &Query<'_>, names: &Names<'_>, cuts: &[Cut]) -> Result<Self, Rejection> {
+        // The context of a predicate may take any transition of a borrowed parameter.
         let mut grammar = Grammar::default();
         for predicate in query.system.predicates.iter() {
             let symbol = grammar.symbol(
@@ -79,12 +80,15 @@ impl Grammar {
                 grammar.contexts[symbol][slot].insert_range(..);
             }
         }
+
         let mut cuts =
             Section::Main.read_each("cuts", cuts, |cut| Ok((names.rule(&cut.rule)?, &cut.order)))?;
         cuts.sort_unstable();
         if !cuts.iter().map(|(rule, _)| *rule).eq(occurring_rules(query.system)) {
             return Err(malformed("cuts", "each rule that occurs in an instance needs exactly one"));
         }
+
+        // The certificate chooses only the order in which the parts of a rule are joined.
         for (id, order) in cuts {
             let rule = &query.system.rules[id];
             let unpassed = unpassed_parameters(query.system, rule).map(|it| RulePart::Parameter(it.index()));
@@ -98,6 +102,7 @@ impl Grammar {
             let parts = order.iter().map(|part| grammar.part(query, id, *part)).collect_vec();
             grammar.join(query, id, &parts)?;
         }
+
         while grammar.propagate_contexts(query)? {}
         Ok(grammar)
     }
@@ -124,11 +129,13 @@ impl Grammar {
                 }
             },
         };
+
+        // The junction of a leaf adds the internal transitions to the bare component.
         let name = Symbol::Leaf { rule: rule.label.clone(), variable: rule.variables[variable].name.clone() };
         let variables = vec![variable];
-        let piece =
-            |name| Piece { symbol: self.symbol(query, name, 1), variables: variables.clone(), atom: None };
-        let [bare, result] = [Some(name), None].map(piece);
+        let bare =
+            Piece { symbol: self.symbol(query, Some(name), 1), variables: variables.clone(), atom: None };
+        let result = Piece { symbol: self.symbol(query, None, 1), ..bare.clone() };
         self.junctions.push(Junction {
             rule: id,
             is_leaf: true,
@@ -146,11 +153,14 @@ impl Grammar {
         let mut result = all[0].clone();
         let mut waiting = query.actions().units(id, &query.exclusions);
         for count in 2..=all.len().max(2) {
+            // Add the next part, if there is one, and the units whose variables are now all present.
             let parts: Vec<Piece> = [result].into_iter().chain(all.get(count - 1).cloned()).collect();
             let present: BTreeSet<_> = parts.iter().flat_map(|part| part.variables.iter().copied()).collect();
             query.spend(all.len() + waiting.len()).and(hold(count, present.len()))?;
             let units =
                 waiting.extract_if(.., |unit| unit.variables.iter().all(|it| present.contains(it))).collect();
+
+            // The last junction yields the head. An earlier one also keeps the variables that are still needed.
             let mut symbol = rule.head.index();
             let mut kept = (0..rule.parameter_count).map(VariableId::new).collect_vec();
             if count < all.len() {
@@ -164,6 +174,7 @@ impl Grammar {
                     kept.len(),
                 );
             }
+
             result = Piece { symbol, variables: kept, atom: None };
             let variables = present.into_iter().collect();
             self.junctions.push(Junction {

@@ -147,19 +147,21 @@ impl Store {
         creators: &[Option<usize>],
         mut outline: Outline,
     ) -> Result<Vec<Outline>, Rejection> {
+        // Apply each requirement to the groups of its atoms, which may use up a part of its count.
         let mut groups = std::mem::take(&mut outline.groups);
         let mut open = Vec::new();
         for number in std::mem::take(&mut outline.requirements) {
             let own = self.requirements.get(number);
             let mut found = 0;
             for group in groups.iter_mut().filter(|group| own.atoms.contains(&group.atom)) {
-                match query.is_need(own.feature) {
-                    _ if group.variable.is_some_and(|variable| own.named.contains(&variable)) => {}
-                    true => {
-                        (group.once, group.twice) =
-                            (group.once & !(1 << own.feature), group.twice & !(1 << own.feature))
-                    }
-                    false => found = group.count(own.feature).saturating_add(found),
+                if group.variable.is_some_and(|variable| own.named.contains(&variable)) {
+                    continue;
+                }
+                if query.is_need(own.feature) {
+                    group.once &= !(1 << own.feature);
+                    group.twice &= !(1 << own.feature);
+                } else {
+                    found = group.count(own.feature).saturating_add(found);
                 }
             }
             if found > own.count && !query.is_asset(own.feature) {
@@ -167,12 +169,16 @@ impl Store {
             }
             open.push(Requirement { count: own.count.saturating_sub(found), ..own.clone() });
         }
+
+        // The groups merge into the interior of the head.
         let mut sum = Group::default();
         for group in groups {
             sum.twice |= (group.twice | sum.once & group.once) & self.doubles;
             sum.once |= group.once;
         }
         outline.groups.extend((!query.features.is_empty()).then_some(sum));
+
+        // Apply the rest of each requirement to the parameters that its atoms create, by cases.
         let mut all = vec![outline];
         for mut own in open {
             let mut cases = all.drain(..).map(|outline| (outline, own.count)).collect_vec();
@@ -186,13 +192,17 @@ impl Store {
                     query.spend(cases.len()).and(hold(cases.len(), creators.len()))?;
                 }
             }
+
+            // A requirement that reaches beyond the rule stays pending. Any other must be met by now.
             own.named.retain(|variable| creators.get(variable.index()) == Some(&None));
             for (mut outline, count) in cases {
                 let is_unmet = query.is_asset(own.feature) && count > 0;
                 if own.beyond.is_some() && (is_unmet || !query.is_asset(own.feature)) {
                     outline.add(&self.require(query, Requirement { count, ..own.clone() }));
                 }
-                all.extend((own.beyond.is_some() || !is_unmet).then_some(outline));
+                if own.beyond.is_some() || !is_unmet {
+                    all.push(outline);
+                }
             }
         }
         Ok(all)

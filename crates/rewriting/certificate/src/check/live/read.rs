@@ -117,14 +117,16 @@ impl<'a> Reader<'a> {
                 for (name, states) in given {
                     let mut variables = self.system.rules[rule].variables.enumerate();
                     let states = some(states)?;
-                    let found = variables.find(|(_, it)| {
-                        it.name == *name && states.iter().all(|(ty, _)| it.types.contains(ty))
+                    let found = variables.find(|(_, variable)| {
+                        variable.name == *name && states.iter().all(|(ty, _)| variable.types.contains(ty))
                     });
-                    conditions.push((
-                        found.ok_or_else(|| format!("no variable `{name}` has these states"))?.0,
-                        states,
-                    ));
+                    let Some((variable, _)) = found else {
+                        return Err(format!("no variable `{name}` has these states"));
+                    };
+                    conditions.push((variable, states));
                 }
+
+                // The strict order also rules out two conditions on one variable.
                 let is_ordered = !conditions.is_empty() && conditions.is_sorted_by(|a, b| a.0 < b.0);
                 require(is_ordered, "the variables are not in the order of the rule")?;
                 Exclusion::Local { rule, conditions }
@@ -245,10 +247,13 @@ impl<'a> Reader<'a> {
         let mut outline = Outline::default();
         require(given.slots.len() == parameters.len(), "the number of slots is wrong")?;
         require(given.interior.len() == query.features.len(), "`interior` needs one count for each feature")?;
+
         for slot in &given.slots {
             let slot = slot.try_map(self.names.component(&slot.component)?, &mut self.entries())?;
             outline.slots.push(store.slots.intern(query, slot));
         }
+
+        // A pending requirement is about the context, so it can name only borrowed parameters.
         let is_borrowed =
             |at: &usize| parameters.get(*at).is_some_and(|it| it.ownership == Ownership::Borrowed);
         for &data::Pending { feature, count, is_left, ref within, ref named } in &given.pending {
@@ -261,9 +266,13 @@ impl<'a> Reader<'a> {
             outline
                 .add(&store.require(query, Requirement { feature, count, atoms: Vec::new(), named, beyond }));
         }
-        let at_least =
-            |least| given.interior.iter().rfold(0, |bits, count| bits << 1 | u128::from(*count >= least));
-        let group = Group { once: at_least(1), twice: at_least(2), ..Group::default() };
+
+        // The interior is one group, with a bit for each feature.
+        let mut group = Group::default();
+        for count in given.interior.iter().rev() {
+            group.once = group.once << 1 | u128::from(*count >= 1);
+            group.twice = group.twice << 1 | u128::from(*count >= 2);
+        }
         outline.groups.extend((!query.features.is_empty()).then_some(group));
         Ok(Outline { flags: given.flags, ..outline })
     }

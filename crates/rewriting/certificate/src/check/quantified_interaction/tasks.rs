@@ -105,6 +105,7 @@ impl Variant {
         for rule in occurring_rules(system) {
             for (id, _) in system.rules[rule].interactions.enumerate().filter(|(_, one)| one.is_quantified())
             {
+                // A dropped choice only narrows what its `all` offers.
                 let mut variant = Variant::whole(system, rule, id);
                 let mut gone = Vec::new();
                 for removed in
@@ -119,12 +120,14 @@ impl Variant {
                 }
                 if gone.is_empty() {
                     variants.push(variant);
-                } else {
-                    let left = variant
-                        .combinations(system, budget)?
-                        .into_iter()
-                        .filter(|moves| !gone.contains(&moves));
-                    variants.extend(left.map(|moves| variant.clone().doing(&moves)));
+                    continue;
+                }
+
+                // To leave out a combination, each of the others becomes a variant of its own.
+                for moves in variant.combinations(system, budget)? {
+                    if !gone.contains(&&moves) {
+                        variants.push(variant.clone().doing(&moves));
+                    }
                 }
             }
         }
@@ -211,6 +214,9 @@ impl<'a> QuantifiedInteractions<'a> {
             budget.check()?;
             all.own(variant)?;
         }
+
+        // A task may create keys. A pending key needs tasks where its predicate is used, and any other where
+        // it is defined.
         let rules = occurring_rules(system);
         while let Some((predicate, position)) = all.new.pop() {
             budget.check()?;
@@ -225,6 +231,7 @@ impl<'a> QuantifiedInteractions<'a> {
                 }
             }
         }
+
         let names = |key: &Key| key.terms.iter().map(|(offer, beyond)| all.name(offer, *beyond)).collect();
         let names = all.keys.iter().map(|keys| keys.iter().map(names).collect()).collect();
         Ok(QuantifiedInteractions { names, ..all })
@@ -301,6 +308,8 @@ impl<'a> QuantifiedInteractions<'a> {
             if offers.is_empty() {
                 continue;
             }
+
+            // A predicate atom creates its owned arguments. A key of the predicate summarizes its interior.
             let mut created = atom.variables().to_vec();
             if let Atom::Predicate(call) = atom {
                 let terms = offers.iter().map(|offer| (offer.clone(), None)).collect();
@@ -311,6 +320,8 @@ impl<'a> QuantifiedInteractions<'a> {
                     .map(|owned| call.arguments[owned])
                     .collect();
             }
+
+            // Each created component that is not named gets the offers, of which at most one may bind it.
             for variable in created.into_iter().filter(|variable| !task.named.contains(variable)) {
                 let is_twice =
                     |of: &TypeId| offers.iter().filter(|offer| offer.binds(system, *of)).count() > 1;

@@ -95,6 +95,7 @@ pub(super) fn leaf(atom: &Atom, component: Option<Component>, chosen: u64) -> Kn
             let (here, is_reflexive) = match relation {
                 Relation::Left | Relation::Above => (At::Node, false),
                 Relation::Within(_) => (At::Below, true),
+                Relation::Link(_) => unreachable!("a system without variables has no links"),
                 Relation::Meets(..) => (At::Variable(VariableId::new(0)), false),
             };
             [open.x, open.y] = [x, y].map(|variable| if is_it(variable) { here } else { At::Elsewhere });

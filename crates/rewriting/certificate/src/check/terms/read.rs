@@ -43,11 +43,14 @@ impl Automaton {
         if let Some(known) = self.listed.get(&listed) {
             return Ok(*known);
         }
+
         let (position, of, predicate) = listed;
         let formula = Arc::clone(&self.formula);
         let given = table.get(position).ok_or_else(|| format!("there is no term {position}"))?;
         let mut read =
             |(part, of): (&usize, &SubformulaId)| self.read(system, table, (*part, *of, predicate));
+
+        // Unless it is decided, a term has the shape of its subformula. That also bounds the recursion.
         let term = match (given, &formula.subformulas[of]) {
             (data::Term::Decided(value), _) => Term::Decided(*value),
             (data::Term::Open { x, y, ties }, Subformula::Literal(atom, _)) => {
@@ -72,6 +75,7 @@ impl Automaton {
             }
             _ => return Err(format!("term {position} does not match the shape of the formula")),
         };
+
         self.listed.insert(listed, term);
         Ok(term)
     }
@@ -89,6 +93,8 @@ fn open(
     };
     let relation = if let Atom::Related(_, relation, _) = atom { Some(relation) } else { None };
     let is_meets = matches!(relation, Some(Relation::Meets(..)));
+
+    // Only `meets` distinguishes the owned parameters from the other components of the subtree.
     let [x, y] = positions.map(|position| match position {
         None => Some(At::Elsewhere),
         Some(Position::Below) => (!is_meets).then_some(At::Below),
@@ -97,6 +103,8 @@ fn open(
             parameter(at, Ownership::Owned).filter(|_| is_meets).map(At::Variable)
         }
     });
+
+    // An end of a tie is either a variable that is placed in the subtree, or a borrowed parameter.
     let end = |end: Option<usize>, position: Option<Position>| match (end, position) {
         (None, Some(_)) => Some(None),
         (Some(at), None) => parameter(at, Ownership::Borrowed).map(Some),
@@ -105,11 +113,14 @@ fn open(
     let tie = |[x, y]: &[Option<usize>; 2]| {
         (is_meets && x != y).then_some([end(*x, positions[0])?, end(*y, positions[1])?])
     };
+
+    // With any other positions, the subtree would have decided the literal.
     let is_open = match relation {
         None => positions == [None, None],
         Some(Relation::Left) => positions.contains(&None),
         Some(Relation::Above) => positions[0].is_none(),
         Some(Relation::Within(_) | Relation::Meets(..)) => true,
+        Some(Relation::Link(_)) => false,
     };
     is_open.then_some(Open { x: x?, y: y?, ties: ties.iter().map(tie).collect::<Option<_>>()? })
 }

@@ -128,8 +128,7 @@ fn parts(
     let link_count = data.iter().flat_map(|data| &data.links).map(|tuples| tuples.len()).sum();
     let mut links =
         data.iter().flat_map(|data| data.linked().map(|(name, tuple)| data.link_name(name, tuple)));
-    let shown =
-        net.transitions().iter().filter(|transition| !data.is_some_and(|data| data.is_marker(transition)));
+    let shown = net.transitions().iter();
     let mut transitions = shown.clone().map(|transition| {
         let rule = &system.rules[transition.rule].label;
         let label = net.step_name(system, transition);

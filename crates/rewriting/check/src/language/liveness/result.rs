@@ -49,11 +49,6 @@ pub(in crate::language) fn to_result(
     let mut result = match &verdict.status {
         Status::Proved(proved) => {
             let mut result = new(Extent::AllSizes, &proved.fairness, proof(&proved.certificate).into());
-            if proved.is_vacuous {
-                result
-                    .remarks
-                    .push("vacuous: no component ever enters a state to the left of `~>`".to_owned());
-            }
             if let Some(&(strength, None)) = verdict.fairness_levels.last() {
                 let under = under(strength);
                 result.remarks.push(format!(

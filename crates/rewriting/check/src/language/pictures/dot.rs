@@ -82,7 +82,7 @@ pub(super) fn architecture(scene: Scene<'_>) -> String {
 /// The unary links and the variables of a component, or the shared variables. A star marks a changed value.
 fn rows(scene: Scene<'_>, owner: Option<ComponentId>) -> impl Iterator<Item = String> {
     scene.valuation.into_iter().flat_map(move |valuation @ Valuation { instance, values, changed, .. }| {
-        let links = instance.protocol.links.iter().zip(&instance.links);
+        let links = instance.protocol.architecture.links.iter().zip(&instance.links);
         let links = links
             .filter(move |(_, tuples)| tuples.contains(owner.as_slice()))
             .map(|(link, _)| link.name.clone());

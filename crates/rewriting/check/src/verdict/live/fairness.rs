@@ -7,11 +7,15 @@ use paramcheck_rewriting_variables::temporal::Assumption;
 /// The fairness of each action, if the model declares `written` and the user asks for `choice`. Actions that
 /// are declared `unfair` stay so.
 pub fn granted(choice: Option<Level>, written: &Fairness) -> Fairness {
-    match choice {
-        None => written.clone(),
-        Some(Level::None) => written.at_most(Strength::Progress),
-        Some(Level::Weak) => written.throughout(Strength::Weak),
-        Some(Level::Strong) => written.throughout(Strength::Strong),
+    written.granted(choice.map(strength))
+}
+
+/// The strength that corresponds to a fairness level.
+pub fn strength(level: Level) -> Strength {
+    match level {
+        Level::None => Strength::Progress,
+        Level::Weak => Strength::Weak,
+        Level::Strong => Strength::Strong,
     }
 }
 

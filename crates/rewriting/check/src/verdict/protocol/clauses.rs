@@ -7,10 +7,9 @@ mod induction;
 
 use itertools::Itertools;
 use paramcheck_interface::Bug;
-use paramcheck_rewriting_certificate::check::FORMAT;
 use paramcheck_rewriting_certificate::check::clauses::Invariant;
-use paramcheck_rewriting_certificate::data::clauses::{self as data, ClauseCertificate, KIND, NOT};
-use paramcheck_rewriting_certificate::data::{Certificate, VERSION};
+use paramcheck_rewriting_certificate::data::Certificate;
+use paramcheck_rewriting_certificate::data::clauses::{self as data, ClauseCertificate, NOT};
 use paramcheck_rewriting_clauses::print::Printer;
 use paramcheck_rewriting_clauses::{Depth, Outcome, Outcomes, Property, Start, TreeEngine};
 use paramcheck_rewriting_model::logic::cube::{Cube, position};
@@ -70,8 +69,6 @@ pub struct Claim<'a> {
     pub property: Property<'a>,
     /// Its name.
     pub name: &'a str,
-    /// Its error condition, in the model's language.
-    pub formula: String,
 }
 
 /// The results of the engine.
@@ -128,24 +125,21 @@ pub fn search(
     budget.progress.enter(Phase::Certifying);
     let invariant =
         proofs.clone().flatten().next().map(|_| Invariant::check(&translation.theory, &shared, &budget));
-    let certify = |((Claim { property, name, formula }, proof), invariant): (
-        (&Claim<'_>, &Proof),
-        &Result<Invariant, _>,
-    )| {
-        let splits = proof.splits.iter().map(|split| write_split(&outcomes.theory, split)).collect();
-        let certificate = ClauseCertificate {
-            error: (*name).to_owned(),
-            formula: formula.clone(),
-            splits,
-            induction: induction::write(&outcomes.theory, proof, &union.clauses),
-            ..shared.clone()
+    let certify =
+        |((Claim { property, name }, proof), invariant): ((&Claim<'_>, &Proof), &Result<Invariant, _>)| {
+            let splits = proof.splits.iter().map(|split| write_split(&outcomes.theory, split)).collect();
+            let certificate = ClauseCertificate {
+                error: (*name).to_owned(),
+                splits,
+                induction: induction::write(&outcomes.theory, proof, &union.clauses),
+                ..shared.clone()
+            };
+            let checked = invariant
+                .as_ref()
+                .map_err(Clone::clone)
+                .and_then(|it| it.excludes(name, &property.goal, &certificate, &budget));
+            Ok(accepted(name, checked)?.map(|()| certificate))
         };
-        let checked = invariant
-            .as_ref()
-            .map_err(Clone::clone)
-            .and_then(|it| it.excludes(name, &property.goal, &certificate, &budget));
-        Ok(accepted(name, checked)?.map(|()| certificate))
-    };
     let certificates = proofs
         .map(|proof| proof.zip(invariant.as_ref()).map(certify).transpose())
         .collect::<Result<_, Bug>>()?;
@@ -239,11 +233,7 @@ fn write(theory: &Theory, proof: &Proof, starts: &FxHashMap<Cube, Certificate>) 
     });
     let start = |cube| data::Start { cube: write_cube(theory, cube), certificate: starts[cube].clone() };
     ClauseCertificate {
-        format: FORMAT.to_owned(),
-        version: VERSION,
-        kind: KIND.to_owned(),
         error: String::new(),
-        formula: String::new(),
         witnesses: witnesses.collect(),
         clauses: proof.clauses.iter().map(|cube| write_cube(theory, cube)).collect(),
         start: proof.starts.iter().map(start).collect(),

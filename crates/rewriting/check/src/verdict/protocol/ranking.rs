@@ -11,9 +11,9 @@ use paramcheck_rewriting_clauses::{Depth, Outcome, Property};
 use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_ranking::{Gap, Hints, Samples, conjecture};
+use paramcheck_rewriting_variables::model::build::all;
 use paramcheck_rewriting_variables::model::{Expr, ExprKind};
 use paramcheck_rewriting_variables::monitor::Monitor;
-use paramcheck_rewriting_variables::monitor::build::all;
 use paramcheck_rewriting_variables::product::Goal;
 use paramcheck_rewriting_variables::theory::NoTheory;
 use paramcheck_text::limits::{Budget, Stop};
@@ -163,13 +163,13 @@ impl<'a> RankingProver<'a> {
         for ((obligation, source), goal) in obligations.all.iter().zip(&sources).zip(goals) {
             let property =
                 Property { source: Goal::Condition(source), goal, is_wanted: true, is_obligation: true };
-            claims.push(Claim { property, name: &obligation.name, formula: String::new() });
+            claims.push(Claim { property, name: &obligation.name });
         }
         for invariant in &self.monitor.protocol.properties {
             let source = Goal::Condition(&invariant.error);
             if let Some(goal) = translation.goal(source).ok().filter(|goal| !goal.is_deadlock) {
                 let property = Property { source, goal, is_wanted: false, is_obligation: false };
-                claims.push(Claim { property, name: &invariant.name, formula: String::new() });
+                claims.push(Claim { property, name: &invariant.name });
             }
         }
         search(&translation, &claims, self.depth, self.budget).map_err(NoRanking::Bug)

@@ -78,25 +78,14 @@ fn every_state_of_a_run_shows_its_values_changes_and_references() {
 }
 
 #[test]
-fn markers_and_nameless_states_are_hidden() {
+fn nameless_states_are_hidden() {
     for name in CASES {
         let model = case(name, 4);
         let protocol = read(&format!("tests/cases/rewriting/variables/{name}.rws"));
-        let syntax = paramcheck_rewriting_model::syntax::parse(&protocol).model;
-        let constants =
-            paramcheck_rewriting_model::lower::Constants::of(&syntax, &Default::default()).unwrap();
-        let protocol = paramcheck_rewriting_variables::lower::lower(&syntax, &constants).protocol.unwrap();
-        let markers = protocol
-            .architecture
-            .ports
-            .enumerate()
-            .filter(|(port, _)| protocol.is_marker(*port))
-            .collect_vec();
         for (picture, as_dot) in
             ["architecture", "automata", "tree"].into_iter().cartesian_product([false, true])
         {
             let text = try_draw(&*model, picture, &About { as_dot, ..About::default() }).unwrap();
-            assert!(markers.iter().all(|(_, marker)| !text.contains(*marker)), "{name}: {text}");
             assert!(
                 [": <", ": \"", "\\n\"", "\\n\\n"].iter().all(|gap| !text.contains(gap)),
                 "{name}: {text}"

@@ -6,6 +6,10 @@ use paramcheck_interface::{
     About, Certified, CheckResult, Failure, Model, Options, PropertyId, Selection, Verdict,
 };
 use paramcheck_rewriting_certificate::data::clauses::{Cases, ClauseCertificate};
+use paramcheck_rewriting_certificate::data::document::{AnyProof, Document};
+use paramcheck_rewriting_model::syntax::parse;
+use paramcheck_rewriting_variables::property::{self, Definitions};
+use paramcheck_rewriting_variables::theory::Translation;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, every, is_sampled, seeds};
 use paramcheck_test_support::tools::Session;
@@ -54,16 +58,34 @@ pub(super) fn result(model: &dyn Model, property: &str) -> CheckResult {
 pub(super) fn certificate(text: &str, property: &str) -> ClauseCertificate {
     let model = load(&source(text));
     let result = result(&*model, property);
-    serde_json::from_str(&model.family().unwrap().certificate(&result).unwrap()).unwrap()
+    let document: Document =
+        serde_json::from_str(&model.family().unwrap().certificate(&result).unwrap()).unwrap();
+    let AnyProof::Clauses(certificate) = document.proof.unwrap_or(document.fault) else {
+        panic!("no clauses")
+    };
+    *certificate
 }
 
-/// Returns the reason why a certificate is rejected, if it is.
+/// Returns the reason why a proof is rejected, if it is. The premises of a whole certificate do not matter here.
 pub(super) fn rejection(text: &str, certificate: &ClauseCertificate) -> Option<String> {
-    let file = SourceFile::new("proof.json", serde_json::to_string(certificate).unwrap());
-    match load(&source(text)).family().unwrap().certify(&file, &Budget::unlimited()).unwrap() {
-        Certified::Accepted(_) => None,
-        Certified::Rejected(reason) => Some(reason),
-    }
+    let protocol = &paramcheck_rewriting_variables::lower::load(text).protocol.unwrap();
+    let declared =
+        Definitions { protocol, is_plain: false, constants: &<_>::default() }.declared(&parse(text).model);
+    let name = &certificate.error;
+    let property = declared.iter().find(|property| property.name == *name).unwrap();
+    let property::Goal::Safety(violation) = &property.goal else { panic!("`{name}` is no safety property") };
+
+    let budget = Budget::unlimited();
+    let mut translation = Translation::new(protocol, &budget).unwrap();
+    let goal = translation.goal(violation.goal()).unwrap();
+    let checked = paramcheck_rewriting_certificate::check::clauses::check(
+        &translation.theory,
+        name,
+        &goal,
+        certificate,
+        &budget,
+    );
+    checked.err().map(|reason| reason.to_string())
 }
 
 /// Asserts that no proof has a counterexample in a small instance, and that every counterexample replays. Returns the
@@ -268,7 +290,6 @@ fn every_part_of_a_certificate_is_needed() {
         forge(&|it| it.witnesses.iter_mut().for_each(|witness| witness.cubes.clear()));
         forge(&|it| it.start.iter_mut().for_each(|start| start.cube.literals.clear()));
         forge(&|it| it.splits.iter_mut().for_each(|split| split.cube.literals.clear()));
-        forge(&|it| it.kind.push('x'));
         for position in 0..original.clauses.len() {
             // No literal can go, because a sample would then be in the cube.
             forge(&|it| drop(it.clauses[position].literals.pop()));
@@ -301,7 +322,7 @@ fn forged_certificates_are_rejected_for_their_reason() {
         (r#"["P.on(0)"]"#, disabled, "the error is not a deadlock"),
     ] {
         let json = format!(
-            r#"{{"format": "paramcheck-certificate", "version": 2, "kind": "clauses", "error": "some", "formula": "",
+            r#"{{"error": "some",
             "witnesses": [{witness}], "clauses": [{{"elements": ["P", "P"], "literals": [{literals}]}}], "start": [], "splits": [{splits}]}}"#
         );
         let found = rejection(text, &serde_json::from_str(&json).unwrap());
@@ -392,7 +413,7 @@ fn z3_confirms_the_proof_obligations() {
 #[test]
 fn a_witness_variable_means_the_same_at_every_element() {
     let forged = serde_json::json!({
-        "format": "paramcheck-certificate", "version": 2, "kind": "clauses", "error": "bad", "formula": "",
+        "error": "bad",
         "witnesses": [{"name": "w", "anchors": ["B"], "cubes": [{"elements": ["B", "B"], "literals": []}]}],
         "clauses": [{"elements": ["B"], "literals": [["w(0)", "false"]]}],
         "start": [],

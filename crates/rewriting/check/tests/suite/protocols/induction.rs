@@ -271,7 +271,7 @@ fn forged_refutations_are_rejected_for_their_reason() {
 
 fn forgery(clauses: &Value, induction: &Value) -> ClauseCertificate {
     let forged = json!({
-        "format": "paramcheck-certificate", "version": 2, "kind": "clauses", "error": "some", "formula": "",
+        "error": "some",
         "witnesses": [], "clauses": clauses, "start": [], "induction": induction,
     });
     serde_json::from_value(forged).unwrap()
@@ -379,7 +379,6 @@ fn prove_without_samples(text: &str) -> Vec<ClauseCertificate> {
         Claim {
             property: Property { source, goal, is_wanted: true, is_obligation: false },
             name: &property.name,
-            formula: String::new(),
         }
     });
     let claims = claims.collect_vec();

@@ -2,9 +2,9 @@
 
 use paramcheck_driver::{Request, check_with_defaults, select};
 use paramcheck_interface::{Options, Verdict};
-use paramcheck_rewriting_certificate::check::{FORMAT, Rejection, ranking};
+use paramcheck_rewriting_certificate::check::{Rejection, ranking};
 use paramcheck_rewriting_certificate::data::ranking::{
-    Argument, Assumed, Claim, Lemma, Premise, Ranking, RankingCertificate, Set, VERSION,
+    Argument, Assumed, Claim, Lemma, Premise, Ranking, RankingCertificate, Set,
 };
 use paramcheck_rewriting_check::verdict::protocol::ranking::{NoRanking, RankingProver};
 use paramcheck_rewriting_clauses::Depth;
@@ -61,14 +61,7 @@ impl<'a> Subject<'a> {
             assert!(!matches!(proved, Err(NoRanking::Bug(_))), "{proved:?}");
             rankings.push(proved.ok()?);
         }
-        let live = self.name.to_owned();
-        let certificate = RankingCertificate {
-            format: FORMAT.to_owned(),
-            version: VERSION,
-            live,
-            property: String::new(),
-            rankings,
-        };
+        let certificate = RankingCertificate { rankings };
         self.check(&certificate).unwrap();
         Some(certificate)
     }

@@ -110,8 +110,7 @@ pub(crate) fn proofs(certificate: &Certificate) -> Vec<(Which, &Proof)> {
 
 /// Every edit of `certificate`.
 pub(crate) fn edits(system: &System, certificate: &Certificate) -> Vec<Edit> {
-    let mut edits: Vec<Edit> =
-        ["format", "version", "system", "error", "formula"].into_iter().map(Edit::Header).collect();
+    let mut edits: Vec<Edit> = ["system", "error", "formula"].into_iter().map(Edit::Header).collect();
     for (which, proof) in proofs(certificate) {
         edits_of_configurations(system, which, proof, &mut edits);
         edits_of_sets(system, which, proof, &mut edits);
@@ -377,8 +376,6 @@ impl Edit {
     pub(crate) fn apply(&self, system: &System, certificate: &Certificate) -> Certificate {
         let mut corrupted = certificate.clone();
         match self.clone() {
-            Edit::Header("format") => corrupted.format.push('x'),
-            Edit::Header("version") => corrupted.version += 1,
             Edit::Header("system") => corrupted.system.push('x'),
             Edit::Header("error") => corrupted.error.push('x'),
             Edit::Header(_) => corrupted.formula.push('x'),

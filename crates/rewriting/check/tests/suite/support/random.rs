@@ -14,6 +14,7 @@ use std::fmt::Write as _;
 use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::system::System;
 
+pub(crate) mod combination;
 pub(crate) mod live;
 pub(crate) mod protocol;
 pub(crate) mod quantified_interaction;

@@ -57,8 +57,6 @@ pub(crate) fn repair(
     let marked: HashMap<&str, (i64, i64)> = kinds.iter().map(|(kind, _, marked)| (*kind, *marked)).collect();
     let start = Proof { parts: all_parts(system, kinds), sets, ..Proof::default() };
     let mut certificate = Certificate {
-        format: "paramcheck-certificate".to_owned(),
-        version: data::VERSION,
         system: system.name().to_owned(),
         error: error.name.clone(),
         formula: print_formula(system, &error.formula),

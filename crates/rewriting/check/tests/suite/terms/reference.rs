@@ -123,6 +123,7 @@ impl<'a> Instance<'a> {
                     Relation::Within(p) => {
                         self.nearest(x, p).is_some() && self.nearest(x, p) == self.nearest(y, p)
                     }
+                    Relation::Link(_) => unreachable!("a system without variables has no links"),
                     Relation::Meets(p, q) => {
                         at_x != at_y && (0..self.names.len()).any(|node| self.meet(node, [(x, p), (y, q)]))
                     }

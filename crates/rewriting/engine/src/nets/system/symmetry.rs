@@ -27,7 +27,7 @@ use paramcheck_rewriting_instance::net::{ComponentId, Net};
 use paramcheck_rewriting_instance::structure::{Signature, SymbolId};
 use paramcheck_rewriting_model::component::{PortId, StateId};
 use paramcheck_rewriting_model::error::ErrorFormula;
-use paramcheck_rewriting_model::rule::PatternGroupId;
+use paramcheck_rewriting_model::rule::{LinkId, PatternGroupId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::define_index;
 use paramcheck_text::index::{Idx, IndexVec};
@@ -57,15 +57,16 @@ pub(crate) struct Symmetry {
 }
 
 /// Finds families among the components of `net`, inner families first, without regard to its transitions. Their
-/// exchanges preserve `interactions`, given as components with ports, the relations of `signature`, and the patterns of
-/// `errors`.
+/// exchanges preserve `interactions`, given as components with ports, `links`, the relations of `signature`, and the
+/// patterns of `errors`.
 ///
 /// # Errors
 /// The budget is exhausted.
-pub fn families(
+pub fn families<'a>(
     system: &System,
     net: &Net,
     interactions: impl Iterator<Item = Vec<(ComponentId, PortId)>>,
+    links: impl Iterator<Item = (LinkId, &'a [ComponentId])>,
     signature: &Signature,
     errors: &[&ErrorFormula],
     budget: &Budget,
@@ -73,7 +74,12 @@ pub fn families(
     let steps = interactions.map(|ports| {
         (ItemKind::Step, ports.into_iter().map(|(component, port)| (component, vec![port.index()])).collect())
     });
-    find(system, net, steps, signature, errors, budget)
+    let links = links.map(|(link, arguments)| {
+        let positions =
+            arguments.iter().enumerate().map(|(position, component)| (*component, vec![position]));
+        (ItemKind::Link(link), positions.collect())
+    });
+    find(system, net, steps.chain(links), signature, errors, budget)
 }
 
 fn find(
@@ -164,6 +170,8 @@ enum ItemKind {
     /// A transition or a quantified interaction.
     Step,
     Pattern(PatternGroupId),
+    /// A tuple of this link.
+    Link(LinkId),
     /// A tuple of this relation or predicate.
     Tuple(SymbolId),
 }

@@ -3,7 +3,6 @@
 use std::convert::Infallible;
 
 use itertools::Itertools;
-use paramcheck_rewriting_certificate::check::FORMAT;
 use paramcheck_rewriting_certificate::data::live::{
     self as data, Claim, LivenessCertificate, RulePart, Symbol, Table,
 };
@@ -78,8 +77,6 @@ pub(super) fn certificate(fixpoint: &Fixpoint<'_>) -> LivenessCertificate {
     let transition = |number| print::transition(system, query.numbering.transition(number));
     let [places, moves] = tables.each_ref().map(|table| table.values().iter());
     LivenessCertificate {
-        format: FORMAT.to_owned(),
-        version: data::VERSION,
         system: system.name().to_owned(),
         live: name.to_owned(),
         property: text.to_owned(),

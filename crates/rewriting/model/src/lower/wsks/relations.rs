@@ -12,7 +12,6 @@ use super::{Lowerer, Meaning};
 use crate::codes::{errors, warnings};
 use crate::component::PortId;
 use crate::error::structure::{Order, Quantifier, Relation, Variable};
-use crate::lower::link::link_marker;
 use crate::lower::names::{listed, with_help};
 use crate::lower::structure::Mention;
 use crate::quantified_interaction::Side;
@@ -51,7 +50,7 @@ impl Directed {
 fn is_irreflexive(chain: &[Directed]) -> bool {
     chain.iter().all_equal_value().is_ok_and(|step| match step.relation {
         Relation::Left | Relation::Above => true,
-        Relation::Meets(..) => chain.len() == 1 && step.closure.is_none(),
+        Relation::Meets(..) | Relation::Link(_) => chain.len() == 1 && step.closure.is_none(),
         Relation::Within(_) => false,
     })
 }
@@ -74,7 +73,7 @@ impl Lowerer<'_, '_, '_> {
                 Some(relation?.between(x?, y?))
             }
             Position::Next(y, among) => {
-                if self.components.port_named.contains_key(link_marker(word, 0).as_str()) {
+                if self.components.links.iter().any(|link| link.name == word) {
                     let message = "this `next` is the document order, not the link of the same name";
                     let help = "to follow the link, write `exists x, y in Node: next(x, y) & …`";
                     self.report.add(Diagnostic::new(&warnings::HIDDEN_NAME, message, span, "").help(help));
@@ -152,7 +151,9 @@ impl Lowerer<'_, '_, '_> {
             ast::Relation::Closure(link) => {
                 let mut variable = |offset| self.variable(in_scope + offset, span);
                 let closure = Some([variable(0)?, variable(1)?, variable(2)?]);
-                return Some(Directed { relation: self.link(link)?, is_converse: false, closure });
+                let relation = self.link(link)?;
+                self.report.mentions.push((Mention::Relation(relation), span));
+                return Some(Directed { relation, is_converse: false, closure });
             }
             ast::Relation::Side(_) => Relation::Left,
             ast::Relation::Above | ast::Relation::Below => Relation::Above,
@@ -168,13 +169,13 @@ impl Lowerer<'_, '_, '_> {
         Some(Directed { relation, is_converse, closure: None })
     }
 
-    /// Resolves a link with two parameters. Only the architecture of a protocol has ports for its links.
+    /// Resolves a link with two parameters. Only the architecture of a protocol has links.
     fn link(&mut self, name: &Ident) -> Option<Relation> {
-        let port =
-            |position| Some(self.components.port_named.get(link_marker(&name.text, position).as_str())?.0);
-        if let (first @ Some(_), second @ Some(_), None) = (port(0), port(1), port(2)) {
-            return Some(Relation::Meets(first, second));
+        let mut links = self.components.links.enumerate();
+        if let Some((id, _)) = links.find(|(_, link)| link.name == name.text && link.arity == 2) {
+            return Some(Relation::Link(id));
         }
+
         let message = format!("`{}` is not a link with two parameters that conditions can test", name.text);
         let help = "declare `link next(a, b);`, and declare the property in the same file";
         self.report.add(Diagnostic::new(&errors::ARITY, message, name.span, "expected a link").help(help));

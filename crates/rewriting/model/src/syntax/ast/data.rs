@@ -1,7 +1,7 @@
 //! The syntax tree of variables, expressions, actions and shapes.
 //!
-//! Words such as `true`, `none`, `self`, `any`, `bool` and `deadlock` are plain names here, because a model may
-//! declare them. The span of an item excludes its `;`.
+//! Words such as `true`, `none`, `self`, `any`, `bool` and `deadlock` are plain names here, and lowering
+//! resolves them. The span of an item excludes its `;`.
 
 use paramcheck_text::comparison::Comparison;
 use paramcheck_text::reading::Ident;
@@ -163,7 +163,7 @@ pub enum Type {
     Named(Ident),
     /// `0..N`
     Range(Box<[Expression; 2]>),
-    /// `{a, b}`, with at least one value.
+    /// `{a, b}`, with at least one value. Never in a [`Binder`], where this is a set.
     Enumeration(Vec<Ident>),
     /// `set of Proc`
     Set(Box<Type>),

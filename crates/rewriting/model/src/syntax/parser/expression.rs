@@ -439,10 +439,10 @@ pub(super) fn binder(input: Input<'_>, depth: usize) -> ParseResult<'_, Binder> 
     Ok((input, Binder { names, is_other, domain }))
 }
 
-/// Parses the type or the set after the `in` of a binder.
+/// Parses the type or the set after the `in` of a binder. Braces enclose a set, and declare no enumeration.
 fn domain(input: Input<'_>, depth: usize) -> ParseResult<'_, Type> {
     let is_expression = matches!(input.advance().word(), "." | "(" | "[" | "+" | "-" | "*");
-    if !(input.kind() == TokenKind::Name && is_expression || input.at(Symbol::LeftParen)) {
+    if !(input.kind() == TokenKind::Name && is_expression || matches!(input.word(), "(" | "{")) {
         return type_of(input, depth);
     }
     let (rest, first) = climb(input, Level::Sum, depth + 1)?;

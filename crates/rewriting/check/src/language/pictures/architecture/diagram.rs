@@ -97,8 +97,7 @@ pub(in crate::language::pictures) fn links(scene: Scene<'_>) -> Vec<Link<'_>> {
         }
     }
     for (id, transition) in net.transitions().enumerate() {
-        if transition.interaction.is_none() || protocol.is_some_and(|instance| instance.is_marker(transition))
-        {
+        if transition.interaction.is_none() {
             continue;
         }
         let ends = transition.moves.iter().map(|part| {

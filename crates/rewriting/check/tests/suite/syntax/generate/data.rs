@@ -130,7 +130,13 @@ fn domain() -> BoxedStrategy<Type> {
 
 fn binder() -> BoxedStrategy<Binder> {
     prop_oneof![
-        (names(), domain()).prop_map(|(names, domain)| Binder { names, is_other: false, domain }),
+        (names(), domain()).prop_map(|(names, mut domain)| {
+            if let Type::Enumeration(values) = domain {
+                let members = values.into_iter().map(Kind::Name).map(node).collect();
+                domain = Type::Members(Box::new(node(Kind::Set(members))));
+            }
+            Binder { names, is_other: false, domain }
+        }),
         (names(), name(), name()).prop_map(|(names, owner, field)| {
             let set = node(Kind::Field(Box::new(node(Kind::Name(owner))), field));
             Binder { names, is_other: false, domain: Type::Members(Box::new(set)) }

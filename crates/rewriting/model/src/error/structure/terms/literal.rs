@@ -11,7 +11,7 @@ use paramcheck_text::index::Idx;
 
 use crate::component::{PortId, StateId, TypeId};
 use crate::error::structure::{Atom, Relation, Set, Variable};
-use crate::rule::{Ownership, PredicateId, VariableId};
+use crate::rule::{LinkId, Ownership, PredicateId, VariableId};
 
 /// The position of a component, as precise as its relation requires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -61,6 +61,8 @@ pub(super) enum Change {
     Enter { atom: usize, arguments: Vec<VariableId> },
     /// An interaction with these participants is added.
     Tie(Vec<(PortId, VariableId)>),
+    /// A link is applied to these variables.
+    Link(LinkId, [VariableId; 2]),
     /// All atoms in `run` have been joined, and the rule no longer uses the `hidden` variables.
     Forget { run: Range<usize>, hidden: Vec<VariableId> },
     /// The rule is complete.
@@ -81,9 +83,9 @@ pub(super) fn variables(atom: &Atom) -> u64 {
     }
 }
 
-/// Whether the value of an atom depends on interactions.
+/// Whether the value of an atom depends on interactions or links.
 pub(super) fn has_ties(atom: &Atom) -> bool {
-    matches!(atom, Atom::Related(_, Relation::Meets(..), _))
+    matches!(atom, Atom::Related(_, Relation::Meets(..) | Relation::Link(_), _))
 }
 
 /// Returns the value of an atom that is still undecided at the root. An inclusion is true because no
@@ -113,7 +115,7 @@ pub(super) fn leaf(atom: &Atom, component: Option<Component>, chosen: u64) -> Va
                 _ if is_here(x) && is_here(y) => return Value::Decided(false),
                 Relation::Left => Position::Below,
                 Relation::Above => Position::Node,
-                Relation::Meets(..) => Position::Bound(VariableId::new(0)),
+                Relation::Meets(..) | Relation::Link(_) => Position::Bound(VariableId::new(0)),
             };
             Value::Open(Open {
                 positions: [x, y].map(|variable| is_here(variable).then_some(position)),
@@ -149,7 +151,7 @@ impl Open {
         let Atom::Related(_, relation, _) = atom else { return Value::Open(self.clone()) };
         let [x, y] = self.positions.map(|position| position.is_some());
         let positions = match (*relation, change) {
-            (Relation::Meets(p, q), _) => return self.meeting([p, q], change),
+            (Relation::Meets(..) | Relation::Link(_), _) => return self.meeting(*relation, change),
             (Relation::Left, Change::Enter { atom, .. }) => self.moved(|_| Position::Atom(*atom)),
             (Relation::Left, Change::Forget { run, .. }) => self.moved(|position| match position {
                 Position::Atom(atom) if run.contains(&atom) => Position::Atom(run.start),
@@ -165,8 +167,8 @@ impl Open {
         Value::Open(Open { positions, ties: BTreeSet::new() })
     }
 
-    /// Implements [`Self::changed`] for `meets` with these ports.
-    fn meeting(&self, ports: [Option<PortId>; 2], change: &Change) -> Value {
+    /// Implements [`Self::changed`] for `meets` or a link.
+    fn meeting(&self, relation: Relation, change: &Change) -> Value {
         let ties = self.ties.iter().copied();
         match change {
             Change::Enter { arguments, .. } => {
@@ -177,8 +179,13 @@ impl Open {
                 });
                 tied(positions, ties.map(|tie| tie.map(|end| end.map(argument))))
             }
+            Change::Link(link, ends) => {
+                let new = (relation == Relation::Link(*link)).then_some(ends.map(Some));
+                tied(self.positions, ties.chain(new))
+            }
             Change::Tie(participants) => {
-                let [xs, ys] = ports.map(|wanted| {
+                let Relation::Meets(p, q) = relation else { return Value::Open(self.clone()) };
+                let [xs, ys] = [p, q].map(|wanted| {
                     participants.iter().filter(move |(port, _)| wanted.is_none_or(|wanted| wanted == *port))
                 });
                 let new = itertools::iproduct!(xs, ys).filter(|(x, y)| x.1 != y.1);

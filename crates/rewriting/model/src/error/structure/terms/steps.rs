@@ -88,6 +88,18 @@ pub fn steps(system: &System, rule: RuleId, order: &[Part]) -> Vec<Step> {
             last[variable] = last[variable].max(complete);
         }
     }
+
+    // A link is added with the later of its arguments.
+    for applied in &rule.links {
+        let [x, y] = applied.arguments[..] else { continue };
+        let Some((complete, _)) = first[x].max(first[y]) else {
+            unreachable!("the order has a part for every variable")
+        };
+        steps[complete].finish.push(Change::Link(applied.link, [x, y]));
+        last[x] = last[x].max(complete);
+        last[y] = last[y].max(complete);
+    }
+
     let mut hidden = vec![Vec::new(); order.len()];
     for (variable, &step) in last.enumerate().skip(rule.parameter_count) {
         hidden[step].push(variable);

@@ -1,0 +1,210 @@
+//! The entry point: from a model and the text of a certificate to the claim that it proves.
+//!
+//! Both `paramcheck certify` and `paramcheck-certify` call [`certify`], and only word its result.
+
+use std::fmt::Display;
+
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::live::{Fairness, Strength};
+use paramcheck_rewriting_variables::lower::FAULT;
+use paramcheck_rewriting_variables::model::Protocol;
+use paramcheck_rewriting_variables::product::{LiveProduct, NoProduct, Product, Variables};
+use paramcheck_rewriting_variables::property::{Goal, Temporal, Violation};
+use paramcheck_rewriting_variables::theory::{NoTheory, Translation};
+use paramcheck_text::limits::Budget;
+use paramcheck_text::printable::blank_json;
+use serde::Deserialize;
+
+use crate::check::{self, Rejection, clauses, live, ranking};
+use crate::data::document::{AnyProof, Document, FORMAT, VERSION};
+use crate::premise::{Start, every_instance_starts};
+
+/// The model that a certificate is checked against.
+#[derive(Clone, Copy)]
+pub struct Subject<'a> {
+    /// The lowered model.
+    pub protocol: &'a Protocol,
+    /// Whether the model has no variables, so that its architecture is the whole system.
+    pub is_plain: bool,
+    /// The properties that the model and the user have defined, by name.
+    pub properties: &'a [(&'a str, &'a Goal)],
+    /// The fairness that the user has chosen instead of the declared one, if any.
+    pub fairness: Option<Strength>,
+}
+
+/// The claim of an accepted certificate. In every instance that satisfies the model's assumptions, the property holds
+/// and no runtime error is reachable. At least one such instance has an initial state.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Claim {
+    /// The position of the property in [`Subject::properties`].
+    pub property: usize,
+    /// The proof of the property.
+    pub proof: AnyProof,
+    /// An initial state.
+    pub start: Start,
+    /// Whether some of these instances may have no initial state. The verdict must then say so.
+    pub may_exclude_instances: bool,
+}
+
+/// The reason why [`certify`] has no claim.
+#[derive(Debug, thiserror::Error)]
+pub enum NoClaim {
+    /// The text is not a certificate.
+    #[error(transparent)]
+    Unreadable(#[from] serde_json::Error),
+    /// The certificate is invalid for this model, or a limit stopped its check.
+    #[error(transparent)]
+    Rejected(#[from] Rejection),
+}
+
+/// The fields that every version of the format has.
+#[derive(Deserialize)]
+struct Header {
+    format: String,
+    version: u32,
+}
+
+/// Checks the certificate whose JSON is `text`.
+///
+/// # Errors
+/// See [`NoClaim`]. [`Rejection::Stopped`] implies nothing about the certificate.
+pub fn certify(subject: Subject<'_>, text: &str, budget: &Budget) -> Result<Claim, NoClaim> {
+    // Messages quote strings from the file, so these must not contain control characters.
+    let text = blank_json(text);
+    let header: Header = serde_json::from_str(&text)?;
+    check::compare([
+        ("format", header.format, FORMAT.to_owned()),
+        ("version", header.version.to_string(), VERSION.to_string()),
+    ])?;
+    let document: Document = serde_json::from_str(&text)?;
+
+    // The certificate selects a property, but has no influence on its meaning.
+    let position = subject.properties.iter().position(|(name, _)| *name == document.property);
+    let property = position.ok_or(Rejection::UndefinedProperty(document.property))?;
+    let (name, goal) = subject.properties[property];
+
+    // A step with a runtime error does not fire, and an instance without an initial state has no run. Either would
+    // make a proof vacuous.
+    let start = Start::read(subject.protocol, document.initial.as_ref(), budget)?;
+    subject.check_safety(FAULT, &Violation::Fault, &document.fault, budget).map_err(
+        |reason| match reason {
+            Rejection::Stopped(_) => reason,
+            _ => Rejection::Safety { field: FAULT, reason: Box::new(reason) },
+        },
+    )?;
+
+    match (goal, &document.proof) {
+        (Goal::Safety(Violation::Fault), None) => {}
+        (Goal::Safety(violation), Some(proof)) => subject.check_safety(name, violation, proof, budget)?,
+        (Goal::Temporal(temporal), Some(proof)) => subject.check_liveness(name, temporal, proof, budget)?,
+        (_, None) => return Err(inapplicable("it has no `proof`").into()),
+        (Goal::Marking(_), Some(_)) => return Err(wrong_kind(name).into()),
+    }
+
+    let proof = document.proof.unwrap_or(document.fault);
+    Ok(Claim { property, proof, start, may_exclude_instances: !every_instance_starts(subject.protocol) })
+}
+
+impl Subject<'_> {
+    /// Returns the fairness that a liveness proof may assume.
+    pub fn granted(&self) -> Fairness {
+        let declared =
+            if self.is_plain { &self.protocol.architecture.fairness } else { &self.protocol.fairness };
+        declared.granted(self.fairness)
+    }
+
+    /// Checks the proof of a safety property, against the translation that its kind is about.
+    fn check_safety(
+        &self,
+        name: &str,
+        violation: &Violation,
+        proof: &AnyProof,
+        budget: &Budget,
+    ) -> Result<(), Rejection> {
+        let protocol = self.protocol;
+        let system = &protocol.architecture;
+        let net_error = || {
+            let formula = violation.formula().ok_or_else(|| wrong_kind(name))?;
+            Ok::<_, Rejection>(NamedError { name: name.to_owned(), formula })
+        };
+
+        match proof {
+            AnyProof::Types => match violation {
+                Violation::Fault if protocol.can_fault() => {
+                    Err(inapplicable("the types allow a runtime error"))
+                }
+                Violation::Fault => Ok(()),
+                Violation::Condition(_) => Err(wrong_kind(name)),
+            },
+
+            AnyProof::Sets(sets) if self.is_plain => check::check(system, &net_error()?, sets, budget),
+            AnyProof::Sets(sets) => {
+                let product = Product::new(protocol, &[(name, violation.goal())], Variables::Cone, budget);
+                let product = product.map_err(no_product)?.system;
+                check::check(&product, &product.errors.as_slice()[0], sets, budget)
+            }
+
+            AnyProof::Clauses(clauses) if self.is_plain => {
+                clauses::check_system(system, &net_error()?, clauses, budget)
+            }
+            AnyProof::Clauses(clauses) => {
+                let mut translation = Translation::new(protocol, budget).map_err(no_theory)?;
+                let goal = translation.goal(violation.goal()).map_err(no_theory)?;
+                clauses::check(&translation.theory, name, &goal, clauses, budget)
+            }
+
+            AnyProof::Liveness(_) | AnyProof::Ranking(_) => Err(wrong_kind(name)),
+        }
+    }
+
+    /// Like [`Subject::check_safety`], for a liveness property.
+    fn check_liveness(
+        &self,
+        name: &str,
+        temporal: &Temporal,
+        proof: &AnyProof,
+        budget: &Budget,
+    ) -> Result<(), Rejection> {
+        let protocol = self.protocol;
+        if self.is_plain {
+            let (AnyProof::Liveness(limits), Temporal::Liveness(property)) = (proof, temporal) else {
+                return Err(wrong_kind(name));
+            };
+            return live::check(&protocol.architecture, property, &self.granted(), limits, budget);
+        }
+
+        let goal = temporal.goal().ok_or_else(|| wrong_kind(name))?;
+        match proof {
+            AnyProof::Ranking(rankings) => ranking::check(protocol, goal, &self.granted(), rankings, budget),
+            AnyProof::Liveness(limits) => {
+                let product = LiveProduct::new(protocol, goal, budget).map_err(no_product)?;
+                let claim = live::Claim {
+                    system: &product.system,
+                    name,
+                    text: temporal.text(),
+                    violation: &product.violation,
+                    granted: &product.fairness(protocol, &self.granted()),
+                };
+                live::check_claim(&claim, limits, budget)
+            }
+            AnyProof::Types | AnyProof::Sets(_) | AnyProof::Clauses(_) => Err(wrong_kind(name)),
+        }
+    }
+}
+
+fn inapplicable(reason: impl Display) -> Rejection {
+    Rejection::Inapplicable(reason.to_string())
+}
+
+fn wrong_kind(name: &str) -> Rejection {
+    inapplicable(format!("the model's `{name}` is a different kind of property"))
+}
+
+fn no_product(reason: NoProduct) -> Rejection {
+    if let NoProduct::Stopped(stop) = reason { stop.into() } else { inapplicable(reason) }
+}
+
+fn no_theory(reason: NoTheory) -> Rejection {
+    if let NoTheory::Stopped(stop) = reason { stop.into() } else { inapplicable(reason) }
+}

@@ -1,0 +1,60 @@
+//! The file that `--certificate` writes: a proof of any kind, with the evidence for its premises.
+
+use serde::{Deserialize, Serialize};
+
+use super::Certificate;
+use super::clauses::ClauseCertificate;
+use super::live::LivenessCertificate;
+use super::ranking::RankingCertificate;
+
+/// The value of [`Document::format`].
+pub const FORMAT: &str = "paramcheck-certificate";
+
+/// The value of [`Document::version`].
+pub const VERSION: u32 = 5;
+
+/// A certificate file. It names its property, which only the model or the user can define.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Document {
+    /// Always [`FORMAT`].
+    pub format: String,
+    /// Always [`VERSION`].
+    pub version: u32,
+    /// The name of the property.
+    pub property: String,
+    /// An initial state. A model without `init` and `assume` usually needs none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub initial: Option<InitialState>,
+    /// The proof that no runtime error is reachable.
+    pub fault: AnyProof,
+    /// The proof that the property holds up to the first runtime error; absent if the property is `fault`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub proof: Option<AnyProof>,
+}
+
+/// A proof for all sizes. If the model has variables, those by sets and by limits are about its product.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "kind", rename_all = "lowercase")]
+pub enum AnyProof {
+    /// A proof of `fault`: the types leave no room for a runtime error.
+    Types,
+    /// A safety proof by traps, mutexes and other sets of states.
+    Sets(Box<Certificate>),
+    /// A safety proof by clauses.
+    Clauses(Box<ClauseCertificate>),
+    /// A liveness proof by the limits of fair runs.
+    Liveness(Box<LivenessCertificate>),
+    /// A liveness proof by rankings.
+    Ranking(RankingCertificate),
+}
+
+/// An initial state of one instance.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct InitialState {
+    /// The rewriting tree, as accepted by `--tree`.
+    pub instance: String,
+    /// The variables that can start with several values, in the order of a trace, as in `Node#1.id = Id#2`.
+    pub values: Vec<String>,
+}

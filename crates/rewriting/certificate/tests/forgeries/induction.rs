@@ -1,0 +1,205 @@
+//! Forged lemmas and refutations. The forger makes every inference that the checker permits, up to a bound.
+
+use serde_json::{Value, json};
+
+use crate::{ENTRIES, Entry, Problem, SATISFIABLE, assert_rejected, cube};
+
+/// The number of quantifiers that the forger opens.
+const QUANTIFIERS: usize = 10;
+/// The number of constants that it applies them to.
+const CONSTANTS: usize = 3;
+
+/// The rejection for each incomplete refutation, with its place in a certificate.
+const REFUTATIONS: [(&str, &str); 3] = [
+    ("initial state", "/induction/lemmas/0/start"),
+    ("may violate", "/induction/lemmas/0/steps/0"),
+    ("do not exclude", "/induction/error/0"),
+];
+
+/// Returns a certificate with one lemma and empty refutations.
+fn with_lemma(formula: &Value) -> Value {
+    json!({ "induction": { "lemmas": [{ "formula": formula, "start": [], "steps": [[]] }], "error": [[]] } })
+}
+
+fn without_lemma() -> Value {
+    json!({ "induction": { "lemmas": [], "error": [[]] } })
+}
+
+/// Tries to complete the refutations of `proof`. They may use its lemma, its clause and the further `premises`.
+fn forge(problem: &Problem, mut proof: Value, premises: &[Value]) -> Result<(), String> {
+    let mut inferences = [premises, &[json!({ "lemma": 0 }), json!({ "clause": 0 })]].concat();
+    inferences.extend((0..QUANTIFIERS).map(|quantifier| json!({ "witness": quantifier })));
+    for quantifier in 0..QUANTIFIERS {
+        inferences.extend((0..CONSTANTS).map(|constant| json!({ "instance": [quantifier, constant] })));
+    }
+
+    let mut result = problem.check(&proof);
+    for (gap, place) in REFUTATIONS {
+        for inference in &inferences {
+            if !result.as_ref().is_err_and(|reason| reason.contains(gap)) {
+                break;
+            }
+            let mut longer = proof.clone();
+            longer.pointer_mut(place).unwrap().as_array_mut().unwrap().push(inference.clone());
+            match problem.check(&longer) {
+                Err(reason) if !REFUTATIONS.iter().any(|(gap, _)| reason.contains(gap)) => {}
+                permitted => {
+                    proof = longer;
+                    result = permitted;
+                }
+            }
+        }
+    }
+    result
+}
+
+/// Returns the lemma that excludes the cube of an entry.
+fn excluding(entry: &Entry) -> Value {
+    let mut cases = Vec::new();
+    for literal in entry.literals.split("; ") {
+        cases.push(match literal.split_once(' ').unwrap() {
+            (atom, "true") => json!({ "test": [atom, "false"] }),
+            (atom, "not none") => json!({ "test": [atom, "none"] }),
+            (atom, target) => json!({ "test": [atom, "not", target] }),
+        });
+    }
+    if entry.elements == 2 {
+        cases.push(json!({ "same": [0, 1, true] }));
+    }
+    (0..entry.elements).fold(json!({ "or": cases }), |body, _| json!({ "forall": ["P", body] }))
+}
+
+/// Asserts that `proof` can be completed given `init`, but not without it, and not with `action`.
+#[track_caller]
+fn assert_broken_by(init: &str, action: &str, proof: &Value) {
+    let attempt = |items: &str| forge(&Problem::new(items, "false"), proof.clone(), &[]);
+    attempt(&format!("init {init};")).unwrap();
+    assert_rejected(attempt(""), "initial state");
+    assert_rejected(attempt(&format!("init {init}; action go{action}")), "may violate");
+}
+
+#[test]
+fn a_satisfiable_error_is_not_refuted() {
+    for error in SATISFIABLE {
+        assert_rejected(
+            forge(&Problem::new("action go() { x := y; }", error), without_lemma(), &[]),
+            "do not exclude",
+        );
+    }
+    forge(&Problem::new("", "(forall p in P: p.a) & (exists p in P: !p.a)"), without_lemma(), &[]).unwrap();
+}
+
+#[test]
+fn every_case_of_the_error_needs_a_refutation() {
+    let problem = Problem::new("", "x | exists p in P: p left of p");
+    let proof = json!({ "induction": { "lemmas": [], "error": [[{ "witness": 0 }]] } });
+    assert_rejected(problem.check(&proof), "do not exclude");
+}
+
+#[test]
+fn a_lemma_holds_initially_and_after_each_kind_of_update() {
+    for entry in ENTRIES {
+        assert_broken_by(entry.init, entry.action, &with_lemma(&excluding(entry)));
+    }
+
+    let target = with_lemma(&json!({ "target": ["r()", { "test": ["P.a(0)", "true"] }] }));
+    for action in
+        ["(p: P) when r != p { r := p; }", "() when s != none { r := s; }", "(p: P) { p.a := false; }"]
+    {
+        assert_broken_by("r != none & r.a", action, &target);
+    }
+
+    let some = with_lemma(&json!({ "exists": ["P", { "test": ["P.a(0)", "true"] }] }));
+    assert_broken_by("exists p in P: p.a", "(p: P) { p.a := false; }", &some);
+}
+
+#[test]
+fn the_axiom_omits_what_a_step_changes() {
+    let attempt = |error| {
+        forge(
+            &Problem::new("init !x & !y; action go() { x := true; }", error),
+            without_lemma(),
+            &[json!("axiom")],
+        )
+    };
+    attempt("y").unwrap();
+    assert_rejected(attempt("x"), "do not exclude");
+}
+
+#[test]
+fn an_overridden_initial_value_is_no_axiom() {
+    let items = "component O { var d: bool = false; } S() <- new o, k . (O[d = true](o), O(k));";
+    for error in ["exists o in O: o.d", "exists o in O: !o.d"] {
+        assert_rejected(
+            forge(&Problem::new(items, error), without_lemma(), &[json!("axiom")]),
+            "do not exclude",
+        );
+    }
+}
+
+#[test]
+fn a_clause_is_about_distinct_elements() {
+    let mut proof = without_lemma();
+    proof["clauses"] = json!([cube(2, "P.a(0) true; P.a(1) true")]);
+    let attempt = |error| forge(&Problem::new("init forall p in P: !p.a;", error), proof.clone(), &[]);
+    attempt("exists p, q in P: p != q & p.a & q.a").unwrap();
+    assert_rejected(attempt("exists p in P: p.a"), "do not exclude");
+}
+
+#[test]
+fn no_law_excludes_an_instance_without_some_type() {
+    let items =
+        "assume #Q >= 1; action go(p: P) when p.a & (forall q in P: q left of p => !q.b) { x := true; }";
+    let problem = Problem::new(items, "r == none & (forall p in P: p.a) & (forall p in P: !p.a)");
+    let laws = problem.theory.laws().len();
+    for law in 0..laws {
+        assert_rejected(forge(&problem, without_lemma(), &[json!({ "law": law })]), "do not exclude");
+    }
+    assert_eq!(laws, 9);
+}
+
+/// Returns the threshold variable `w`, which says `scale * count(p in P: p.a) >= 1`.
+fn threshold(scale: i64) -> Value {
+    let counts = json!([[1, { "test": ["P.a(0)", "true"] }]]);
+    json!([{ "name": "w", "anchors": [], "over": "P", "counts": counts, "scale": scale, "coefficients": [0, 0], "constant": -1 }])
+}
+
+fn split(over: &str, bounds: &Value) -> Value {
+    json!({ "split": { "over": over, "bounds": bounds, "above": 0 } })
+}
+
+#[test]
+fn a_threshold_variable_changes_with_its_counts() {
+    let mut proof = with_lemma(&json!({ "test": ["w()", "false"] }));
+    proof["induction"]["thresholds"] = threshold(1);
+    let attempt = |value| {
+        let items = format!(
+            "init forall p in P: !p.a; action go(p: P) when forall q in P: !q.a {{ p.a := {value}; }}"
+        );
+        forge(
+            &Problem::new(&items, "false"),
+            proof.clone(),
+            &[split("P", &json!([{ "after": ["w()", true] }]))],
+        )
+    };
+    attempt(false).unwrap();
+    assert_rejected(attempt(true), "may violate");
+}
+
+#[test]
+fn a_split_has_side_conditions() {
+    let problem = Problem::new("", "(forall p in P: p.a) & (forall p in P: !p.a) & (x | exists p in P: p.b)");
+    let member = json!([{ "singleton": [0, true] }]);
+    for (scale, split, reason) in [
+        (1, split("P", &json!([])), "side condition"),
+        (1, split("T", &json!([])), "not a component type"),
+        (1, split("Q", &member), "does not have the type"),
+        (1, split("Q", &json!([{ "before": ["w()", true] }])), "does not count"),
+        (0, split("P", &member), "not well-formed"),
+        // The constant exists only if `x` is false.
+        (1, split("P", &member), "do not exclude"),
+    ] {
+        let proof = json!({ "induction": { "thresholds": threshold(scale), "lemmas": [], "error": [[{ "witness": 2 }, split]] } });
+        assert_rejected(forge(&problem, proof, &[]), reason);
+    }
+}

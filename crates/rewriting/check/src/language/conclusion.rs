@@ -1,0 +1,258 @@
+//! The one step from a proof to the verdict `proved`, for every engine and every scope.
+//!
+//! Engines work on a model in which a step with a runtime error does not fire, and in which an instance may have no
+//! initial state. So an [`Engine`] returns only [`Provisional`] results. [`conclude`] is the only function that unwraps
+//! one, and [`Concluder`], which calls it, is the only [`Checker`] of rewriting systems.
+
+use paramcheck_driver::text;
+use paramcheck_interface::{
+    Advice, Assumption, Bug, CheckResult, CheckedBy, Checker, Decided, Detail, Failure, PropertyId, Reason,
+    Status, Unknown, Verdict,
+};
+use paramcheck_rewriting_certificate::data::document::AnyProof;
+use paramcheck_rewriting_certificate::premise::Start;
+use paramcheck_rewriting_variables::lower::FAULT;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::limits::{Budget, Outcome};
+use rustc_hash::FxHashMap;
+
+use super::certificate::{Evidence, Premises};
+use super::model::RewritingModel;
+
+/// The claim of a proof that lacks one of `fault`.
+const UP_TO_FAULT: &str = "no violation up to the first runtime error";
+
+/// A result as an engine returns it. A proof in it says nothing about runtime errors and initial states.
+#[derive(Clone)]
+pub(super) struct Provisional {
+    result: CheckResult,
+    support: Support,
+}
+
+/// The facts that an engine has established about the scope of a result.
+#[derive(Clone)]
+pub(super) struct Support {
+    /// An initial state of an instance in the scope.
+    pub(super) start: Option<Start>,
+    /// Whether an instance in the scope may have no initial state, although `assume` allows it.
+    pub(super) may_exclude_instances: bool,
+    /// Whether the proof also shows that no runtime error is reachable, as an exhaustive search can.
+    pub(super) excludes_faults: bool,
+}
+
+impl Provisional {
+    pub(super) fn new(result: CheckResult, support: Support) -> Self {
+        Provisional { result, support }
+    }
+
+    /// Whether the engine has found a proof.
+    pub(super) fn has_proof(&self) -> bool {
+        self.result.verdict() == Verdict::Proved
+    }
+
+    /// Whether the verdict depends on a separate result for `fault`.
+    fn needs_fault(&self, model: &RewritingModel) -> bool {
+        self.has_proof()
+            && !self.support.excludes_faults
+            && model.protocol.can_fault()
+            && !model.is_fault(&self.result.property)
+    }
+}
+
+/// Turns an engine's result into a verdict. `fault` is the result for that property in the same scope.
+///
+/// # Errors
+/// A proof needs the result for `fault`, but there is none.
+pub(super) fn conclude(
+    model: &RewritingModel,
+    provisional: Provisional,
+    fault: Option<&Provisional>,
+) -> Decided {
+    let needs_fault = provisional.needs_fault(model);
+    let Provisional { mut result, support } = provisional;
+    let Status::Proved { proof } = &mut result.status else { return Ok(result) };
+
+    // Without an initial state, even `false` is an invariant.
+    let Some(start) = support.start else {
+        let unknown = Unknown::new(Reason::Inconclusive, "not proved, because no initial state was found");
+        return Ok(withdrawn(result, unknown));
+    };
+
+    // A runtime error hides the runs that go on after it.
+    let mut fault_certificate = (!model.protocol.can_fault()).then_some(AnyProof::Types);
+    if needs_fault {
+        let fault = &fault.ok_or_else(|| Bug::new("a proof lacks the result for `fault`"))?.result;
+        assert_eq!(fault.property.name, FAULT);
+        let Status::Proved { proof: premise } = &fault.status else { return Ok(up_to_fault(result, fault)) };
+        assert_eq!(fault.scope.extent, result.scope.extent, "both proofs cover the same instances");
+
+        if matches!(premise.checked_by, CheckedBy::None | CheckedBy::OtherVerifier) {
+            proof.checked_by = premise.checked_by;
+        }
+        fault_certificate = Evidence::of(fault).and_then(Evidence::proof);
+    }
+
+    // The scope already has the `assume` declarations and the fairness.
+    result.scope.assumption = support.may_exclude_instances.then_some(Assumption::InitialState);
+    if let Some(evidence) = Evidence::of(&result) {
+        evidence.premises.get_or_init(|| Premises { start, fault: fault_certificate });
+    }
+    Ok(result)
+}
+
+/// Replaces a proof by an unknown result.
+fn withdrawn(proved: CheckResult, unknown: Unknown) -> CheckResult {
+    let CheckResult { property, scope, warnings, elapsed, .. } = proved;
+    CheckResult { warnings, elapsed, ..CheckResult::new(property, scope, unknown.into()) }
+}
+
+/// Returns the result for a proof in a model whose property `fault` is violated or unknown.
+fn up_to_fault(proved: CheckResult, fault: &CheckResult) -> CheckResult {
+    let (unknown, hint) = match &fault.status {
+        Status::Violated { .. } => (
+            Unknown::new(Reason::RuntimeError, format!("{UP_TO_FAULT}, but one is reachable")),
+            "fix the runtime error first; to see its trace:",
+        ),
+        Status::Unknown { unknown } => (
+            Unknown::new(unknown.reason, format!("{UP_TO_FAULT}, but `fault` is unknown ({})", unknown.text)),
+            "prove that there is no runtime error:",
+        ),
+        Status::Proved { .. } => unreachable!("the premise fails"),
+    };
+    let mut result = withdrawn(proved, unknown);
+
+    if let Some(trace) = fault.trace() {
+        let lines = [
+            format!("reachable {}, {}", text::scope(&fault.scope), text::length(trace)),
+            text::end(&trace.end),
+        ];
+        result.details.push(Detail::new("fault", [&lines[..], &fault.remarks].concat().join("\n")));
+    }
+    let command = ["check", "--property", FAULT].map(str::to_owned).to_vec();
+    result.advice.push(Advice { text: hint.to_owned(), command });
+    result
+}
+
+/// The reason why an engine is asked.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Purpose {
+    /// The user sees the results, and their warnings.
+    Report,
+    /// Only the verdicts matter.
+    Premise,
+}
+
+/// A result that is known while the engine works on other properties.
+pub(super) struct Early {
+    pub(super) id: PropertyId,
+    pub(super) provisional: Provisional,
+    /// Whether it may be shown now. Otherwise, it may have to carry warnings that are found later.
+    pub(super) may_be_shown: bool,
+}
+
+/// A method that searches for proofs and counterexamples.
+pub(super) trait Engine {
+    /// Like [`Checker::decide_and_report`].
+    fn decide(
+        &self,
+        properties: &[PropertyId],
+        purpose: Purpose,
+        budget: &Budget,
+        report: &mut dyn FnMut(Early),
+    ) -> Result<Vec<Result<Provisional, Bug>>, Failure>;
+
+    /// Decides one property that the user has not asked for.
+    fn decide_premise(&self, id: PropertyId, budget: &Budget) -> Result<Provisional, Failure> {
+        let results = self.decide(&[id], Purpose::Premise, budget, &mut |_| {})?;
+        Ok(results.into_iter().next().ok_or_else(|| Bug::new("the property has no result"))??)
+    }
+}
+
+/// The checker of a model: an engine whose results go through [`conclude`].
+pub(super) struct Concluder<'a> {
+    pub(super) model: &'a RewritingModel,
+    pub(super) engine: Box<dyn Engine + 'a>,
+}
+
+impl Checker for Concluder<'_> {
+    fn decide(&mut self, properties: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
+        self.decide_and_report(properties, budget, &mut |_, _| {})
+    }
+
+    fn decide_and_report(
+        &mut self,
+        properties: &[PropertyId],
+        budget: &Budget,
+        report: &mut dyn FnMut(PropertyId, CheckResult),
+    ) -> Result<Vec<Decided>, Failure> {
+        let model = self.model;
+        let fault_position = properties.iter().position(|id| Some(*id) == model.find(FAULT));
+        let mut call = Call { checker: self, budget, fault: None, warnings: FxHashMap::default() };
+
+        // If the engine works on `fault` anyway, early proofs wait for it.
+        let mut waiting = Vec::new();
+        let results = self.engine.decide(properties, Purpose::Report, budget, &mut |early| {
+            if model.is_fault(&early.provisional.result.property) {
+                call.fault = Some(early.provisional.clone());
+            }
+            waiting.push(early);
+            let is_due = fault_position.is_none() || call.fault.is_some();
+            for early in waiting.extract_if(.., |early| is_due || !early.provisional.needs_fault(model)) {
+                // A failure recurs when the same result is concluded below.
+                if let Ok(result) = call.finish(early.id, early.provisional)
+                    && early.may_be_shown
+                    && result.stop().is_none()
+                {
+                    report(early.id, result);
+                }
+            }
+        })?;
+
+        if let Some(position) = fault_position {
+            call.fault = Some(results[position].clone()?);
+        }
+        let mut decided = Vec::new();
+        for (&id, result) in properties.iter().zip(results) {
+            decided.push(match result {
+                Ok(provisional) => Ok(call.finish(id, provisional)?),
+                Err(bug) => Err(bug),
+            });
+        }
+        Ok(decided)
+    }
+}
+
+/// The state of one call to a [`Concluder`].
+struct Call<'a> {
+    checker: &'a Concluder<'a>,
+    budget: &'a Budget,
+    fault: Option<Provisional>,
+    /// The warnings about each proof so far. A result can be concluded more than once.
+    warnings: FxHashMap<PropertyId, Vec<Diagnostic>>,
+}
+
+impl Call<'_> {
+    /// Concludes a result, after deciding `fault` if necessary.
+    fn finish(&mut self, id: PropertyId, provisional: Provisional) -> Result<CheckResult, Failure> {
+        let Concluder { model, engine } = self.checker;
+        if provisional.needs_fault(model) && self.fault.is_none() {
+            let fault = model.find(FAULT).ok_or_else(|| Bug::new("the model lacks the property `fault`"))?;
+            self.fault = Some(engine.decide_premise(fault, self.budget)?);
+        }
+
+        let mut result = conclude(model, provisional, self.fault.as_ref())?;
+        if result.verdict() != Verdict::Proved {
+            return Ok(result);
+        }
+
+        // This record survives the end of the process. If engines disagree, the replayed counterexample stays.
+        let progress = &self.budget.progress;
+        if progress.outcome(&result.property.name).is_none() {
+            progress.record(&result.property.name, Outcome::Proved);
+        }
+        let warnings =
+            self.warnings.entry(id).or_insert_with(|| model.vacuity_warnings(id, &result, self.budget));
+        result.warnings.extend_from_slice(warnings);
+        Ok(result)
+    }
+}

@@ -1,0 +1,156 @@
+//! Lowering keeps the meaning that the interpreter gives to the syntax tree, for random models and for the corpus.
+
+use std::collections::BTreeMap;
+
+use itertools::Itertools;
+use paramcheck_rewriting_interpreter::comparison::{Coverage, Failure, Lowering};
+use paramcheck_rewriting_model::lower::Constants;
+use paramcheck_rewriting_model::syntax::parse;
+use paramcheck_rewriting_variables::lower::lower;
+use paramcheck_rewriting_variables::plain::{Exact, lower_system};
+use paramcheck_rewriting_variables::property::{Definitions, Kind};
+use paramcheck_test_support::scale::{assert_enough, count, is_sampled, seeds};
+use paramcheck_test_support::{corpus, root};
+use paramcheck_text::limits::Budget;
+
+use crate::suite::support::random;
+use crate::suite::support::random::protocol::Fragment;
+
+/// The omissions that do not point to a gap in the interpreter.
+const KNOWN_OMISSIONS: [&str; 6] = [
+    "fairness",
+    " rules",
+    "(too large)",
+    "initial states (runtime error)",
+    "runtime errors inside sets and records",
+    "the predicates of a shape",
+];
+
+/// Compares the syntax tree of `written` with the lowering of `lowered`. Returns `None` if that is rejected.
+fn compare(written: &str, lowered: &str, states: usize) -> Option<Result<Coverage, Failure>> {
+    let fixed = &BTreeMap::new();
+    let syntax = Some(parse(lowered)).filter(|parsed| parsed.diagnostics.is_empty())?.model;
+    let constants = Constants::of(&syntax, fixed).ok()?;
+    let system = lower_system(&syntax, &constants);
+    let is_plain = system.is_some();
+    let protocol = &match system {
+        Some(lowered) => Exact::new(&lowered.system?).protocol().clone(),
+        None => lower(&syntax, &constants).protocol?,
+    };
+
+    let definitions = Definitions { protocol, is_plain, constants: &constants };
+    let mut all = definitions.declared(&syntax);
+    all.extend(ltl(lowered).map(|text| definitions.define(text, Some(Kind::Ltl)).unwrap().0));
+    let properties = all.iter().map(|definition| (&*definition.name, &definition.goal)).collect();
+
+    let defined = &ltl(written).map(|text| (Kind::Ltl, text.to_owned())).collect_vec();
+    let lowering = Lowering { syntax: &parse(written).model, defined, fixed, protocol, is_plain, properties };
+    Some(lowering.compare(states, &Budget::unlimited()))
+}
+
+/// Returns the LTL properties that a text has in comments.
+fn ltl(text: &str) -> impl Iterator<Item = &str> {
+    text.lines().filter_map(|line| line.trim().strip_prefix("// LTL: "))
+}
+
+/// Validates the lowering of a text. Returns whether it is accepted, and some state was compared.
+fn validate(label: &str, text: &str) -> bool {
+    let Some(compared) = compare(text, text, count(10, 30) as usize) else { return false };
+    let coverage = compared.unwrap_or_else(|failure| panic!("{label}: {failure:?}\n{text}"));
+    for omitted in &coverage.omitted {
+        assert!(KNOWN_OMISSIONS.iter().any(|known| omitted.ends_with(known)), "{label}: {omitted}\n{text}");
+    }
+    coverage.states > 0
+}
+
+#[test]
+fn random_protocols_keep_their_meaning() {
+    for fragment in [Fragment::Relational, Fragment::Whole, Fragment::Notation, Fragment::Thresholds] {
+        let texts = seeds(15, 1_000).map(|seed| (seed, random::protocol::text(seed, fragment)));
+        let compared = texts.filter(|(seed, text)| validate(&format!("seed {seed}"), text)).count();
+        assert_enough!(compared >= 10, "{fragment:?}: {compared}");
+    }
+}
+
+#[test]
+fn random_combinations_of_constructs_keep_their_meaning() {
+    let texts = seeds(120, 5_000).map(|seed| (seed, random::combination::text(seed)));
+    let compared = texts.filter(|(seed, text)| validate(&format!("seed {seed}"), text)).count();
+    assert_enough!(compared >= 50, "{compared}");
+}
+
+/// A condition that never holds makes a text take the path of models with variables.
+#[test]
+fn random_systems_keep_their_meaning_with_and_without_variables() {
+    let mut compared = 0;
+    for seed in seeds(15, 1_000) {
+        let generators =
+            [random::structure::system, random::quantified_interaction::system, random::live::system];
+        let texts = generators.map(|generate| generate(seed).0).into_iter().chain([random::text(seed)]);
+        for (text, suffix) in texts.cartesian_product(["", "\nfinal when false;"]) {
+            compared += usize::from(validate(&format!("seed {seed}"), &(text + suffix)));
+        }
+    }
+    assert_enough!(compared >= 90, "{compared}");
+}
+
+#[test]
+fn the_corpus_keeps_its_meaning() {
+    let mut compared = 0;
+    for folder in ["examples", "tests/cases"].into_iter().flat_map(corpus::folders) {
+        for file in corpus::models(&folder).into_iter().filter(|file| is_sampled(file, 12)) {
+            let path = format!("{folder}/{file}");
+            let text = match file.rsplit('.').next() {
+                Some("rws" | "rs") => std::fs::read_to_string(root().join(&path)).ok(),
+                Some("cub") => {
+                    paramcheck_rewriting_cubicle::import(&corpus::read(&path).text).ok().map(|it| it.print())
+                }
+                _ => None,
+            };
+            compared += usize::from(text.is_some_and(|text| validate(&path, &text)));
+        }
+    }
+    assert!(compared >= 20, "{compared}");
+}
+
+/// The lowering of a slightly different text simulates a fault.
+#[test]
+fn each_kind_of_mismatch_is_found() {
+    let right = "type Id ordered; var last: Id = any; var seen: set of P = {};
+        component P { states a, b; init a; final b; var n: 0..1 = any; a -go-> b { n := 0; } }
+        link next(x, y); system line many P by next;
+        action step(p: P, i: Id) <go(p)> when i > last { assert #seen < 2; seen += p; last := i; }
+        invariant chain = forall p in P: !next+(p, p);
+        live moves = a ~> b; live joins = forall p in P: p.n == 1 ~> p in seen;
+        // LTL: often = G F #b >= 1";
+    assert!(compare(right, right, 30).unwrap().unwrap().omitted.is_empty());
+
+    let changes = [
+        ("0..1 = any", "0..1 = 0", "lacks the initial state"),
+        ("init a", "init *", "has the additional initial state"),
+        ("var last", "var spare, last", "has the additional variable `spare`"),
+        ("many P", "P, many P", "the parts of the shape"),
+        ("n := 0", "n := 1", "lacks the step `step(P#1"),
+        ("last := i;", "", "lacks the step `step(P#1"),
+        ("i > last", "i >= last", "has the additional step"),
+        ("#seen < 2", "#seen < 9", "lacks the runtime error"),
+        ("final b", "final a", "disagrees about `deadlock`"),
+        ("line", "ring", "disagrees about `chain`"),
+        ("a ~> b", "a ~> some b", "disagrees about `moves`"),
+        ("p.n == 1", "p.n == 0", "disagrees about `joins`"),
+        ("#b >= 1", "#b >= 2", "disagrees about `often`"),
+    ];
+    for (old, new, problem) in changes {
+        let failure = compare(right, &right.replace(old, new), 30).unwrap().expect_err(old);
+        assert!(matches!(&failure, Failure::Mismatch(text) if text.contains(problem)), "{old}: {failure:?}");
+    }
+}
+
+#[test]
+fn omissions_are_reported() {
+    let text =
+        "var wide: 0..9999 = any; component P { states a, b; init a; a -> b when wide > 0; } system many P;
+        fair weak *; live it = a ~> b;";
+    let omitted = compare(text, text, 10).unwrap().unwrap().omitted;
+    assert_eq!(Vec::from_iter(omitted), ["fairness", "the set of initial states (too large)"]);
+}

@@ -1,0 +1,253 @@
+//! Reads a lowered instance and its states in the terms of the interpreter.
+//!
+//! Rules and variables are matched by the names that traces show, and components by document order.
+
+use std::collections::BTreeMap;
+
+use itertools::Itertools;
+use paramcheck_rewriting_instance::net::ComponentId;
+use paramcheck_rewriting_model::rule::Atom;
+use paramcheck_rewriting_variables::instance::{self, Instance, SlotId, component};
+use paramcheck_rewriting_variables::model::{self, Domain, NONE};
+
+use super::{Compared, Exit};
+use crate::architecture::{Architecture, Derivation, Member};
+use crate::declarations::Declarations;
+use crate::state::{Element, Interpreter, State};
+use crate::value::{Sort, Type, Value};
+
+/// Builds the interpreter's architecture for the rewriting tree of `instance`.
+pub(super) fn architecture<'a>(
+    declarations: &'a Declarations<'a>,
+    instance: &Instance<'_>,
+) -> Compared<Architecture<'a>> {
+    let system = &instance.protocol.architecture;
+    let architecture = match (&declarations.shape, declarations.start) {
+        (Some(shape), _) => {
+            let members = members(instance);
+            let parts = members.iter().map(|member| member.part).dedup_with_count().collect_vec();
+            let is_listed = parts.iter().map(|(_, part)| *part).eq(0..shape.parts.len());
+            if !is_listed || parts.iter().any(|&(count, part)| count > 1 && !shape.parts[part].is_many) {
+                return Err(Exit::Mismatch("does not have the parts of the shape".to_owned()));
+            }
+            Architecture::of_shape(declarations, shape, &members)?
+        }
+        (None, Some(start)) if start == system.name() => {
+            Architecture::of_rules(declarations, start, &derivation(instance, 0))?
+        }
+        (None, _) => return Err(Exit::Mismatch("has another start predicate".to_owned())),
+    };
+
+    let types =
+        document_order(instance, 0).into_iter().map(|id| system.types[instance.type_of(id)].name.as_str());
+    if !types.eq(architecture.components.iter().map(|component| component.ty.name)) {
+        return Err(Exit::Mismatch("has other components".to_owned()));
+    }
+    Ok(architecture)
+}
+
+/// Returns the components at and below a node, from left to right.
+fn document_order(instance: &Instance<'_>, node: usize) -> Vec<ComponentId> {
+    let own = &instance.net.tree().nodes[node];
+    let mut created = (0..).map_while(|atom| instance.net.component_at(node, atom));
+    let mut subtrees = own.children.iter().map(|child| document_order(instance, *child));
+
+    let mut order = Vec::new();
+    for atom in &instance.protocol.architecture.rules[own.rule].atoms {
+        match atom {
+            Atom::Instance(_) => order.extend(created.next()),
+            Atom::Predicate(_) => order.extend(subtrees.next().into_iter().flatten()),
+        }
+    }
+    order
+}
+
+fn derivation(instance: &Instance<'_>, node: usize) -> Derivation {
+    let node = &instance.net.tree().nodes[node];
+    let label = &instance.protocol.architecture.rules[node.rule].label;
+    let Some(Ok(number)) = label.rsplit('.').next().map(str::parse::<usize>) else {
+        unreachable!("the label of a rule ends with its number")
+    };
+    Derivation {
+        alternative: number - 1,
+        children: node.children.iter().map(|child| derivation(instance, *child)).collect(),
+    }
+}
+
+/// Describes an instance of a shape. The predicate of a part has its number, except at the root and in a tree.
+fn members(instance: &Instance<'_>) -> Vec<Member> {
+    let system = &instance.protocol.architecture;
+    let tree = &instance.net.tree().nodes;
+    let nodes =
+        document_order(instance, 0).into_iter().map(|id| instance.net.components()[id].node).collect_vec();
+
+    let mut members = Vec::new();
+    for &node in &nodes {
+        let predicate = &system.predicates[system.rules[tree[node].rule].head].name;
+        let number = predicate.trim_matches(|letter: char| !letter.is_ascii_digit()).parse();
+        let ancestors = std::iter::successors(Some(node), |child| {
+            tree.iter().position(|own| own.children.contains(child))
+        });
+        members.push(Member {
+            part: number.unwrap_or(usize::from(node > 0)),
+            parent: ancestors.skip(1).find_map(|ancestor| nodes.iter().position(|own| *own == ancestor)),
+        });
+    }
+    members
+}
+
+/// The slots that store a value.
+enum Layout<'a> {
+    Scalar(SlotId),
+    Record(Vec<(&'a str, Layout<'a>)>),
+    /// A Boolean slot for each possible member.
+    Set(Vec<(Value<'a>, SlotId)>),
+}
+
+/// The one-to-one correspondence between the states of a lowered instance and those of the interpreter.
+pub(super) struct Decoder<'a> {
+    instance: &'a Instance<'a>,
+    /// The components in document order.
+    order: Vec<ComponentId>,
+    /// The name and the layout of each element of the interpreter.
+    elements: Vec<(String, Layout<'a>)>,
+}
+
+impl<'a> Decoder<'a> {
+    pub(super) fn new(written: &Interpreter<'a>, instance: &'a Instance<'a>) -> Compared<Self> {
+        let mut decoder = Decoder { instance, order: document_order(instance, 0), elements: Vec::new() };
+        let mut unused = instance.slots.indices().map(|slot| (instance.slot_name(slot), slot)).collect();
+        for Element { variable, indices, ty } in &written.elements {
+            let owner = variable.owner.map(|owner| decoder.text(&Value::Component(owner)) + ".");
+            let name =
+                format!("{}{}{}", owner.unwrap_or_default(), variable.name, decoder.subscript(indices));
+            let layout = decoder.layout(&name, ty, &written.architecture, &mut unused)?;
+            decoder.elements.push((name, layout));
+        }
+
+        match unused.into_keys().next() {
+            Some(name) => Err(Exit::Mismatch(format!("has the additional variable `{name}`"))),
+            None => Ok(decoder),
+        }
+    }
+
+    fn layout(
+        &self,
+        name: &str,
+        ty: &Type<'a>,
+        architecture: &Architecture<'a>,
+        unused: &mut BTreeMap<String, SlotId>,
+    ) -> Compared<Layout<'a>> {
+        let mut take = |name: &str| {
+            unused.remove(name).ok_or_else(|| Exit::Mismatch(format!("lacks the variable `{name}`")))
+        };
+        match ty {
+            Type::Record(fields) => {
+                let mut layouts = Vec::new();
+                for (field, ty) in fields {
+                    layouts
+                        .push((*field, self.layout(&format!("{name}.{field}"), ty, architecture, unused)?));
+                }
+                Ok(Layout::Record(layouts))
+            }
+            Type::Set(ty) => {
+                let mut slots = Vec::new();
+                for member in ty.values(architecture, &[])? {
+                    let slot = take(&format!("{name}{}", self.subscript(&scalars(ty, &member))))?;
+                    slots.push((member, slot));
+                }
+                Ok(Layout::Set(slots))
+            }
+            Type::Bool
+            | Type::Range(..)
+            | Type::Enumeration(_)
+            | Type::Component(_)
+            | Type::Data(_)
+            | Type::Optional(_) => take(name).map(Layout::Scalar),
+        }
+    }
+
+    pub(super) fn state(&self, state: &instance::State) -> State<'a> {
+        self.elements.iter().map(|(_, layout)| self.stored(layout, state)).collect()
+    }
+
+    fn stored(&self, layout: &Layout<'a>, state: &instance::State) -> Value<'a> {
+        match layout {
+            Layout::Scalar(slot) => self.scalar(self.instance.slot_type(*slot), state[*slot]),
+            Layout::Record(fields) => {
+                Value::Record(fields.iter().map(|(name, field)| (*name, self.stored(field, state))).collect())
+            }
+            Layout::Set(slots) => {
+                let members = slots.iter().filter(|(_, slot)| state[*slot] != 0);
+                Value::Set(members.map(|(member, _)| member.clone()).collect())
+            }
+        }
+    }
+
+    pub(super) fn scalar(&self, ty: &model::Type, value: i64) -> Value<'a> {
+        let protocol = self.instance.protocol;
+        match &ty.domain {
+            Domain::Bool => Value::Bool(value != 0),
+            Domain::Range { .. } => Value::Integer(value),
+            Domain::Enumeration(_) => Value::Symbol(protocol.symbol(value)),
+            Domain::Component(_) => {
+                component(value).map_or(Value::None, |id| Value::Component(self.position(id)))
+            }
+            Domain::Sort(sort) if value != NONE => {
+                let sort = &protocol.sorts[*sort];
+                Value::Data(Sort { name: &sort.name, is_ordered: sort.is_ordered }, value)
+            }
+            Domain::Sort(_) | Domain::Empty => Value::None,
+        }
+    }
+
+    /// Returns the position of a component in document order.
+    pub(super) fn position(&self, component: ComponentId) -> usize {
+        self.order.iter().take_while(|own| **own != component).count()
+    }
+
+    pub(super) fn text(&self, value: &Value<'_>) -> String {
+        let net = self.instance.net;
+        match value {
+            Value::None => "none".to_owned(),
+            Value::Bool(truth) => truth.to_string(),
+            Value::Integer(number) => number.to_string(),
+            Value::Symbol(name) => (*name).to_owned(),
+            Value::Component(position) => net.components()[self.order[*position]].name.clone(),
+            Value::Data(sort, rank) => format!("{}#{}", sort.name, rank + 1),
+            Value::Record(fields) => {
+                format!(
+                    "{{{}}}",
+                    fields.iter().map(|(name, field)| format!("{name}: {}", self.text(field))).join(", ")
+                )
+            }
+            Value::Set(members) => format!("{{{}}}", self.list(members)),
+        }
+    }
+
+    pub(super) fn list<'v>(&self, values: impl IntoIterator<Item = &'v Value<'v>>) -> String {
+        values.into_iter().map(|value| self.text(value)).join(", ")
+    }
+
+    fn subscript(&self, indices: &[Value<'_>]) -> String {
+        if indices.is_empty() { String::new() } else { format!("[{}]", self.list(indices)) }
+    }
+
+    pub(super) fn state_text(&self, state: &[Value<'_>]) -> String {
+        self.elements
+            .iter()
+            .zip(state)
+            .map(|((name, _), value)| format!("{name} = {}", self.text(value)))
+            .join(", ")
+    }
+}
+
+/// Returns the values that a parameter or a member of a set is lowered to: one for each field.
+pub(super) fn scalars<'a>(ty: &Type<'a>, value: &Value<'a>) -> Vec<Value<'a>> {
+    match (ty, value) {
+        (Type::Record(types), Value::Record(fields)) => {
+            types.iter().flat_map(|(name, ty)| scalars(ty, &fields[name])).collect()
+        }
+        _ => vec![value.clone()],
+    }
+}

@@ -1,0 +1,121 @@
+//! Compares the steps from one state as sets, with their labels, targets and runtime errors.
+
+use std::collections::BTreeSet;
+
+use itertools::Itertools;
+use paramcheck_rewriting_variables::{instance, semantics};
+
+use super::decoding::scalars;
+use super::{Compared, Exit, Pair};
+use crate::architecture::Participant;
+use crate::state::State;
+use crate::step::Step;
+use crate::value::{Value, canonical};
+
+/// A step with one outcome, in the form that both sides have in common.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Edge<'a> {
+    action: Option<&'a str>,
+    arguments: Vec<Value<'a>>,
+    participants: BTreeSet<Participant<'a>>,
+    source: State<'a>,
+    /// The next state; `None` for a runtime error.
+    target: Option<State<'a>>,
+}
+
+impl Edge<'_> {
+    /// Renames the opaque and ordered values of the whole step together, since each side picks its own new ones.
+    fn canonical(mut self) -> Self {
+        let length = self.source.len();
+        let arguments = self.arguments.len();
+        let has_target = self.target.is_some();
+        self.source.extend(self.arguments.into_iter().chain(self.target.into_iter().flatten()));
+        self.source = canonical(self.source);
+        self.target = has_target.then(|| self.source.split_off(length + arguments));
+        self.arguments = self.source.split_off(length);
+
+        // The guard of an action can have a runtime error before any component takes part.
+        if !has_target && self.action.is_some() {
+            self.participants.clear();
+        }
+        self
+    }
+}
+
+impl<'a> Pair<'a> {
+    /// Compares the steps from `state`, and returns their targets.
+    pub(super) fn compare_steps(&self, state: &instance::State) -> Compared<Vec<instance::State>> {
+        let source = self.decoder.state(state);
+        let written = self.written_edges(&source)?;
+        let steps = self.lowered.steps(state, &self.lowered.known(state))?;
+        let lowered: BTreeSet<_> = steps.iter().map(|step| self.lowered_edge(&source, step)).collect();
+
+        if let Some(edge) = written.difference(&lowered).next() {
+            return Err(Exit::Mismatch(format!("lacks the {}", self.describe(edge))));
+        }
+        if let Some(edge) = lowered.difference(&written).next() {
+            return Err(Exit::Mismatch(format!("has the additional {}", self.describe(edge))));
+        }
+        Ok(steps.into_iter().filter_map(|step| step.target.ok()).collect())
+    }
+
+    fn written_edges(&self, source: &State<'a>) -> Compared<BTreeSet<Edge<'a>>> {
+        let mut edges = BTreeSet::new();
+        for Step { label, targets } in self.written.steps(source)? {
+            let arguments = label.parameters.iter().zip(&label.arguments);
+            let edge = Edge {
+                action: label.action,
+                arguments: arguments.flat_map(|((_, ty), value)| scalars(ty, value)).collect(),
+                participants: label.participants.into_iter().collect(),
+                source: source.clone(),
+                target: None,
+            };
+            let outcomes = targets.map_or(vec![None], |targets| targets.into_iter().map(Some).collect());
+            edges.extend(outcomes.into_iter().map(|target| Edge { target, ..edge.clone() }.canonical()));
+        }
+        Ok(edges)
+    }
+
+    fn lowered_edge(&self, source: &State<'a>, step: &semantics::Step) -> Edge<'a> {
+        let protocol = self.lowered.instance.protocol;
+        let action = step.origin.action().map(|id| &protocol.actions[id]);
+        let arguments = action.into_iter().flat_map(|action| &action.parameters).zip(&step.arguments);
+        let participants = step.moves.iter().map(|(participant, _)| Participant {
+            component: self.decoder.position(participant.component),
+            port: &protocol.architecture.ports[participant.port],
+        });
+
+        let edge = Edge {
+            action: action.filter(|action| action.arrow.is_none()).map(|action| action.name.as_str()),
+            arguments: arguments
+                .map(|(parameter, value)| self.decoder.scalar(&parameter.ty, *value))
+                .collect(),
+            participants: participants.collect(),
+            source: source.clone(),
+            target: step.target.as_ref().ok().map(|target| self.decoder.state(target)),
+        };
+        edge.canonical()
+    }
+
+    fn describe(&self, edge: &Edge<'_>) -> String {
+        let decoder = &self.decoder;
+        let arguments = decoder.list(&edge.arguments);
+        let mut ports = edge
+            .participants
+            .iter()
+            .map(|own| format!("{}({})", own.port, decoder.text(&Value::Component(own.component))));
+        let name = match edge.action {
+            Some(action) => format!("step `{action}({arguments})`"),
+            None if edge.participants.is_empty() => format!("transition of {arguments}"),
+            None => format!("step `{}`", ports.join(" ")),
+        };
+
+        let source = decoder.state_text(&edge.source);
+        match &edge.target {
+            Some(target) => {
+                format!("{name} from the state {source} to the state {}", decoder.state_text(target))
+            }
+            None => format!("runtime error of the {name} in the state {source}"),
+        }
+    }
+}

@@ -1,0 +1,400 @@
+//! The evaluation of expressions in one state.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use itertools::Itertools;
+use paramcheck_rewriting_model::syntax::ast::data::{
+    self, Arithmetic, Binder, Definition, Expression, Kind, Operator, Quantifier,
+};
+use paramcheck_rewriting_model::syntax::ast::{Comparison, CountTerm};
+use paramcheck_text::reading::Ident;
+
+use crate::declarations::text;
+use crate::state::{Interpreter, Variable};
+use crate::value::{Type, Value};
+use crate::{Halt, Outcome, TOO_LARGE, undefined};
+
+/// The maximum depth of an evaluation, through all definitions and properties that it uses.
+const MAX_DEPTH: usize = 150;
+
+/// A state, with the local names that are visible at one point of the text.
+pub(crate) struct Scope<'a, 's> {
+    pub(crate) interpreter: &'s Interpreter<'a>,
+    pub(crate) state: &'s [Value<'a>],
+    /// The component that `self` denotes.
+    owner: Option<usize>,
+    /// The local names, the innermost last.
+    pub(crate) bindings: Vec<Binding<'a>>,
+    depth: usize,
+}
+
+/// A local name.
+pub(crate) struct Binding<'a> {
+    pub(crate) name: &'a str,
+    pub(crate) value: Outcome<Value<'a>>,
+    pub(crate) role: Role<'a>,
+}
+
+/// The construct that introduces a local name.
+pub(crate) enum Role<'a> {
+    /// A parameter of a step, or a quantifier.
+    Chosen,
+    /// A parameter of a definition, with its type. A runtime error in the argument occurs where the name is used.
+    Argument(Type<'a>),
+    Let,
+}
+
+impl<'a, 's> Scope<'a, 's> {
+    /// Creates a scope without local names. An empty `state` hides all variables, as for an initial value.
+    pub(crate) fn new(
+        interpreter: &'s Interpreter<'a>,
+        state: &'s [Value<'a>],
+        owner: Option<usize>,
+    ) -> Self {
+        Scope { interpreter, state, owner, bindings: Vec::new(), depth: 0 }
+    }
+
+    /// Returns the scope of a top-level declaration that is used here.
+    pub(crate) fn global(&self) -> Self {
+        Scope { owner: None, bindings: Vec::new(), ..*self }
+    }
+
+    pub(crate) fn bind(&mut self, name: &'a str, value: Value<'a>) {
+        self.bindings.push(Binding { name, value: Ok(value), role: Role::Chosen });
+    }
+
+    pub(crate) fn local(&self, name: &str) -> Option<Outcome<Value<'a>>> {
+        self.bindings.iter().rfind(|binding| binding.name == name).map(|binding| binding.value.clone())
+    }
+
+    /// Runs one level of a recursive evaluation, within the limits on work and depth.
+    pub(crate) fn nested<T>(&mut self, evaluate: impl FnOnce(&mut Self) -> Outcome<T>) -> Outcome<T> {
+        self.interpreter.tick()?;
+        if self.depth == MAX_DEPTH {
+            return Err(TOO_LARGE);
+        }
+        self.depth += 1;
+        let outcome = evaluate(self);
+        self.depth -= 1;
+        outcome
+    }
+
+    pub(crate) fn holds(&mut self, condition: &'a Expression) -> Outcome<bool> {
+        let value = self.value(condition)?;
+        self.truth(value)
+    }
+
+    /// Reads a value as a condition. There, a name that a state shares with a property denotes the property.
+    pub(crate) fn truth(&mut self, value: Value<'a>) -> Outcome<bool> {
+        if let Value::Symbol(name) = value { self.condition_named(name) } else { value.truth() }
+    }
+
+    pub(crate) fn all_hold(&mut self, conditions: impl IntoIterator<Item = &'a Expression>) -> Outcome<bool> {
+        Ok(!any(conditions, |condition| Ok(!self.holds(condition)?))?)
+    }
+
+    pub(crate) fn value(&mut self, expression: &'a Expression) -> Outcome<Value<'a>> {
+        match self.nested(|scope| scope.evaluate(expression)) {
+            Err(Halt::Fault) if self.may_be_compound(expression) => Err(deferred_fault()),
+            outcome => outcome,
+        }
+    }
+
+    /// Whether an expression that has a runtime error may be a set, or a record whose fields are evaluated separately.
+    pub(crate) fn may_be_compound(&self, expression: &Expression) -> bool {
+        match &expression.kind {
+            Kind::Set(_) | Kind::Record(_) => true,
+            Kind::Name(name) | Kind::Field(_, name) => self.interpreter.declarations.may_be_set(text(name)),
+            Kind::Index(inner, _) | Kind::Parenthesized(inner) => self.may_be_compound(inner),
+            Kind::If(operands) => operands[1..].iter().any(|branch| self.may_be_compound(branch)),
+            Kind::Binary(Operator::Arithmetic(_), operands) => {
+                operands.iter().any(|own| self.may_be_compound(own))
+            }
+            _ => false,
+        }
+    }
+
+    fn values(&mut self, expressions: &'a [Expression]) -> Outcome<Vec<Value<'a>>> {
+        expressions.iter().map(|expression| self.value(expression)).collect()
+    }
+
+    fn evaluate(&mut self, expression: &'a Expression) -> Outcome<Value<'a>> {
+        let architecture = &self.interpreter.architecture;
+        match &expression.kind {
+            Kind::Number(number) => Ok(Value::Integer(*number)),
+            Kind::Name(name) => self.named(text(name)),
+            Kind::Field(base, name) => self.value(base).and_then(|base| self.field(base, text(name))),
+            Kind::Index(array, indices) => {
+                self.element(array, indices).map(|element| self.state[element].clone())
+            }
+            Kind::Parenthesized(inner) => self.value(inner),
+            Kind::Call(name, arguments) => match self.interpreter.declarations.definitions.get(text(name)) {
+                Some(definition) => self.call(definition, arguments),
+                None => self.relation(arguments, |all| Ok(architecture.links.contains(&(text(name), all)))),
+            },
+            Kind::Closure(link, arguments) => {
+                self.relation(arguments, |pair| Ok(architecture.reaches(text(link), pair[0], pair[1])))
+            }
+
+            Kind::Set(members) => {
+                self.values(members).map(|members| Value::Set(members.into_iter().collect()))
+            }
+            Kind::Record(fields) => self.record(fields),
+            Kind::In(operands) => {
+                let member = self.value(&operands[0])?;
+                Ok(Value::Bool(self.value(&operands[1])?.members()?.contains(&member)))
+            }
+            Kind::Count(term) => self.count(term).map(Value::Integer),
+            Kind::Size(set) => Ok(Value::Integer(self.value(set)?.members()?.len() as i64)),
+            Kind::Cardinality(binder, body) => self.tally(binder, body, true).map(Value::Integer),
+            Kind::Quantified(Quantifier::Forall, binder, body) => {
+                Ok(Value::Bool(self.tally(binder, body, false)? == 0))
+            }
+            Kind::Quantified(Quantifier::Exists, binder, body) => {
+                Ok(Value::Bool(self.tally(binder, body, true)? > 0))
+            }
+
+            Kind::Formula(formula) => self.global().error(formula).map(Value::Bool),
+            Kind::Not(inner) => Ok(Value::Bool(!self.holds(inner)?)),
+            Kind::And(operands) => self.all_hold(operands).map(Value::Bool),
+            Kind::Or(operands) => any(operands, |operand| self.holds(operand)).map(Value::Bool),
+            Kind::Negative(inner) => arithmetic(Arithmetic::Subtract, Value::Integer(0), self.value(inner)?),
+            Kind::Binary(operator, operands) => self.binary(operator, operands),
+            Kind::If(operands) => {
+                let [condition, then, otherwise] = &**operands;
+                let branch = if self.holds(condition)? { then } else { otherwise };
+                self.value(branch)
+            }
+        }
+    }
+
+    fn binary(&mut self, operator: &'a Operator, operands: &'a [Expression; 2]) -> Outcome<Value<'a>> {
+        let [left, right] = operands;
+        let architecture = &self.interpreter.architecture;
+        match operator {
+            Operator::Implies => Ok(Value::Bool(!self.holds(left)? || self.holds(right)?)),
+            Operator::Iff => Ok(Value::Bool(self.holds(left)? == self.holds(right)?)),
+            Operator::Compare(comparison) => {
+                Ok(Value::Bool(compare(*comparison, &self.value(left)?, &self.value(right)?)))
+            }
+            Operator::Arithmetic(operator) => arithmetic(*operator, self.value(left)?, self.value(right)?),
+            Operator::Related(relation) => {
+                self.relation(operands, |pair| architecture.relates(pair[0], relation, pair[1]))
+            }
+        }
+    }
+
+    /// Tests a relation between components. It is false of `none`.
+    fn relation(
+        &mut self,
+        arguments: &'a [Expression],
+        test: impl Fn(Vec<usize>) -> Outcome<bool>,
+    ) -> Outcome<Value<'a>> {
+        let values = self.values(arguments)?;
+        if values.contains(&Value::None) {
+            return Ok(Value::Bool(false));
+        }
+        test(values.iter().map(Value::component).try_collect()?).map(Value::Bool)
+    }
+
+    fn record(&mut self, fields: &'a [data::NamedValue]) -> Outcome<Value<'a>> {
+        let mut record = BTreeMap::new();
+        for field in fields {
+            record.insert(text(&field.name), self.value(&field.value)?);
+        }
+        Ok(Value::Record(record))
+    }
+
+    /// Returns the variable of `self`, or else the shared variable, with this name.
+    pub(crate) fn variable(&self, name: &'a str) -> Option<Variable<'a>> {
+        let candidates = [self.owner, None].map(|owner| Variable { owner, name });
+        candidates.into_iter().find(|variable| self.interpreter.has(*variable))
+    }
+
+    /// Evaluates a local name, a variable, a constant or a definition. Returns `None` for any other name.
+    fn declared(&mut self, name: &'a str) -> Option<Outcome<Value<'a>>> {
+        let declarations = self.interpreter.declarations;
+        if let Some(value) = self.local(name) {
+            Some(value)
+        } else if let Some(variable) = self.variable(name).filter(|_| !self.state.is_empty()) {
+            Some(self.read(variable))
+        } else if let Some(constant) = declarations.constants.get(name) {
+            Some(Ok(Value::Integer(*constant)))
+        } else {
+            declarations.definitions.get(name).map(|definition| self.call(definition, &[]))
+        }
+    }
+
+    pub(crate) fn named(&mut self, name: &'a str) -> Outcome<Value<'a>> {
+        if let Some(value) = self.declared(name) {
+            return value;
+        }
+        match (name, self.owner) {
+            _ if self.interpreter.declarations.symbols.contains(name) => Ok(Value::Symbol(name)),
+            ("none", _) if !self.interpreter.declarations.conditions.contains_key(name) => Ok(Value::None),
+            ("self", Some(owner)) => Ok(Value::Component(owner)),
+            _ => self.condition_named(name).map(Value::Bool),
+        }
+    }
+
+    fn read(&self, variable: Variable<'a>) -> Outcome<Value<'a>> {
+        Ok(self.state[self.interpreter.element(variable, &[])?].clone())
+    }
+
+    fn field(&self, base: Value<'a>, name: &'a str) -> Outcome<Value<'a>> {
+        match base {
+            Value::Record(mut fields) => fields.remove(name).ok_or_else(|| undefined("field", name)),
+            reference => self.read(Variable { owner: Some(reference.component()?), name }),
+        }
+    }
+
+    /// Returns the position of `variable[indices]` in the state.
+    pub(crate) fn element(&mut self, variable: &'a Expression, indices: &'a [Expression]) -> Outcome<usize> {
+        let variable = match &variable.kind {
+            Kind::Name(name) => self.variable(text(name)).ok_or_else(|| undefined("variable", text(name)))?,
+            Kind::Field(owner, name) => {
+                Variable { owner: Some(self.value(owner)?.component()?), name: text(name) }
+            }
+            Kind::Parenthesized(inner) => return self.element(inner, indices),
+            _ => return Err(Halt::Undefined("an expression that is used as a variable".to_owned())),
+        };
+        self.interpreter.element(variable, &self.values(indices)?)
+    }
+
+    fn call(&mut self, definition: &'a Definition, arguments: &'a [Expression]) -> Outcome<Value<'a>> {
+        let mut callee = self.global();
+        let parameters = self.interpreter.declarations.signature(&definition.parameters)?;
+        for ((name, ty), argument) in parameters.into_iter().zip(arguments) {
+            callee.bindings.push(Binding { name, value: self.value(argument), role: Role::Argument(ty) });
+        }
+        callee.value(&definition.body)
+    }
+
+    /// Evaluates `#a` or `#a.b`, which is the size of a set, of a state or of a component type.
+    pub(crate) fn count(&mut self, term: &'a CountTerm) -> Outcome<i64> {
+        let first = term.component.as_ref().unwrap_or(&term.state);
+        let members = match (self.declared(text(first)).transpose()?, &term.component) {
+            (Some(Value::Set(members)), None) => members,
+            (Some(base @ (Value::Record(_) | Value::Component(_) | Value::None)), Some(_)) => {
+                self.field(base, text(&term.state))?.members()?
+            }
+            (None, Some(_)) if let Some(owner) = self.owner.filter(|_| first.text == "self") => {
+                self.field(Value::Component(owner), text(&term.state))?.members()?
+            }
+            _ => self.components_in(term.component.as_ref(), &term.state)?,
+        };
+        Ok(members.len() as i64)
+    }
+
+    /// Returns the number of choices for the names of `binder` for which `body` has the value `wanted`.
+    fn tally(&mut self, binder: &'a Binder, body: &'a Expression, wanted: bool) -> Outcome<i64> {
+        let mut count = 0;
+        self.for_each(binder, &mut |scope| {
+            count += i64::from(scope.holds(body)? == wanted);
+            Ok(())
+        })?;
+        Ok(count)
+    }
+
+    /// Calls `each` with every choice for the names of `binder`.
+    pub(crate) fn for_each(
+        &mut self,
+        binder: &'a Binder,
+        each: &mut dyn FnMut(&mut Self) -> Outcome<()>,
+    ) -> Outcome<()> {
+        let range = self.range(&binder.domain)?;
+        self.choose(&binder.names, &range, binder.is_other, each)
+    }
+
+    fn range(&mut self, domain: &'a data::Type) -> Outcome<BTreeSet<Value<'a>>> {
+        match domain {
+            data::Type::Members(set) => self.value(set)?.members(),
+            data::Type::Named(name)
+                if let Some(Value::Set(members)) = self.declared(text(name)).transpose()? =>
+            {
+                Ok(members)
+            }
+            data::Type::Named(_) | data::Type::Range(_) | data::Type::Enumeration(_) | data::Type::Set(_) => {
+                let ty = self.interpreter.declarations.ty(domain)?;
+                Ok(ty.values(&self.interpreter.architecture, &[])?.into_iter().collect())
+            }
+        }
+    }
+
+    /// Calls `each` with every way to bind `names` to values of `range`.
+    pub(crate) fn choose(
+        &mut self,
+        names: &'a [Ident],
+        range: &BTreeSet<Value<'a>>,
+        is_other: bool,
+        each: &mut dyn FnMut(&mut Self) -> Outcome<()>,
+    ) -> Outcome<()> {
+        let Some((name, rest)) = names.split_first() else { return each(self) };
+        for value in range {
+            if is_other && self.is_denoted(value.component()?)? {
+                continue;
+            }
+            self.bind(text(name), value.clone());
+            let outcome = self.nested(|scope| scope.choose(rest, range, is_other, each));
+            self.bindings.pop();
+            outcome?;
+        }
+        Ok(())
+    }
+
+    /// Whether `other` skips a component.
+    fn is_denoted(&self, component: usize) -> Outcome<bool> {
+        if self.owner == Some(component) {
+            return Ok(true);
+        }
+        let ty = Type::Component(self.interpreter.architecture.components[component].ty.name);
+        any(&self.bindings, |binding| match &binding.role {
+            Role::Let => Ok(false),
+            Role::Argument(declared) if *declared != ty => Ok(false),
+            Role::Chosen | Role::Argument(_) => Ok(binding.value.clone()? == Value::Component(component)),
+        })
+    }
+}
+
+/// Returns the outcome of a runtime error that occurs only if some member or field is needed. That depends on static
+/// types, which the interpreter does not know.
+pub(crate) fn deferred_fault() -> Halt {
+    Halt::Undefined("runtime errors inside sets and records".to_owned())
+}
+
+/// Tests the items from left to right, until one passes.
+pub(crate) fn any<T>(
+    items: impl IntoIterator<Item = T>,
+    mut test: impl FnMut(T) -> Outcome<bool>,
+) -> Outcome<bool> {
+    for item in items {
+        if test(item)? {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+pub(crate) fn arithmetic<'a>(operator: Arithmetic, left: Value<'a>, right: Value<'a>) -> Outcome<Value<'a>> {
+    match (operator, left) {
+        (Arithmetic::Add, Value::Set(left)) => Ok(Value::Set(&left | &right.members()?)),
+        (Arithmetic::Subtract, Value::Set(left)) => Ok(Value::Set(&left - &right.members()?)),
+        (Arithmetic::Multiply, Value::Set(left)) => Ok(Value::Set(&left & &right.members()?)),
+        (_, left) => operator.apply(left.integer()?, right.integer()?).map(Value::Integer).ok_or(TOO_LARGE),
+    }
+}
+
+pub(crate) fn compare<'a>(comparison: Comparison, left: &Value<'a>, right: &Value<'a>) -> bool {
+    let (is_at_most, is_at_least) = match (left, right) {
+        (Value::Set(left), Value::Set(right)) => (left.is_subset(right), left.is_superset(right)),
+        _ => (left <= right, left >= right),
+    };
+    match comparison {
+        Comparison::Equal => left == right,
+        Comparison::NotEqual => left != right,
+        Comparison::AtMost => is_at_most,
+        Comparison::AtLeast => is_at_least,
+        Comparison::Less => is_at_most && left != right,
+        Comparison::Greater => is_at_least && left != right,
+    }
+}

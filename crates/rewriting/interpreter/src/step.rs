@@ -1,0 +1,318 @@
+//! Steps: actions, transitions and interactions, with their blocks. A state without steps may be a deadlock.
+
+use std::collections::BTreeSet;
+
+use itertools::Itertools;
+use paramcheck_rewriting_model::syntax::ast::data::{
+    Action, Arithmetic, Block, Expression, Kind, StatementKind,
+};
+
+use crate::architecture::Participant;
+use crate::declarations::{Transition, text};
+use crate::expression::{Binding, Role, Scope, any, arithmetic, deferred_fault};
+use crate::state::{Effect, Interpreter, Place, State, Variable, Write};
+use crate::value::{Type, Value, limited, tuples};
+use crate::{Halt, Outcome, unless_fault};
+
+/// An enabled step with its outcomes.
+pub(crate) struct Step<'a> {
+    pub(crate) label: Label<'a>,
+    /// The possible next states, of which there is at least one; `None` for a runtime error.
+    pub(crate) targets: Option<Vec<State<'a>>>,
+}
+
+/// The identity of a step.
+#[derive(Clone, Default)]
+pub(crate) struct Label<'a> {
+    /// The name of the action; `None` for a transition or an interaction.
+    pub(crate) action: Option<&'a str>,
+    /// The parameters. The first one of a transition is `self`.
+    pub(crate) parameters: Vec<(&'a str, Type<'a>)>,
+    pub(crate) arguments: Vec<Value<'a>>,
+    pub(crate) participants: Vec<Participant<'a>>,
+}
+
+/// The enumeration of the steps from one state.
+struct Steps<'a, 's> {
+    interpreter: &'s Interpreter<'a>,
+    state: &'s [Value<'a>],
+    found: Vec<Step<'a>>,
+}
+
+impl<'a> Interpreter<'a> {
+    /// Returns the steps that are enabled or have a runtime error.
+    pub(crate) fn steps(&self, state: &[Value<'a>]) -> Outcome<Vec<Step<'a>>> {
+        let mut steps = Steps { interpreter: self, state, found: Vec::new() };
+        for action in &self.declarations.actions {
+            steps.add_action(action)?;
+        }
+        for (owner, component) in self.architecture.components.iter().enumerate() {
+            for transition in component.ty.transitions.iter().filter(|transition| transition.port.is_none()) {
+                steps.add_internal(owner, transition)?;
+            }
+        }
+        for participants in &self.architecture.interactions {
+            steps.synchronize(&Label { participants: participants.clone(), ..Label::default() }, None)?;
+        }
+        Ok(steps.found)
+    }
+
+    pub(crate) fn is_deadlock(&self, state: &[Value<'a>]) -> Outcome<bool> {
+        let are_all_final = self.architecture.all().all(|component| {
+            let finals = &self.architecture.components[component].ty.finals;
+            self.state_of(component, state).is_some_and(|own| finals.iter().any(|set| set.contains(own)))
+        });
+        if are_all_final || !self.steps(state)?.is_empty() {
+            return Ok(false);
+        }
+
+        let mut scope = Scope::new(self, state, None);
+        Ok(!any(&self.declarations.final_when, |condition| scope.holds(condition))?)
+    }
+}
+
+impl<'a, 's> Steps<'a, 's> {
+    /// Returns the scope in which the parameters of a step are bound.
+    fn scope(&self, owner: Option<usize>, label: &Label<'a>) -> Scope<'a, 's> {
+        let mut scope = Scope::new(self.interpreter, self.state, owner);
+        for ((name, _), value) in label.parameters.iter().zip(&label.arguments) {
+            scope.bind(name, value.clone());
+        }
+        scope
+    }
+
+    fn arguments(&self, parameters: &[(&'a str, Type<'a>)]) -> Outcome<Vec<Vec<Value<'a>>>> {
+        tuples(parameters.iter().map(|(_, ty)| ty), &self.interpreter.architecture, &[self.state])
+    }
+
+    fn add_action(&mut self, action: &'a Action) -> Outcome<()> {
+        let parameters = self.interpreter.declarations.signature(&action.behavior.parameters)?;
+        let mut label = Label { action: Some(text(&action.name)), parameters, ..Label::default() };
+        for arguments in self.arguments(&label.parameters)? {
+            label.arguments = arguments;
+            let mut scope = self.scope(None, &label);
+
+            label.participants.clear();
+            for atom in &action.ports {
+                let component = scope.named(text(&atom.arguments[0]))?.component()?;
+                label.participants.push(Participant { component, port: text(&atom.name) });
+            }
+            if !label.participants.iter().map(|participant| participant.component).all_unique() {
+                continue;
+            }
+
+            match unless_fault(scope.all_hold(&action.behavior.guard))? {
+                Some(true) => self.synchronize(&label, action.behavior.block.as_ref())?,
+                Some(false) => {}
+                None => self.add(&label, Err(Halt::Fault))?,
+            }
+        }
+        Ok(())
+    }
+
+    fn add_internal(&mut self, owner: usize, transition: &Transition<'a>) -> Outcome<()> {
+        let mut parameters =
+            vec![("self", Type::Component(self.interpreter.architecture.components[owner].ty.name))];
+        parameters.extend(self.interpreter.declarations.signature(transition.parameters)?);
+        let mut label = Label { parameters, ..Label::default() };
+        for arguments in self.arguments(&label.parameters[1..])? {
+            label.arguments = [vec![Value::Component(owner)], arguments].concat();
+            let mut scope = self.scope(Some(owner), &label);
+            if scope.is_ready(owner, transition)? {
+                self.add(&label, scope.take(owner, transition))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds a step for each choice of the participants' transitions.
+    fn synchronize(&mut self, label: &Label<'a>, block: Option<&'a Block>) -> Outcome<()> {
+        let mut options = Vec::new();
+        for &Participant { component, port } in &label.participants {
+            let mut scope = Scope::new(self.interpreter, self.state, Some(component));
+            let mut ready = Vec::new();
+            for transition in &self.interpreter.architecture.components[component].ty.transitions {
+                if transition.port == Some(port) && scope.is_ready(component, transition)? {
+                    ready.push(transition);
+                }
+            }
+            options.push(ready);
+        }
+
+        for transitions in limited(options.into_iter().multi_cartesian_product())? {
+            self.add(label, self.writes(label, &transitions, block))?;
+        }
+        Ok(())
+    }
+
+    /// Runs the blocks of the participants, and then that of the action.
+    fn writes(
+        &self,
+        label: &Label<'a>,
+        transitions: &[&Transition<'a>],
+        block: Option<&'a Block>,
+    ) -> Outcome<Vec<Write<'a>>> {
+        let mut writes = Vec::new();
+        for (&Participant { component, .. }, transition) in label.participants.iter().zip(transitions) {
+            writes.extend(
+                Scope::new(self.interpreter, self.state, Some(component)).take(component, transition)?,
+            );
+        }
+        self.scope(None, label).run(block, &mut writes)?;
+        Ok(writes)
+    }
+
+    fn add(&mut self, label: &Label<'a>, writes: Outcome<Vec<Write<'a>>>) -> Outcome<()> {
+        self.interpreter.tick()?;
+        let targets = unless_fault(
+            writes.and_then(|writes| self.interpreter.apply(&writes, self.state, &label.arguments)),
+        )?;
+        // A step that chooses from a type without values is not enabled.
+        if targets.as_ref().is_none_or(|targets| !targets.is_empty()) {
+            self.found.push(Step { label: label.clone(), targets });
+        }
+        Ok(())
+    }
+}
+
+impl<'a> Scope<'a, '_> {
+    /// Whether a component is in a source state of a transition, whose guard holds or has a runtime error.
+    fn is_ready(&mut self, owner: usize, transition: &Transition<'a>) -> Outcome<bool> {
+        let is_source =
+            self.interpreter.state_of(owner, self.state).is_some_and(|own| transition.from.contains(own));
+        Ok(is_source && unless_fault(self.all_hold(transition.guard))? != Some(false))
+    }
+
+    /// Returns the writes of a transition that is ready.
+    fn take(&mut self, owner: usize, transition: &Transition<'a>) -> Outcome<Vec<Write<'a>>> {
+        let is_enabled = self.all_hold(transition.guard)?;
+        assert!(is_enabled, "the transition is ready");
+
+        let mut writes = Vec::new();
+        if let Some(target) = transition.to {
+            let element = self.interpreter.element(Variable { owner: Some(owner), name: "state" }, &[])?;
+            store(self.interpreter.place(element), Value::Symbol(target), &mut writes)?;
+        }
+        self.run(transition.block, &mut writes)?;
+        Ok(writes)
+    }
+
+    /// Appends the writes of a block. All its expressions read the state before the step.
+    fn run(&mut self, block: Option<&'a Block>, writes: &mut Vec<Write<'a>>) -> Outcome<()> {
+        let outer = self.bindings.len();
+        let mut statements = block.into_iter().flat_map(|block| &block.statements);
+        let outcome = statements.try_for_each(|statement| self.execute(&statement.kind, writes));
+        self.bindings.truncate(outer);
+        outcome
+    }
+
+    fn execute(&mut self, statement: &'a StatementKind, writes: &mut Vec<Write<'a>>) -> Outcome<()> {
+        match statement {
+            StatementKind::Assign(sides) => {
+                let place = self.place(&sides[0])?;
+                self.assign(place, &sides[1], writes)
+            }
+            StatementKind::Update(operator, sides) => {
+                let operand = self.value(&sides[1])?;
+                let inserts = *operator == Arithmetic::Add && operand != Value::Set(BTreeSet::new());
+                match self.place(&sides[0]) {
+                    Err(Halt::Fault) if !inserts && self.may_be_compound(&sides[0]) => Err(deferred_fault()),
+                    place => self.update(place?, *operator, operand, writes),
+                }
+            }
+            StatementKind::Assert(condition) => self.holds(condition)?.then_some(()).ok_or(Halt::Fault),
+            StatementKind::Let(name, expression) => {
+                let value = Ok(self.value(expression)?);
+                self.bindings.push(Binding { name: text(name), value, role: Role::Let });
+                Ok(())
+            }
+
+            StatementKind::If(branches, otherwise) => {
+                for (condition, block) in branches {
+                    if self.holds(condition)? {
+                        return self.run(Some(block), writes);
+                    }
+                }
+                self.run(otherwise.as_ref(), writes)
+            }
+            StatementKind::For(binder, block) => {
+                self.for_each(binder, &mut |scope| scope.run(Some(block), writes))
+            }
+        }
+    }
+
+    fn place(&mut self, target: &'a Expression) -> Outcome<Place<'a>> {
+        match &target.kind {
+            Kind::Parenthesized(inner) => self.place(inner),
+            Kind::Field(base, name) if matches!(self.value(base)?, Value::Record(_)) => {
+                self.place(base)?.field(text(name))
+            }
+            Kind::Index(array, indices) => Ok(self.interpreter.place(self.element(array, indices)?)),
+            _ => Ok(self.interpreter.place(self.element(target, &[])?)),
+        }
+    }
+
+    /// Appends the writes of `place := source`, where the source or some of its fields may be `any`.
+    pub(crate) fn assign(
+        &mut self,
+        place: Place<'a>,
+        source: &'a Expression,
+        writes: &mut Vec<Write<'a>>,
+    ) -> Outcome<()> {
+        let is_any = source.is_word("any");
+        match (&source.kind, &place.ty) {
+            (Kind::Parenthesized(inner), _) => self.assign(place, inner, writes)?,
+            (Kind::Record(fields), _) => {
+                for field in fields {
+                    self.assign(place.field(text(&field.name))?, &field.value, writes)?;
+                }
+            }
+            (_, Type::Record(fields)) if is_any => {
+                for (name, _) in fields {
+                    self.assign(place.field(name)?, source, writes)?;
+                }
+            }
+            _ if is_any => writes.push(Write { place, effect: Effect::Any }),
+            _ => store(place, self.value(source)?, writes)?,
+        }
+        Ok(())
+    }
+
+    /// Appends the write of `place += operand` or `place -= operand`.
+    fn update(
+        &self,
+        place: Place<'a>,
+        operator: Arithmetic,
+        operand: Value<'a>,
+        writes: &mut Vec<Write<'a>>,
+    ) -> Outcome<()> {
+        let Type::Set(member) = &place.ty else {
+            let value = arithmetic(operator, place.read(self.state).clone(), operand)?;
+            return store(place, value, writes);
+        };
+
+        let members = if let Value::Set(members) = operand { members } else { BTreeSet::from([operand]) };
+        let effect = match operator {
+            Arithmetic::Add if members.iter().all(|value| member.contains(value)) => Effect::Insert(members),
+            Arithmetic::Add => return Err(Halt::Fault),
+            Arithmetic::Subtract => Effect::Remove(members),
+            Arithmetic::Multiply | Arithmetic::Modulo => unreachable!("only `+=` and `-=` are statements"),
+        };
+        writes.push(Write { place, effect });
+        Ok(())
+    }
+}
+
+/// Appends the writes that store a value. One outside the type of the place is a runtime error.
+fn store<'a>(place: Place<'a>, value: Value<'a>, writes: &mut Vec<Write<'a>>) -> Outcome<()> {
+    match value {
+        _ if !place.ty.contains(&value) => return Err(Halt::Fault),
+        Value::Record(fields) => {
+            for (name, field) in fields {
+                store(place.field(name)?, field, writes)?;
+            }
+        }
+        value => writes.push(Write { place, effect: Effect::OneOf(vec![value]) }),
+    }
+    Ok(())
+}

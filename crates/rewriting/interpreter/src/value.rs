@@ -1,0 +1,228 @@
+//! Values and types. A new kind of value needs a variant of each, and a case in the functions here.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use itertools::Itertools;
+
+use crate::architecture::Architecture;
+use crate::{Halt, Outcome, TOO_LARGE};
+
+/// The maximum number of alternatives in one choice.
+pub(crate) const MAX_CHOICES: usize = 4_096;
+
+/// The distance of a new least or greatest value of a sort from those in use.
+const GAP: i64 = 1 << 32;
+
+/// A value. Integers and ordered values compare as in the language, with `none` first.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Value<'a> {
+    None,
+    Bool(bool),
+    Integer(i64),
+    /// A state, or a value of an enumeration.
+    Symbol(&'a str),
+    /// A component, by its position in document order.
+    Component(usize),
+    /// An opaque or ordered value. Only the comparison of its number with others matters.
+    Data(Sort<'a>, i64),
+    Record(BTreeMap<&'a str, Value<'a>>),
+    Set(BTreeSet<Value<'a>>),
+}
+
+/// An opaque or ordered type.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Sort<'a> {
+    pub(crate) name: &'a str,
+    pub(crate) is_ordered: bool,
+}
+
+/// A type, without aliases.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Type<'a> {
+    Bool,
+    Range(i64, i64),
+    Enumeration(Vec<&'a str>),
+    Component(&'a str),
+    Data(Sort<'a>),
+    Optional(Box<Type<'a>>),
+    /// The fields, in the order of their declaration.
+    Record(Vec<(&'a str, Type<'a>)>),
+    Set(Box<Type<'a>>),
+}
+
+impl<'a> Value<'a> {
+    /// Returns the error for a value that is used as if it had another type.
+    pub(crate) fn misused(&self, expected: &str) -> Halt {
+        Halt::Undefined(format!("the value {self:?} as {expected}"))
+    }
+
+    pub(crate) fn truth(self) -> Outcome<bool> {
+        if let Value::Bool(truth) = self { Ok(truth) } else { Err(self.misused("a condition")) }
+    }
+
+    pub(crate) fn integer(self) -> Outcome<i64> {
+        if let Value::Integer(number) = self { Ok(number) } else { Err(self.misused("a number")) }
+    }
+
+    pub(crate) fn members(self) -> Outcome<BTreeSet<Value<'a>>> {
+        if let Value::Set(members) = self { Ok(members) } else { Err(self.misused("a set")) }
+    }
+
+    /// Returns the component that a reference denotes. Following `none` is a runtime error.
+    pub(crate) fn component(&self) -> Outcome<usize> {
+        match self {
+            Value::Component(component) => Ok(*component),
+            Value::None => Err(Halt::Fault),
+            other => Err(other.misused("a component")),
+        }
+    }
+
+    /// Calls `each` on the opaque and ordered values in this one.
+    fn visit_data(&mut self, each: &mut dyn FnMut(Sort<'a>, &mut i64)) {
+        match self {
+            Value::Data(sort, number) => each(*sort, number),
+            Value::Record(fields) => fields.values_mut().for_each(|field| field.visit_data(each)),
+            // The members of a set are finite values.
+            Value::Set(_) => {}
+            Value::None | Value::Bool(_) | Value::Integer(_) | Value::Symbol(_) | Value::Component(_) => {}
+        }
+    }
+}
+
+/// Renames the opaque values by their first occurrence, and the ordered values by their rank.
+pub(crate) fn canonical(mut values: Vec<Value<'_>>) -> Vec<Value<'_>> {
+    let mut used = Vec::new();
+    for value in &mut values {
+        value.visit_data(&mut |sort, number| {
+            if !used.contains(&(sort, *number)) {
+                used.push((sort, *number));
+            }
+        });
+    }
+    used.sort_by_key(|(sort, number)| (*sort, sort.is_ordered.then_some(*number)));
+
+    for value in &mut values {
+        value.visit_data(&mut |sort, number| {
+            let of_sort = used.iter().filter(|(own, _)| *own == sort);
+            *number = of_sort.take_while(|(_, own)| own != number).count() as i64;
+        });
+    }
+    values
+}
+
+impl<'a> Type<'a> {
+    pub(crate) fn has_set(&self) -> bool {
+        match self {
+            Type::Record(fields) => fields.iter().any(|(_, ty)| ty.has_set()),
+            other => matches!(other, Type::Set(_)),
+        }
+    }
+
+    /// Whether a value of a compatible type is a value of this type.
+    pub(crate) fn contains(&self, value: &Value<'a>) -> bool {
+        match self {
+            Type::Bool => matches!(value, Value::Bool(_)),
+            Type::Range(low, high) => {
+                matches!(value, Value::Integer(number) if (low..=high).contains(&number))
+            }
+            Type::Enumeration(names) => matches!(value, Value::Symbol(name) if names.contains(name)),
+            Type::Component(_) => matches!(value, Value::Component(_)),
+            Type::Data(sort) => matches!(value, Value::Data(own, _) if own == sort),
+            Type::Optional(inner) => *value == Value::None || inner.contains(value),
+            Type::Record(fields) => {
+                let Value::Record(values) = value else { return false };
+                fields.iter().all(|(name, ty)| values.get(name).is_some_and(|field| ty.contains(field)))
+            }
+            Type::Set(ty) => {
+                let Value::Set(members) = value else { return false };
+                members.iter().all(|member| ty.contains(member))
+            }
+        }
+    }
+
+    /// Returns all values of the type, up to a renaming of opaque and ordered values that preserves those in `known`.
+    pub(crate) fn values(
+        &self,
+        architecture: &Architecture<'a>,
+        known: &[&[Value<'a>]],
+    ) -> Outcome<Vec<Value<'a>>> {
+        match self {
+            Type::Bool => Ok(vec![Value::Bool(false), Value::Bool(true)]),
+            Type::Range(low, high) => limited((*low..=*high).map(Value::Integer)),
+            Type::Enumeration(names) => limited(names.iter().copied().map(Value::Symbol)),
+            Type::Component(name) => limited(architecture.of_type(name).map(Value::Component)),
+            Type::Data(sort) => sort.values(known),
+            Type::Optional(inner) => {
+                limited([Value::None].into_iter().chain(inner.values(architecture, known)?))
+            }
+            Type::Record(fields) => {
+                let names = fields.iter().map(|(name, _)| *name);
+                let rows = tuples(fields.iter().map(|(_, ty)| ty), architecture, known)?;
+                limited(rows.into_iter().map(|row| Value::Record(names.clone().zip(row).collect())))
+            }
+            Type::Set(member) => {
+                let subsets = member.values(architecture, known)?.into_iter().powerset();
+                limited(subsets.map(|members| Value::Set(members.into_iter().collect())))
+            }
+        }
+    }
+}
+
+impl<'a> Sort<'a> {
+    /// Returns the values in `known`, and a new one for each way in which a value can compare with them.
+    fn values(self, known: &[&[Value<'a>]]) -> Outcome<Vec<Value<'a>>> {
+        let mut used = BTreeSet::new();
+        for mut value in known.concat() {
+            value.visit_data(&mut |sort, number| used.extend((sort == self).then_some(*number)));
+        }
+
+        let mut fresh = vec![used.last().map_or(0, |greatest| greatest + GAP)];
+        if self.is_ordered {
+            fresh.extend(used.first().map(|least| least - GAP));
+            fresh.extend(used.iter().tuple_windows().map(|(low, high)| low.midpoint(*high)));
+        }
+        if fresh.iter().any(|number| used.contains(number)) {
+            return Err(TOO_LARGE);
+        }
+        limited(used.into_iter().chain(fresh).map(|number| Value::Data(self, number)))
+    }
+}
+
+/// Returns every way to choose one of the [values](Type::values) of each type.
+pub(crate) fn tuples<'a: 't, 't>(
+    types: impl IntoIterator<Item = &'t Type<'a>>,
+    architecture: &Architecture<'a>,
+    known: &[&[Value<'a>]],
+) -> Outcome<Vec<Vec<Value<'a>>>> {
+    let mut rows = vec![Vec::new()];
+    for ty in types {
+        rows = extended(rows, |row| ty.values(architecture, &[known, &[row]].concat()))?;
+    }
+    Ok(rows)
+}
+
+/// Extends each row by each of its `options`.
+pub(crate) fn extended<T: Clone>(
+    rows: Vec<Vec<T>>,
+    mut options: impl FnMut(&[T]) -> Outcome<Vec<T>>,
+) -> Outcome<Vec<Vec<T>>> {
+    let mut longer = Vec::new();
+    for row in rows {
+        for option in options(&row)? {
+            longer.push([&row[..], &[option]].concat());
+        }
+        if longer.len() > MAX_CHOICES {
+            return Err(TOO_LARGE);
+        }
+    }
+    Ok(longer)
+}
+
+/// Collects at most [`MAX_CHOICES`] items.
+pub(crate) fn limited<T>(items: impl Iterator<Item = T>) -> Outcome<Vec<T>> {
+    if items.size_hint().0 > MAX_CHOICES {
+        return Err(TOO_LARGE);
+    }
+    let items = items.take(MAX_CHOICES + 1).collect_vec();
+    if items.len() > MAX_CHOICES { Err(TOO_LARGE) } else { Ok(items) }
+}

@@ -1,0 +1,96 @@
+//! Formats the types, values and places of a lowered protocol in the notation of its text.
+
+use itertools::Itertools;
+
+use crate::model::notation::DataType;
+use crate::model::{ActionId, Domain, Protocol, Type, VariableId};
+
+/// Formats indices in brackets, unless there are none.
+pub(crate) fn subscript(indices: &[String]) -> String {
+    if indices.is_empty() { String::new() } else { format!("[{}]", indices.join(", ")) }
+}
+
+impl DataType {
+    /// Formats a value, taking the text of each leaf from `leaves`.
+    pub(crate) fn text(&self, leaves: &mut dyn Iterator<Item = String>) -> String {
+        let DataType::Record(fields) = self else {
+            return leaves.next().unwrap_or_else(|| unreachable!("every leaf has a text"));
+        };
+        format!(
+            "{{{}}}",
+            fields.iter().map(|(name, field)| format!("{name}: {}", field.text(leaves))).join(", ")
+        )
+    }
+}
+
+impl Protocol {
+    /// Formats a type as in a model.
+    pub fn type_name(&self, ty: &Type) -> String {
+        let name = match &ty.domain {
+            Domain::Bool => "bool".to_owned(),
+            Domain::Range { low, high } => format!("{low}..{high}"),
+            Domain::Enumeration(values) => {
+                format!("{{{}}}", values.iter().map(|value| self.symbol(*value)).join(", "))
+            }
+            Domain::Component(component) => self.architecture.types[*component].name.clone(),
+            Domain::Sort(sort) => self.sorts[*sort].name.clone(),
+            Domain::Empty => return "none".to_owned(),
+        };
+        if ty.is_optional { name + "?" } else { name }
+    }
+
+    /// Formats a value of a finite type.
+    pub fn constant_name(&self, ty: &Type, value: i64) -> String {
+        match ty.domain {
+            Domain::Bool => (value != 0).to_string(),
+            Domain::Enumeration(_) => self.symbol(value).to_owned(),
+            _ => value.to_string(),
+        }
+    }
+
+    /// Formats a type as in a model.
+    pub(crate) fn data_type_name(&self, ty: &DataType) -> String {
+        match ty {
+            DataType::Scalar(ty) => self.type_name(ty),
+            DataType::Record(_) => {
+                ty.text(&mut ty.leaves().into_iter().map(|(_, leaf)| self.data_type_name(leaf)))
+            }
+            DataType::Set(Some(member)) => format!("set of {}", self.data_type_name(member)),
+            DataType::Set(None) => "{}".to_owned(),
+        }
+    }
+
+    /// Formats the scalar or the set that `indices` select, as in `log[i].term`.
+    pub(crate) fn part_text(&self, variable: VariableId, indices: &[String]) -> String {
+        match self.names.notation.parts.get(&variable) {
+            Some(part) => format!("{}{}{}", part.name, subscript(&indices[..part.dimensions]), part.path),
+            None => format!("{}{}", self.variables[variable].name, subscript(indices)),
+        }
+    }
+
+    /// Formats the member that `indices` describe, if `variable` stores a set.
+    pub(crate) fn member_text(&self, variable: VariableId, indices: &[String]) -> Option<String> {
+        let part = self.names.notation.parts.get(&variable)?;
+        Some(part.member.as_ref()?.text(&mut indices[part.dimensions..].iter().cloned()))
+    }
+
+    /// Formats a read of `variable` as in a model, given the text of its owner and of all its indices: `n.log[i].term`,
+    /// or `{src: a, dst: b} in net` for a [set](Protocol::is_set).
+    pub fn place_text(&self, variable: VariableId, owner: Option<&str>, indices: &[String]) -> String {
+        let member = self.member_text(variable, indices).map(|member| member + " in ");
+        let owner = owner.map(|owner| format!("{owner}."));
+        member.into_iter().chain(owner).chain([self.part_text(variable, indices)]).collect()
+    }
+
+    /// Groups the texts of an action's arguments into records. Returns the name and the text of each written parameter.
+    pub fn written_arguments(&self, action: ActionId, arguments: Vec<String>) -> Vec<(&str, String)> {
+        let mut arguments = arguments.into_iter();
+        let lowered = &self.actions[action].parameters;
+        match self.names.notation.parameters.get(&action).filter(|_| arguments.len() == lowered.len()) {
+            Some(written) => {
+                written.iter().map(|(name, ty)| (name.as_str(), ty.text(&mut arguments))).collect()
+            }
+            None => lowered.iter().map(|parameter| parameter.name.as_str()).zip(arguments).collect(),
+        }
+    }
+}
