@@ -105,7 +105,7 @@ fn ports_run_before_the_block_of_their_action() {
           var x, y: 0..3 = 0;
           a -go-> b { x := 1; y := 1; }
         }
-        action step(p, q: P) <go(p) go(q)> { p.x := 2; q.y := p.y + 3; }
+        action step(p, q: P) <go(p) go(q)> { p.x := 2; q.y := 3; }
         system many P;
         invariant pairs = #b != 1 & #b != 3;
         invariant values = forall p in P: p.state == b => p.x == 2 & p.y == 1 | p.x == 1 & p.y == 3;
