@@ -101,10 +101,7 @@ fn may_be_rust(path: &Path, text: &str) -> bool {
     for line in line::split_inclusive(text) {
         let code = line.split_once("//").map_or(line, |(code, _)| code).trim();
         if open_comments == 0 {
-            if code
-                .strip_prefix("component ")
-                .is_some_and(|name| name.trim_start().starts_with(char::is_uppercase))
-            {
+            if code.starts_with("component ") {
                 return false;
             }
             if ["\"", "#[", "fn ", "! {", "macro_rules"].iter().any(|sign| code.contains(sign)) {

@@ -69,7 +69,7 @@ fn terms_of_processes_may_be_long() {
     let sum = (0..LENGTH / 4).map(|number| format!("a{number}.0")).join(" + ");
     let restrictions = " \\ {a}".repeat(LENGTH / 5);
     let paths = [
-        file(&folder, "restricted.ccs", format!("system a.0{restrictions}; check deadlock;")),
+        file(&folder, "restricted.ccs", format!("system (a.0){restrictions}; check deadlock;")),
         file(&folder, "sum.ccs", format!("system {sum}; check e = always !did a7;")),
     ];
     for (path, (call, code)) in scale::every(9, 1, iproduct!(&paths, PROCESS_CALLS)) {

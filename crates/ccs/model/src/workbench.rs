@@ -88,13 +88,24 @@ pub fn ambiguity(text: &str) -> Option<Diagnostic> {
     let theirs = valid_model(&code, Language::Workbench)?;
     for (ours, theirs) in ours.items.iter().flat_map(processes).zip(theirs.items.iter().flat_map(processes)) {
         let Some(span) = ungrouped(ours) else { continue };
-        let [ours, theirs] = [ours, theirs].map(print::process);
+        let [ours, theirs] = [ours, theirs].map(spelling);
         let help = format!("add parentheses: write `{ours}`, or `{theirs}` for the reading of CAAL");
         return Some(
             Diagnostic::new(&AMBIGUOUS_PROCESS, "this process has two readings", span, "").help(help),
         );
     }
     None
+}
+
+/// Prints a process for a hint, with the parentheses that make both notations read it alike.
+fn spelling(process: &Process) -> String {
+    /// The maximum number of characters.
+    const MAX_SHOWN: usize = 300;
+    let text = print::process(process);
+    match text.char_indices().nth(MAX_SHOWN) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text,
+    }
 }
 
 fn processes(item: &Item) -> Vec<&Process> {

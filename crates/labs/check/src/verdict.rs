@@ -4,7 +4,7 @@
 //! reference semantics ([`replay_all`]) confirms the violation. A proof by exhaustive search is repeated on
 //! the reference semantics if the state space is small. A proof by value analysis is checked to be inductive.
 //! If a search meets a runtime error, no property is reported as proved. Unless a proof
-//! [covers all states](Goal::covers_all_states), the caller must still exclude later errors.
+//! [covers all states](Goal::covers_all_states), the caller still searches for later errors.
 
 use std::borrow::Cow;
 use std::time::Duration;

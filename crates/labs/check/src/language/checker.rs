@@ -2,13 +2,12 @@
 
 use paramcheck_dispatch::concrete::{fault_position, to_result};
 use paramcheck_dispatch::verifiers::Verifier;
-use paramcheck_dispatch::{Finding, Proof, Status};
+use paramcheck_dispatch::{Finding, Status};
 use paramcheck_driver::schedule::Method;
 use paramcheck_driver::text::{grouped, plural};
 use paramcheck_interface::{
     Checker, Decided, Detail, Failure, Options, Property, PropertyId, Reason, Unknown,
 };
-use paramcheck_labs_engine::program;
 use paramcheck_labs_model::model;
 use paramcheck_text::limits::Budget;
 use serde_json::json;
@@ -21,6 +20,9 @@ use crate::verdict::{ClosedSet, FaultyRun, Goal, NoStart, Violation};
 
 /// The two-sided 95 % quantile of the normal distribution.
 const QUANTILE: f64 = 1.959_964;
+
+/// The maximum number of states that are searched for a runtime error that no proof depends on.
+const MAX_LATER_STATES: usize = 20_000;
 
 /// One finding per goal, and the finding about runtime errors if the engine produced one.
 type Results = (Vec<Finding<Violation>>, Option<Finding<FaultyRun>>);
@@ -143,7 +145,10 @@ impl Engine<'_> {
         to_result(finding, property, model.scope(max_steps), budget, trace)
     }
 
-    /// Decides `goals` by explicit search. A proof stands only if runtime errors are excluded in all reachable states.
+    /// Decides `goals` by explicit search. A runtime error withdraws all proofs.
+    ///
+    /// A proof that does not cover all states shows that every run settles the property before any error. It assumes
+    /// nothing about later states, so it stands if the search among those is inconclusive.
     fn search(&self, goals: &[Goal<'_>], budget: &Budget) -> Result<Results, NoStart> {
         let found = verdict::decide(&self.model.system, goals, self.model.rules, &self.options, budget)?;
         let mut pairs = goals.iter().zip(&found.results);
@@ -155,24 +160,20 @@ impl Engine<'_> {
             (None, None) => return Ok((found.results, None)),
         };
 
+        if matches!(fault.status, Ok(Status::Unknown(_))) {
+            return Ok((found.results, None));
+        }
+
         let results = found.results.into_iter().map(|finding| finding.unless_faulty(&fault)).collect();
         Ok((results, Some(fault)))
     }
 
-    /// Searches all reachable states for a runtime error.
+    /// Searches up to [`MAX_LATER_STATES`] states for a runtime error.
     fn search_for_faults(&self, budget: &Budget) -> Result<Finding<FaultyRun>, NoStart> {
         let LabsModel { system, rules, .. } = self.model;
-        if self
-            .model
-            .translation(None)
-            .program(program::Goal::Fault, budget)
-            .is_ok_and(|program| !program.may_fault)
-        {
-            return Ok(Finding::new(Ok(Status::Proved(Proof::NoFailingStep))));
-        }
-
         // The other processes of a cluster may not have reached this point.
-        let options = Options { cluster: None, ..self.options };
+        let max_states = Some(self.options.state_limit().min(MAX_LATER_STATES));
+        let options = Options { cluster: None, max_states, ..self.options };
         let found =
             verdict::decide(system, &[Goal::Property(&verdict::always_true())], *rules, &options, budget)?;
         Ok(found.fault.map_or_else(|| about_faults(&found.results[0]), Finding::violated))
