@@ -18,7 +18,8 @@ mod subject;
 pub use check::{CheckRequest, Evidence, Outcome, StreamEvent, Suggestion, check};
 pub use crosscheck::{CrosscheckRequest, crosscheck};
 pub use family::{
-    Certification, CertifyRequest, ExplainRequest, GrowRequest, GrowResponse, certify, explain, grow,
+    Certification, CertifyRequest, Encoding, ExplainRequest, GrowRequest, GrowResponse, certify, explain,
+    formula, grow,
 };
 pub use gallery::{Example, Gallery, SaveRequest, Saved};
 pub use markdown::markdown;

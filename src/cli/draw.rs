@@ -145,14 +145,18 @@ impl Arguments {
         if needs == Needs::Trace && !has_trace {
             return Err(Error::usage(format!("the picture `{name}` needs --trace PATH")));
         }
+        let is_static = matches!(needs, Needs::Nothing | Needs::ModelOrInstance);
         let unused = [
-            ("--trace", has_trace && matches!(needs, Needs::Nothing | Needs::CheckResult)),
+            ("--trace", has_trace && (is_static || needs == Needs::CheckResult)),
             ("--step", about.step.is_some() && needs != Needs::Instance),
             ("--set", about.set.is_some() && needs != Needs::CheckResult),
             ("--as dot", about.as_dot && needs == Needs::Trace),
-            ("--marking", self.scope.marking.is_some() && needs == Needs::CheckResult),
+            (
+                "--marking",
+                self.scope.marking.is_some() && matches!(needs, Needs::CheckResult | Needs::ModelOrInstance),
+            ),
             ("an instance", self.scope.is_given() && needs == Needs::Nothing),
-            ("a property", self.properties.is_given() && needs == Needs::Nothing && name != TRANSITION_GRAPH),
+            ("a property", self.properties.is_given() && is_static && name != TRANSITION_GRAPH),
         ];
         match unused.into_iter().find(|&(_, is_unused)| is_unused) {
             Some((option, _)) => Err(Error::usage(format!(
@@ -193,7 +197,9 @@ impl Arguments {
     ) -> Result<String, Error> {
         let mut subject = Subject::load(session, input)?;
         let budget = supervisor::budget();
-        if picture.needs == Needs::Instance {
+        if picture.needs == Needs::Instance
+            || picture.needs == Needs::ModelOrInstance && self.scope.is_given()
+        {
             subject = subject.narrow(&self.scope)?;
             if let Some(family) = subject.model.family() {
                 subject.model = family.select(&Selection::Typical, None, &budget)?;

@@ -23,6 +23,7 @@ pub enum Call {
     Model,
     Check,
     Explain,
+    Formula,
     Certify,
     Draw,
     Step,
@@ -50,6 +51,7 @@ pub fn respond(
             return super::check(languages, &parse(request)?, budget, &|event| print(&line(&event)));
         }
         Call::Explain => line(&super::explain(languages, &parse(request)?, budget)?),
+        Call::Formula => line(&super::formula(languages, &parse(request)?, budget)?),
         Call::Certify => line(&super::certify(languages, &parse(request)?, budget)?),
         Call::Draw => line(&super::draw(languages, &parse(request)?, budget)?),
         Call::Step => line(&super::step(languages, &parse(request)?, budget)?),

@@ -1,8 +1,8 @@
-//! The calls for parameterized models: `explain`, `certify` and `grow`.
+//! The calls for parameterized models: `explain`, `formula`, `certify` and `grow`.
 
 use paramcheck_driver::{self as driver, text};
 use paramcheck_interface::{
-    Certified, Explanation, Failure, Grown, Growth, Needs, Options, Picture, Selection,
+    About, Certified, Explanation, Failure, Grown, Growth, Needs, Options, Picture, Selection,
 };
 use paramcheck_picture::MAX_COMPONENTS;
 use paramcheck_text::limits::Budget;
@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use super::subject::{Subject, size_of};
 use super::{InstanceChoice, Languages, ModelText, at_most};
 
-/// The request of the call `explain`.
+/// The request of the calls `explain` and `formula`.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ExplainRequest {
@@ -21,7 +21,7 @@ pub struct ExplainRequest {
     pub model: ModelText,
     /// The name of a property.
     pub property: String,
-    /// The instance in which the invariants are shown.
+    /// The instance in which the invariants or the runs are shown.
     #[serde(default)]
     pub instance: InstanceChoice,
 }
@@ -46,6 +46,49 @@ pub fn explain(
     // An interrupted search may have found different invariants from the ones already on the page.
     budget.check()?;
     family.explain(&result, &shown, true, budget)
+}
+
+/// The encoding of a safety property in WSkS.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct Encoding {
+    /// The path automata, and their runs in an instance.
+    pub pictures: Vec<Picture>,
+    /// The number of components of that instance.
+    pub size: Option<usize>,
+    /// The formula, as `emit --as formula` prints it.
+    pub formula: Option<String>,
+    /// The reason why the property has no formula, if `formula` is absent.
+    pub missing: Option<String>,
+}
+
+/// Returns the path automata of a model, and the formula of a property.
+///
+/// # Errors
+/// The model has errors or no rewriting rules, or the property or instance does not exist.
+pub fn formula(
+    languages: Languages<'_>,
+    request: &ExplainRequest,
+    budget: &Budget,
+) -> Result<Encoding, Failure> {
+    let subject = Subject::read(languages, &request.model, budget)?;
+    let Some(paths) = subject.info.pictures.iter().find(|output| output.needs == Needs::ModelOrInstance)
+    else {
+        return Err(Failure::unsupported("this model has no rewriting rules", "use a rewriting system"));
+    };
+
+    let about = About { properties: &[subject.find(&request.property)?], ..About::default() };
+    let emitted = subject.model.emit("formula", &about, budget);
+    let missing = emitted.as_ref().err().map(ToString::to_string);
+    let formula = emitted.ok().map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
+
+    subject.with_system(&request.instance.selection()?, budget, |instance| {
+        let drawn = [("path automata", &*subject.model), ("runs", instance)];
+        let pictures = drawn.map(|(title, model)| {
+            Picture::new(title, title, model.draw(paths.name, &About::default(), budget))
+        });
+        Ok(Encoding { pictures: pictures.into(), size: size_of(instance), formula, missing })
+    })
 }
 
 /// The request of the call `certify`.

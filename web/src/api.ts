@@ -69,9 +69,9 @@ export type Calls = {
     };
   };
   explain: {
-    /** The request of the call `explain`. */
+    /** The request of the calls `explain` and `formula`. */
     request: {
-      /** The instance in which the invariants are shown. */
+      /** The instance in which the invariants or the runs are shown. */
       instance?: InstanceChoice;
       /** The model. */
       model: ModelText;
@@ -79,6 +79,28 @@ export type Calls = {
       property: string;
     };
     response: Explanation;
+  };
+  formula: {
+    /** The request of the calls `explain` and `formula`. */
+    request: {
+      /** The instance in which the invariants or the runs are shown. */
+      instance?: InstanceChoice;
+      /** The model. */
+      model: ModelText;
+      /** The name of a property. */
+      property: string;
+    };
+    /** The encoding of a safety property in WSkS. */
+    response: {
+      /** The formula, as `emit --as formula` prints it. */
+      formula: string | null;
+      /** The reason why the property has no formula, if `formula` is absent. */
+      missing: string | null;
+      /** The path automata, and their runs in an instance. */
+      pictures: Array<Picture>;
+      /** The number of components of that instance. */
+      size: number | null;
+    };
   };
   gallery: {
     request: Record<string, unknown>;
@@ -239,12 +261,30 @@ export type CheckResult = ({
 export type Crosscheck = {
   /** One comparison for each result. */
   comparisons: Array<{
-    /** Whether the verdicts are consistent. An inconsistency is a bug in paramcheck. */
-    agrees: boolean;
+    /** Whether the verdicts are consistent; absent if nothing could have contradicted `verdict`. An inconsistency is a bug in paramcheck. */
+    agrees: boolean | null;
     /** The verdict of the exploration for each explored size; absent for a size without instances. */
     by_size: Array<Verdict | null>;
+    /** The verdicts of each engine that ran the sequential emulation of the instances. */
+    emulations: Array<{
+      /** The verdict for each explored size; absent for a size without instances. */
+      by_size: Array<Verdict | null>;
+      /** The engine's name, or `emulation` for the default choice of built-in engines. */
+      engine: string;
+      /** The reason for the first unknown verdict. The engine is not run on later instances. */
+      unknown: Unknown | null;
+    }>;
     /** The property's name. */
     property: string;
+    /** The verdict of each engine for all sizes. */
+    provers: Array<{
+      /** The engine's name. */
+      engine: string;
+      /** The reason, if the verdict is unknown. */
+      unknown: Unknown | null;
+      /** Its verdict. */
+      verdict: Verdict;
+    }>;
     /** The outcome of the comparison, as a phrase. */
     text: string;
     /** The verdict for all sizes. */
@@ -252,6 +292,15 @@ export type Crosscheck = {
   }>;
   /** The limit that stopped the exploration, if any. */
   incomplete: Unknown | null;
+  /** The comparison of a lowered rewriting system with an interpreter of its text; absent if a limit stopped it. */
+  lowering: {
+    /** Whether they agree in all compared states; absent if there are none. A mismatch is a bug in paramcheck. */
+    agrees: boolean | null;
+    /** The extent of the comparison, or the mismatch with its state. */
+    text: string;
+  } | null;
+  /** The actions, transitions and ports that are not enabled in any explored state of a rewriting system. */
+  never_fired: Array<string>;
   /** The sizes that were explored completely, in ascending order. */
   sizes: Array<{
     /** The number of instances, as a decimal string. */
@@ -263,8 +312,8 @@ export type Crosscheck = {
   }>;
   /** The validation of the translations; absent if a limit stopped it, or the model has no translation. */
   validation: {
-    /** Whether they agree in all compared states. A mismatch is a bug in paramcheck. */
-    agrees: boolean;
+    /** Whether they agree in all compared states; absent if there are none. A mismatch is a bug in paramcheck. */
+    agrees: boolean | null;
     /** The extent of the comparison, or the mismatch with its state. */
     text: string;
   } | null;
@@ -340,12 +389,30 @@ export type Document = {
   crosschecks?: Array<{
     /** One comparison for each result. */
     comparisons: Array<{
-      /** Whether the verdicts are consistent. An inconsistency is a bug in paramcheck. */
-      agrees: boolean;
+      /** Whether the verdicts are consistent; absent if nothing could have contradicted `verdict`. An inconsistency is a bug in paramcheck. */
+      agrees: boolean | null;
       /** The verdict of the exploration for each explored size; absent for a size without instances. */
       by_size: Array<Verdict | null>;
+      /** The verdicts of each engine that ran the sequential emulation of the instances. */
+      emulations: Array<{
+        /** The verdict for each explored size; absent for a size without instances. */
+        by_size: Array<Verdict | null>;
+        /** The engine's name, or `emulation` for the default choice of built-in engines. */
+        engine: string;
+        /** The reason for the first unknown verdict. The engine is not run on later instances. */
+        unknown: Unknown | null;
+      }>;
       /** The property's name. */
       property: string;
+      /** The verdict of each engine for all sizes. */
+      provers: Array<{
+        /** The engine's name. */
+        engine: string;
+        /** The reason, if the verdict is unknown. */
+        unknown: Unknown | null;
+        /** Its verdict. */
+        verdict: Verdict;
+      }>;
       /** The outcome of the comparison, as a phrase. */
       text: string;
       /** The verdict for all sizes. */
@@ -355,6 +422,15 @@ export type Document = {
     file: string;
     /** The limit that stopped the exploration, if any. */
     incomplete: Unknown | null;
+    /** The comparison of a lowered rewriting system with an interpreter of its text; absent if a limit stopped it. */
+    lowering: {
+      /** Whether they agree in all compared states; absent if there are none. A mismatch is a bug in paramcheck. */
+      agrees: boolean | null;
+      /** The extent of the comparison, or the mismatch with its state. */
+      text: string;
+    } | null;
+    /** The actions, transitions and ports that are not enabled in any explored state of a rewriting system. */
+    never_fired: Array<string>;
     /** The sizes that were explored completely, in ascending order. */
     sizes: Array<{
       /** The number of instances, as a decimal string. */
@@ -366,8 +442,8 @@ export type Document = {
     }>;
     /** The validation of the translations; absent if a limit stopped it, or the model has no translation. */
     validation: {
-      /** Whether they agree in all compared states. A mismatch is a bug in paramcheck. */
-      agrees: boolean;
+      /** Whether they agree in all compared states; absent if there are none. A mismatch is a bug in paramcheck. */
+      agrees: boolean | null;
       /** The extent of the comparison, or the mismatch with its state. */
       text: string;
     } | null;
@@ -805,7 +881,7 @@ export type Schedule = "any" | "round-robin" | "strict-turns";
 /** The systems and runs that a result covers. */
 export type Scope = ({
   /** The unverified assumption on which a proof depends, if any. */
-  assumption?: "no-overflow" | null;
+  assumption?: "no-overflow" | "initial-state" | null;
   /** The fairness assumption. If it is absent, the model's own fairness declarations apply. */
   fairness: Fairness | null;
   /** The maximum length of the runs in steps, if they are bounded. */

@@ -89,15 +89,27 @@ fn nothing_agrees_if_nothing_was_compared() {
 }
 
 #[test]
+fn nothing_holds_in_an_instance_with_a_runtime_error() {
+    let text = "var n: 0..1 = 0; component P { states a, b; init a; a -> b { n += 1; } } system many P;
+        invariant few = #b <= 1;";
+    let row =
+        &comparisons(&run_with(&["crosscheck", "-", "-p", "few", "--max-size", "2", "--json"], text))[0];
+    assert_eq!(row["agrees"], Value::Null);
+    assert_eq!(row["by_size"], serde_json::json!(["proved", "unknown"]));
+    assert_eq!(row["emulations"][0]["by_size"], row["by_size"]);
+}
+
+#[test]
 fn steps_that_never_fired_are_named() {
     let plain =
         "component P { states a, b; init a; a -go-> b; b -> a; } link all3(x) = <go(x) some go some go>;
         system many P by all3;";
     let with_action = format!("{plain} action reset(p: P) when p.state == b {{ p.state := a; }}");
     for (text, names) in [(plain, "`P: b -> a`, `P.go`"), (&with_action, "`P: b -> a`, `reset`, `P.go`")] {
-        let up_to = |size| run_with(&["crosscheck", "-", "--max-size", size], text).output_beside_warnings(0);
+        let up_to = |size| run_with(&["crosscheck", "-", "--max-size", size], text).output;
         assert!(up_to("2").contains(&format!("untested    {names} never fired")), "{}", up_to("2"));
-        assert!(!up_to("3").contains("never fired"));
+        let larger = up_to("3");
+        assert!(larger.contains("agrees") && !larger.contains("never fired"), "{larger}");
     }
 }
 
@@ -124,7 +136,9 @@ fn slow_table_1_agrees_with_mona_and_spin() {
     assert_eq!(models.len(), 13);
     for model in models {
         let path = format!("{folder}/{model}");
-        let arguments = ["crosscheck", &path, "--max-size", "6", "--engine", "direct,mona,spin", "--json"];
+        // The smallest counterexample of this model is larger than the others.
+        let size = if model == "tree-linked-leaves-generic.rws" { "8" } else { "6" };
+        let arguments = ["crosscheck", &path, "--max-size", size, "--engine", "direct,mona,spin", "--json"];
         for row in comparisons(&run_with_all(&arguments)) {
             assert_eq!([engines(&row["provers"]), engines(&row["emulations"])], ["direct,mona", "spin"]);
             assert_eq!(row["agrees"], true, "{model}: {row}");

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::path::Path;
-use std::process::Command;
+use std::process::{Command, Stdio};
 
 use paramcheck_test_support::corpus;
 use serde_json::{Value, json};
@@ -29,7 +29,7 @@ fn case(name: &str) -> String {
 fn certify(model: &str, certificate: &str) -> [Run; 2] {
     let program = Path::new(env!("CARGO_BIN_EXE_paramcheck")).with_file_name("paramcheck-certify");
     let mut standalone = Command::new(program);
-    standalone.args([model, certificate]);
+    standalone.args([model, certificate]).stdout(Stdio::piped()).stderr(Stdio::piped());
     let runs = [run(&["certify", model, certificate]), finish(standalone)];
     assert_eq!(runs[0].code, runs[1].code, "{runs:?}");
     runs
@@ -173,7 +173,7 @@ fn accepted_kinds(model: &str, folder: &Path) -> Vec<String> {
     let listed: Value = serde_json::from_str(&run(&[model, "--list", "--json"]).output).unwrap();
     let path = file(folder, "proof.json", "");
     let mut kinds = Vec::new();
-    for property in listed["properties"].as_array().into_iter().flatten() {
+    for property in listed["files"][0]["properties"].as_array().into_iter().flatten() {
         let name = property["property"].as_str().unwrap();
         if run(&[model, "-p", name, "--max-states", "3000", "--certificate", &path]).code == 0 {
             let [accepted, _] = certify(model, &path);

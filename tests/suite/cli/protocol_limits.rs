@@ -105,5 +105,10 @@ fn instances_that_are_too_large_to_search_are_not_said_to_lack_initial_states() 
     let rules = (0..10).map(|level| format!("L{}() <- (L{level}(), L{level}());", level + 1)).join(" ");
     let text = format!("component P {{ var on: bool = any; }} L0() <- new x . (P(x)); {rules} system L10;");
     let run = run_with(&["-", "--language", "rewriting", "--quiet"], text);
-    assert!(run.code == 3 && !run.output.contains("proved  "), "{run:?}");
+    assert!(
+        run.code == 3
+            && run.output.starts_with("unknown   deadlock")
+            && !run.errors.contains("initial state"),
+        "{run:?}"
+    );
 }

@@ -75,6 +75,7 @@ fn problems(root: &Value, schema: &Value, value: &Value, place: &str) -> Vec<Str
                     true
                 }
             }
+            "uniqueItems" => itertools::Itertools::all_unique(&mut value.as_array().into_iter().flatten()),
             "oneOf" => alternatives(root, wanted, value, place).filter(|found| found.is_empty()).count() == 1,
             "anyOf" => alternatives(root, wanted, value, place).any(|found| found.is_empty()),
             other => panic!("the schema uses `{other}`, which is not known here"),

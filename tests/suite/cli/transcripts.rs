@@ -281,6 +281,19 @@ console_blocks! {
 }
 
 #[test]
+#[ignore = "runs MONA and Spin"]
+fn the_workflow_guide_shows_the_output_of_other_programs() {
+    let place = scratch_folder("workflow-with-other-programs");
+    let lines = lines_of("docs/guides/workflow.md");
+    let calls: Vec<_> = calls(&lines).into_iter().filter(|call| !is_ours(&call.command)).collect();
+    assert!(calls.len() >= 2);
+    for call in calls {
+        let printed = execute(&call.command, &place, false);
+        assert!(agrees(&lines[call.output], &printed), "$ {}\n{}", call.command, printed.join("\n"));
+    }
+}
+
+#[test]
 fn commands_are_found_and_each_slow_one_exists() {
     let commands_of = |page: String| calls(&lines_of(&page)).into_iter().map(|call| call.command);
     let commands: Vec<String> = pages().into_iter().flat_map(commands_of).collect();

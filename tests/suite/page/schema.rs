@@ -43,6 +43,7 @@ fn schema() -> Value {
         "model": types.call::<page::ModelRequest, page::Overview>(),
         "check": types.call::<page::CheckRequest, page::StreamEvent>(),
         "explain": types.call::<page::ExplainRequest, Explanation>(),
+        "formula": types.call::<page::ExplainRequest, page::Encoding>(),
         "certify": types.call::<page::CertifyRequest, page::Certification>(),
         "draw": types.call::<page::DrawRequest, page::Drawing>(),
         "step": types.call::<page::StepRequest, page::StepResponse>(),

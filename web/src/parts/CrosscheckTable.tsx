@@ -52,7 +52,11 @@ export function CrosscheckTable({ crosscheck }: { crosscheck: Crosscheck }) {
   );
 }
 
-function Summary({ crosscheck: { comparisons, lowering, validation, incomplete } }: { crosscheck: Crosscheck }) {
+function Summary({
+  crosscheck: { comparisons, lowering, validation, incomplete },
+}: {
+  crosscheck: Crosscheck;
+}) {
   const disputed = comparisons.filter((row) => row.agrees === false).map((row) => row.property);
   if (lowering?.agrees === false || validation?.agrees === false) disputed.push("a translation");
   const isCompared = comparisons.some((row) => row.agrees);

@@ -10,6 +10,7 @@ import { Figures } from "../picture/Figure";
 import { useLoad, useStateOf } from "../util/hooks";
 import { Compare, type Version } from "./Compare";
 import { Crosscheck } from "./Crosscheck";
+import { Formula } from "./Formula";
 import { Grow, OPEN } from "./Grow";
 import { Pictures } from "./Pictures";
 import { Simulator } from "./Simulator";
@@ -17,7 +18,7 @@ import { Status } from "./Status";
 import { START, type Simulation } from "./useSimulation";
 import { Verdicts } from "./Verdicts";
 
-const NAMES = ["Verdicts", "Pictures", "Simulate", "Grow", "Cross-check", "Compare"] as const;
+const NAMES = ["Verdicts", "Pictures", "Simulate", "Grow", "Formula", "Cross-check", "Compare"] as const;
 
 /** After an edit, pictures are delayed so that the verdicts come first. */
 const PICTURES_DELAY_MS = 250;
@@ -61,6 +62,7 @@ export function Screens({
     setScreen("Simulate");
   }
 
+  const safety = about?.properties.filter(({ kind }) => kind === "error" || kind === "invariant") ?? [];
   const views = {
     Verdicts: (
       <>
@@ -82,10 +84,11 @@ export function Screens({
     Pictures: <Pictures model={model} sizes={sizes} />,
     Simulate: <Simulator model={model} sizes={sizes} simulation={simulation} onSimulation={setSimulation} />,
     Grow: <Grow model={model} tree={tree} onTree={setTree} onSimulate={simulate} />,
+    Formula: <Formula model={model} properties={safety.map(({ property }) => property)} sizes={sizes} />,
     "Cross-check": <Crosscheck model={model} sizes={sizes} />,
     Compare: <Compare model={model} results={results} models={models} before={before} onBefore={setBefore} />,
   };
-  const names = NAMES.filter((name) => name !== "Grow" || about?.is_parameterized);
+  const names = NAMES.filter((name) => name !== "Grow" || about?.is_parameterized).filter((name) => name !== "Formula" || about?.language === "rewriting");
   return (
     <div ref={box}>
       <Status results={results} />

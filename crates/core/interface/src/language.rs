@@ -189,6 +189,8 @@ pub enum Needs {
     Nothing,
     /// A single system. For a [`Family`](crate::Family), an instance must be selected.
     Instance,
+    /// The model, or an instance if one is selected.
+    ModelOrInstance,
     /// A trace, in [`About::trace`](crate::About::trace).
     Trace,
     /// A result, in [`About::result`](crate::About::result).

@@ -35,6 +35,7 @@ mod suite {
     mod naive;
     mod network;
     mod never;
+    mod paths;
     mod picture;
     mod program;
     mod protocols;

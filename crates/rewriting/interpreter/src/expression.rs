@@ -275,6 +275,7 @@ impl<'a, 's> Scope<'a, 's> {
         let first = term.component.as_ref().unwrap_or(&term.state);
         let members = match (self.declared(text(first)).transpose()?, &term.component) {
             (Some(Value::Set(members)), None) => members,
+            (Some(Value::None), Some(_)) if self.interpreter.has_empty_type() => return Err(deferred_fault()),
             (Some(base @ (Value::Record(_) | Value::Component(_) | Value::None)), Some(_)) => {
                 self.field(base, text(&term.state))?.members()?
             }

@@ -192,6 +192,11 @@ impl<'a> Interpreter<'a> {
         Ok(())
     }
 
+    /// Whether some component type has no component, so that a set may have no possible member.
+    pub(crate) fn has_empty_type(&self) -> bool {
+        self.declarations.components.keys().any(|ty| self.architecture.of_type(ty).next().is_none())
+    }
+
     pub(crate) fn has(&self, variable: Variable<'a>) -> bool {
         self.variables.contains_key(&variable)
     }

@@ -208,10 +208,12 @@ impl<'a> Scope<'a, '_> {
 
     fn execute(&mut self, statement: &'a StatementKind, writes: &mut Vec<Write<'a>>) -> Outcome<()> {
         match statement {
-            StatementKind::Assign(sides) => {
-                let place = self.place(&sides[0])?;
-                self.assign(place, &sides[1], writes)
-            }
+            StatementKind::Assign(sides) => match self.place(&sides[0]) {
+                Err(Halt::Fault) if self.interpreter.has_empty_type() && self.may_be_compound(&sides[0]) => {
+                    Err(deferred_fault())
+                }
+                place => self.assign(place?, &sides[1], writes),
+            },
             StatementKind::Update(operator, sides) => {
                 let operand = self.value(&sides[1])?;
                 let inserts = *operator == Arithmetic::Add && operand != Value::Set(BTreeSet::new());

@@ -26,19 +26,16 @@ pub fn mona(query: &Query, heading: &str) -> Result<String, PrintError> {
     Ok(text)
 }
 
-/// Prints the query in mathematical notation: the meaning of its free variables, the definitions, and the
-/// formula.
+/// Prints the query in mathematical notation: the formula, `heading`, the meaning of the variables, and the definitions.
 pub fn formula(query: &Query, heading: &str) -> String {
-    let mut text = lines("// ", heading);
-    text += "\
-// Unsatisfiable: no instance has such a marking, so none reaches one. Satisfiable: some instance has one,
-// which it may or may not reach.
+    let mut legend = format!("\n{}", lines("// ", heading));
+    legend += "\
+// If the formula is unsatisfiable, no instance reaches the error. A solution may or may not be reachable.
 
+// x is a node of the rewriting tree, x.1 its first child, and ε the root. Y is a set of places, in the form of X.
 ";
     for &variable in query.store.free_variables(query.formula) {
-        let what = format!("{}: {}", query.store.name(variable), query.describe(variable));
-        text += &lines("// ", &what);
+        legend += &lines("// ", &format!("{}: {}", query.store.name(variable), query.describe(variable)));
     }
-    text += &print::mathematics(&query.store, query.formula, &query.definitions);
-    text
+    print::annotated(&query.store, query.formula, &query.definitions, &legend)
 }

@@ -17,9 +17,7 @@
 use paramcheck_rewriting_invariants::firing::InteractionFiring;
 use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
-use paramcheck_rewriting_model::rule::{
-    InstanceAtom, InteractionId, PredicateAtom, PredicateId, Rule, RuleId, VariableId,
-};
+use paramcheck_rewriting_model::rule::{InstanceAtom, InteractionId, PredicateId, Rule, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::Idx;
 use rustc_hash::FxHashMap;
@@ -27,6 +25,7 @@ use rustc_hash::FxHashMap;
 use crate::flow::{Firing, Firings, firings};
 use crate::formula::{FormulaId, NodeVariable, Store, TermId};
 use crate::normalize::Normalized;
+use crate::paths::PathAutomata;
 use crate::print::Definition;
 use crate::tracks::{Places, Tracks, child_number, instances};
 
@@ -40,7 +39,7 @@ mod quantified_interaction;
 mod structure;
 mod tree;
 
-use binding::{Closure, Label, LabelKey};
+use binding::{Closure, Label, Parameter, Property};
 
 /// The maximum number of firings.
 pub(crate) const MAX_FIRINGS: usize = 5_000;
@@ -90,6 +89,8 @@ pub struct Encoder<'a> {
     pub theta: Places,
     /// The transitions of the system.
     pub firings: Firings,
+    /// The path automata of the system.
+    pub paths: PathAutomata,
     /// The node variable of local formulas.
     x: NodeVariable,
     node: TermId,
@@ -98,8 +99,8 @@ pub struct Encoder<'a> {
     rtree: Option<FormulaId>,
     mark: Option<FormulaId>,
     choices: Option<FormulaId>,
-    closures: FxHashMap<(PredicateId, usize, Vec<TypeId>), std::rc::Rc<Closure>>,
-    bindings: FxHashMap<LabelKey, Label>,
+    closures: FxHashMap<(Parameter, Vec<TypeId>), std::rc::Rc<Closure>>,
+    bindings: FxHashMap<(Property, Parameter), Label>,
     casts: FxHashMap<(RuleId, InteractionId), cast::Cast>,
 }
 
@@ -135,6 +136,7 @@ impl<'a> Encoder<'a> {
             tracks,
             theta,
             firings,
+            paths: PathAutomata::new(system),
             x,
             node,
             counted: Vec::new(),
@@ -177,14 +179,24 @@ impl<'a> Encoder<'a> {
     }
 
     /// Names a subformula for readers.
-    fn define(
+    pub(crate) fn define(
         &mut self,
         formula: FormulaId,
         name: impl Into<String>,
         comment: impl Into<String>,
     ) -> FormulaId {
-        self.definitions.push(Definition { formula, name: name.into(), comment: comment.into() });
+        self.definitions.push(Definition {
+            formula,
+            name: name.into(),
+            comment: comment.into(),
+            is_optional: false,
+        });
         formula
+    }
+
+    /// Names a subformula, in case it is too large to be repeated.
+    fn define_if_shared(&mut self, formula: FormulaId, name: String, comment: &str) {
+        self.definitions.push(Definition { formula, name, comment: comment.to_owned(), is_optional: true });
     }
 
     /// A name and a description of a firing: `Ring_1_1`, `out(y2) in(y1) of Ring.1 (Node: busy -> idle, …)`.
@@ -235,16 +247,6 @@ impl<'a> Encoder<'a> {
     /// All instance atoms: rule, number in the rule, atom.
     fn instances(&self) -> Vec<(RuleId, usize, &'a InstanceAtom)> {
         instances(self.system, &self.rules()).collect()
-    }
-
-    /// All predicate atoms: rule, number in the rule, atom.
-    fn calls(&self) -> Vec<(RuleId, usize, &'a PredicateAtom)> {
-        self.rules()
-            .into_iter()
-            .flat_map(|id| {
-                self.system.rules[id].predicate_atoms().enumerate().map(move |(c, atom)| (id, c, atom))
-            })
-            .collect()
     }
 
     /// The rules whose j-th component has a state number s.

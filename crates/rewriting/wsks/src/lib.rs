@@ -4,7 +4,8 @@
 //! The input is a system, an error and kinds of invariants. The output is a formula, which is printed ([`emit`]) or
 //! decided by MONA ([`engine`], [`mona`]). [`formula`] represents formulas, [`mod@print`] prints them, and
 //! [`simplify`] simplifies them with e-graphs. [`normalize`] turns rewriting trees into words or binary trees, and
-//! [`flow`] lists their transitions. [`encoding`] has one function per definition of the paper,
+//! [`flow`] lists their transitions. The automata of [`paths`] connect variables to components.
+//! [`encoding`] has one function per definition of the paper,
 //! [`query`](mod@query) combines them, and [`tracks`] decodes a model of the formula as an instance with a marking.
 //!
 //! Other crates contain MONA itself (`mona-sys`), the order of the queries (`invariants`) and the handling of
@@ -39,6 +40,7 @@ pub mod flow;
 pub mod formula;
 pub mod mona;
 pub mod normalize;
+pub mod paths;
 pub mod print;
 pub mod query;
 pub mod simplify;

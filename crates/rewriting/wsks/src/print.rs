@@ -1,9 +1,9 @@
 //! Prints formulas, in mathematical notation or in MONA's syntax.
 //!
-//! The output is linear in the number of distinct subformulas. A large subformula that occurs more than once
-//! becomes a definition (a MONA `pred`) before its first use, as does each subformula that the caller names
-//! ([`Definition`]). Free variables of the whole formula are global, so a definition takes only the enclosing
-//! bound variables as arguments.
+//! Each subformula that the caller names ([`Definition`]) becomes a definition, or a MONA `pred`. So does a very large
+//! subformula that occurs more than once, which keeps the output linear in the number of distinct subformulas. Free
+//! variables of the whole formula are global, so a definition takes only the enclosing bound variables as arguments.
+//! MONA needs a definition before its first use; people read from the top down.
 //!
 //! MONA compiles the body of a `pred` for every call, but reuses the result for calls that differ only by an
 //! order-preserving renaming of variables. Definitions therefore cost nothing, and save parsing time.
@@ -21,7 +21,7 @@ mod names;
 use names::Names;
 
 /// Subformulas below this number of symbols are repeated rather than defined.
-const SMALLEST_SHARED: u64 = 12;
+const SMALLEST_SHARED: u64 = 200;
 /// The maximum number of arguments that are printed in a summary.
 const BRIEF_ARGUMENTS: usize = 3;
 /// Lines are broken beyond this many characters.
@@ -36,6 +36,8 @@ pub struct Definition {
     pub name: String,
     /// Its meaning, in a line or several.
     pub(crate) comment: String,
+    /// Whether it is defined only if it is too large to be repeated.
+    pub(crate) is_optional: bool,
 }
 
 /// The syntax of the output.
@@ -62,9 +64,25 @@ pub enum PrintError {
     },
 }
 
-/// The formula in mathematical notation, its definitions first.
+/// The formula in mathematical notation, followed by its definitions.
 pub fn mathematics(store: &Store, formula: FormulaId, definitions: &[Definition]) -> String {
-    Printer::new(store, formula, definitions, Notation::Mathematics).print(|_| String::new())
+    annotated(store, formula, definitions, "")
+}
+
+/// Like [`mathematics`], with a `legend` between the formula and its definitions.
+pub(crate) fn annotated(
+    store: &Store,
+    formula: FormulaId,
+    definitions: &[Definition],
+    legend: &str,
+) -> String {
+    let mut printer = Printer::new(store, formula, definitions, Notation::Mathematics);
+    printer.overview();
+    printer.out += legend;
+    for part in printer.top_down() {
+        printer.definition(part);
+    }
+    printer.out
 }
 
 /// A program for MONA that decides whether the formula is satisfiable: `ws1s` where `kappa` is 1, `ws2s`
@@ -94,7 +112,7 @@ pub fn mona(
             }
         }
     }
-    Ok(Printer::new(store, formula, definitions, Notation::Mona(kappa)).print(describe))
+    Ok(Printer::new(store, formula, definitions, Notation::Mona(kappa)).program(kappa, describe))
 }
 
 /// Subformulas on one line each, in mathematical notation, for lists of them.
@@ -164,7 +182,7 @@ impl<'a> Printer<'a> {
     fn new(store: &'a Store, root: FormulaId, definitions: &[Definition], notation: Notation) -> Self {
         let mut printer = Printer::unprepared(store, root, notation);
         printer.define_named(definitions);
-        printer.define_shared();
+        printer.define_shared(definitions);
         printer.measure();
         printer
     }
@@ -207,47 +225,88 @@ impl<'a> Printer<'a> {
     /// Turns the subformulas that the caller named into definitions.
     fn define_named(&mut self, definitions: &[Definition]) {
         let present: FxHashSet<FormulaId> = self.parts.iter().copied().collect();
-        for definition in definitions {
+        for definition in definitions.iter().filter(|definition| !definition.is_optional) {
             let is_whole = definition.formula == self.root;
             let is_constant = self.store.free_variables(definition.formula).is_empty();
             if present.contains(&definition.formula) && !is_whole && !is_constant {
-                let name = self.names.fresh(&definition.name);
-                self.defined.entry(definition.formula).or_insert((name, definition.comment.clone()));
+                self.define(definition.formula, &definition.name, &definition.comment);
             }
         }
     }
 
+    fn define(&mut self, part: FormulaId, name: &str, comment: &str) {
+        self.defined.entry(part).or_insert_with(|| (self.names.fresh(name), comment.to_owned()));
+    }
+
     /// Turns large subformulas that occur more than once into definitions.
-    fn define_shared(&mut self) {
-        let mut uses: FxHashMap<FormulaId, usize> = FxHashMap::default();
-        let mut symbols: FxHashMap<FormulaId, u64> = FxHashMap::default();
-        for &part in &self.parts {
-            let formula = self.store.get(part);
-            let mut size = 1_u64;
-            for inner in formula.parts() {
-                *uses.entry(*inner).or_default() += 1;
-                size = size.saturating_add(symbols[inner]);
-            }
-            symbols.insert(part, size);
+    fn define_shared(&mut self, definitions: &[Definition]) {
+        let store = self.store;
+        let named: FxHashMap<_, _> =
+            definitions.iter().map(|definition| (definition.formula, definition)).collect();
+        let uses = self.parts.iter().flat_map(|part| store.get(*part).parts()).counts();
+
+        // A subformula without a name of its own is named after the definition that contains it.
+        let mut owners = FxHashMap::from_iter([(self.root, "formula")]);
+        for part in self.parts.iter().rev() {
+            let owner = named.get(part).filter(|own| !own.is_optional).map_or(owners[part], |own| &own.name);
+            owners.extend(store.get(*part).parts().iter().map(|inner| (*inner, owner)));
         }
-        let mut number = 0;
-        for &part in &self.parts {
-            let is_shared =
-                uses.get(&part).is_some_and(|&count| count > 1) && symbols[&part] >= SMALLEST_SHARED;
-            if is_shared && !self.defined.contains_key(&part) {
-                number += 1;
-                let name = self.names.fresh(&format!("part{number}"));
-                self.defined.insert(part, (name, String::new()));
+
+        let mut symbols: FxHashMap<FormulaId, u64> = FxHashMap::default();
+        for part in self.parts.clone() {
+            let owner = owners[&part];
+            let size = 1 + store.get(part).parts().iter().map(|inner| symbols[inner]).sum::<u64>();
+            if size >= SMALLEST_SHARED && uses.get(&part).is_some_and(|count| *count > 1) {
+                match named.get(&part) {
+                    Some(definition) => self.define(part, &definition.name, &definition.comment),
+                    None => self.define(part, &format!("case_of_{owner}"), "This case occurs several times."),
+                }
             }
-            // MONA has no ∃₁: its body is named, to be used twice.
-            if let (Formula::ExistsOneNode(_, inner), Notation::Mona(_)) =
-                (self.store.get(part), self.notation)
-                && !self.defined.contains_key(inner)
-            {
-                number += 1;
-                let name = self.names.fresh(&format!("part{number}"));
-                self.defined.insert(*inner, (name, String::new()));
+            symbols.insert(part, if self.defined.contains_key(&part) { 1 } else { size });
+
+            // MONA has no ∃₁, so its body is used twice.
+            if let (Formula::ExistsOneNode(_, body), Notation::Mona(_)) = (store.get(part), self.notation) {
+                self.define(*body, &format!("unique_in_{owner}"), "Exactly one node must satisfy this.");
             }
+        }
+    }
+
+    /// Returns the definitions in breadth-first order of their uses.
+    fn top_down(&self) -> Vec<FormulaId> {
+        let mut order = vec![self.root];
+        let mut seen = FxHashSet::default();
+        let mut next = 0;
+        while let Some(&whole) = order.get(next) {
+            next += 1;
+            let mut open = self.store.get(whole).parts().iter().rev().collect_vec();
+            while let Some(&part) = open.pop() {
+                if !seen.insert(part) {
+                    continue;
+                } else if self.defined.contains_key(&part) {
+                    order.push(part);
+                } else {
+                    open.extend(self.store.get(part).parts().iter().rev());
+                }
+            }
+        }
+        order.split_off(1)
+    }
+
+    /// Prints the whole formula. If it is a conjunction of definitions, each gets a line with its meaning.
+    fn overview(&mut self) {
+        let conjuncts = match self.store.get(self.root) {
+            Formula::And(parts) if parts.iter().all(|part| self.defined.contains_key(part)) => parts,
+            _ => {
+                self.formula(self.root, 0);
+                return self.out.push('\n');
+            }
+        };
+
+        for (position, part) in conjuncts.iter().enumerate() {
+            let (name, comment) = &self.defined[part];
+            let sign = if position == 0 { ' ' } else { '∧' };
+            let call = self.call(*part, name, None);
+            let _ = writeln!(self.out, "{sign} {call:18} // {}", brief_line(comment));
         }
     }
 
@@ -268,26 +327,23 @@ impl<'a> Printer<'a> {
         }
     }
 
-    fn print(mut self, describe: impl Fn(Variable) -> String) -> String {
-        if let Notation::Mona(kappa) = self.notation {
-            self.out += if kappa == 1 { "ws1s;\n" } else { "ws2s;\n" };
-            self.out.push('\n');
-            for &variable in self.store.free_variables(self.root) {
-                let order = if matches!(variable, Variable::Node(_)) { 1 } else { 2 };
-                let about = describe(variable);
-                let about = if about.is_empty() { about } else { format!(" # {}", brief_line(&about)) };
-                let _ = writeln!(self.out, "var{order} {};{about}", self.names.of(variable));
-            }
+    fn program(mut self, kappa: u8, describe: impl Fn(Variable) -> String) -> String {
+        self.out += if kappa == 1 { "ws1s;\n\n" } else { "ws2s;\n\n" };
+        for &variable in self.store.free_variables(self.root) {
+            let order = if matches!(variable, Variable::Node(_)) { 1 } else { 2 };
+            let about = describe(variable);
+            let about = if about.is_empty() { about } else { format!(" # {}", brief_line(&about)) };
+            let _ = writeln!(self.out, "var{order} {};{about}", self.names.of(variable));
         }
-        let defined: Vec<_> =
-            self.parts.iter().copied().filter(|part| self.defined.contains_key(part)).collect();
+
+        let defined = self.parts.iter().copied().filter(|part| self.defined.contains_key(part)).collect_vec();
         for part in defined {
             self.definition(part);
         }
+
         self.out.push('\n');
         self.formula(self.root, 0);
-        self.out += if matches!(self.notation, Notation::Mona(_)) { ";\n" } else { "\n" };
-        self.out
+        self.out + ";\n"
     }
 
     fn definition(&mut self, part: FormulaId) {

@@ -55,10 +55,11 @@ pub fn query(
     let normalized = normalize(system);
     let mut encoder = Encoder::new(&normalized, dropped)?;
     let mut parts = vec![encoder.rtree(), encoder.choices(), encoder.mark(), encoder.dropped_disabled()];
-    parts.push(match goal {
+    let error = match goal {
         Goal::Error(error) => encoder.error(error)?,
         Goal::Enabled(firing) => encoder.fires(firing),
-    });
+    };
+    parts.push(encoder.define(error, "error", "X satisfies the error condition."));
     for &kind in kinds {
         parts.push(encoder.in_invariant(kind)?);
     }

@@ -20,7 +20,7 @@ use super::certificate::{Evidence, Premises};
 use super::model::RewritingModel;
 
 /// The claim of a proof that lacks one of `fault`.
-const UP_TO_FAULT: &str = "no violation up to the first runtime error";
+const UP_TO_FAULT: &str = "the property holds up to the first runtime error";
 
 /// A result as an engine returns it. A proof in it says nothing about runtime errors and initial states.
 #[derive(Clone)]
@@ -83,6 +83,7 @@ pub(super) fn conclude(
     if needs_fault {
         let fault = &fault.ok_or_else(|| Bug::new("a proof lacks the result for `fault`"))?.result;
         assert_eq!(fault.property.name, FAULT);
+        result.elapsed = result.elapsed.max(fault.elapsed);
         let Status::Proved { proof: premise } = &fault.status else { return Ok(up_to_fault(result, fault)) };
         assert_eq!(fault.scope.extent, result.scope.extent, "both proofs cover the same instances");
 
@@ -110,7 +111,7 @@ fn withdrawn(proved: CheckResult, unknown: Unknown) -> CheckResult {
 fn up_to_fault(proved: CheckResult, fault: &CheckResult) -> CheckResult {
     let (unknown, hint) = match &fault.status {
         Status::Violated { .. } => (
-            Unknown::new(Reason::RuntimeError, format!("{UP_TO_FAULT}, but one is reachable")),
+            Unknown::new(Reason::RuntimeError, format!("{UP_TO_FAULT}, and one is reachable")),
             "fix the runtime error first; to see its trace:",
         ),
         Status::Unknown { unknown } => (

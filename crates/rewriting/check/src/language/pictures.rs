@@ -9,6 +9,7 @@ mod architecture;
 mod dot;
 mod evidence;
 mod model;
+mod paths;
 mod repetitions;
 mod tree;
 mod valuation;
@@ -41,6 +42,11 @@ const ARCHITECTURE: Output = Output::new(
     "the components of an instance in one state, and their interactions",
 );
 const TREE: Output = Output::new("tree", Needs::Instance, "the rewriting tree of an instance");
+const PATHS: Output = Output::new(
+    "paths",
+    Needs::ModelOrInstance,
+    "the path automata, or their runs on the rewriting tree of an instance",
+);
 const PROOF: Output = Output::new("proof", Needs::CheckResult, "an invariant of a proof, in an instance");
 const LIMIT: Output = Output::new(
     "limit",
@@ -49,7 +55,7 @@ const LIMIT: Output = Output::new(
 );
 
 /// The pictures that [`draw`] supports.
-pub(super) const PICTURES: &[Output] = &[ARCHITECTURE, automata::OUTPUT, TREE, PROOF, LIMIT];
+pub(super) const PICTURES: &[Output] = &[ARCHITECTURE, automata::OUTPUT, TREE, PATHS, PROOF, LIMIT];
 
 /// The heading and the key of the box of the shared variables.
 pub(super) const SHARED: &str = "shared";
@@ -134,8 +140,13 @@ fn draw_scene(
             let scene = instance()?;
             let initial = instance()?.net.initial();
             let scene = if scene.valuation.is_some() { scene } else { Scene { marking: &initial, ..scene } };
-            Ok(if about.as_dot { dot::tree(scene) } else { tree::draw(scene, about.is_full)? })
+            Ok(if about.as_dot {
+                dot::tree(scene)
+            } else {
+                tree::draw(scene, about.is_full, &<_>::default())?
+            })
         }
+        "paths" => paths::draw(system, scene, about),
         "architecture" => draw_state(instance()?, error, about),
         "proof" | "limit" if about.as_dot => {
             Err(Failure::unsupported(format!("the picture `{picture}` has no DOT format"), "omit `--as dot`"))

@@ -3,13 +3,13 @@
 
 use std::fs;
 
+use paramcheck_rewriting_certificate::check;
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::check::rejection::Fault;
 use paramcheck_rewriting_certificate::data::{
     Certificate, Configuration, DroppedInteraction, ErrorState, Move, ParameterSet, Part, Place,
     PredicateSet, Proof, Refuting,
 };
-use paramcheck_rewriting_certificate::{check, data};
 use paramcheck_rewriting_engine::nets::sweep::Sweep;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_test_support::root;

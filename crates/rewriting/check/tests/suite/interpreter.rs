@@ -153,4 +153,14 @@ fn omissions_are_reported() {
         fair weak *; live it = a ~> b;";
     let omitted = compare(text, text, 10).unwrap().unwrap().omitted;
     assert_eq!(Vec::from_iter(omitted), ["fairness", "the set of initial states (too large)"]);
+
+    // Whether these steps follow `none` depends on the possible members of the set.
+    for step in ["{ o.s := {}; }", "{ o.s += {}; }", "when #o.s == 0;"] {
+        let text = format!(
+            "component A {{ var s: set of B = {{}}; }} component B {{}} var o: A? = none;
+            S() <- new x . A(x) | new x, y . (A(x), B(y)); action go() {step}"
+        );
+        let omitted = compare(&text, &text, 10).unwrap().unwrap().omitted;
+        assert_eq!(Vec::from_iter(omitted), ["runtime errors inside sets and records"]);
+    }
 }

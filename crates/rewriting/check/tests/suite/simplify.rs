@@ -183,7 +183,9 @@ fn names_stay_with_what_they_name() {
         used.map(|definition| definition.name.clone()).collect()
     };
     let after = names(&simplified);
-    for name in ["RTree", "mark", "DeadLock", "trapInv", "mutexInv", "siphonInv"] {
+    for name in
+        ["rewriting_tree", "marking", "deadlock", "trap_invariant", "mutex_invariant", "siphon_invariant"]
+    {
         assert!(after.iter().any(|other| other == name), "{name}: {after:?}");
     }
     assert!(after.len() * 2 > names(&plain).len(), "{after:?}");

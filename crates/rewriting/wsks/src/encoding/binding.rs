@@ -1,27 +1,29 @@
-//! Encodes "the component bound to variable v at node x is in θ" as a function along the path.
+//! Encodes "the component of the variable v at the node x has a property", by the [path automata](crate::paths).
 //!
-//! The paper runs a path automaton from x to the node that creates the component of v, and quantifies that
-//! node. Here nodes carry *bindings* instead. The set L_p contains the nodes whose p-th parameter is bound to
-//! a component with some *property*, such as having a type or having a given place in a tuple of sets.
+//! The paper quantifies a run from x to the node that creates the component. Here one family of sets describes all runs:
+//! L_p contains the nodes from whose p-th parameter the run ends at a component with the *property*, such as having a type
+//! or having a given place in a tuple of sets.
 //!
-//! A node's rule relates its parameters to those of its children and to the components it creates. The sets L
-//! are therefore a function of the tree and the tuple: ∃L and ∀L agree, and all constraints are local. An
-//! owned parameter takes its value from its own rule (the paper's ↓-moves), and a borrowed one from the
-//! parent's rule (↑-moves, up to the owner).
+//! Each transition becomes a local constraint: the property holds in its source if and only if it holds in its target. A
+//! final state tests the component itself. The automata are deterministic, so the sets are a function of the tree and the
+//! tuple, and ∃L and ∀L agree. A variable that is no parameter needs no set, since its only move is down to a parameter.
 //!
 //! Only parameters that are passed to each other are encoded together. They form a [`Closure`].
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use itertools::Itertools;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
-use paramcheck_rewriting_model::rule::{Ownership, PredicateId, RuleId, VariableId};
+use paramcheck_rewriting_model::rule::{PredicateId, RuleId, VariableId};
+use paramcheck_text::graph::reachable;
 use paramcheck_text::index::Idx;
 
 use crate::encoding::Encoder;
 use crate::encoding::cast::Group;
 use crate::flow::{Case, FiringMove};
 use crate::formula::{FormulaId, SetVariable, TermId};
+use crate::paths::{Direction, State, Transition};
 use crate::tracks::Places;
 
 /// A node, and the position of a component among those that it creates.
@@ -71,11 +73,16 @@ impl Property {
 /// Parameters that can be bound to one component of some types, connected by rules that pass it on.
 #[derive(Debug, PartialEq, Eq, Hash)]
 pub(super) struct Closure {
-    /// Predicate and position, ascending.
-    members: Vec<(PredicateId, usize)>,
+    /// The parameters, in ascending order.
+    members: Vec<Parameter>,
 }
 
-pub(super) type LabelKey = (Property, PredicateId, usize);
+/// A parameter of a predicate. The states that track it in the rules of that predicate share one set.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Parameter {
+    predicate: PredicateId,
+    position: usize,
+}
 
 /// The sets L of one property and closure, by the position of the parameter.
 #[derive(Clone, Debug)]
@@ -92,157 +99,123 @@ pub(super) struct Needed {
     links: Vec<FormulaId>,
 }
 
-/// The source of the component that a rule's variable is bound to.
-enum Source {
-    /// The rule's j-th instance atom, of this type.
-    Created(usize, TypeId),
-    /// The rule's c-th predicate atom owns it, at this position.
-    Below(usize, PredicateId, usize),
-    /// A borrowed parameter.
-    Above(PredicateId, usize),
-    /// No source. This does not occur in a well-formed system.
-    Nowhere,
-}
-
 impl Encoder<'_> {
-    fn source(&self, rule: RuleId, variable: VariableId) -> Source {
-        if let Some((j, atom)) = self.creator(rule, variable) {
-            return Source::Created(j, atom.component);
-        }
-        for (c, call) in self.rule(rule).predicate_atoms().enumerate() {
-            for (position, &argument) in call.arguments.iter().enumerate() {
-                if argument == variable && self.is_owned(call.predicate, position) {
-                    return Source::Below(c, call.predicate, position);
-                }
-            }
-        }
-        if variable.index() < self.rule(rule).parameter_count {
-            return Source::Above(self.rule(rule).head, variable.index());
-        }
-        Source::Nowhere
+    /// Returns the parameter that a state tracks, unless its variable is bound by `new`.
+    fn parameter(&self, state: State) -> Option<Parameter> {
+        let rule = self.rule(state.rule);
+        let position = state.variable.index();
+        (position < rule.parameter_count).then_some(Parameter { predicate: rule.head, position })
     }
 
-    fn is_owned(&self, predicate: PredicateId, position: usize) -> bool {
-        self.system.predicates[predicate]
-            .parameters
-            .get(position)
-            .is_some_and(|parameter| parameter.ownership == Ownership::Owned)
+    /// Returns the child to which a state moves down, if it does, and the parameter that it tracks there.
+    fn below(&self, state: State) -> Option<(usize, Parameter)> {
+        let transition =
+            self.paths.transitions(state).first().filter(|first| first.direction == Direction::Down)?;
+        Some((transition.child, self.parameter(transition.to)?))
     }
 
-    fn can_be(&self, predicate: PredicateId, position: usize, types: &[TypeId]) -> bool {
-        self.system.predicates[predicate]
-            .parameters
-            .get(position)
-            .is_some_and(|parameter| parameter.types.iter().any(|component| types.contains(component)))
-    }
-
-    /// The closure of a parameter for components of these types.
-    fn closure(&mut self, predicate: PredicateId, position: usize, types: &[TypeId]) -> Rc<Closure> {
-        let key = (predicate, position, types.to_vec());
-        if let Some(known) = self.closures.get(&key) {
+    /// Returns the closure of a parameter for components of these types.
+    fn closure(&mut self, start: Parameter, types: &[TypeId]) -> Rc<Closure> {
+        if let Some(known) = self.closures.get(&(start, types.to_vec())) {
             return Rc::clone(known);
         }
-        let mut edges: Vec<[(PredicateId, usize); 2]> = Vec::new();
-        for (rule, _, call) in self.calls() {
-            for (below, &argument) in call.arguments.iter().enumerate() {
-                let here = (call.predicate, below);
-                // The parameter whose label determines this one's, or vice versa.
-                let other = match self.source(rule, argument) {
-                    Source::Below(_, predicate, position) => (predicate, position),
-                    Source::Above(predicate, position) => (predicate, position),
-                    Source::Created(..) | Source::Nowhere => here,
-                };
-                edges.push([here, other]);
-                if argument.index() < self.rule(rule).parameter_count {
-                    edges.push([here, (self.rule(rule).head, argument.index())]);
-                }
-            }
-        }
-        let mut members = vec![(predicate, position)];
-        let mut next = 0;
-        while let Some(&member) = members.get(next) {
-            next += 1;
-            for edge in &edges {
-                for (one, two) in [(edge[0], edge[1]), (edge[1], edge[0])] {
-                    if one == member && !members.contains(&two) && self.can_be(two.0, two.1, types) {
-                        members.push(two);
+
+        // Two parameters are neighbors if a run visits one after the other, possibly with a turn in between.
+        let mut edges = Vec::new();
+        for rule in self.rules() {
+            for variable in self.rule(rule).variables.indices() {
+                let state = State { rule, variable };
+                let Some(from) = self.parameter(state) else { continue };
+                for transition in self.paths.transitions(state) {
+                    let turn = self.below(transition.to).filter(|_| transition.direction == Direction::Up);
+                    for to in self.parameter(transition.to).into_iter().chain(turn.map(|(_, below)| below)) {
+                        edges.extend([(from, to), (to, from)]);
                     }
                 }
             }
         }
-        members.sort_unstable();
-        let closure = Rc::new(Closure { members });
-        for &(predicate, position) in &closure.members {
-            self.closures.insert((predicate, position, types.to_vec()), Rc::clone(&closure));
+        edges.retain(|(_, to)| {
+            let possible = &self.system.predicates[to.predicate].parameters[to.position].types;
+            possible.iter().any(|ty| types.contains(ty))
+        });
+
+        let neighbors = edges.into_iter().into_group_map();
+        let members = reachable([start], |member| neighbors.get(&member).into_iter().flatten().copied());
+        let closure = Rc::new(Closure { members: members.into_iter().sorted().collect() });
+        for &member in &closure.members {
+            self.closures.insert((member, types.to_vec()), Rc::clone(&closure));
         }
         closure
     }
 
-    /// The sets L of a property for a parameter and all that are bound with it.
-    fn binding(&mut self, property: &Property, predicate: PredicateId, position: usize) -> Label {
-        let closure = self.closure(predicate, position, &property.types());
-        let Some(&(first, at)) = closure.members.first() else {
-            let links = self.store.truth();
-            return Label { sets: Rc::default(), links };
-        };
-        let key = (property.clone(), first, at);
+    /// Returns the sets L of a property for the closure of a parameter.
+    fn binding(&mut self, property: &Property, parameter: Parameter) -> Label {
+        let closure = self.closure(parameter, &property.types());
+        let key = (property.clone(), closure.members[0]);
         if let Some(known) = self.bindings.get(&key) {
             return known.clone();
         }
+
         let (name, what) = self.property_text(property);
         let mut sets: BTreeMap<usize, SetVariable> = BTreeMap::new();
-        for &(_, position) in &closure.members {
-            let store = &mut self.store;
-            sets.entry(position).or_insert_with(|| store.new_set(format!("L{}_{name}", position + 1)));
+        for &Parameter { position, .. } in &closure.members {
+            sets.entry(position).or_insert_with(|| self.store.new_set(format!("L{}_{name}", position + 1)));
         }
         let links = self.links(property, &closure, &sets);
-        self.define(
-            links,
-            format!("bound_{name}"),
-            format!("L: the nodes whose parameter is bound to a component that {what}."),
+
+        let tracked = closure.members.iter().map(|member| self.parameter_name(*member)).collect_vec();
+        let comment = format!(
+            "The path automata of {}. Li has the nodes whose i-th parameter\nleads to a component that {what}.",
+            tracked.join(", ")
         );
+        self.define(links, format!("path_{}_to_{name}", tracked[0]), comment);
+
         let label = Label { sets: Rc::new(sets), links };
         self.bindings.insert(key, label.clone());
         label
     }
 
-    /// The constraints that define L as a function of the tree.
+    /// Names a parameter as the first rule of its predicate does, as in `Chain.x`.
+    fn parameter_name(&self, Parameter { predicate, position }: Parameter) -> String {
+        let variable = &self.rule(self.rules_of(predicate)[0]).variables[VariableId::new(position)];
+        format!("{}.{}", self.system.predicates[predicate].name, variable.name)
+    }
+
+    /// Returns the constraints that define the sets L as a function of the tree.
     fn links(
         &mut self,
         property: &Property,
         closure: &Closure,
         sets: &BTreeMap<usize, SetVariable>,
     ) -> FormulaId {
+        // The paper's Υ: a state occurs only at nodes with its rule.
         let mut parts = Vec::new();
         for (&position, &set) in sets {
-            let rules: Vec<RuleId> = closure
-                .members
-                .iter()
-                .filter(|member| member.1 == position)
-                .flat_map(|member| self.rules_of(member.0))
-                .copied()
-                .collect();
+            let members = closure.members.iter().filter(|member| member.position == position);
+            let rules = members.flat_map(|member| self.rules_of(member.predicate)).copied().collect_vec();
             let inside = self.store.member(self.node, set);
             let allowed = self.labeled_any(self.node, rules);
             let formula = self.store.implies(inside, allowed);
             parts.push(self.everywhere(formula));
         }
-        for &(predicate, position) in &closure.members {
-            let Some(&set) = sets.get(&position) else { continue };
-            if self.is_owned(predicate, position) {
-                for &rule in self.rules_of(predicate) {
-                    let value = self.value(property, closure, sets, rule, VariableId::new(position));
+
+        // A constraint is stated at the upper node of its edge. Transitions that differ only in the rule of the lower node
+        // give the same one.
+        for &Parameter { predicate, position } in &closure.members {
+            let set = sets[&position];
+            for &rule in self.rules_of(predicate) {
+                let state = State { rule, variable: VariableId::new(position) };
+                if self.paths.is_final(state) {
+                    let value = self.accepts(property, state);
                     parts.push(self.link(rule, self.node, set, value));
                 }
-            } else {
-                for (rule, c, call) in self.calls() {
-                    if call.predicate != predicate {
-                        continue;
-                    }
-                    let Some(&argument) = call.arguments.get(position) else { continue };
-                    let value = self.value(property, closure, sets, rule, argument);
-                    let child = self.child(c);
-                    parts.push(self.link(rule, child, set, value));
+                for Transition { child, direction, to } in self.paths.transitions(state).to_vec() {
+                    let (upper, source) = match direction {
+                        Direction::Down => (state, self.node),
+                        Direction::Up => (to, self.child(child)),
+                    };
+                    let value = self.value(property, closure, sets, upper);
+                    parts.push(self.link(upper.rule, source, set, value));
                 }
             }
         }
@@ -258,24 +231,24 @@ impl Encoder<'_> {
         self.everywhere(formula)
     }
 
-    /// The property of the component of a variable at a node x with this rule.
+    /// The run from `state` at x ends at a component with the property. A move down is taken at once.
     fn value(
         &mut self,
         property: &Property,
         closure: &Closure,
         sets: &BTreeMap<usize, SetVariable>,
-        rule: RuleId,
-        variable: VariableId,
+        state: State,
     ) -> FormulaId {
-        let (node, member) = match self.source(rule, variable) {
-            Source::Created(j, component) => return self.created(property, j, component),
-            Source::Below(c, predicate, position) => (self.child(c), (predicate, position)),
-            Source::Above(predicate, position) => (self.node, (predicate, position)),
-            Source::Nowhere => return self.store.falsity(),
+        let (node, parameter) = match (self.below(state), self.parameter(state)) {
+            (Some((child, below)), _) => (self.child(child), below),
+            (None, Some(own)) if !self.paths.is_final(state) => (self.node, own),
+            (None, _) => return self.accepts(property, state),
         };
-        match sets.get(&member.1) {
-            Some(&set) if closure.members.contains(&member) => self.store.member(node, set),
-            _ => self.store.falsity(),
+        // The components of the other parameters have other types.
+        if closure.members.contains(&parameter) {
+            self.store.member(node, sets[&parameter.position])
+        } else {
+            self.store.falsity()
         }
     }
 
@@ -290,17 +263,25 @@ impl Encoder<'_> {
                     types.iter().map(|&component| system.types[component].name.as_str()).collect();
                 (names.join("_"), format!("is a {}", names.join(" or ")))
             }
-            Property::IsIn(_, places) => {
+            Property::IsIn(tuple, places) => {
+                let tuple = if *tuple == self.tracks.marking { "X" } else { "Y" };
                 let names: Vec<String> =
                     places.iter().map(|&(component, state)| system.state_name(component, state)).collect();
                 let place = if names.len() == 1 { "place" } else { "places" };
-                (names.join("_"), format!("has its {place} {} in the tuple", names.join(" or ")))
+                (
+                    format!("{tuple}_{}", names.join("_")),
+                    format!("has its {place} {} in {tuple}", names.join(" or ")),
+                )
             }
         }
     }
 
-    /// The property of the j-th component of x, of type `component`.
-    fn created(&mut self, property: &Property, j: usize, component: TypeId) -> FormulaId {
+    /// The component that x creates for a final state has the property.
+    fn accepts(&mut self, property: &Property, state: State) -> FormulaId {
+        let Some((j, atom)) = self.creator(state.rule, state.variable) else {
+            unreachable!("the state is final")
+        };
+        let component = atom.component;
         match property {
             Property::IsOf(types) if types.contains(&component) => self.store.truth(),
             Property::Is((node, position), _) if *position == j => self.store.equal(self.node, *node),
@@ -336,22 +317,17 @@ impl Encoder<'_> {
         if matches!(property, Property::IsOf(wanted) if types.iter().all(|t| wanted.contains(t))) {
             return self.store.truth();
         }
-        let (node, predicate, position) = match self.source(rule, variable) {
-            Source::Created(j, component) => return self.created(property, j, component),
-            Source::Nowhere => return self.store.falsity(),
-            // A parameter's own label needs no successor.
-            _ if variable.index() < self.rule(rule).parameter_count => {
-                (self.node, self.rule(rule).head, variable.index())
-            }
-            Source::Below(c, predicate, position) => (self.child(c), predicate, position),
-            Source::Above(predicate, position) => (self.node, predicate, position),
+
+        let state = State { rule, variable };
+        let (node, parameter) = match (self.parameter(state), self.below(state)) {
+            // A parameter's own set needs no successor.
+            (Some(own), _) if !self.paths.is_final(state) => (self.node, own),
+            (_, Some((child, below))) => (self.child(child), below),
+            (_, None) => return self.accepts(property, state),
         };
-        let label = self.binding(property, predicate, position);
+        let label = self.binding(property, parameter);
         needed.add(&label);
-        match label.sets.get(&position) {
-            Some(&set) => self.store.member(node, set),
-            None => self.store.falsity(),
-        }
+        self.store.member(node, label.sets[&parameter.position])
     }
 
     /// ∃L. RTree ∧ links ∧ `part`. The result is false outside rewriting trees, so use it only where RTree

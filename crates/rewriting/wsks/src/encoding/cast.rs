@@ -98,7 +98,11 @@ impl Encoder<'_> {
         let label = &original.rules[rule].label;
         let name = format!("{label}_{}", interaction.index() + 1);
         let text = format!("{} of {label}", print_interaction(original, &original.rules[rule], definition));
-        self.define(formula, format!("cast_{name}"), format!("The sets P are the participants of {text}."));
+        self.define(
+            formula,
+            format!("participants_{name}"),
+            format!("The sets P are the participants of {text}."),
+        );
         let cast = Cast { groups, formula, name, text };
         self.casts.insert((rule, interaction), cast.clone());
         cast

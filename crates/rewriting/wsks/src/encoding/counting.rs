@@ -20,10 +20,23 @@ impl Encoder<'_> {
         for b in 0..=bound {
             table.push(if b == 0 { self.store.truth() } else { self.store.falsity() });
         }
-        for &(weight, condition) in rest.iter().rev() {
+        for (count, &(weight, condition)) in (1..).zip(rest.iter().rev()) {
             table = (0..=bound).map(|b| self.with_condition(&table, weight, condition, b)).collect();
+            for (b, &sum) in table.iter().enumerate().skip(1) {
+                self.define_if_shared(
+                    sum,
+                    format!("at_least_{b}_of_{count}"),
+                    "A partial count at the node x.",
+                );
+            }
         }
-        self.with_condition(&table, weight, first, bound)
+        let sum = self.with_condition(&table, weight, first, bound);
+        self.define_if_shared(
+            sum,
+            format!("at_least_{bound}_of_{}", conditions.len()),
+            "A count at the node x.",
+        );
+        sum
     }
 
     fn with_condition(

@@ -41,7 +41,8 @@ impl Encoder<'_> {
     /// *DeadLock*(X, U): nothing is enabled, and some component is not in a final state.
     pub fn deadlock(&mut self) -> FormulaId {
         let unfinished = self.unfinished();
-        let mut parts = vec![unfinished];
+        let mut parts =
+            vec![self.define(unfinished, "unfinished", "Some component is not in a final state.")];
         for position in 0..self.firings.alive.len() {
             let firing = self.firings.alive[position].clone();
             parts.push(self.disabled(&firing));
@@ -53,7 +54,7 @@ impl Encoder<'_> {
         let formula = self.store.and(parts);
         self.define(
             formula,
-            "DeadLock",
+            "deadlock",
             "No transition is enabled, and some component is not in a final state.",
         )
     }

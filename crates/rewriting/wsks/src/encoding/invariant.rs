@@ -26,11 +26,12 @@ impl Encoder<'_> {
     pub fn in_invariant(&mut self, kind: InvariantKind) -> Result<FormulaId, EncodeError> {
         let refuted = self.refuted(kind)?;
         let formula = self.store.not(refuted);
-        Ok(self.define(
-            formula,
-            format!("{kind}Inv"),
-            format!("X is in the invariant of {kind}: no set of that kind refutes it."),
-        ))
+        let comment = match kind {
+            InvariantKind::TRAP => "X marks every initially marked trap.".to_owned(),
+            InvariantKind::MUTEX => "X marks exactly one place of every mutex.".to_owned(),
+            _ => format!("X satisfies every invariant of the kind `{kind}`."),
+        };
+        Ok(self.define(formula, format!("{kind}_invariant"), comment))
     }
 
     /// Some set θ of `kind` refutes X.
@@ -59,7 +60,9 @@ impl Encoder<'_> {
             return Err(EncodeError::Bound(u64::from(kind.cap())));
         }
         let rtree = self.rtree();
-        let mut parts = vec![rtree, self.inst(theta)];
+        let places = self.inst(theta);
+        let mut parts =
+            vec![rtree, self.define(places, "are_places", "The sets Y are places of existing components.")];
         for position in 0..self.firings.alive.len() {
             let firing = self.firings.alive[position].clone();
             parts.push(self.admits(kind, theta, &firing)?);
@@ -68,11 +71,7 @@ impl Encoder<'_> {
             parts.push(self.admits_quantified(kind, theta, &firing)?);
         }
         let formula = self.store.and(parts);
-        Ok(self.define(
-            formula,
-            kind.to_string(),
-            format!("The places Y admit every transition, as a {kind} does."),
-        ))
+        Ok(self.define(formula, format!("is_{kind}"), format!("Every transition {}.", requirement(kind))))
     }
 
     /// Every transition of one family is admitted by `theta`.
@@ -105,7 +104,11 @@ impl Encoder<'_> {
         let formula = self.everywhere(formula);
         let formula = self.with_bindings(needed, formula);
         let (name, text) = self.firing_text(firing);
-        Ok(self.define(formula, format!("{kind}_{name}"), format!("Y admits {text}.")))
+        Ok(self.define(
+            formula,
+            format!("{kind}_for_{name}"),
+            format!("The condition of `is_{kind}` for\n{text}."),
+        ))
     }
 
     /// [`InvariantKind::admits_transition`] as a formula.
@@ -164,6 +167,19 @@ impl Encoder<'_> {
     fn refutes(&mut self, kind: InvariantKind, theta: &Places) -> Result<[FormulaId; 2], EncodeError> {
         let initial = self.initially_in(theta);
         let marked = self.marked_in(theta);
+        for (number, (&starts, &is_marked)) in (1..).zip(initial.iter().zip(&marked)) {
+            self.define(
+                starts,
+                format!("component{number}_starts_in"),
+                "This component of x starts in a place of Y.",
+            );
+            self.define(
+                is_marked,
+                format!("component{number}_is_in"),
+                "In X, this component of x is in a place of Y.",
+            );
+        }
+
         if kind == InvariantKind::Parity {
             let all: Vec<FormulaId> = initial.into_iter().chain(marked).collect();
             let odd = self.odd(&all);
@@ -172,27 +188,32 @@ impl Encoder<'_> {
         }
         let initial: Vec<_> = initial.into_iter().map(|part| (1, part)).collect();
         let marked: Vec<_> = marked.into_iter().map(|part| (1, part)).collect();
-        let parts = match kind {
-            InvariantKind::AtLeast(c) => {
-                let starts = self.at_least(&initial, u64::from(c))?;
-                let enough = self.at_least(&marked, u64::from(c))?;
-                [starts, self.store.not(enough)]
-            }
-            InvariantKind::Exactly(c) => {
-                let starts = self.exactly(&initial, u64::from(c))?;
-                let right = self.exactly(&marked, u64::from(c))?;
-                [starts, self.store.not(right)]
-            }
+        let starts = self.has_count(kind, &initial, "initially", "The initial marking")?;
+        let holds = self.has_count(kind, &marked, "marks", "X")?;
+        Ok([starts, self.store.not(holds)])
+    }
+
+    /// A marking has as many places of the set as `kind` requires. `prefix` and `subject` name that marking.
+    fn has_count(
+        &mut self,
+        kind: InvariantKind,
+        places: &[(u64, FormulaId)],
+        prefix: &str,
+        subject: &str,
+    ) -> Result<FormulaId, EncodeError> {
+        let (formula, count) = match kind {
+            InvariantKind::AtLeast(c) => (self.at_least(places, c.into())?, format!("at least {c}")),
+            InvariantKind::Exactly(c) => (self.exactly(places, c.into())?, format!("exactly {c}")),
             InvariantKind::AtMost(c) => {
-                let too_many = self.at_least(&initial, u64::from(c) + 1)?;
-                [self.store.not(too_many), self.at_least(&marked, u64::from(c) + 1)?]
+                let more = self.at_least(places, u64::from(c) + 1)?;
+                (self.store.not(more), format!("at most {c}"))
             }
-            InvariantKind::Parity => [self.store.truth(), self.store.truth()],
-            InvariantKind::Linear(_) | InvariantKind::Modulo(_) => {
-                [self.store.falsity(), self.store.falsity()]
+            InvariantKind::Parity | InvariantKind::Linear(_) | InvariantKind::Modulo(_) => {
+                unreachable!("`{kind}` has no bound")
             }
         };
-        Ok(parts)
+        let name = format!("{prefix}_{}", count.replace(' ', "_"));
+        Ok(self.define(formula, name, format!("{subject} marks {count} of the places Y.")))
     }
 
     /// Σ = `bound` over the whole tree.
@@ -208,5 +229,21 @@ impl Encoder<'_> {
         let more = self.at_least(conditions, bound + 1)?;
         let not_more = self.store.not(more);
         Ok(self.store.and([enough, not_more]))
+    }
+}
+
+/// Describes the condition of a kind on a transition.
+fn requirement(kind: InvariantKind) -> String {
+    match kind {
+        InvariantKind::TRAP => "that takes a token from Y puts one into Y".to_owned(),
+        InvariantKind::AtLeast(c) => format!("puts as many tokens into Y as it takes, or at least {c}"),
+        InvariantKind::Exactly(c) => {
+            format!("puts as many tokens into Y as it takes, unless it takes more than {c}")
+        }
+        InvariantKind::AtMost(c) => {
+            format!("puts no more tokens into Y than it takes, unless it takes more than {c}")
+        }
+        InvariantKind::Parity => "preserves the parity of the number of tokens in Y".to_owned(),
+        InvariantKind::Linear(_) | InvariantKind::Modulo(_) => unreachable!("`{kind}` has weights"),
     }
 }

@@ -53,8 +53,8 @@ impl Encoder<'_> {
         let formula = self.store.not(rejected);
         Ok(self.define(
             formula,
-            format!("{kind}_{}", cast.name),
-            format!("Y admits every choice of {}.", cast.text),
+            format!("{kind}_for_{}", cast.name),
+            format!("The condition of `is_{kind}` for every choice of {}.", cast.text),
         ))
     }
 

@@ -23,7 +23,7 @@ impl Encoder<'_> {
             parts.push(self.rtree_children(rule));
         }
         let formula = self.store.and(parts);
-        self.define(formula, "RTree", "RTree(U), Fig. 4: the sets U are a rewriting tree.");
+        self.define(formula, "rewriting_tree", "The sets U are a rewriting tree (the paper's RTree).");
         self.rtree = Some(formula);
         formula
     }
@@ -127,7 +127,7 @@ impl Encoder<'_> {
         }
         let formula = self.store.and(parts);
         self.mark = Some(formula);
-        self.define(formula, "mark", "mark(X, U): every component is in exactly one state of its type.")
+        self.define(formula, "marking", "In X, every component is in exactly one state of its type.")
     }
 
     pub(super) fn at_most_one_of(&mut self, parts: &[FormulaId]) -> FormulaId {
@@ -178,7 +178,11 @@ impl Encoder<'_> {
         }
         let formula = self.store.and(parts);
         self.choices = Some(formula);
-        self.define(formula, "choices", "Components with several initial states start in one of them.")
+        self.define(
+            formula,
+            "initial_choices",
+            "Components with several initial states start in one of them.",
+        )
     }
 
     /// The j-th component of node x starts in its state number s.

@@ -43,7 +43,10 @@ pub(in crate::language) fn draw(
             "in a model with variables, a property can be drawn only at the end of a trace",
             "write a counterexample with `paramcheck FILE --trace PATH`, and draw it with `--trace PATH`",
         )),
-        "architecture" | "tree" => model.with_instance(budget, |instance| {
+        "paths" if model.selected.is_none() => {
+            pictures::draw_scene(picture, system, None, None, about, budget)
+        }
+        "architecture" | "tree" | "paths" => model.with_instance(budget, |instance| {
             let trace = about.trace.filter(|_| picture != "tree");
             let valuation = Valuation::new(instance, &About { trace, ..*about })?;
             let marking = valuation.marking();

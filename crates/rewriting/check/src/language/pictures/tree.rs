@@ -1,5 +1,6 @@
 //! The picture of a rewriting tree. Each node shows its rule and the components that it creates.
 
+use itertools::Itertools;
 use paramcheck_driver::text::plural;
 use paramcheck_picture::canvas::{Anchor, Canvas, corner_radius};
 use paramcheck_picture::font::{
@@ -21,7 +22,7 @@ use super::repetitions::{
 };
 use super::{Scene, architecture, component_key, with_state};
 
-const NODES: Bound = Bound { things: "nodes in the tree", max: 500, help: architecture::HELP };
+pub(super) const NODES: Bound = Bound { things: "nodes in the tree", max: 500, help: architecture::HELP };
 /// A tree with at most this number of nodes is always drawn in full.
 const MAX_UNABRIDGED: usize = 12;
 const NAME: Font = Font::plain(11.5);
@@ -30,12 +31,27 @@ const HEAD: f64 = 24.0;
 /// The height of a component's row.
 const ROW: f64 = 21.0;
 
+/// Paths through a tree, each of which is drawn in its own color.
+#[derive(Default)]
+pub(super) struct Overlay {
+    pub(super) paths: Vec<Vec<Stop>>,
+    pub(super) caption: Vec<String>,
+}
+
+/// A node on a path, with a line for its box.
+pub(super) struct Stop {
+    pub(super) node: usize,
+    pub(super) text: String,
+}
+
 /// The box of one node, or of several omitted ones.
 struct NodeBox<'a> {
     /// The nodes. There are several only if they are omitted.
     nodes: Vec<usize>,
     rule: &'a str,
     components: Vec<Row>,
+    /// The lines of the paths through the node, with their colors.
+    stops: Vec<(&'a str, &'static str)>,
     children: Vec<usize>,
 }
 
@@ -48,9 +64,17 @@ struct Row {
 }
 
 /// Draws the tree of a scene in its initial state.
-pub(super) fn draw(scene: Scene<'_>, is_full: bool) -> Result<String, TooLarge> {
-    let boxes = boxes(scene, is_full);
+pub(super) fn draw(scene: Scene<'_>, is_full: bool, overlay: &Overlay) -> Result<String, TooLarge> {
+    assert!(is_full || overlay.paths.is_empty(), "each node of a path needs its own box");
+    let mut boxes = boxes(scene, is_full);
+    let paths = overlay.paths.iter().zip(palette::FRAMES.into_iter().cycle());
+    for (path, color) in paths.clone() {
+        for stop in path {
+            boxes[stop.node].stops.push((&stop.text, color));
+        }
+    }
     NODES.check(boxes.len())?;
+
     let areas = areas(&boxes);
     let mut canvas = Canvas::default();
     for (node, area) in boxes.iter().zip(&areas) {
@@ -60,9 +84,25 @@ pub(super) fn draw(scene: Scene<'_>, is_full: bool) -> Result<String, TooLarge> 
             canvas.line(line, 1.2, INK);
         }
     }
+    for (number, (path, color)) in paths.enumerate() {
+        // Paths run beside the edges, on alternating sides.
+        let offset = (number / 2 + 1) as f64 * if number % 2 == 0 { -12.0 } else { 12.0 };
+        for (from, to) in path.iter().map(|stop| areas[stop.node]).tuple_windows() {
+            let (start, end) =
+                if from.top() < to.top() { (from.bottom(), to.top()) } else { (from.top(), to.bottom()) };
+            let line =
+                Curve::straight(point(from.center.x + offset, start), point(to.center.x + offset, end));
+            canvas.dashed(line, 1.8, color);
+            canvas.arrowhead(line.at(1.0), line.direction(1.0), color);
+        }
+    }
+
     boxes.iter().zip(areas).for_each(|(node, area)| node.draw(scene, area, &mut canvas));
     let components = plural(scene.net.components().len(), "component");
     canvas.note(&format!("{}, {components}", plural(scene.tree.nodes.len(), "node")), 24.0);
+    if !overlay.caption.is_empty() {
+        canvas.caption(&overlay.caption, false);
+    }
     Ok(canvas.finish(&format!("{}: a rewriting tree", scene.system.name())))
 }
 
@@ -89,6 +129,7 @@ fn boxes(scene: Scene<'_>, is_full: bool) -> Vec<NodeBox<'_>> {
         NodeBox {
             rule: &rule.label,
             components: rows.collect(),
+            stops: Vec::new(),
             children: children.filter(|&child| child != index).collect(),
             nodes,
         }
@@ -123,9 +164,11 @@ impl NodeBox<'_> {
             let width = Font::HEADING.width(&ellipsis(self.nodes.len())).max(NAME.name_width(self.rule));
             return point(width + 18.0, HEAD + ROW - 4.0);
         }
-        let rows = NAME.max_width(self.components.iter().map(|row| &row.shown)) + 14.0;
-        let padding = if self.components.is_empty() { 0.0 } else { 5.0 };
-        let height = HEAD + ROW * self.components.len() as f64 + padding;
+        let components = NAME.max_width(self.components.iter().map(|row| &row.shown));
+        let stops = Font::HEADING.max_width(self.stops.iter().map(|(text, _)| font::shortened(text)));
+        let rows = components.max(stops) + 14.0;
+        let count = self.components.len() + self.stops.len();
+        let height = HEAD + ROW * count as f64 + if count == 0 { 0.0 } else { 5.0 };
         point(rows.max(Font::HEADING.name_width(self.rule) + 18.0), height)
     }
 
@@ -154,6 +197,10 @@ impl NodeBox<'_> {
             let radius = corner_radius(component.component_type.index(), chip);
             canvas.rectangle(chip, radius, palette::state(scene.marking[*id].index()), 0.8);
             canvas.abbreviation(shown, full, center + point(0.0, 4.0), Anchor::Middle, NAME);
+        }
+        for (number, (text, color)) in (self.components.len()..).zip(&self.stops) {
+            let baseline = point(area.center.x, area.top() + HEAD + ROW * (number as f64 + 0.5) + 4.0);
+            canvas.name(text, baseline, Anchor::Middle, Font::HEADING.colored(color));
         }
         canvas.end();
     }

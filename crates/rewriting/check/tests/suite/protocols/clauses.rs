@@ -2,9 +2,7 @@
 
 use itertools::Itertools;
 use paramcheck_driver::check_with_defaults;
-use paramcheck_interface::{
-    About, Certified, CheckResult, Failure, Model, Options, PropertyId, Selection, Verdict,
-};
+use paramcheck_interface::{About, CheckResult, Failure, Model, Options, PropertyId, Selection, Verdict};
 use paramcheck_rewriting_certificate::data::clauses::{Cases, ClauseCertificate};
 use paramcheck_rewriting_certificate::data::document::{AnyProof, Document};
 use paramcheck_rewriting_model::syntax::parse;
@@ -16,7 +14,6 @@ use paramcheck_test_support::tools::Session;
 use paramcheck_test_support::traces::replay;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
-use paramcheck_text::source::SourceFile;
 
 use super::differential::Context;
 use super::known::cases;

@@ -1,42 +1,16 @@
-//! Path automata (paper, 4.2 and Fig. 6), which the paper uses to connect a variable to its component.
+//! The paper's formula for a run of a path automaton (section 4.2 and Fig. 6).
 //!
-//! Queries use bindings instead (crate `wsks`, `encoding::binding`), which are much easier for MONA. Path
-//! automata serve as the reference: tests show that both define the same nets.
-//!
-//! There are three differences from the paper. A rule can follow itself on a path, because the paper's "any
-//! two distinct rules" would lose interactions. A component belongs to the node whose instance atom creates
-//! it, so a path ends there. States that lie on no run from an initial to a final state are omitted.
-
-use std::collections::BTreeSet;
+//! Queries encode the same automata by local constraints, which are much easier for MONA. Tests show that both
+//! encodings define the nets of the instances.
 
 use paramcheck_rewriting_model::rule::{RuleId, VariableId};
 use paramcheck_rewriting_wsks::formula::{FormulaId, NodeVariable, SetVariable, TermId};
-use paramcheck_text::index::Idx;
+use paramcheck_rewriting_wsks::paths::{Direction, State, Transition};
 
 use super::Flow;
 
-/// Whether a path automaton goes to the parent or to a child.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-enum Direction {
-    /// ↑
-    Up,
-    /// ↓
-    Down,
-}
-
-/// q_{r,z}^d: at a node with rule r, tracking its variable z, having come from below or going down.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-struct PathState {
-    /// The rule of the node.
-    rule: RuleId,
-    /// The variable tracked.
-    variable: VariableId,
-    /// The direction.
-    direction: Direction,
-}
-
 /// q –(α, d)→ q′
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct PathTransition {
     /// q
     from: usize,
@@ -52,7 +26,7 @@ struct PathTransition {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct PathAutomaton {
     /// Q
-    states: Vec<PathState>,
+    states: Vec<State>,
     /// I
     initial: Vec<usize>,
     /// F
@@ -65,48 +39,20 @@ impl Flow<'_, '_> {
     /// The automaton of the paths from a node with rule `from.0`, whose variable is `from.1`, to a node
     /// with rule `to.0` whose variable `to.1` is bound to the same component.
     fn path_automaton(&self, from: (RuleId, VariableId), to: (RuleId, VariableId)) -> PathAutomaton {
-        let mut states = Vec::new();
-        let system = self.encoder.system;
-        for rule in self.rules() {
-            for variable in system.rules[rule].variables.indices() {
-                for direction in [Direction::Up, Direction::Down] {
-                    states.push(PathState { rule, variable, direction });
-                }
-            }
-        }
-        let position = |rule, variable, direction| {
-            states.iter().position(|&state| state == PathState { rule, variable, direction })
-        };
+        let paths = &self.encoder.paths;
+        let [first, last] = [from, to].map(|(rule, variable)| State { rule, variable });
+        let mut states = paths.states(first);
+        states.retain(|state| paths.states(*state).contains(&last));
+        let position = |wanted| states.iter().position(|state| *state == wanted);
+
         let mut transitions = Vec::new();
-        let calls = self.rules().into_iter().flat_map(|above| {
-            system.rules[above].predicate_atoms().enumerate().map(move |(child, call)| (above, child, call))
-        });
-        for (above, child, call) in calls {
-            for &below in &system.predicates[call.predicate].rules {
-                for (j, &y) in call.arguments.iter().enumerate() {
-                    let x = VariableId::new(j);
-                    use Direction::{Down, Up};
-                    let up_here = (position(above, y, Up), position(below, x, Up));
-                    let down_here = (position(above, y, Down), position(below, x, Down));
-                    if let (Some(upper), Some(lower)) = down_here {
-                        transitions.push(PathTransition { from: upper, child, direction: Down, to: lower });
-                    }
-                    if let (Some(upper), Some(lower)) = up_here {
-                        transitions.push(PathTransition { from: lower, child, direction: Up, to: upper });
-                    }
-                    // The turn: up to the parent, and down from there.
-                    if let (Some(upper), Some(lower)) = (down_here.0, up_here.1) {
-                        transitions.push(PathTransition { from: lower, child, direction: Up, to: upper });
-                    }
-                }
+        for (from, state) in states.iter().enumerate() {
+            for &Transition { child, direction, to } in paths.transitions(*state) {
+                transitions.extend(position(to).map(|to| PathTransition { from, child, direction, to }));
             }
         }
-        let of = |(rule, variable), directions: &[Direction]| -> Vec<usize> {
-            directions.iter().filter_map(|&direction| position(rule, variable, direction)).collect()
-        };
-        let initial = of(from, &[Direction::Up, Direction::Down]);
-        let finals = of(to, &[Direction::Down]);
-        PathAutomaton { states, initial, finals, transitions }.trim()
+        let [initial, finals] = [first, last].map(|state| Vec::from_iter(position(state)));
+        PathAutomaton { states, initial, finals, transitions }
     }
 
     /// Δ_A(x, y, Y), Fig. 6: Y, one set per state, is a run of the automaton from x to y.
@@ -226,41 +172,5 @@ impl Flow<'_, '_> {
         let fits = self.upsilon(&automaton, &sets);
         let body = self.encoder.store.and([fits, run]);
         self.encoder.store.exists_sets(&sets, body)
-    }
-}
-
-impl PathAutomaton {
-    /// Keeps only the states on runs from an initial to a final state.
-    fn trim(self) -> PathAutomaton {
-        let reach = |start: &[usize], is_forward: bool| {
-            let mut seen: BTreeSet<usize> = start.iter().copied().collect();
-            let mut open: Vec<usize> = start.to_vec();
-            while let Some(state) = open.pop() {
-                for transition in &self.transitions {
-                    let (here, there) = if is_forward {
-                        (transition.from, transition.to)
-                    } else {
-                        (transition.to, transition.from)
-                    };
-                    if here == state && seen.insert(there) {
-                        open.push(there);
-                    }
-                }
-            }
-            seen
-        };
-        let useful: Vec<usize> =
-            reach(&self.initial, true).intersection(&reach(&self.finals, false)).copied().collect();
-        let renamed = |state: &usize| useful.binary_search(state).ok();
-        PathAutomaton {
-            states: useful.iter().filter_map(|&state| self.states.get(state)).copied().collect(),
-            initial: self.initial.iter().filter_map(renamed).collect(),
-            finals: self.finals.iter().filter_map(renamed).collect(),
-            transitions: self
-                .transitions
-                .iter()
-                .filter_map(|t| Some(PathTransition { from: renamed(&t.from)?, to: renamed(&t.to)?, ..*t }))
-                .collect(),
-        }
     }
 }

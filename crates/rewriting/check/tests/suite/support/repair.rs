@@ -11,8 +11,8 @@ use std::collections::HashMap;
 use paramcheck_rewriting_certificate::check::rejection::{Fault, Section};
 use paramcheck_rewriting_certificate::check::{self, Rejection};
 use paramcheck_rewriting_certificate::data::{
-    self, Certificate, Configuration, DroppedInteraction, ErrorState, ParameterSet, Part, Place,
-    PredicateSet, Proof, Refuting,
+    Certificate, Configuration, DroppedInteraction, ErrorState, ParameterSet, Part, Place, PredicateSet,
+    Proof, Refuting,
 };
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::error::NamedError;

@@ -28,6 +28,8 @@ pub(super) struct Scope {
     pub(super) loops: Vec<Local>,
     /// The places that the block has assigned.
     pub(super) written: Vec<String>,
+    /// The places that the ports of the action assign.
+    pub(super) written_by_ports: Vec<String>,
 }
 
 /// Whether a value may be `none`.
@@ -85,7 +87,9 @@ impl Generator {
     }
 
     fn read(&mut self, variable: &Variable, depth: usize) -> Option<String> {
-        self.place(variable, &[], depth).filter(|place| !self.scope.written.contains(place))
+        self.place(variable, &[], depth).filter(|place| {
+            !self.scope.written.contains(place) && !self.scope.written_by_ports.contains(place)
+        })
     }
 
     /// A local name or a constant.
