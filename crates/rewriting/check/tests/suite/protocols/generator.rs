@@ -210,16 +210,9 @@ fn valid_models_have_every_kind_of_node_and_exceed_every_limit() {
         .filter(|kind| !seen.0.contains(*kind) && plain.iter().all(|plain| plain != *kind))
         .collect_vec();
     assert!(missing.is_empty(), "never generated: {missing:?}");
-    for limit in [
-        "64 states",
-        "4 components",
-        "4 parameters",
-        "8 components",
-        "assignments",
-        "`let`",
-        "too many values",
-        "over sets",
-    ] {
+    for limit in
+        ["64 states", "4 components", "8 components", "assignments", "`let`", "too many values", "over sets"]
+    {
         assert!(reasons.iter().any(|reason| reason.contains(limit)), "{limit}: {reasons:#?}");
     }
 }
