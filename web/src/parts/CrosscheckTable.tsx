@@ -23,9 +23,10 @@ export function CrosscheckTable({ crosscheck }: { crosscheck: Crosscheck }) {
           <>
             <tr class={row.agrees === false ? "changed" : ""}>
               <th scope="row">{row.property}</th>
-              <td colSpan={1 + engines.length}>
+              <td>
                 <Badge verdict={row.verdict} />
               </td>
+              {engines.length > 0 && <td colSpan={engines.length} />}
               <td class="faint small" rowSpan={1 + shown.length}>
                 <Prose text={outcome(row)} />
               </td>

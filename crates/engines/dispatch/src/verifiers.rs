@@ -95,7 +95,7 @@ impl<'a> Verifier<'a> {
     }
 
     /// Returns the built-in engine that executes a program state by state, and uses decision diagrams if there are too
-    /// many states. The initial states of the program must be few enough to list.
+    /// many states.
     pub fn emulator(options: &Options<'_>) -> Self {
         Verifier(Kind::BuiltIn(Symbolic::new(symbolic::Method::Execution, options)))
     }

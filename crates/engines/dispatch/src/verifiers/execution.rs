@@ -41,6 +41,10 @@ pub(super) fn search(program: &Program<'_>, budget: &Budget) -> Result<Status<Pr
         }
     };
     let max_states = MAX_VALUES / (VALUES_PER_STATE + structure.counters.len() + structure.variables.len());
+    let choices = structure.variables.iter().map(|variable| variable.initial.len());
+    if choices.fold(1, usize::saturating_mul) > max_states {
+        return Err(Stop::Work);
+    }
 
     let evolution = Evolution::new(structure);
     let mut nodes: Vec<_> =
