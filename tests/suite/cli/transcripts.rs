@@ -30,6 +30,8 @@ const TRANSCRIPTS: &str = "tests/transcripts";
 const SLOW: &[&str] = &[
     "odometer.rws --error 'far",
     "ghost.rws --why",
+    "noc-ring.rws --why",
+    "vote-tree.rws --why",
     "paramcheck queue-lock.rws",
     "raymond.rws --why -p not_one_token",
     "dijkstra3.rws --what limit",

@@ -65,11 +65,26 @@ fn a_trap_over_any_two_components_is_stated_as_an_exclusion() {
 }
 
 #[test]
-fn an_invariant_of_a_tree_is_one_formula_over_named_nodes() {
+fn an_invariant_of_a_tree_counts_by_type_if_possible() {
     let (text, _) = why(LOCK_TREE, &["clash"]);
-    let expected = "#(Inner at B in {holding, released}) + #(Thread at B in cs) = 1, \
-        wherever the rewriting tree has these nodes: - A: the child of the root, with rule Tree.1";
+    let expected = "#(Inner in {holding, released}) + #(Root in {free, asked}) + #(Thread in cs) = 1 proof";
     assert!(text.contains(expected) && text.contains("with 1 Root, 2 Inner and 3 Thread"), "{text}");
+}
+
+#[test]
+fn the_verdict_and_the_explanation_name_the_same_kinds() {
+    for (model, property) in [
+        ("ring.rs", "deadlock"),
+        ("trees/combining-tree.rws", "two_inside"),
+        ("chains/systolic.rws", "clash"),
+        ("rings/noc-ring.rws", "overflow"),
+    ] {
+        let (text, _) = why(&std::fs::read_to_string(format!("examples/{model}")).unwrap(), &[property]);
+        let (verdict, explanation) = text.split_once("invariant 1 ").unwrap();
+        for kind in ["trap", "mutex", "siphon", "parity", "linear"] {
+            assert_eq!(verdict.contains(kind), explanation.contains(kind), "{kind}: {text}");
+        }
+    }
 }
 
 #[test]
@@ -165,5 +180,5 @@ fn an_invariant_is_drawn() {
 fn all_invariants_are_drawn_in_colors() {
     let model = "examples/modeling/phase-ports.rws";
     let drawn = run(&["draw", model, "--what", "proof", "--error", "deadlock", "--set", "all"]).output_of(0);
-    assert!(drawn.contains("invariant 6 of 8") && !drawn.contains("invariant 7"), "{drawn}");
+    assert!(drawn.contains("invariant 6 of 7") && !drawn.contains("invariant 7"), "{drawn}");
 }

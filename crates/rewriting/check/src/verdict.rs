@@ -47,7 +47,7 @@ use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::tree::RewritingTree;
 pub use recheck::recheck;
 pub use reconcile::reconcile;
-pub use rewriting::{decide, proof_by, proof_by_counting};
+pub use rewriting::{decide, proof_by_counting};
 pub use shared::Decider;
 pub use tuning::{EngineChoice, INVARIANTS, MonaSetup, Tuning, parse_invariants};
 pub use vacuity::{UpTo, Vacuous};

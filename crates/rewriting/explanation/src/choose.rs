@@ -1,28 +1,30 @@
 //! Selection of a few families of invariants that exclude every error marking of some instances.
 //!
-//! The input is a grammar and a list of instances with their error markings. For each instance, this module
-//! finds families that exclude its error markings. It then picks greedily the families that exclude the most
-//! markings over all instances, so it prefers a family that applies to every tree to one that covers only a
-//! few. Finally, redundant families are dropped.
+//! The input is a grammar and a list of instances with their error markings. Symmetric groups and local
+//! invariants are the easiest to read, so they come first. For the remaining markings of each instance, this
+//! module finds families of the grammar. It then picks greedily those that exclude the most markings over all
+//! instances, so it prefers a family that applies to every tree to one that covers only a few. Finally,
+//! redundant families are dropped.
 //!
 //! A marking can also be excluded by a *reason* other than a family: it enables a dead transition, or it
 //! violates a lemma. Such reasons are kept or dropped in the same way.
 
 mod exchange;
+mod local;
 mod split;
-mod symmetric_groups;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 use paramcheck_rewriting_instance::net::{Marking, Net};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_text::limits::Budget;
-pub(crate) use symmetric_groups::choose;
 
 use crate::family::{Family, Set, breaks, refuting, weight};
 use crate::goal::MARKINGS_PER_WORK_UNIT;
 use crate::grammar::{Grammar, Weights, is_decomposable, is_nothing};
+use crate::local::{LocalInvariant, Scope};
 use crate::pattern::Pattern;
 use crate::{NotExplained, sentence, starts};
 
@@ -45,6 +47,8 @@ pub(crate) type Excluded = Vec<Vec<bool>>;
 pub(crate) struct Chosen {
     /// The family, with productions for every rule that the grammar has productions for.
     pub family: Family,
+    /// The local invariant, if the family belongs to its grammar and not to that of the proof.
+    pub local: Option<Rc<LocalInvariant>>,
     /// The pattern that describes the family.
     pub pattern: Pattern,
     /// Whether the pattern describes only some of the family's sets.
@@ -111,7 +115,12 @@ impl Chosen {
         let is_all = found.iter().all(|(_, is_all)| *is_all);
         let sets = found.into_iter().map(|(sets, _)| sets).collect();
         let pattern = Pattern { roles: Vec::new() };
-        Chosen { family, pattern, is_part: false, sets, is_all, excluded }
+        Chosen { family, local: None, pattern, is_part: false, sets, is_all, excluded }
+    }
+
+    /// The grammar of the family, given that of the proof.
+    pub(crate) fn grammar<'a>(&'a self, of_proof: &'a Grammar) -> &'a Grammar {
+        self.local.as_ref().map_or(of_proof, |local| &local.grammar)
     }
 
     /// The cost of checking the sets against the error markings, in work units of the budget.
@@ -154,7 +163,7 @@ impl Choice {
             }
             let own = match chosen.is_part {
                 true => chosen.part(system, grammar, case, chosen.pattern.clone()),
-                false => Chosen::excluding(grammar, case, &chosen.family),
+                false => Chosen::excluding(chosen.grammar(grammar), case, &chosen.family),
             };
             budget.spend(own.work())?;
             left.retain(|at| !own.excluded[0][*at]);
@@ -338,8 +347,39 @@ fn pick(cases: &[Case], reasons: &[Excluded], mut candidates: Vec<Chosen>) -> Ve
     }
 }
 
-/// Selects families, and some of `reasons`, that together exclude all error markings of `cases`. The families
-/// that exclude the most markings in the most instances come first.
+/// Selects families, and some of `reasons`, that together exclude all error markings of `cases`. Local
+/// invariants have one of `scopes`, and a kind that occurs in `grammar`.
+///
+/// # Errors
+/// The budget is exhausted.
+pub(crate) fn choose(
+    system: &System,
+    scopes: &[Scope],
+    grammar: &Grammar,
+    cases: &[Case],
+    reasons: &[Excluded],
+    budget: &Budget,
+) -> Result<Choice, NotExplained> {
+    let groups = grammar.symmetric_groups.iter();
+    let mut preferred: Vec<_> =
+        groups.map(|(_, family)| Chosen::new(system, grammar, cases, family.clone())).collect();
+    let mut all = reasons.to_vec();
+    all.extend(preferred.iter().map(|chosen| chosen.excluded.clone()));
+
+    let kinds = grammar.shapes.iter().map(|shape| shape.kind).collect();
+    for chosen in local::choose(system, scopes, &kinds, cases, &all, budget)? {
+        all.push(chosen.excluded.clone());
+        preferred.push(chosen);
+    }
+
+    let mut choice = by_rule_and_node(system, grammar, cases, &all, budget)?;
+    let needed = choice.reasons.extract_if(.., |at| *at >= reasons.len());
+    choice.families.splice(0..0, needed.map(|at| preferred[at - reasons.len()].clone()));
+    Ok(choice)
+}
+
+/// Like [`choose`], but only with families of `grammar`. Those that exclude the most markings in the most
+/// instances come first.
 ///
 /// # Errors
 /// The budget is exhausted.

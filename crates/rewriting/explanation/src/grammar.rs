@@ -23,6 +23,7 @@ use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 
 use self::join::{Join, Steps};
+pub(crate) use self::parts::normalized;
 use self::parts::{Parts, add_empty_parts, add_parts_of_similar_types, content};
 use self::quantified_interaction::QuantifiedInteractions;
 pub(crate) use self::symmetric_group::SymmetricGroup;
@@ -62,7 +63,7 @@ pub(crate) struct Shape {
 impl Shape {
     /// A shape that the certificate does not list, as for a symmetric group. No other family is built from
     /// it.
-    fn unlisted(kind: InvariantKind, predicate: PredicateId) -> Shape {
+    pub(crate) fn unlisted(kind: InvariantKind, predicate: PredicateId) -> Shape {
         Shape {
             kind,
             predicate,
@@ -209,7 +210,7 @@ pub(crate) fn movers(
 }
 
 /// Whether a kind compares a marking with the initial one.
-fn is_relative(kind: InvariantKind) -> bool {
+pub(crate) fn is_relative(kind: InvariantKind) -> bool {
     kind.is_weighted() || kind == InvariantKind::Parity
 }
 

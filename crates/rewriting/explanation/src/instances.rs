@@ -32,6 +32,9 @@ const MAX_FURTHER: usize = 1 << 17;
 const MAX_CHECKED: usize = 200;
 /// The maximum total number of markings of the instances that are checked after the selection.
 const MAX_CHECKED_MARKINGS: usize = 1 << 16;
+/// The maximum number of instances that are checked by a SAT search, and their maximum size.
+const MAX_LARGER: usize = 4;
+const MAX_LARGER_SIZE: usize = 16;
 
 /// A rewriting tree and its net.
 pub(crate) type Instance = (RewritingTree, Net);
@@ -89,6 +92,30 @@ pub(crate) fn instances(system: &System, budget: &Budget) -> Result<Instances, N
     }
     let first = first.or_else(|| others.pop());
     Ok(Instances { chosen_for: first.into_iter().chain(others).collect(), checked })
+}
+
+/// Returns a few instances with about twice `size` components, or none if `size` is large already.
+///
+/// # Errors
+/// The budget is exhausted.
+pub(crate) fn larger(system: &System, size: usize, budget: &Budget) -> Result<Vec<Instance>, NotExplained> {
+    let mut found = Vec::new();
+    for size in (size + 1..=MAX_LARGER_SIZE.min(2 * size + 1)).rev() {
+        let mut trees = trees_within(system, size, budget)?;
+        while found.len() < MAX_CHECKED
+            && let Some(tree) = trees.next_within(budget)?
+        {
+            found.push(tree);
+        }
+        if !found.is_empty() {
+            break;
+        }
+    }
+
+    let spread = found.iter().step_by(found.len() / MAX_LARGER + 1);
+    Ok(spread
+        .filter_map(|tree| Some((tree.clone(), unfold_within(system, tree, MAX_TRANSITIONS)?)))
+        .collect())
 }
 
 /// The rules that are reachable from the root.

@@ -66,8 +66,9 @@ pub(crate) fn has_error(
 }
 
 impl LargeInstance<'_> {
-    fn kept(&self, search: &mut Search<'_>, sets: &[Set], (family, is_exact): (&Family, bool)) -> bool {
-        let kind = self.grammar.shapes[family.root].kind;
+    fn kept(&self, search: &mut Search<'_>, sets: &[Set], grammar: &Grammar, family: &Family) -> bool {
+        let kind = grammar.shapes[family.root].kind;
+        let is_exact = family.is_exact(grammar);
         let initial = self.net.initial();
         let mut sets = sets.iter();
         sets.all(|set| search.keep(set, kind, weight(set, &initial), is_exact))
@@ -106,7 +107,7 @@ impl LargeInstance<'_> {
         {
             let mut sets = family.sets(self.grammar, self.tree, self.net).0;
             sets.truncate(MAX_SETS);
-            if !self.kept(search, &sets, (&family, family.is_exact(self.grammar))) {
+            if !self.kept(search, &sets, self.grammar, &family) {
                 return Err(NotExplained::TooLarge);
             }
         }
@@ -132,15 +133,16 @@ impl LargeInstance<'_> {
         let mut are_more = Vec::new();
         for chosen in families {
             let family = &chosen.family;
+            let grammar = chosen.grammar(self.grammar);
             // This instance is the first of the cases.
             let (sets, is_all) = match chosen.is_part {
                 true => (chosen.sets.first().cloned().unwrap_or_default(), true),
-                false => family.sets(self.grammar, self.tree, self.net),
+                false => family.sets(grammar, self.tree, self.net),
             };
-            if !self.kept(&mut search, &sets, (family, family.is_exact(self.grammar))) {
+            if !self.kept(&mut search, &sets, grammar, family) {
                 return Err(NotExplained::TooLarge);
             }
-            are_more.extend((!is_all).then_some(family));
+            are_more.extend((!is_all && chosen.local.is_none()).then_some(family));
         }
         let mut open = Vec::new();
         for _ in 0..MAX_FOUND {

@@ -7,7 +7,8 @@
 //!
 //! A certificate describes its invariants by shapes, and lists more than it needs. This crate converts it to
 //! a tree grammar (`grammar`), builds small instances (`instances`, `representative`), and selects a few
-//! families of invariants that exclude every error marking of these instances (`choose`, `family`).
+//! families of invariants that exclude every error marking of these instances (`choose`, `family`). It
+//! prefers invariants of one link or rule (`local`), and checks its selection on these instances (`validate`).
 //!
 //! An explanation therefore claims less than the certificate. Each invariant is rechecked here, rule by rule,
 //! and holds in *every* instance. But the selected invariants are only known to exclude the error in the
@@ -22,6 +23,7 @@ mod grammar;
 mod instances;
 mod large;
 pub mod live;
+mod local;
 pub mod pattern;
 mod possible;
 mod profiles;
@@ -30,6 +32,7 @@ mod search;
 mod sentence;
 mod shown;
 mod starts;
+mod validate;
 mod writer;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -38,6 +41,8 @@ pub use family::{Set, weight};
 use goal::Goal;
 use grammar::Dropped;
 use instances::Instance;
+pub use local::Links;
+use local::Scope;
 use paramcheck_rewriting_certificate::check::lemmas;
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_instance::net::Net;
@@ -96,13 +101,15 @@ const MAX_WORK: u64 = 400_000;
 
 /// Explains `certificate`, which the checker must have accepted as a proof that `error` is unreachable. The
 /// example is the smallest instance that uses all rules if that is small enough to read, and otherwise
-/// another small instance.
+/// another small instance. Invariants are stated per link of `links` or per rule where possible, and have only
+/// kinds that occur in the certificate.
 ///
 /// # Errors
 /// The certificate does not match `system`, the proof or the instances are too large, or the budget is
 /// exhausted.
 pub fn explain(
     system: &System,
+    links: &Links,
     error: &NamedError,
     certificate: &Certificate,
     budget: &Budget,
@@ -112,9 +119,9 @@ pub fn explain(
     let left = budget.deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()));
     let half = left.map_or_else(|| budget.clone(), |left| budget.within(left / 2));
     let query = (system, error, certificate);
-    match explained(query, true, &half.with_work(MAX_WORK)) {
+    match explained(query, links, true, &half.with_work(MAX_WORK)) {
         Err(NotExplained::Stopped(Stop::Time | Stop::Work) | NotExplained::TooLarge) => {
-            explained(query, false, &budget.with_work(MAX_WORK))
+            explained(query, links, false, &budget.with_work(MAX_WORK))
         }
         result => result,
     }
@@ -177,6 +184,7 @@ fn examined(
 /// Like [`explain`]. Unless `may_be_large`, the example must be small enough to enumerate its markings.
 fn explained(
     (system, error, certificate): (&System, &NamedError, &Certificate),
+    links: &Links,
     may_be_large: bool,
     budget: &Budget,
 ) -> Result<Explained, NotExplained> {
@@ -203,6 +211,7 @@ fn explained(
     };
     let mut writer = Writer {
         system,
+        scopes: Scope::all(system, links),
         large,
         dropped: dropped.collect::<Option<_>>().ok_or(NotExplained::Foreign)?,
         instances,
@@ -251,7 +260,6 @@ fn explained(
         never_fires: never_fires.into_values().collect(),
         is_trivial,
         lemmas,
-        instead: None,
     };
     Ok(Explained { explanation, tree, net })
 }

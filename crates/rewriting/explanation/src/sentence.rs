@@ -4,6 +4,7 @@
 //! `#(Node in {a, b})` is the number of `Node` components that are in state `a` or `b`. A statement must
 //! never claim more than its family proves.
 
+pub(crate) mod local;
 mod nodes;
 mod places;
 mod sums;

@@ -40,8 +40,6 @@ pub struct Explanation {
     pub is_trivial: bool,
     /// The statements of the lemmas that the proof assumes.
     pub lemmas: Vec<String>,
-    /// The kinds of invariants, if this explains a simpler proof than the one that was found first.
-    pub instead: Option<String>,
 }
 
 /// The invariants and dead transitions that make a goal unreachable.

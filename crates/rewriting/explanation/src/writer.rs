@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use paramcheck_rewriting_certificate::data::Proof;
+use paramcheck_rewriting_instance::net::Marking;
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_model::system::System;
@@ -15,11 +16,12 @@ use paramcheck_text::limits::{Budget, Stop};
 use crate::choose::{Case, Choice, Chosen, Excluded, choose};
 use crate::goal::{self, Goal};
 use crate::grammar::{Dropped, Grammar};
-use crate::instances::Instance;
+use crate::instances::{self, Instance};
 use crate::large::{self, LargeInstance};
+use crate::local::{Scope, ScopeKind};
 use crate::pattern::Weighted;
 use crate::sentence::{Claim, Sides, Steps, Words};
-use crate::{NotExplained, Reason, ShownSet, sentence, starts};
+use crate::{NotExplained, Reason, ShownSet, sentence, starts, validate};
 
 /// The selection for a goal, and the instances on which it was made.
 pub(crate) struct Found {
@@ -50,6 +52,8 @@ const MAX_STEPPED: usize = 32;
 /// The context that all proofs of a certificate share.
 pub(crate) struct Writer<'a> {
     pub(crate) system: &'a System,
+    /// The scopes of local invariants.
+    pub(crate) scopes: Vec<Scope>,
     /// The example instance, if it is too large to enumerate and therefore not in `instances`.
     pub(crate) large: Option<Instance>,
     pub(crate) dropped: Vec<Dropped>,
@@ -80,10 +84,16 @@ impl Writer<'_> {
         let mut cases = goal::cases(system, &self.instances, goal, budget)?;
         grammar.add_symmetric_groups(system, dropped, &cases, budget)?;
         let Some((tree, net)) = &self.large else {
-            let choice = choose(system, &grammar, &cases, &self.others(&cases, dead_count), budget)?;
-            let found =
+            let choice =
+                choose(system, &self.scopes, &grammar, &cases, &self.others(&cases, dead_count), budget)?;
+            let mut found =
                 Found { grammar, cases, choice, is_sufficient: None, added: Vec::new(), covered: Vec::new() };
-            return self.widened(found, goal, dead_count);
+            return match self.deepen(&mut found, goal, dead_count) {
+                Ok(()) | Err(NotExplained::Stopped(Stop::Work) | NotExplained::TooLarge) => {
+                    self.widened(found, goal, dead_count)
+                }
+                Err(reason) => Err(reason),
+            };
         };
         let others: Vec<_> = dropped.iter().map(|dead| large::enabling(net, dead)).collect();
         let large = LargeInstance { system, grammar: &grammar, tree, net, others: &others, budget };
@@ -95,7 +105,8 @@ impl Writer<'_> {
         cases.insert(0, Case { tree: tree.clone(), net: net.clone(), errors: found.unwrap_or_default() });
         let mut round = 0;
         let (choice, is_sufficient) = loop {
-            let choice = choose(system, &grammar, &cases, &self.others(&cases, dead_count), budget)?;
+            let choice =
+                choose(system, &self.scopes, &grammar, &cases, &self.others(&cases, dead_count), budget)?;
             if !can_search {
                 break (choice, None);
             }
@@ -117,6 +128,42 @@ impl Writer<'_> {
         Ok(Found { grammar, cases, choice, is_sufficient, added: Vec::new(), covered: Vec::new() })
     }
 
+    /// Checks a selection of local invariants against larger instances, because in a small one a link or rule
+    /// may span all components. Adds the unexcluded markings to the cases and selects again.
+    fn deepen(&self, found: &mut Found, goal: Goal<'_>, dead_count: usize) -> Result<(), NotExplained> {
+        let system = self.system;
+        let budget = &self.budget.with_work(MAX_WIDENING);
+        let Found { grammar, cases, choice, .. } = found;
+        let is_local =
+            |choice: &Choice| choice.open == 0 && choice.families.iter().all(|own| own.local.is_some());
+        if matches!(goal, Goal::Anything) || !is_local(choice) {
+            return Ok(());
+        }
+
+        let largest = cases.iter().map(|case| case.tree.size()).fold(0, usize::max);
+        for (tree, net) in &instances::larger(system, largest, budget)? {
+            let others: Vec<_> =
+                self.dropped[..dead_count].iter().map(|dead| large::enabling(net, dead)).collect();
+            let large = LargeInstance { system, grammar, tree, net, others: &others, budget };
+            for _ in 0..MAX_ADDED {
+                let errors = large.left_open(goal, &choice.families, &choice.reasons)?;
+                if errors.is_empty() {
+                    break;
+                }
+
+                let mut extended = cases.clone();
+                extended.push(Case { tree: tree.clone(), net: net.clone(), errors });
+                let reasons = self.others(&extended, dead_count);
+                *choice = choose(system, &self.scopes, grammar, &extended, &reasons, budget)?;
+                *cases = extended;
+                if !is_local(choice) {
+                    return Ok(());
+                }
+            }
+        }
+        Ok(())
+    }
+
     /// Checks the selection against further instances. If it is insufficient in one, adds that instance to
     /// the cases and selects again. Stops after [`MAX_WIDENING`] work units.
     fn widened(&self, mut found: Found, goal: Goal<'_>, dead_count: usize) -> Result<Found, NotExplained> {
@@ -135,11 +182,12 @@ impl Writer<'_> {
                     let mut cases = found.cases.clone();
                     cases.push(case);
                     let others = self.others(&cases, dead_count);
-                    let choice = match choose(self.system, &found.grammar, &cases, &others, &budget) {
-                        Ok(choice) => choice,
-                        Err(NotExplained::Stopped(Stop::Work)) => return Ok(found),
-                        Err(reason) => return Err(reason),
-                    };
+                    let choice =
+                        match choose(self.system, &self.scopes, &found.grammar, &cases, &others, &budget) {
+                            Ok(choice) => choice,
+                            Err(NotExplained::Stopped(Stop::Work)) => return Ok(found),
+                            Err(reason) => return Err(reason),
+                        };
                     // Keep the old selection if the new one leaves more markings unexcluded.
                     if choice.open > found.choice.open {
                         return Ok(found);
@@ -206,9 +254,10 @@ impl Writer<'_> {
     /// Describes the families. Similar families are grouped under the one that has the most sets in the first
     /// case.
     fn sets(&self, grammar: &Rc<Grammar>, cases: &[Case], families: Vec<Chosen>) -> Vec<ShownSet> {
+        let reachable: Vec<_> = cases.iter().map(|case| validate::some_reachable(&case.net)).collect();
         let mut groups: Vec<Vec<ShownSet>> = Vec::new();
-        for set in families.into_iter().map(|chosen| self.set(grammar, cases, chosen)) {
-            match groups.iter_mut().find(|group| likeness(&group[0]) == likeness(&set)) {
+        for set in families.into_iter().map(|chosen| self.set(grammar, cases, &reachable, chosen)) {
+            match groups.iter_mut().find(|group| are_similar(&group[0], &set)) {
                 Some(group) => group.push(set),
                 None => groups.push(vec![set]),
             }
@@ -234,7 +283,15 @@ impl Writer<'_> {
         (!excludes(&0)).then(|| print_term(self.system, &cases[smallest].tree))
     }
 
-    fn set(&self, grammar: &Rc<Grammar>, cases: &[Case], chosen: Chosen) -> ShownSet {
+    /// Describes a family, after checking it against the `reachable` markings of each case.
+    fn set(
+        &self,
+        grammar: &Rc<Grammar>,
+        cases: &[Case],
+        reachable: &[Vec<Marking>],
+        chosen: Chosen,
+    ) -> ShownSet {
+        let grammar = chosen.local.as_ref().map_or(grammar, |local| &local.grammar);
         let system = self.system;
         let family = &chosen.family;
         let kind = grammar.shapes[family.root].kind;
@@ -246,27 +303,32 @@ impl Writer<'_> {
         let starts = starts::starts(grammar, family);
         let start = starts.filter(|all| all.len() == 1).and_then(|all| all.into_iter().next());
         let claim = Claim { kind, is_exact: family.is_exact(grammar), start };
+        validate::assert_holds(system, &chosen, claim, cases, reachable);
+
         let sides = Sides::of(&pattern);
         // A sum modulo a number may both increase and decrease.
         let is_exact = claim.is_exact || matches!(kind, InvariantKind::Modulo(_));
-        let Words { statement, terms, nodes } =
-            match grammar.symmetric_groups.iter().find(|(_, of)| of == family) {
-                Some((group, _)) => sentence::of_symmetric_group(system, group, claim),
-                None => {
-                    let is_everywhere = !chosen.is_part && starts::is_everywhere(system, grammar, family);
-                    sentence::words(system, &pattern, claim, is_everywhere && pattern.is_single())
-                }
-            };
+        let local = chosen.local.as_ref().filter(|local| local.scope().kind != ScopeKind::System);
+        let Words { statement, terms, nodes } = if let Some(local) = local {
+            sentence::local::words(system, local, claim)
+        } else if let Some((group, _)) = grammar.symmetric_groups.iter().find(|(_, of)| of == family) {
+            sentence::of_symmetric_group(system, group, claim)
+        } else {
+            let is_everywhere = !chosen.is_part && starts::is_everywhere(system, grammar, family);
+            sentence::words(system, &pattern, claim, is_everywhere && pattern.is_single())
+        };
+        let steps = match local {
+            _ if !kind.is_weighted() => Vec::new(),
+            Some(local) => sentence::local::steps(system, local, is_exact),
+            None => self.steps(cases, &chosen, &needs, (sides, is_exact)),
+        };
+
         ShownSet {
             kind,
             is_exact: claim.is_exact,
             statement,
             because: sentence::because(kind, is_constant, sides, needs.len()),
-            steps: if kind.is_weighted() {
-                self.steps(cases, &chosen, &needs, (sides, is_exact))
-            } else {
-                Vec::new()
-            },
+            steps,
             terms,
             nodes,
             pattern,
@@ -298,6 +360,11 @@ impl Writer<'_> {
         }
         steps.lines(sides, is_exact)
     }
+}
+
+/// Whether one family may stand for the other. Local invariants are short, so each of them is shown.
+fn are_similar(first: &ShownSet, second: &ShownSet) -> bool {
+    first.chosen.local.is_none() && second.chosen.local.is_none() && likeness(first) == likeness(second)
 }
 
 /// A key that is equal for families that differ only in their position: their kind and their weighted states.

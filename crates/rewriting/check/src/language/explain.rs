@@ -9,10 +9,9 @@ use paramcheck_interface::{CheckResult, Explanation, Failure, Picture, Selection
 use paramcheck_picture::TooLarge;
 use paramcheck_rewriting_explanation as explanation;
 use paramcheck_rewriting_explanation::live::LivenessExplanation;
-use paramcheck_rewriting_explanation::{Explained, ShownSet, live};
+use paramcheck_rewriting_explanation::{Explained, Links, live};
 use paramcheck_rewriting_instance::net::Marking;
 use paramcheck_rewriting_instance::term::print_term;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_text::limits::Budget;
@@ -20,18 +19,12 @@ use paramcheck_text::limits::Budget;
 use super::certificate::SystemVerdict;
 use super::clauses::lemma_comment;
 use super::instance::Instance;
+use super::model::RewritingModel;
 use super::pictures::Scene;
 use super::{pictures, sizes, words};
 use crate::verdict::live::{LivenessUnknown, LivenessVerdict};
 use crate::verdict::nearest::nearest;
-use crate::verdict::{InvariantChoice, Proved, Status, Unresolved, Verdict, proof_by};
-
-/// Kinds of invariants that may give a simpler proof, in order of preference.
-const CLEAR: [&[InvariantKind]; 3] =
-    [&[InvariantKind::MUTEX], &[InvariantKind::SIPHON], &[InvariantKind::TRAP, InvariantKind::MUTEX]];
-
-/// The maximum number of join operations for each of these proofs.
-const MAX_EFFORT: u64 = 100_000;
+use crate::verdict::{Proved, Status, Unresolved, Verdict};
 
 /// The maximum number of lines in the explanation of a liveness proof, and of the lemmas among them.
 const MAX_LINES: usize = 13;
@@ -39,12 +32,13 @@ const MAX_LEMMAS: usize = 2;
 
 /// Implements [`paramcheck_interface::Family::explain`]. A counterexample needs no explanation.
 pub(super) fn explain(
-    system: &System,
+    model: &RewritingModel,
     result: &CheckResult,
     shown: &Selection,
     with_pictures: bool,
     budget: &Budget,
 ) -> Result<Explanation, Failure> {
+    let system = &model.core.system;
     let is_chosen = *shown != Selection::Typical;
     let chosen = is_chosen.then(|| Instance::select(system, shown, budget)).transpose()?;
     let explainer = Explainer { system, with_pictures, budget };
@@ -58,7 +52,13 @@ pub(super) fn explain(
                 })
             }
             Status::Proved(proved) if !proved.network().is_empty() => Ok(network(proved)),
-            Status::Proved(_) => explainer.safety_proof(verdict, chosen),
+            Status::Proved(proved) => match explained(model, verdict, budget) {
+                Ok(explained) => explainer.invariants(&explained, &proved.invariants, chosen),
+                Err(reason) => {
+                    let remarks = vec![format!("no explanation: {reason}")];
+                    Ok(Explanation { remarks, ..Explanation::default() })
+                }
+            },
             Status::Unknown(unresolved) => Ok(explainer.potential_counterexample(verdict, unresolved)),
             Status::Violated(_) => Ok(Explanation::default()),
         },
@@ -78,8 +78,8 @@ fn network(proved: &Proved) -> Explanation {
             plural(largest, "state")
         )
     });
-    let argument =
-        "every rule composes these behaviors to one of them, and none of the root allows the error";
+    let argument = "this is a network invariant: every rule composes these behaviors to one of them, \
+        and none of the root allows the error";
     Explanation { remarks: sizes.chain([argument.to_owned()]).collect(), ..Explanation::default() }
 }
 
@@ -120,16 +120,6 @@ impl Explainer<'_> {
             let net = &instance.net;
             pictures::framed(Scene::new(self.system, net, &net.initial()), &[])
         })
-    }
-
-    fn safety_proof(&self, verdict: &Verdict, chosen: Option<Instance>) -> Result<Explanation, Failure> {
-        match explained(self.system, verdict, self.budget) {
-            Ok(explained) => self.invariants(&explained, chosen),
-            Err(reason) => {
-                let remarks = vec![format!("no explanation: {reason}")];
-                Ok(Explanation { remarks, ..Explanation::default() })
-            }
-        }
     }
 
     fn potential_counterexample(&self, verdict: &Verdict, unresolved: &Unresolved) -> Explanation {
@@ -200,51 +190,21 @@ impl Explainer<'_> {
 }
 
 /// The invariants of a safety proof. They do not depend on the instance in which they are shown.
-pub(super) fn explained(system: &System, verdict: &Verdict, budget: &Budget) -> Result<Explained, String> {
+pub(super) fn explained(
+    model: &RewritingModel,
+    verdict: &Verdict,
+    budget: &Budget,
+) -> Result<Explained, String> {
     if let Status::Proved(Proved { clauses: Some(_), .. }) = &verdict.status {
         return Err("the proof consists of clauses, which `--why` prints".to_owned());
     }
-    let Status::Proved(proved @ Proved { certificate: Some(certificate), .. }) = &verdict.status else {
+    let Status::Proved(Proved { certificate: Some(certificate), .. }) = &verdict.status else {
         return Err("only `--engine direct` reports invariants".to_owned());
     };
-    let error = &verdict.error;
-    let mut best =
-        explanation::explain(system, error, certificate, budget).map_err(|reason| reason.to_string());
-    // Unless the user has chosen the invariants, another proof may be easier to follow.
-    let is_clear = proved.invariants.iter().all(|kind| *kind == InvariantKind::MUTEX);
-    if is_clear || verdict.allowed != InvariantChoice::default() {
-        return best;
-    }
-    for kinds in CLEAR.into_iter().take_while(|kinds| proved.invariants != *kinds) {
-        let Some(other) = proof_by(system, error, kinds, MAX_EFFORT, budget) else { continue };
-        let is_new = |kind: &InvariantKind| {
-            !proved.invariants.contains(kind)
-                && other.proofs().flat_map(|proof| &proof.sets).any(|set| set.kind == kind.to_string())
-        };
-        if !kinds.iter().any(is_new) {
-            continue;
-        }
-        let Ok(mut other) = explanation::explain(system, error, &other, budget) else { continue };
-        if best.as_ref().map_or(true, |best| difficulty(&other) < difficulty(best)) {
-            other.explanation.instead = Some(kinds.iter().join(" and "));
-            best = Ok(other);
-        }
-    }
-    best
-}
-
-/// A measure of how hard an explanation is to follow: first the number of invariants, where a mutex counts
-/// half, then the number of terms and definitions.
-fn difficulty(explained: &Explained) -> (usize, usize) {
-    let reasons = || invariants::reasons(&explained.explanation);
-    let weight = |set: &ShownSet| {
-        let each = if set.kind == InvariantKind::MUTEX { 1 } else { 2 };
-        each * (1 + set.alike.len())
-    };
-    let sets = || reasons().flat_map(|reason| &reason.sets);
-    let others: usize = reasons().map(|reason| 2 * reason.enabled.len()).sum::<usize>()
-        + 2 * explained.explanation.lemmas.len();
-    (sets().map(weight).sum::<usize>() + others, sets().map(|set| set.nodes.len() + set.terms.len()).sum())
+    let system = &model.core.system;
+    let links = Links::new(system, &model.syntax);
+    explanation::explain(system, &links, &verdict.error, certificate, budget)
+        .map_err(|reason| reason.to_string())
 }
 
 /// A sentence followed by a list, one item on each line.

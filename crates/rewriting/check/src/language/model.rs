@@ -319,7 +319,7 @@ impl Family for RewritingModel {
     }
 
     fn advise(&self, result: &mut CheckResult, options: &Options<'_>, budget: &Budget) {
-        advice::advise(&self.core, result, options, budget);
+        advice::advise(self, result, options, budget);
     }
 
     fn explain(
@@ -330,7 +330,7 @@ impl Family for RewritingModel {
         budget: &Budget,
     ) -> Result<Explanation, Failure> {
         if SystemVerdict::of(result).is_some() {
-            return explain::explain(&self.core.system, result, shown, with_pictures, budget);
+            return explain::explain(self, result, shown, with_pictures, budget);
         }
         if let Some(evidence @ Evidence { liveness: Some(proved), .. }) = Evidence::of(result)
             && let Some(AnyProof::Liveness(certificate)) = &evidence.certificate

@@ -32,6 +32,7 @@ use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
+use super::model::RewritingModel;
 pub(super) use evidence::{framed, invariant, limit, witnesses};
 pub(super) use model::{draw, highlight};
 pub(super) use valuation::{Pointer, Valuation};
@@ -125,12 +126,13 @@ struct Chip {
 /// the trace.
 fn draw_scene(
     picture: &str,
-    system: &System,
+    model: &RewritingModel,
     scene: Option<Scene<'_>>,
     error: Option<&NamedError>,
     about: &About<'_>,
     budget: &Budget,
 ) -> Result<String, Failure> {
+    let system = &*model.core.system;
     let instance = || {
         let help = "select one with `--size N` or `--tree TREE`";
         scene.ok_or_else(|| Failure::invalid(format!("the picture `{picture}` shows an instance"), help))
@@ -151,7 +153,7 @@ fn draw_scene(
         "proof" | "limit" if about.as_dot => {
             Err(Failure::unsupported(format!("the picture `{picture}` has no DOT format"), "omit `--as dot`"))
         }
-        "proof" => evidence::draw_proof(system, scene, about, budget),
+        "proof" => evidence::draw_proof(model, scene, about, budget),
         "limit" => evidence::draw_limit(system, about),
         _ => {
             automata::check_name(picture)?;

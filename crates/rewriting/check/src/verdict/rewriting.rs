@@ -80,21 +80,6 @@ pub(super) fn smallest(system: &System) -> Result<RewritingTree, Bug> {
     smallest_tree(system).ok_or_else(|| Bug::new("the system has no instance"))
 }
 
-/// Searches for an alternative proof that `error` is unreachable, using only invariants of these `kinds` and
-/// at most `effort` joins of the direct engine. The certificate is checked like any other.
-pub fn proof_by(
-    system: &System,
-    error: &NamedError,
-    kinds: &[InvariantKind],
-    effort: u64,
-    budget: &Budget,
-) -> Option<Certificate> {
-    let engine = Direct::within(system, budget).ok()?;
-    let certificate = engine.prove_by(error, kinds, effort, budget)?;
-    check::check(system, error, &certificate, budget).ok()?;
-    Some(*certificate)
-}
-
 /// Searches for a proof by linear invariants whose weights are at most `bound`, with at most `effort` joins. Such an
 /// invariant can weigh each state of a counter by its value.
 ///

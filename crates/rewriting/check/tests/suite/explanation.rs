@@ -5,6 +5,7 @@
 
 mod first_set;
 mod instances;
+mod local;
 mod quantified_interactions;
 mod words;
 
@@ -14,7 +15,7 @@ use std::path::Path;
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_check::verdict::{InvariantChoice, Proved, Status, Tuning, decide};
 use paramcheck_rewriting_engine::nets::system::search::reachable;
-use paramcheck_rewriting_explanation::{Explained, Set, ShownSet, explain};
+use paramcheck_rewriting_explanation::{Explained, Links, Set, ShownSet, explain};
 use paramcheck_rewriting_instance::enumerate::{smallest_size, trees};
 use paramcheck_rewriting_instance::marking::ErrorCheck;
 use paramcheck_rewriting_instance::net::{Marking, Net};
@@ -48,7 +49,7 @@ fn without_sets(system: &System, error: &NamedError) -> Explained {
     };
     let mut certificate = proved.certificate.expect("the direct engine gives one");
     certificate.proof.sets.clear();
-    explain(system, error, &certificate, &Budget::unlimited()).expect("words")
+    explain(system, &Links::default(), error, &certificate, &Budget::unlimited()).expect("words")
 }
 
 /// Checks the solver's claim about a large instance against all its markings.
@@ -92,14 +93,9 @@ fn sums_over_trees_are_stated_as_inequalities() {
     let found = explained_if_small(&system, &error).expect("it is proved");
     let sets = &found.explanation.reason.sets;
     let summaries: Vec<&str> = sets.iter().map(|set| set.statement.as_str()).collect();
-    for (holds, count) in [(" ≤ #(", 2), (" ≤ 2, ", 2), ("", 4)] {
-        assert_eq!(
-            summaries.iter().filter(|summary| summary.contains(holds)).count(),
-            count,
-            "{summaries:#?}"
-        );
-    }
-    let votes = |step: &String| step.contains("`up`") && step.contains("`vote`");
+    let is_local_bound = |summary: &&str| summary.contains(" ≤ ") && !summary.contains("nodes");
+    assert!(summaries.len() <= 4 && summaries.iter().all(is_local_bound), "{summaries:#?}");
+    let votes = |step: &String| step.contains("up") && step.contains("vote");
     assert!(sets.iter().all(|set| set.steps.iter().any(votes)), "{sets:#?}");
     assert!(assert_true(&system, &found, "votes") > 0);
     assert_excludes(&system, &error, &found, "votes");
@@ -142,7 +138,7 @@ fn explained(system: &System, error: &NamedError, invariants: &InvariantChoice) 
     let options = Tuning { max_states: 2_000, invariants: invariants.clone(), ..Tuning::default() };
     let Status::Proved(proved) = decide(system, error, &options).expect("no bug").status else { return None };
     let certificate = proved.certificate.expect("the direct engine gives one");
-    Some(explain(system, error, &certificate, &Budget::unlimited()).expect("small enough"))
+    Some(explain(system, &Links::default(), error, &certificate, &Budget::unlimited()).expect("small enough"))
 }
 
 /// Like [`explained`], for a random system: `None` also if the proof takes long.
@@ -156,7 +152,10 @@ fn explained_briefly(
         return None;
     };
     assert!(proved.certificate.is_some() || proved.clauses.is_some(), "{what}");
-    Some(explain(system, error, &without_lemmas(proved)?, &Budget::unlimited()).expect(what))
+    Some(
+        explain(system, &Links::default(), error, &without_lemmas(proved)?, &Budget::unlimited())
+            .expect(what),
+    )
 }
 
 /// The certificate of a proof by sets alone. The explanation of any other proof relies on its clauses.
@@ -223,6 +222,7 @@ fn assert_true(system: &System, explained: &Explained, what: &str) -> usize {
         let net = unfold(system, &tree);
         let sets = members(system, (&tree, &net), all_sets(explained));
         evaluated += sets.len();
+        local::assert_statements_hold(system, &net, explained);
         reachable(&net, MAX_STATES, &Budget::unlimited(), |marking| {
             for set in &sets {
                 assert!(!set.excludes(marking), "{what}: {} {:?} in {marking:?}", set.kind, set.weights);
@@ -377,7 +377,7 @@ fn is_wide(system: &System) -> bool {
 fn explained_if_small(system: &System, error: &NamedError) -> Option<Explained> {
     let options = Tuning { max_states: 2_000, ..Tuning::default() };
     let Status::Proved(proved) = decide(system, error, &options).ok()?.status else { return None };
-    explain(system, error, &without_lemmas(proved)?, &Budget::unlimited()).ok()
+    explain(system, &Links::default(), error, &without_lemmas(proved)?, &Budget::unlimited()).ok()
 }
 
 #[test]

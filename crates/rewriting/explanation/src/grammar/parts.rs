@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_model::component::ComponentType;
 use paramcheck_rewriting_model::rule::{RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::Idx;
@@ -31,8 +32,7 @@ pub(super) fn content(
         all[state.index()] = weights.map_or(Some(1), |weights| weights.get(position).copied())?;
     }
     if matches!(kind, InvariantKind::Linear(_)) {
-        let initial = system.types[id].initial.first().map_or(0, |state| all[state.index()]);
-        all = normalized(&all, initial);
+        all = normalized(&system.types[id], &all);
     }
     Some((id, all))
 }
@@ -43,7 +43,8 @@ const MORE_STATES: usize = 2;
 /// Shifts all weights by a constant. A component is always in exactly one state, so this does not affect the
 /// changes of a sum. The initial state gets weight 0, so that the sum starts at 0, unless another shift
 /// leaves far fewer non-zero weights.
-fn normalized(weights: &Weights, initial: i64) -> Weights {
+pub(crate) fn normalized(component: &ComponentType, weights: &[i64]) -> Weights {
+    let initial = component.initial.first().map_or(0, |state| weights[state.index()]);
     let by = |level: i64| -> Weights { weights.iter().map(|weight| weight - level).collect() };
     let nonzero = |weights: &Weights| weights.iter().filter(|weight| **weight != 0).count();
     let total = |weights: &Weights| weights.iter().map(|weight| weight.abs()).sum::<i64>();

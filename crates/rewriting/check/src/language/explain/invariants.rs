@@ -6,12 +6,13 @@ use paramcheck_interface::{Explanation, Failure, Invariant, InvariantMember, Sel
 use paramcheck_rewriting_explanation as explanation;
 use paramcheck_rewriting_explanation::{Claim, Explained, Reason, Set, ShownSet, weight};
 use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::Budget;
 
 use super::{Explainer, with_list};
 use crate::language::instance::Instance;
-use crate::language::sizes;
+use crate::language::{sizes, words};
 
 /// The maximum number of families that are drawn.
 const MAX_DRAWN: usize = 24;
@@ -20,7 +21,7 @@ const MAX_DRAWN: usize = 24;
 const MAX_MEMBERS: usize = 4;
 
 /// The argument against the error condition, then those against dead interactions.
-pub(super) fn reasons(explanation: &explanation::Explanation) -> impl Iterator<Item = &Reason> {
+fn reasons(explanation: &explanation::Explanation) -> impl Iterator<Item = &Reason> {
     std::iter::once(&explanation.reason).chain(explanation.never_fires.iter().map(|never| &never.reason))
 }
 
@@ -44,14 +45,17 @@ fn number(all: &[&ShownSet], set: &ShownSet) -> Option<usize> {
 }
 
 impl Explainer<'_> {
+    /// Lays out the explanation of a proof whose verdict names these `kinds` of invariants.
     pub(super) fn invariants(
         &self,
         explained: &Explained,
+        kinds: &[InvariantKind],
         chosen: Option<Instance>,
     ) -> Result<Explanation, Failure> {
         let families = families(&explained.explanation);
         let instance = chosen.unwrap_or_else(|| representative(self.system, explained, self.budget));
         let mut result = self.within(&instance.tree, argument(self.system, explained, &families));
+        result.remarks.extend(unused_kinds(kinds, &families));
         for (set, number) in families.into_iter().zip(1..) {
             self.budget.check()?;
             let members = set.members(self.system, &instance.tree, &instance.net);
@@ -106,10 +110,10 @@ pub(in crate::language) fn representative(
 
 /// The lemmas and dead interactions that the proof uses, its conclusion, and the limits of the explanation.
 fn argument(system: &System, explained: &Explained, families: &[&ShownSet]) -> Vec<String> {
-    let explanation::Explanation { reason, never_fires, lemmas, missing_rules, instead, .. } =
-        &explained.explanation;
+    let explanation::Explanation { reason, never_fires, lemmas, missing_rules, .. } = &explained.explanation;
     let mut remarks = Vec::from_iter(
-        (!lemmas.is_empty()).then(|| with_list("lemmas, which are proved separately", lemmas)),
+        (!lemmas.is_empty())
+            .then(|| with_list("lemmas (clause invariants), which are proved separately", lemmas)),
     );
     let dead = never_fires.iter().map(|never| {
         let numbers = never.reason.sets.iter().filter_map(|set| number(families, set)).join(", ");
@@ -126,12 +130,24 @@ fn argument(system: &System, explained: &Explained, families: &[&ShownSet]) -> V
         let rules = missing_rules.join(" or ");
         remarks.push(format!("note: instances that use rule {rules} may need further invariants"));
     }
-    remarks.extend(
-        instead
-            .iter()
-            .map(|kinds| format!("note: this proof by {kinds} invariants is simpler than the certificate's")),
-    );
     remarks
+}
+
+/// A note on the kinds of invariants that the verdict names, but that no family has.
+fn unused_kinds(kinds: &[InvariantKind], families: &[&ShownSet]) -> Option<String> {
+    assert!(
+        families.iter().all(|set| kinds.contains(&set.kind)),
+        "the verdict names every kind that is shown"
+    );
+    let unused = kinds.iter().filter(|kind| families.iter().all(|set| set.kind != **kind));
+    let unused = unused.map(InvariantKind::to_string).collect_vec();
+    let names = unused.iter().map(String::as_str).collect_vec();
+    (!names.is_empty()).then(|| {
+        format!(
+            "note: the certificate also has {} invariants, which this argument does not use",
+            words::listed(&names)
+        )
+    })
 }
 
 /// The consequence of the invariants and lemmas for the error. It is known only for the example instance, so
@@ -142,7 +158,11 @@ fn conclusion(system: &System, Explained { explanation, tree, .. }: &Explained) 
     }
     let Reason { sets, enabled, is_sufficient, open, error_count } = &explanation.reason;
     let is_used = |set: &ShownSet| set.elsewhere.is_none() || error_count.is_none();
-    let numbers = sets.iter().positions(is_used).map(|at| at + 1).join(" or ");
+    let numbers = sets.iter().positions(is_used).map(|at| at + 1).collect_vec();
+    let numbers = match &numbers[..] {
+        [others @ .., last] if !others.is_empty() => format!("{} or {last}", others.iter().join(", ")),
+        _ => numbers.iter().join(""),
+    };
     let causes = [
         (!numbers.is_empty()).then(|| format!("violates invariant {numbers}")),
         (!enabled.is_empty()).then(|| "enables a dead step".to_owned()),

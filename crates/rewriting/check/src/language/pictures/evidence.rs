@@ -25,6 +25,7 @@ use super::{Chip, Scene, View, architecture};
 use crate::language::certificate::SystemVerdict;
 use crate::language::explain::{explained, families, representative};
 use crate::language::instance::Instance;
+use crate::language::model::RewritingModel;
 use crate::language::sizes;
 use crate::verdict::Status;
 
@@ -173,7 +174,7 @@ struct Member<'a> {
 
 /// Draws the picture `proof` in the instance of `scene`, or else in the instance that `--why` uses.
 pub(super) fn draw_proof(
-    system: &System,
+    model: &RewritingModel,
     scene: Option<Scene<'_>>,
     about: &About<'_>,
     budget: &Budget,
@@ -187,7 +188,8 @@ pub(super) fn draw_proof(
         let message = format!("`{name}` is not a safety property that is proved for all sizes");
         return Err(undrawable(message, "only the invariants of such a proof can be drawn"));
     };
-    let explained = explained(system, verdict, budget).map_err(|reason| undrawable(reason, HELP))?;
+    let system = &model.core.system;
+    let explained = explained(model, verdict, budget).map_err(|reason| undrawable(reason, HELP))?;
     let families = families(&explained.explanation);
     let mut instance = match scene {
         Some(scene) => Instance { tree: scene.tree.clone(), net: scene.net.clone(), marking: None },

@@ -44,14 +44,14 @@ pub(in crate::language) fn draw(
             "write a counterexample with `paramcheck FILE --trace PATH`, and draw it with `--trace PATH`",
         )),
         "paths" if model.selected.is_none() => {
-            pictures::draw_scene(picture, system, None, None, about, budget)
+            pictures::draw_scene(picture, model, None, None, about, budget)
         }
         "architecture" | "tree" | "paths" => model.with_instance(budget, |instance| {
             let trace = about.trace.filter(|_| picture != "tree");
             let valuation = Valuation::new(instance, &About { trace, ..*about })?;
             let marking = valuation.marking();
             let scene = Scene { valuation: Some(&valuation), ..Scene::new(system, instance.net, &marking) };
-            pictures::draw_scene(picture, system, Some(scene), None, about, budget)
+            pictures::draw_scene(picture, model, Some(scene), None, about, budget)
         }),
         _ => {
             automata::check_name(picture)?;
@@ -84,7 +84,7 @@ fn draw_net(
     let needs_instance =
         PICTURES.iter().any(|output| output.name == picture && output.needs == Needs::Instance);
     if model.selected.is_none() && !needs_instance {
-        return pictures::draw_scene(picture, system, None, None, about, budget);
+        return pictures::draw_scene(picture, model, None, None, about, budget);
     }
     let selected = model.selection(budget)?;
     let unfolded = selected.one(system, budget)?;
@@ -94,7 +94,7 @@ fn draw_net(
         _ => None,
     };
     let scene = Scene::new(system, &unfolded.net, &marking);
-    pictures::draw_scene(picture, system, Some(scene), error.as_ref(), about, budget)
+    pictures::draw_scene(picture, model, Some(scene), error.as_ref(), about, budget)
 }
 
 fn parameters(protocol: &Protocol, parameters: &[Local]) -> String {

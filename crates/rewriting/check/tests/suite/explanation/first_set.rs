@@ -36,7 +36,7 @@ fn the_first_invariant_applies_to_every_tree_or_states_its_restrictions() {
             let Some(explained) = explained_if_small(&system, &error) else { continue };
             let reason = &explained.explanation.reason;
             let Some(first) = reason.sets.first() else { continue };
-            let is_partial = ["these nodes", "for any ", "while some "]
+            let is_partial = ["these nodes", "in rule ", "for any ", "while some "]
                 .iter()
                 .any(|words| first.statement.contains(words));
             let smallest = usize::try_from(smallest_size(&system)).expect("small");
@@ -60,6 +60,6 @@ fn an_election_in_trees_is_explained_by_one_invariant() {
     for error in support::errors(&system).iter().filter(|error| error.name != "deadlock") {
         let sets = explained_if_small(&system, error).expect("it is proved").explanation.reason.sets;
         let summaries: Vec<String> = sets.iter().map(|set| set.summary()).collect();
-        assert!(matches!(&summaries[..], [only] if only.contains("A: the root")), "{summaries:#?}");
+        assert!(matches!(&summaries[..], [only] if only.starts_with("#(Inner in ")), "{summaries:#?}");
     }
 }

@@ -2,7 +2,7 @@
 //! errors.
 
 use paramcheck_rewriting_check::verdict::InvariantChoice;
-use paramcheck_rewriting_explanation::explain;
+use paramcheck_rewriting_explanation::{Links, explain};
 use paramcheck_rewriting_invariants::direct::{Direct, Outcome};
 use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_model::system::System;
@@ -24,7 +24,8 @@ fn evaluated(system: &System, what: &str) -> usize {
         else {
             return None;
         };
-        let explained = explain(system, &error, &evidence, &Budget::unlimited()).expect(what);
+        let explained =
+            explain(system, &Links::default(), &error, &evidence, &Budget::unlimited()).expect(what);
         assert_eq!(explained.explanation.reason.open, 0, "{}: {what}", error.name);
         Some(assert_true(system, &explained, what))
     });
