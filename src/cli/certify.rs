@@ -15,7 +15,7 @@ use super::session::Session;
 use super::{files, supervisor};
 
 pub(super) const COMMAND: Command =
-    Command::new::<Arguments>("certify", "Check a certificate against a model");
+    Command::new::<Arguments>("certify", "Check a certificate against a model").only_for_all_sizes();
 
 #[derive(Args)]
 #[command(override_usage = "paramcheck certify [OPTIONS] MODEL [k=v]... CERTIFICATE")]

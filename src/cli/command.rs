@@ -8,6 +8,7 @@ use std::ffi::OsString;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{ArgMatches, Args, ColorChoice};
 use itertools::Itertools;
+use paramcheck_interface::Info;
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::printable;
 
@@ -30,6 +31,7 @@ pub(super) struct Command {
     pub run: fn(&ArgMatches, &mut Session) -> Result<(), Error>,
     about: &'static str,
     is_hidden: bool,
+    supports: fn(&Info) -> bool,
     add_arguments: fn(clap::Command) -> clap::Command,
 }
 
@@ -37,7 +39,7 @@ impl Command {
     /// Creates the command with the arguments `A`. `about` is its summary in `--help`.
     pub(super) const fn new<A: Run>(name: &'static str, about: &'static str) -> Self {
         let run = |matches: &ArgMatches, session: &mut Session| A::from_arg_matches(matches)?.run(session);
-        Command { name, run, about, is_hidden: false, add_arguments: A::augment_args }
+        Command { name, run, about, is_hidden: false, supports: |_| true, add_arguments: A::augment_args }
     }
 
     /// Hides the command from the list in `--help`.
@@ -45,9 +47,22 @@ impl Command {
         Command { is_hidden: true, ..self }
     }
 
+    /// Limits the help to the options and values of the languages that the command `supports`.
+    pub(super) const fn only_for(self, supports: fn(&Info) -> bool) -> Self {
+        Command { supports, ..self }
+    }
+
+    /// Like [`Command::only_for`], for the languages that have proofs for all sizes.
+    pub(super) const fn only_for_all_sizes(self) -> Self {
+        self.only_for(|info| info.has_replication || !info.invariants.is_empty())
+    }
+
     fn definition(&self, languages: Languages) -> clap::Command {
         let command = GlobalOptions::augment_args((self.add_arguments)(clap::Command::new(self.name)));
-        options::add_languages(command, languages).about(self.about).long_about(None).hide(self.is_hidden)
+        options::add_languages(command, languages, self.supports)
+            .about(self.about)
+            .long_about(None)
+            .hide(self.is_hidden)
     }
 }
 

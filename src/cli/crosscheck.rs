@@ -27,7 +27,8 @@ use super::supervisor;
 pub(super) const COMMAND: Command = Command::new::<Arguments>(
     "crosscheck",
     "Compare the verdicts for all sizes with a search of fixed sizes",
-);
+)
+.only_for_all_sizes();
 
 #[derive(Args)]
 #[command(mut_arg("max_size", |argument| argument.required(true)), after_help = "\

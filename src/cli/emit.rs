@@ -22,15 +22,16 @@ use super::trace::Traced;
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("emit", "Export a model, a property or a trace for another tool");
 
+const ENGINE_HELP: &str = "The verifier that will read a C program: esbmc, cbmc, 2ls, cpachecker, symbiotic";
+
 #[derive(Args)]
-#[command(
-    after_help = "Without --as, lists the formats for the model's language. --engine names the verifier \
-that will read the output. --modulo minimizes a transition system.
+#[command(after_help = "Without --as, lists the formats for the model's language. \
+--modulo minimizes a transition system.
 
 Examples:
   paramcheck emit ring.rs
-  paramcheck emit ring.rs --as promela --size 4 -o ring.pml"
-)]
+  paramcheck emit ring.rs --as promela --size 4 -o ring.pml")]
+#[command(mut_arg("engine", |argument| argument.help(ENGINE_HELP).long_help(ENGINE_HELP)))]
 struct Arguments {
     #[command(flatten)]
     model: ModelOptions,

@@ -16,7 +16,8 @@ use super::model::Input;
 use super::options::{LanguageName, LanguageOptions, SettingOptions};
 use super::session::Session;
 
-pub(super) const COMMAND: Command = Command::new::<Arguments>("fmt", "Format models");
+pub(super) const COMMAND: Command =
+    Command::new::<Arguments>("fmt", "Format models").only_for(|info| info.name != "cubicle");
 
 #[derive(Args)]
 struct Arguments {

@@ -15,13 +15,15 @@ use super::session::Session;
 use super::supervisor;
 
 pub(super) const COMMAND: Command =
-    Command::new::<Arguments>("instances", "Count and list the instances of a parameterized model");
+    Command::new::<Arguments>("instances", "Count and list the instances of a parameterized model")
+        .only_for_all_sizes();
 
 #[derive(Args)]
 #[command(after_help = "Examples:
   paramcheck instances ring.rs --max-size 6
   paramcheck instances ring.rs --size 20 --limit 0                only count them
   paramcheck instances ring.rs --tree 'Ring.1(Chain.2(Chain.1))'  components and interactions")]
+#[command(mut_arg("marking", |argument| argument.hide(true)))]
 struct Arguments {
     #[command(flatten)]
     model: ModelOptions,

@@ -17,7 +17,8 @@ use super::{Languages, files, folders};
 use crate::shell::{argument, quoted};
 
 pub(super) const COMMAND: Command =
-    Command::new::<Arguments>("new", "Create a commented model from a template");
+    Command::new::<Arguments>("new", "Create a commented model from a template")
+        .only_for(|info| !info.templates.is_empty());
 
 #[derive(Args)]
 struct Arguments {

@@ -10,7 +10,7 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use clap::builder::PossibleValuesParser;
+use clap::builder::{PossibleValue, PossibleValuesParser};
 use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Args, ColorChoice, FromArgMatches, ValueHint};
 use itertools::Itertools;
 use paramcheck_interface::{Choice, Fairness, Info, Options, Schedule, Selection, Template};
@@ -122,20 +122,33 @@ impl FromArgMatches for LanguageOptions {
 /// Lists the possible values in the long help of an option.
 fn described(argument: Arg, choices: impl Iterator<Item = Choice>) -> Arg {
     let choices = choices.unique_by(|choice| choice.name);
-    let lines: String = choices.map(|choice| format!("\n  {:<12} {}", choice.name, choice.help)).collect();
+    let lines: String = choices.map(|choice| format!("\n  {:<13} {}", choice.name, choice.help)).collect();
     let help = argument.get_help().map(ToString::to_string).unwrap_or_default();
     argument.long_help(help + &lines)
 }
 
 /// Completes the definition of a command with the options and values that the languages declare.
-pub(super) fn add_languages(mut command: clap::Command, languages: Languages) -> clap::Command {
-    let infos = || languages.iter().map(|language| language.info());
+///
+/// The help shows only those of the languages that the command `supports`. The others are still parsed, so that the
+/// command can explain why it rejects them.
+pub(super) fn add_languages(
+    mut command: clap::Command,
+    languages: Languages,
+    supports: fn(&Info) -> bool,
+) -> clap::Command {
+    let all = || languages.iter().map(|language| language.info());
+    let infos = || all().filter(|info| supports(info));
     let with_values = |argument: Arg, choices: fn(&Info) -> &'static [Choice]| {
         described(argument, infos().flat_map(choices).copied())
     };
     command = command.mut_args(|argument| match argument.get_id().as_str() {
-        "language" => argument.value_parser(PossibleValuesParser::new(infos().map(|info| info.name))),
-        "engine" => with_values(argument, |info| info.engines),
+        "language" => {
+            let names = all().map(|info| PossibleValue::new(info.name).hide(!supports(info)));
+            argument.value_parser(PossibleValuesParser::new(names))
+        }
+        "schedule" if infos().all(|info| info.schedules == [Schedule::Any]) => argument.hide(true),
+        "max_steps" if !infos().any(|info| info.has_bounded_runs) => argument.hide(true),
+        "engine" if argument.get_long_help().is_none() => with_values(argument, |info| info.engines),
         "invariants" => with_values(argument, |info| info.invariants),
         "shape" => {
             let help = argument.get_help().map(ToString::to_string).unwrap_or_default();
@@ -159,14 +172,15 @@ pub(super) fn add_languages(mut command: clap::Command, languages: Languages) ->
         return command;
     }
     let formats = command.get_name() == "fmt";
-    let options = infos().flat_map(|info| info.options.iter().map(|option| (info.title, option)));
+    let options = all().flat_map(|info| info.options.iter().map(move |option| (info, option)));
     let options = options.filter(|(_, option)| formats || !option.is_for_formatting);
-    command.args(options.unique_by(|(_, option)| option.name).map(|(title, option)| {
-        let argument = Arg::new(option.name).long(option.name).help(option.help).help_heading(title);
+    command.args(options.unique_by(|(_, option)| option.name).map(|(info, option)| {
+        let argument = Arg::new(option.name).long(option.name).help(option.help).help_heading(info.title);
         match option.values {
             [] => argument.action(ArgAction::SetTrue),
             values => argument.value_name("VALUE").value_parser(PossibleValuesParser::new(values)),
         }
+        .hide(!supports(info))
         .group(LanguageOptions::GROUP)
     }))
 }

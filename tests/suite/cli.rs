@@ -36,6 +36,7 @@ mod program;
 mod protocol_limits;
 mod rcheck;
 mod rcheck_dialect;
+mod readability;
 #[cfg(target_os = "linux")]
 mod report;
 mod results;

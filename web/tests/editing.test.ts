@@ -174,7 +174,7 @@ scenario("a served file is saved, unless another program has changed it", async 
   }
 });
 
-scenario("a comparison shows its formula, and no text of a picture is below 10 px", async (page) => {
+scenario("a comparison shows its formula, and no text of a zoomed picture is below 10 px", async (page) => {
   await visit(page, "ccs/coffee.ccs");
   await property(page, "alike", "violated").click();
   await see(page, ".evidence", "distinguishing formula");
@@ -184,6 +184,7 @@ scenario("a comparison shows its formula, and no text of a picture is below 10 p
   await see(page, ".evidence figure");
   assert.match((await page.locator(".evidence figure").first().getAttribute("class")) ?? "", /of-chart/);
   await page.setViewportSize({ width: 360, height: 800 });
+  for (const zoom of await page.getByRole("button", { name: "Zoom" }).all()) await zoom.click();
   const sizes = await page
     .locator(".paper text:visible")
     .evaluateAll((texts: SVGTextElement[]) =>

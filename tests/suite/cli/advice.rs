@@ -3,9 +3,10 @@
 use std::fs;
 
 use itertools::Itertools;
+use serde_json::Value;
 
 use super::json::document;
-use super::{THIEF, command, file, finish, folder, run};
+use super::{THIEF, command, file, finish, folder, run, run_with};
 
 const FOLDED: &str = "tests/cases/rewriting/lemmas/folded.rws";
 
@@ -25,6 +26,44 @@ fn follow(name: &str, model: &str, options: &[&str]) -> Vec<String> {
         advice["text"].as_str().unwrap().split(' ').take(2).join(" ")
     });
     followed.collect()
+}
+
+/// Returns an unknown result, and the result of the last command that it suggests, which must exit with `code`.
+fn before_and_after(model: &str, options: &[&str], code: i32) -> [Value; 2] {
+    let result = |words: &[&str], code| {
+        document(&run_with(&[words, &["-", "--json"]].concat(), model), code)["results"][0].take()
+    };
+    let before = result(options, 3);
+    let command = before["advice"].as_array().unwrap().last().unwrap()["command"].as_array().unwrap();
+    let after = result(&command.iter().map(|word| word.as_str().unwrap()).collect_vec(), code);
+    [before, after]
+}
+
+#[test]
+fn commands_repeat_the_definition_of_every_kind_of_property() {
+    let model = "component P { var done: bool = false; } system many P; action go(p: P) when !p.done { p.done := true; }";
+    for [option, definition] in [
+        ["-p", "again = #P * #P == 1000"],
+        ["--error", "again = #P * #P == 1000"],
+        ["-p", "invariant again = #P * #P != 1000"],
+        ["-p", "again = #P * #P == 1000 ~> false"],
+    ] {
+        let [before, after] = before_and_after(model, &[option, definition, "--max-states", "300"], 0);
+        assert_eq!([&before["kind"], &before["formula"]], [&after["kind"], &after["formula"]]);
+    }
+}
+
+#[test]
+fn the_command_for_a_runtime_error_keeps_the_instances() {
+    let model = "var n: 0..1 = 0; component P { } component Q { } system many P, many Q;
+        action up() { n += 1; } invariant low = n <= 1;";
+    for scope in ["4", "3..4", "P=3,Q=2", "5 --instance 2"] {
+        let scope = ["--size"].into_iter().chain(scope.split(' ')).collect_vec();
+        let [_, after] = before_and_after(model, &[&["-p", "low"], &scope[..]].concat(), 1);
+        let direct = document(&run_with(&[&["-", "--json", "-p", "fault"], &scope[..]].concat(), model), 1);
+        assert!(after["trace"].is_object());
+        assert_eq!(after["trace"], direct["results"][0]["trace"], "{scope:?}");
+    }
 }
 
 #[test]

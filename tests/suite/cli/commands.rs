@@ -18,16 +18,59 @@ fn there_are_few_commands_and_each_option_has_one_definition() {
     let mut options = BTreeMap::new();
     for command in program.get_subcommands() {
         for option in command.get_arguments().filter(|option| !option.is_positional()) {
-            let texts = [option.get_help(), option.get_long_help()].map(|text| text.map(ToString::to_string));
-            assert!(texts[0].is_some(), "{option:?} has no help");
-            let definition =
-                (texts, option.get_default_values(), option.get_short(), option.get_value_names());
-            let first = options.entry(option.get_long().unwrap()).or_insert_with(|| definition.clone());
+            assert!(option.get_help().is_some(), "{option:?} has no help");
+            // It names a tool that reads the output, not one that is run.
+            if command.get_name() == "emit" && option.get_id() == "engine" {
+                continue;
+            }
+            let definition = (
+                option.get_help(),
+                option.get_default_values(),
+                option.get_short(),
+                option.get_value_names(),
+            );
+            let first = options.entry(option.get_long().unwrap()).or_insert(definition);
             assert_eq!(*first, definition, "--{} in `{}`", option.get_id(), command.get_name());
         }
     }
     assert!((40..=60).contains(&options.len()), "{:?}", options.keys());
     program.debug_assert();
+}
+
+#[test]
+fn the_help_lists_only_values_that_the_command_accepts() {
+    let program = paramcheck::cli::definition(paramcheck::languages::ALL);
+    let option = |command: &str, id: &str| {
+        program
+            .find_subcommand(command)
+            .unwrap()
+            .get_arguments()
+            .find(|option| option.get_id() == id)
+            .unwrap()
+    };
+    let help = |command, id| option(command, id).get_long_help().unwrap().to_string();
+
+    let verifiers = help("emit", "engine");
+    for name in verifiers.split_once(": ").unwrap().1.split(", ") {
+        run(&["emit", "examples/ring.rs", "--as", "c", "--size", "2", "-p", "deadlock", "--engine", name])
+            .output_of(0);
+    }
+
+    let reductions = help("crosscheck", "reduction");
+    assert_eq!(reductions.lines().count(), 5);
+    for line in reductions.lines().skip(1) {
+        let name = line.split_whitespace().next().unwrap();
+        run(&["crosscheck", "examples/ring.rs", "--max-size", "2", "--reduction", name]).output_of(0);
+    }
+
+    for command in ["crosscheck", "instances", "certify"] {
+        let text = run(&[command, "--help"]).output_of(0);
+        assert!(text.contains("[possible values: rewriting, rcheck, cubicle]"), "{text}");
+        for rejected in ["--sync", "--schedule", "--max-steps", "--marking"] {
+            assert!(!text.contains(rejected), "{text}");
+        }
+    }
+    assert!(!run(&["fmt", "--help"]).output_of(0).contains("cubicle"));
 }
 
 #[test]

@@ -59,53 +59,68 @@ function InvariantView({
   const [chosen, choose] = useState(0);
   const member = invariant.members[chosen] ?? invariant.members[0];
   return (
-    <div class="stage set">
+    <div class="stack set">
+      <h3>
+        Invariant {number}: {invariant.kind}
+      </h3>
+      <p class="lead remark">
+        <Prose text={sentence(invariant.summary)} />
+      </p>
+      <Reason text={invariant.because} />
       {member?.picture ? (
         <Figure picture={member.picture} />
       ) : (
         <p class="notice">This instance has no such invariant.</p>
       )}
-      <div class="stack">
-        <h3>
-          Invariant {number}: {invariant.kind}
-        </h3>
-        <p class="lead remark">
-          <Prose text={sentence(invariant.summary)} />
-        </p>
-        <p class="faint">
-          <Prose text={sentence(invariant.because)} />
-        </p>
-        {invariant.members.length > 1 && (
-          <div class="row tight controls" role="group" aria-label={`Examples of invariant ${number}`}>
-            Example
-            {invariant.members.map((other, index) => (
-              <button aria-pressed={other === member} onClick={() => choose(index)}>
-                {index + 1}
-              </button>
-            ))}
-          </div>
-        )}
-        {member && (
-          <ul class="places" aria-label="States">
-            {member.places.map((place) => (
-              <li>{place}</li>
+      {invariant.members.length > 1 && (
+        <div class="row tight controls" role="group" aria-label={`Examples of invariant ${number}`}>
+          Example
+          {invariant.members.map((other, index) => (
+            <button aria-pressed={other === member} onClick={() => choose(index)}>
+              {index + 1}
+            </button>
+          ))}
+        </div>
+      )}
+      {member && (
+        <ul class="places" aria-label="States">
+          {member.places.map((place) => (
+            <li>{place}</li>
+          ))}
+        </ul>
+      )}
+      {invariant.similar.length > 0 && (
+        <details>
+          <summary>Similar invariants</summary>
+          <ul class="advice small">
+            {invariant.similar.map((text) => (
+              <li>
+                <Prose text={sentence(text)} />
+              </li>
             ))}
           </ul>
-        )}
-        {invariant.similar.length > 0 && (
-          <details>
-            <summary>Similar invariants</summary>
-            <ul class="advice small">
-              {invariant.similar.map((text) => (
-                <li>
-                  <Prose text={sentence(text)} />
-                </li>
-              ))}
-            </ul>
-          </details>
-        )}
-      </div>
+        </details>
+      )}
     </div>
+  );
+}
+
+/** The reason why an invariant holds. Its first line is the argument, and any others are its cases. */
+function Reason({ text }: { text: string }) {
+  const [argument = "", ...cases] = text.split("\n");
+  const heading = <Prose text={sentence(argument.replace(/:$/, ""))} />;
+  if (cases.length === 0) return <p class="faint">{heading}</p>;
+  return (
+    <details class="reason">
+      <summary>{heading}</summary>
+      <ul class="advice small">
+        {cases.map((line) => (
+          <li>
+            <Prose text={line.replace(/^\s*- /, "")} />
+          </li>
+        ))}
+      </ul>
+    </details>
   );
 }
 

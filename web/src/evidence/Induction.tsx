@@ -5,7 +5,7 @@ import { capitalized } from "../util/words";
 
 interface Row {
   component: string | null;
-  variables: { name: string; value: string; after: string | null }[];
+  variables: { name: string; value: string; after: string | null; is_initial_element: boolean }[];
 }
 
 /** The value of the detail, as `docs/reference/json.md` describes it. */
@@ -31,13 +31,15 @@ function tables(state: Row[]) {
 }
 
 function Table({ rows }: { rows: Row[] }) {
+  const isShown = (_: unknown, column: number) =>
+    rows.some((row) => !row.variables[column]?.is_initial_element);
   return (
     <div class="table" tabIndex={0}>
       <table>
         <thead>
           <tr>
             <td />
-            {rows[0]?.variables.map(({ name }) => (
+            {rows[0]?.variables.filter(isShown).map(({ name }) => (
               <th scope="col">{name}</th>
             ))}
           </tr>
@@ -46,7 +48,7 @@ function Table({ rows }: { rows: Row[] }) {
           {rows.map(({ component, variables }) => (
             <tr>
               <th scope="row">{component ?? "shared"}</th>
-              {variables.map(({ value, after }) => (
+              {variables.filter(isShown).map(({ value, after }) => (
                 <td>{after === null ? value : <mark>{`${value} → ${after}`}</mark>}</td>
               ))}
             </tr>
@@ -63,6 +65,8 @@ export function Induction({ summary, state, facts }: Counterexample) {
       <h3>Counterexample to induction</h3>
       <p>
         <Prose text={capitalized(summary)} />. This state satisfies all invariants, but may be unreachable.
+        {state.some((row) => row.variables.some((cell) => cell.is_initial_element)) &&
+          " Array elements that are not shown have their initial values."}
       </p>
       {tables(state).map((rows) => (
         <Table rows={rows} />

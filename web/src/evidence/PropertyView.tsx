@@ -5,7 +5,7 @@ import type { Evidence, Outcome, Property } from "../api";
 import { Badge } from "../parts/Badge";
 import { Waiting } from "../parts/Loaded";
 import { Prose } from "../parts/Prose";
-import { claim, duration } from "../util/words";
+import { duration, finding } from "../util/words";
 import { Advice } from "./Advice";
 import { Certificate, Explained, Remarks } from "./Explained";
 import { counterexampleOf, Induction } from "./Induction";
@@ -46,6 +46,7 @@ export function PropertyView({
   }, [isOpen]);
   const current = isStale ? undefined : outcome;
   const induction = counterexampleOf(outcome?.result.details ?? []);
+  const repeatsName = [listed.property, `pattern ${listed.property}`].includes(listed.formula);
   const without = outcome ? `was ${outcome.result.verdict}` : progress ? "checking" : "no result";
   return (
     <section class="property" ref={box} data-verdict={current?.result.verdict}>
@@ -53,12 +54,13 @@ export function PropertyView({
         <button aria-expanded={isOpen} onClick={onToggle}>
           {current ? <Badge verdict={current.result.verdict} /> : <span class="badge stale">{without}</span>}
           <span class="about">
-            <b>{listed.property}</b>{" "}
-            <span class="claim">
-              <Prose text={claim(listed)} />
-            </span>
+            <b>{listed.property}</b> {!repeatsName && <code class="claim">{listed.formula}</code>}
             <span class="faint">
-              <Prose text={current?.summary ?? progress ?? "not checked for this version"} />
+              <Prose
+                text={
+                  current ? finding(listed, current.summary) : (progress ?? "not checked for this version")
+                }
+              />
             </span>
           </span>
           {current && <span class="faint small">{duration(current.result.time_ms)}</span>}

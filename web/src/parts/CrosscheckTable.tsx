@@ -18,23 +18,26 @@ export function CrosscheckTable({ crosscheck }: { crosscheck: Crosscheck }) {
   return (
     <>
       <Summary crosscheck={crosscheck} />
-      <Table label="Cross-check" columns={["Property", "Verdict", ...engines, "Outcome"]}>
+      <Table label="Cross-check" columns={["Property", ...engines]}>
         {comparisons.map((row) => (
           <>
-            <tr class={row.agrees === false ? "changed" : ""}>
-              <th scope="row">{row.property}</th>
-              <td>
-                <Badge verdict={row.verdict} />
-              </td>
-              {engines.length > 0 && <td colSpan={engines.length} />}
-              <td class="faint small" rowSpan={1 + shown.length}>
-                <Prose text={outcome(row)} />
-              </td>
+            <tr class={row.agrees === false ? "changed" : "heading"}>
+              <th scope="row" colSpan={1 + engines.length}>
+                {row.property} <Badge verdict={row.verdict} />
+                <p class="faint small">
+                  <Prose text={outcome(row)} />
+                </p>
+              </th>
             </tr>
             {shown.map(([index, { size, states }]) => (
               <tr>
-                <td class="faint small" colSpan={2}>
-                  {count(size, "component") + (states ? `, ${count(states, "state")}` : "")}
+                <td class="faint small">
+                  {count(size, "component")}
+                  {states && (
+                    <>
+                      , <span class="phrase">{count(states, "state")}</span>
+                    </>
+                  )}
                 </td>
                 {[row, ...row.emulations].map(({ by_size }) => (
                   <Cell verdict={by_size[index]} />
@@ -77,9 +80,9 @@ function Cell({ verdict }: { verdict: Verdict | null | undefined }) {
 }
 
 /** The outcome for a property, with the reason of each engine that gave up. */
-function outcome({ text, emulations }: Comparison) {
+function outcome({ verdict, text, emulations }: Comparison) {
   const gaps = emulations.flatMap(({ engine, unknown }) => (unknown ? [`${engine}: ${unknown.text}`] : []));
-  return [text, ...gaps].join("; ");
+  return sentence([text.replace(`${verdict}, and `, ""), ...gaps].join("; "));
 }
 
 /** Sentences on what never fired, and on the validations. */

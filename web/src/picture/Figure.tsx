@@ -4,9 +4,10 @@ import { Prose } from "../parts/Prose";
 import { download } from "../util/download";
 import { reveal } from "../util/scroll";
 import { capitalized } from "../util/words";
+import { reflow } from "./reflow";
 import { keysOf, mark, paint, parse, serialize, smallestText, type Marks, type Paint } from "./svg";
 
-/** A picture scrolls instead of shrinking until its text is smaller than this. */
+/** A picture asks for enough room for text of this size. It shrinks further only to fit the width of its frame. */
 const MIN_TEXT_PX = 10;
 
 interface Props {
@@ -22,9 +23,22 @@ export function Figure({ picture, marks = {}, paints = [], onPick }: Props) {
   const box = useRef<HTMLDivElement>(null);
   const [isZoomed, setZoomed] = useState(false);
   const svg = useMemo(() => (picture.svg ? parse(picture.svg) : null), [picture.svg]);
+  // The layout of the page uses the original size, which `reflow` changes.
+  const size = useMemo(
+    () => svg && { width: svg.viewBox.baseVal.width, height: svg.viewBox.baseVal.height },
+    [svg],
+  );
   const minScale = useMemo(() => (svg ? MIN_TEXT_PX / smallestText(svg) : 0), [svg]);
   useLayoutEffect(() => {
-    if (svg) box.current?.replaceChildren(svg);
+    const paper = box.current;
+    if (!svg || !paper) return;
+    paper.replaceChildren(svg);
+    const fit = () => paper.offsetWidth > 0 && reflow(svg, paper.offsetWidth);
+    fit();
+    // An observer must not resize its own target before the next frame.
+    const observer = new ResizeObserver(() => requestAnimationFrame(fit));
+    observer.observe(paper);
+    return () => observer.disconnect();
   }, [svg]);
   useLayoutEffect(() => {
     if (!svg) return;
@@ -34,7 +48,7 @@ export function Figure({ picture, marks = {}, paints = [], onPick }: Props) {
   useLayoutEffect(() => reveal(box.current, ".is-lit"), [svg, marks.lit?.join()]);
 
   const title = capitalized(picture.title);
-  if (!svg)
+  if (!svg || !size)
     return (
       <p class="notice">
         <Prose text={`${title}: ${picture.missing ?? "no picture"}`} />
@@ -44,8 +58,8 @@ export function Figure({ picture, marks = {}, paints = [], onPick }: Props) {
     <figure
       class={`figure of-${picture.kind}`}
       style={{
-        "--width": `${svg.viewBox.baseVal.width}px`,
-        "--height": `${svg.viewBox.baseVal.height}px`,
+        "--width": `${size.width}px`,
+        "--height": `${size.height}px`,
         "--min-scale": minScale,
       }}
     >

@@ -72,6 +72,7 @@ export function paint(svg: Element, paints: Paint[]): void {
 /** Serializes the picture as it currently looks, with the styles of its highlights inlined. */
 export function serialize(svg: SVGSVGElement): string {
   const copy = svg.cloneNode(true) as SVGSVGElement;
+  copy.style.fontSizeAdjust = getComputedStyle(svg).fontSizeAdjust;
   const marked = '[class*="is-"], [class*="is-"] > *';
   const copies = copy.querySelectorAll(marked);
   svg.querySelectorAll(marked).forEach((element, index) => {

@@ -2,13 +2,14 @@
 import type { ComponentChildren } from "preact";
 import { useMemo } from "preact/hooks";
 import type { Run } from "../api";
+import { Breakable } from "../parts/Breakable";
 import { Prose } from "../parts/Prose";
-import { Table } from "../parts/Table";
 import { Figure, Figures } from "../picture/Figure";
 import type { Marks } from "../picture/svg";
 import { download } from "../util/download";
 import { snapshotOf, nameOf, type Snapshot } from "./snapshot";
 import { LoopNote, Player, type Positioned } from "./Player";
+import { StateTable } from "./StateTable";
 import { StepList } from "./StepList";
 
 const MAX_INITIAL_VALUES = 4;
@@ -51,20 +52,9 @@ export function RunView({ marks, onPick, children, isChartFirst = false, ...posi
           <StepList {...positioned} />
         </div>
       </div>
-      <div class="stage">
-        <div class="stack">
-          {!isChartFirst && chart}
-          <Figures pictures={others} {...look} />
-        </div>
-        <Table label="State" columns={["Variable", "Value"]}>
-          {snapshot.rows.map(({ variable, value, before }) => (
-            <tr class={before === undefined ? "" : "changed"}>
-              <th scope="row">{nameOf(variable)}</th>
-              <td>{String(value)}</td>
-            </tr>
-          ))}
-        </Table>
-      </div>
+      {!isChartFirst && chart}
+      <StateTable rows={snapshot.rows} initial={run.trace.initial} />
+      <Figures pictures={others} {...look} />
     </div>
   );
 }
@@ -83,7 +73,8 @@ function LastStep({ snapshot: { step, rows, frame } }: { snapshot: Snapshot }) {
         ({ variable, value, before }) =>
           before !== undefined && (
             <p>
-              {nameOf(variable)}: <span class="faint">{String(before)}</span> → {String(value)}
+              <Breakable text={nameOf(variable)} />: <span class="faint">{String(before)}</span> →{" "}
+              {String(value)}
             </p>
           ),
       )}
@@ -103,7 +94,7 @@ function InitialValues({ rows }: Pick<Snapshot, "rows">) {
     <>
       {rows.slice(0, MAX_INITIAL_VALUES).map(({ variable, value }) => (
         <p>
-          {nameOf(variable)}: {String(value)}
+          <Breakable text={nameOf(variable)} />: {String(value)}
         </p>
       ))}
       {omitted > 0 && <p class="faint">and {omitted} more in the table below</p>}

@@ -1,7 +1,8 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Step, Trace } from "../api";
+import { Breakable } from "../parts/Breakable";
 import { reveal } from "../util/scroll";
-import { effectOf, isInLoop } from "./snapshot";
+import { effectsOf, isInLoop } from "./snapshot";
 import type { Positioned } from "./Player";
 
 /** The maximum number of steps listed before and after the current one. */
@@ -43,10 +44,19 @@ export function StepList({ run, position, onPosition }: Positioned) {
 }
 
 export function StepText({ step, trace }: { step: Step; trace: Trace | undefined }) {
-  const effect = effectOf(step, trace?.variables ?? []);
+  const effects = effectsOf(step, trace?.variables ?? []);
   return (
     <span>
-      {step.label} {effect && <span class="faint effect">{effect}</span>}
+      {step.label}{" "}
+      <span class="faint effect">
+        {effects.map((effect, index) => (
+          <>
+            <span class="phrase">
+              <Breakable text={index + 1 < effects.length ? `${effect},` : effect} />
+            </span>{" "}
+          </>
+        ))}
+      </span>
     </span>
   );
 }

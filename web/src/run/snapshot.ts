@@ -57,14 +57,12 @@ export function snapshotOf(run: Run, position: number): Snapshot {
 export const nameOf = ({ agent, name }: Variable) =>
   [agent, name].filter(Boolean).join(name?.includes(" ") ? ", " : ".");
 
-/** Formats the changes of a step as one line, without internal variables. */
-export const effectOf = ({ changes }: Step, variables: Variable[]) =>
-  changes
-    .flatMap(({ variable, value }) => {
-      const changed = variables[variable];
-      return changed && !changed.internal ? `${nameOf(changed)} → ${value}` : [];
-    })
-    .join(", ");
+/** Formats the changes of a step one by one, without internal variables. */
+export const effectsOf = ({ changes }: Step, variables: Variable[]) =>
+  changes.flatMap(({ variable, value }) => {
+    const changed = variables[variable];
+    return changed && !changed.internal ? `${nameOf(changed)} → ${value}` : [];
+  });
 
 /** Returns the length of the prefix of a lasso, or null for a finite run. */
 export const loopStart = ({ trace: { end } }: Run) => (end.kind === "loop" ? end.from : null);

@@ -8,7 +8,7 @@ import { Diagnostics } from "../parts/Diagnostics";
 import { Failure, Waiting } from "../parts/Loaded";
 import { Prose } from "../parts/Prose";
 import { Table } from "../parts/Table";
-import { claim, count } from "../util/words";
+import { claim, count, finding } from "../util/words";
 
 export interface Version {
   label: string;
@@ -123,5 +123,5 @@ function cellOf(side: Results, name: string) {
   const row = side.rows.find(({ listed }) => listed.property === name);
   if (!row) return side.status === "done" ? { verdict: null, summary: "no such property" } : undefined;
   if (row.isStale || !row.outcome) return undefined;
-  return { verdict: row.outcome.result.verdict, summary: row.outcome.summary };
+  return { verdict: row.outcome.result.verdict, summary: finding(row.listed, row.outcome.summary) };
 }

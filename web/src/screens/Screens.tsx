@@ -88,7 +88,9 @@ export function Screens({
     "Cross-check": <Crosscheck model={model} sizes={sizes} />,
     Compare: <Compare model={model} results={results} models={models} before={before} onBefore={setBefore} />,
   };
-  const names = NAMES.filter((name) => name !== "Grow" || about?.is_parameterized).filter((name) => name !== "Formula" || about?.language === "rewriting");
+  const names = NAMES.filter((name) => name !== "Grow" || about?.is_parameterized).filter(
+    (name) => name !== "Formula" || about?.language === "rewriting",
+  );
   return (
     <div ref={box}>
       <Status results={results} />

@@ -147,7 +147,7 @@ function Choices({
               : "Choose an initial value"}
       </h3>
       {enabled.some((step) => step.handles.length > 0) && (
-        <p class="faint small">Click a step below, or a green line in the picture.</p>
+        <p class="faint small">Click a step below, or pick it in the picture.</p>
       )}
       <ul aria-label="Enabled steps" onMouseLeave={() => onPoint(null)}>
         {enabled.map(

@@ -313,9 +313,11 @@ impl<'a> Interpreter<'a> {
         let Some(step) = self.simulator.last() else {
             return format!("initial state\n{}", self.state(false));
         };
-        let effect = match position <= self.simulator.choices() {
-            true => self.state(false),
-            false => text::changes(self.simulator.variables(), &step, false, self.margins.indented(4)),
+        let effect = match self.simulator.values().filter(|_| position > self.simulator.choices()) {
+            Some(values) => {
+                text::changes(self.simulator.variables(), &values, &step, self.margins.indented(4))
+            }
+            None => self.state(false),
         };
         self.margins.wrap(&format!("step {position}  {}", step.event.label)) + &effect
     }

@@ -3,12 +3,14 @@
 //! Functions that return whole lines end each line with a line break. Text from a model is escaped here, so
 //! that it can neither start a line nor control the terminal.
 
+mod bindings;
 #[cfg(test)]
 mod tests;
 mod trace;
 mod words;
 mod wrap;
 
+pub use bindings::{Binding, join_records};
 use itertools::Itertools;
 use paramcheck_interface::{
     Assumption, CheckResult, CheckedBy, Detail, Explanation, Extent, Fairness, Kind, Schedule, Scope,
@@ -16,7 +18,7 @@ use paramcheck_interface::{
 };
 use paramcheck_text::printable;
 pub(crate) use trace::{changes, state};
-pub use trace::{end, length, trace};
+pub use trace::{detail_row, end, length, trace};
 pub use words::{decimal, grouped, plural, progress, time};
 pub use wrap::DEFAULT_WIDTH;
 pub(crate) use wrap::Margins;

@@ -10,6 +10,9 @@ use crate::geometry::{Area, Curve, Point, point};
 use crate::palette::{INK, MARK, WHITE};
 
 const FONT_FAMILY: &str = "Helvetica, Arial, 'Liberation Sans', sans-serif";
+/// Makes a browser scale a fallback font, such as the wider DejaVu Sans, until its digits are as wide as Helvetica's.
+/// Chromium ignores the attribute of the same name.
+const FONT_ADJUSTMENT: &str = "font-size-adjust: ch-width 0.556";
 /// The blank space around a picture.
 const MARGIN: f64 = 12.0;
 
@@ -266,7 +269,8 @@ impl Canvas {
         format!(
             "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n\
              <svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" \
-             viewBox=\"{x} {y} {width} {height}\" font-family=\"{FONT_FAMILY}\">\n  <title>{}</title>\n  \
+             viewBox=\"{x} {y} {width} {height}\" font-family=\"{FONT_FAMILY}\" \
+             style=\"{FONT_ADJUSTMENT}\">\n  <title>{}</title>\n  \
              <rect x=\"{x}\" y=\"{y}\" width=\"{width}\" height=\"{height}\" fill=\"{WHITE}\"/>\n{}</svg>\n",
             escaped(title),
             self.body,

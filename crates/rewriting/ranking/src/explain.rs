@@ -2,11 +2,15 @@
 
 use itertools::Itertools;
 use paramcheck_rewriting_certificate::data::ranking::{Argument, Assumed, Claim, Set};
+use paramcheck_rewriting_variables::model::ActionId;
 use paramcheck_rewriting_variables::monitor::Monitor;
 
 use crate::Gap;
 use crate::candidates::ALL;
 use crate::print::name;
+
+/// An argument that may have any value.
+const ANY: &str = "_";
 
 /// Joins words by commas, and the last two by a conjunction.
 fn listed(words: impl Iterator<Item = String>, conjunction: &str) -> String {
@@ -20,14 +24,51 @@ fn tuple(monitor: &Monitor, set: &Set) -> String {
     set.names[monitor.waiters().len()..].join(", ")
 }
 
+/// Returns the waiter that each of `components` equals, or `_`, if `condition` consists only of such equations.
+fn solved(condition: &str, waiters: &[String], components: &[String]) -> Option<Vec<String>> {
+    let mut arguments = vec![ANY.to_owned(); components.len()];
+    for equation in condition.split(" & ") {
+        let (component, waiter) = equation.split_once(" == ")?;
+        let position = components.iter().position(|name| name == component)?;
+        if arguments[position] != ANY {
+            return None;
+        }
+        arguments[position].clone_from(waiters.iter().find(|name| *name == waiter)?);
+    }
+    Some(arguments)
+}
+
+/// Names an action with its `components`: as a call like `send(x, _)`, unless it is a transition or a union.
+fn applied(monitor: &Monitor, members: &[ActionId], components: &[String]) -> String {
+    if components.is_empty() {
+        return monitor.action_name(members);
+    }
+    let action = &monitor.protocol.actions[members[0]];
+    let positions = action.parameters.iter().positions(|own| own.ty.component().is_some()).collect_vec();
+    if members.len() > 1 || action.arrow.is_some() || positions.len() != components.len() {
+        return format!("{} of `{}`", monitor.action_name(members), components.join(", "));
+    }
+
+    let mut arguments = vec![ANY.to_owned(); action.parameters.len()];
+    for (position, component) in positions.into_iter().zip(components) {
+        arguments[position].clone_from(component);
+    }
+    let written = monitor.protocol.written_arguments(members[0], arguments);
+    format!("`{}({})`", action.name, written.iter().map(|(_, text)| text).join(", "))
+}
+
 /// Names an action with the components for which it is helpful.
 fn restricted(monitor: &Monitor, action: usize, set: &Set) -> String {
-    let action = monitor.action_name(&monitor.actions[action].members);
-    match (monitor.waiters().len()..set.names.len()).map(|number| name(&monitor.protocol, number)).join(", ")
-    {
-        _ if set.condition == ALL => action,
-        tuple if tuple.is_empty() => format!("{action} with `{}`", set.condition),
-        tuple => format!("{action} of `{tuple}` with `{}`", set.condition),
+    let members = &monitor.actions[action].members;
+    if set.condition == ALL {
+        return monitor.action_name(members);
+    }
+
+    let names = (0..set.names.len()).map(|number| name(&monitor.protocol, number)).collect_vec();
+    let (waiters, components) = names.split_at(monitor.waiters().len());
+    match solved(&set.condition, waiters, components) {
+        Some(arguments) => applied(monitor, members, &arguments),
+        None => format!("{} with `{}`", applied(monitor, members, components), set.condition),
     }
 }
 

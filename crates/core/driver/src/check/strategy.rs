@@ -72,14 +72,20 @@ impl Task {
     }
 
     /// Records the result of a turn.
-    fn update(&mut self, method: Method, mut new: Decided) {
+    fn update(&mut self, Turn { method, work }: Turn<Method>, mut new: Decided) {
         let why = reason(&new);
         if let Ok(result) = &mut new {
             self.elapsed += result.elapsed;
             result.elapsed = self.elapsed;
             if !matches!(why, Some(Reason::TimeLimit | Reason::Interrupted | Reason::Unsupported)) {
                 self.attempts.retain(|earlier| result.engines.iter().all(|run| run.engine != earlier.engine));
-                self.attempts.extend_from_slice(&result.engines);
+                for mut run in result.engines.iter().cloned() {
+                    // The limit of a turn is neither the user's nor the default.
+                    if let Some(unknown) = run.unknown.as_mut().filter(|_| work.is_some()) {
+                        unknown.text = unknown.text.replace("(--max-states)", "in its last turn");
+                    }
+                    self.attempts.push(run);
+                }
             }
         }
         let is_better = match why {
@@ -143,7 +149,7 @@ pub(super) fn decide(
                 open.filter_map(|(_, new)| reason(new)).any(|reason| reason != Reason::Unsupported);
         }
         for (task, new) in due.iter_mut().zip(found) {
-            task.update(turn.method, new);
+            task.update(turn, new);
         }
         if !due.iter().any(|task| task.is_open()) {
             return Ok(ControlFlow::Break(()));
@@ -158,4 +164,36 @@ pub(super) fn decide(
         Ok(ControlFlow::Continue(()))
     })?;
     Ok(tasks.into_iter().map(Task::finish).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use paramcheck_interface::{CheckResult, Extent, Property, Scope, Settings, Unknown, Verdict};
+    use paramcheck_text::index::Idx;
+
+    use super::*;
+
+    #[test]
+    fn only_a_full_turn_cites_the_option() {
+        let elapsed = Duration::ZERO;
+        let limit = Unknown::state_limit(7);
+        let property = Property::new("deadlock", Kind::Error, "", Inclusion::Default);
+        let scope = Scope::new(Extent::System, &Settings::default());
+        let mut result = CheckResult::new(property, scope, limit.clone().into());
+        let engine = Method::Explicit.name().to_owned();
+        result.engines.push(EngineRun { engine, verdict: Verdict::Unknown, unknown: Some(limit), elapsed });
+
+        let mut task = Task {
+            id: PropertyId::new(0),
+            is_about_faults: false,
+            result: None,
+            attempts: Vec::new(),
+            elapsed,
+        };
+        for turn in [Turn::limited(Method::Explicit, 7), Turn::full(Method::Explicit)] {
+            task.update(turn, Ok(result.clone()));
+            let text = &task.attempts[0].unknown.as_ref().unwrap().text;
+            assert_eq!(text.contains("--max-states"), turn.work.is_none(), "{text}");
+        }
+    }
 }

@@ -4,14 +4,17 @@ use itertools::Itertools;
 use paramcheck_interface::{End, Step, Trace, Value, Variable};
 use paramcheck_text::printable;
 
-use super::Style;
+use super::bindings::{Binding, fold_arrays, join_records};
 use super::words::plural;
 use super::wrap::{HANGING, Margins, words};
+use super::{DEFAULT_WIDTH, INDENT, Style};
 
 /// The number of steps that are shown at each end of a long trace.
 const SHOWN_STEPS: usize = 30;
-/// The maximum number of lines of a state, unless it is shown in full.
-const MAX_STATE_LINES: usize = 12;
+/// The maximum number of agents in a state, and of lines for one of them, unless the state is shown in full.
+const MAX_ROWS: usize = 12;
+/// The number of lines that the agents of such a state share equally.
+const STATE_LINES: usize = 2 * MAX_ROWS;
 
 /// Describes the length of a trace: `in 3 steps`, `on a lasso: prefix of 1 step, cycle of 8`.
 pub fn length(trace: &Trace) -> String {
@@ -49,14 +52,14 @@ pub fn trace(trace: &Trace, style: &Style, indent: usize) -> String {
             text += &margins.indented(digits - number.len()).wrap(&format!("{number}. {}", step.event.label));
             text += &match is_full {
                 true => state(variables, &values, true, margins.indented(digits + 4)),
-                false => changes(variables, step, false, margins.indented(digits + 4)),
+                false => changes(variables, &values, step, margins.indented(digits + 4)),
             };
         } else if position == omitted.start {
             text += &margins.wrap(&format!("… {} (--full shows them)", plural(omitted.len(), "more step")));
         }
     }
     if count > 1 && !is_full && !matches!(trace.end, End::Loop { .. }) {
-        text += &(margins.wrap("final state:") + &state(variables, &values, false, margins.indented(2)));
+        text += &final_state(trace, &values, margins);
     }
     if !matches!(trace.end, End::Open | End::Loop { .. }) {
         text += &margins.wrap(&end(&trace.end));
@@ -78,43 +81,111 @@ pub fn end(end: &End) -> String {
     }
 }
 
+/// The values of one agent, or the global ones.
+struct Row<'a> {
+    agent: &'a str,
+    bindings: Vec<Binding>,
+}
+
+/// Groups the values of a state by agent. `is_changed` takes the index of a variable.
+fn rows<'a>(
+    variables: &'a [Variable],
+    values: &[Value],
+    is_full: bool,
+    is_changed: impl Fn(usize) -> bool,
+) -> Vec<Row<'a>> {
+    let shown = (0..variables.len().min(values.len())).filter(|&index| is_full || !variables[index].internal);
+    let binding = |index: usize| Binding {
+        name: variables[index].name.clone().unwrap_or_default(),
+        value: values[index].to_string(),
+        is_changed: is_changed(index),
+    };
+
+    let mut rows = Vec::new();
+    for (agent, indices) in &shown.chunk_by(|&index| variables[index].agent.as_str()) {
+        rows.push(Row { agent, bindings: join_records(indices.map(binding).collect()) });
+    }
+    rows
+}
+
 /// Formats the values of a state, grouped by agent.
 pub(crate) fn state(variables: &[Variable], values: &[Value], is_full: bool, margins: Margins) -> String {
-    assignments(variables.iter().zip(values), is_full, margins)
-}
-
-/// Formats the values that a step changes, grouped by agent.
-pub(crate) fn changes(variables: &[Variable], step: &Step, is_full: bool, margins: Margins) -> String {
-    let changed =
-        step.changes.iter().filter_map(|change| Some((variables.get(change.variable)?, &change.value)));
-    assignments(changed, is_full, margins)
-}
-
-/// Formats values with one line per agent. If all values are control states, the agents share lines.
-fn assignments<'a>(
-    pairs: impl Iterator<Item = (&'a Variable, &'a Value)>,
-    is_full: bool,
-    margins: Margins,
-) -> String {
-    let pairs = pairs.filter(|(variable, _)| is_full || !variable.internal).collect_vec();
-    let text = if pairs.iter().all(|(variable, _)| variable.name.is_none()) {
-        list(None, pairs.iter().map(|(variable, value)| format!("{}: {value}", variable.agent)), margins)
-    } else {
-        let line = |pairs: &[(&Variable, &Value)]| {
-            let agent = pairs.first().map(|(variable, _)| &variable.agent).filter(|agent| !agent.is_empty());
-            let items = pairs.iter().map(|(variable, value)| match &variable.name {
-                Some(name) => format!("{name} = {value}"),
-                None => value.to_string(),
-            });
-            list(agent.map(|agent| format!("{agent}:")), items, margins)
-        };
-        pairs.chunk_by(|(first, _), (second, _)| first.agent == second.agent).map(line).collect()
-    };
-    if is_full || text.lines().nth(MAX_STATE_LINES + 1).is_none() {
-        return text;
+    let mut rows = rows(variables, values, is_full, |_| false);
+    if is_full {
+        return paragraphs(&rows, margins).concat();
     }
-    let kept: String = text.split_inclusive('\n').take(MAX_STATE_LINES).collect();
-    kept + &margins.wrap("… (--full shows all)")
+
+    for row in &mut rows {
+        row.bindings = fold_arrays(&row.bindings);
+    }
+    abridged(&rows, margins)
+}
+
+/// Formats the last state of a trace, without the array elements that have their initial value.
+fn final_state(trace: &Trace, values: &[Value], margins: Margins) -> String {
+    let mut rows = rows(&trace.variables, values, false, |index| values[index] != trace.initial[index]);
+    let is_partial = rows.iter().flat_map(|row| &row.bindings).any(Binding::is_unchanged_element);
+    for row in &mut rows {
+        row.bindings.retain(|binding| !binding.is_unchanged_element());
+    }
+
+    let heading = if is_partial { "final state, without unchanged array elements:" } else { "final state:" };
+    margins.wrap(heading) + &abridged(&rows, margins.indented(2))
+}
+
+/// Formats the values that a step changes, grouped by agent. `values` is the state after the step.
+pub(crate) fn changes(variables: &[Variable], values: &[Value], step: &Step, margins: Margins) -> String {
+    let is_changed = |index| step.changes.binary_search_by_key(&index, |change| change.variable).is_ok();
+    let mut rows = rows(variables, values, false, is_changed);
+    for row in &mut rows {
+        row.bindings.retain(|binding| binding.is_changed);
+    }
+    abridged(&rows, margins)
+}
+
+/// Formats the values of one agent as indented lines of a [`Detail`](paramcheck_interface::Detail), without a final
+/// line break.
+pub fn detail_row(agent: &str, bindings: &[&Binding]) -> String {
+    if bindings.is_empty() {
+        return format!("  {agent}");
+    }
+    let margins = Margins { indent: 2, width: DEFAULT_WIDTH - INDENT - HANGING };
+    list(Some(format!("{agent}:")), bindings.iter().map(ToString::to_string), margins).trim_end().to_owned()
+}
+
+/// Formats one paragraph per agent that has values. If all values are control states, the agents share one.
+fn paragraphs(rows: &[Row<'_>], margins: Margins) -> Vec<String> {
+    if rows.iter().flat_map(|row| &row.bindings).all(|binding| binding.name.is_empty()) {
+        let mut items = Vec::new();
+        for Row { agent, bindings } in rows {
+            items.extend(bindings.iter().map(|state| format!("{agent}: {state}")));
+        }
+        return vec![list(None, items.into_iter(), margins)];
+    }
+
+    let mut paragraphs = Vec::new();
+    for Row { agent, bindings } in rows.iter().filter(|row| !row.bindings.is_empty()) {
+        let heading = (!agent.is_empty()).then(|| format!("{agent}:"));
+        paragraphs.push(list(heading, bindings.iter().map(ToString::to_string), margins));
+    }
+    paragraphs
+}
+
+/// Like [`paragraphs`], but cuts a long state. Each agent is cut separately, so that none hides the others.
+fn abridged(rows: &[Row<'_>], margins: Margins) -> String {
+    let paragraphs = paragraphs(rows, margins);
+    if paragraphs.iter().flat_map(|paragraph| paragraph.lines()).count() <= MAX_ROWS + 1 {
+        return paragraphs.concat();
+    }
+
+    let cut = |parts: &[&str], max: usize| match parts.len() > max + 1 {
+        true => parts[..max].concat() + &margins.wrap("… (--full shows all)"),
+        false => parts.concat(),
+    };
+    let share = STATE_LINES / paragraphs.len().clamp(2, MAX_ROWS);
+    let kept =
+        paragraphs.iter().map(|text| cut(&text.split_inclusive('\n').collect_vec(), share)).collect_vec();
+    cut(&kept.iter().map(String::as_str).collect_vec(), MAX_ROWS)
 }
 
 /// Formats a comma-separated list with an optional heading. Returns the empty string if there are no items.

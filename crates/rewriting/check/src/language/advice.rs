@@ -1,14 +1,14 @@
 //! Advice for unknown results: the commands to try next.
 
 use itertools::Itertools;
-use paramcheck_interface::{Advice, CheckResult, Detail, Kind, Options, Property, Reason};
+use paramcheck_interface::{Advice, CheckResult, Detail, Kind, Options, Reason};
 use paramcheck_rewriting_instance::enumerate::nearest_sizes;
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::certificate::{Evidence, SystemVerdict};
-use super::model::Core;
+use super::model::RewritingModel;
 use super::{sizes, words};
 use crate::verdict::live::LivenessUnknown;
 use crate::verdict::nearest::{Nearest, nearest};
@@ -18,14 +18,21 @@ use crate::verdict::{EngineChoice, PotentialCounterexample, Reach, Status, Tunin
 const MAX_GAP: usize = 64;
 
 /// Adds advice to an unknown result for all sizes. The most useful advice comes first.
-pub(super) fn advise(core: &Core, result: &mut CheckResult, options: &Options<'_>, budget: &Budget) {
+pub(super) fn advise(
+    model: &RewritingModel,
+    result: &mut CheckResult,
+    options: &Options<'_>,
+    budget: &Budget,
+) {
+    let core = &model.core;
+    let request = model.request(&result.property);
     if let Some(size) = Evidence::of(result).and_then(|evidence| evidence.explored_up_to) {
         let text = format!("check all instances with {}", sizes::up_to(&core.system, size + 1));
-        let command = ["check", "--size", &format!("1..{}", size + 1), "--property", &result.property.name];
+        let command = ["check", "--size", &format!("1..{}", size + 1), "--property", &request];
         result.advice.push(Advice { text, command: command.map(str::to_owned).to_vec() });
     }
     let (Some(evidence), Ok(tuning)) = (SystemVerdict::of(result), Tuning::new(options)) else { return };
-    let advisor = Advisor { system: &core.system, property: &result.property, budget };
+    let advisor = Advisor { system: &core.system, kind: result.property.kind, request: &request, budget };
     let mut all = Vec::from_iter(result.stop().and_then(after_limit));
     let mut details = Vec::new();
     match evidence {
@@ -95,7 +102,9 @@ fn nearest_state(
 
 struct Advisor<'a> {
     system: &'a System,
-    property: &'a Property,
+    kind: Kind,
+    /// The name or the definition of the property.
+    request: &'a str,
     budget: &'a Budget,
 }
 
@@ -103,11 +112,8 @@ impl Advisor<'_> {
     /// Advice with a command for the property. The command includes the property's definition if the model
     /// lacks it.
     fn with_command(&self, text: impl Into<String>, command: &str, options: &[&str]) -> Advice {
-        let Property { name, formula, kind, .. } = self.property;
-        let is_declared = self.system.error_named(name).is_some() || self.system.live_named(name).is_some();
-        let option = if *kind == Kind::Error { "--error" } else { "-p" };
-        let property = if is_declared { name.clone() } else { format!("{name} = {formula}") };
-        let start = [command, option, &property];
+        let option = if self.kind == Kind::Error { "--error" } else { "-p" };
+        let start = [command, option, self.request];
         Advice {
             text: text.into(),
             command: start.iter().chain(options).map(|&word| word.to_owned()).collect(),

@@ -84,7 +84,9 @@ pub(super) fn conclude(
         let fault = &fault.ok_or_else(|| Bug::new("a proof lacks the result for `fault`"))?.result;
         assert_eq!(fault.property.name, FAULT);
         result.elapsed = result.elapsed.max(fault.elapsed);
-        let Status::Proved { proof: premise } = &fault.status else { return Ok(up_to_fault(result, fault)) };
+        let Status::Proved { proof: premise } = &fault.status else {
+            return Ok(up_to_fault(model, result, fault));
+        };
         assert_eq!(fault.scope.extent, result.scope.extent, "both proofs cover the same instances");
 
         if matches!(premise.checked_by, CheckedBy::None | CheckedBy::OtherVerifier) {
@@ -108,7 +110,7 @@ fn withdrawn(proved: CheckResult, unknown: Unknown) -> CheckResult {
 }
 
 /// Returns the result for a proof in a model whose property `fault` is violated or unknown.
-fn up_to_fault(proved: CheckResult, fault: &CheckResult) -> CheckResult {
+fn up_to_fault(model: &RewritingModel, proved: CheckResult, fault: &CheckResult) -> CheckResult {
     let (unknown, hint) = match &fault.status {
         Status::Violated { .. } => (
             Unknown::new(Reason::RuntimeError, format!("{UP_TO_FAULT}, and one is reachable")),
@@ -129,7 +131,8 @@ fn up_to_fault(proved: CheckResult, fault: &CheckResult) -> CheckResult {
         ];
         result.details.push(Detail::new("fault", [&lines[..], &fault.remarks].concat().join("\n")));
     }
-    let command = ["check", "--property", FAULT].map(str::to_owned).to_vec();
+    let mut command = ["check", "--property", FAULT].map(str::to_owned).to_vec();
+    command.extend(model.selected.iter().flat_map(|selected| selected.option(&model.core.system)));
     result.advice.push(Advice { text: hint.to_owned(), command });
     result
 }

@@ -1,8 +1,9 @@
 //! Other verifiers as engines for instances. They decide safety properties, one instance at a time.
 
-use paramcheck_dispatch::Finding;
+use num_bigint::BigUint;
 use paramcheck_dispatch::concrete::{relevant_scope, to_result};
 use paramcheck_dispatch::verifiers::Verifier;
+use paramcheck_dispatch::{Finding, Proof};
 use paramcheck_interface::{Bug, CheckResult, Decided, Failure, Options, PropertyId};
 use paramcheck_text::limits::{Budget, Progress};
 
@@ -68,7 +69,7 @@ impl Foreign<'_> {
             ));
         };
         let mut instances = selected.all(&model.core.system, model.signature([goal]));
-        let mut proof = None;
+        let mut proofs = Vec::new();
         while let Some(next) = instances.next(budget).transpose() {
             let unfolded = match next {
                 Ok(unfolded) => unfolded,
@@ -91,9 +92,40 @@ impl Foreign<'_> {
             } else if !finding.is_proved() {
                 return describe(finding);
             }
-            proof = Some(finding);
+            proofs.push(finding);
         }
+
+        let proof = proofs.into_iter().reduce(joined);
         let proof = proof.ok_or_else(|| model.no_initial_state(&selected.components(&model.core.system)))?;
         describe(Finding { warning: vacuity.warning(model), ..proof })
+    }
+}
+
+/// Combines the proofs for two sets of instances, so that the evidence describes all of them.
+fn joined<V>(first: Finding<V>, second: Finding<V>) -> Finding<V> {
+    let (Ok(Status::Proved(earlier)), Ok(Status::Proved(later))) = (first.status, second.status) else {
+        unreachable!("both findings are proofs")
+    };
+    let proof = match (earlier, later) {
+        (
+            Proof::Diagram { states, is_rechecked },
+            Proof::Diagram { states: more, is_rechecked: is_later_rechecked },
+        ) => {
+            let [Ok(states), Ok(more)] = [states, more].map(|digits| digits.parse::<BigUint>()) else {
+                unreachable!("states are counted in decimal")
+            };
+            Proof::Diagram {
+                states: (states + more).to_string(),
+                is_rechecked: is_rechecked && is_later_rechecked,
+            }
+        }
+        (Proof::Clauses(count), Proof::Clauses(more)) => Proof::Clauses(count + more),
+        (proof, Proof::NoFailingStep) | (_, proof) => proof,
+    };
+    Finding {
+        status: Ok(Status::Proved(proof)),
+        states: first.states + second.states,
+        elapsed: first.elapsed + second.elapsed,
+        ..second
     }
 }

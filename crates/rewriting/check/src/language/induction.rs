@@ -1,16 +1,16 @@
 //! Presents the reason why a property has no proof by induction, as text and as JSON. The web page reads the JSON.
 
 use itertools::Itertools;
-use paramcheck_driver::text::plural;
+use paramcheck_driver::text::{Binding, detail_row, join_records, plural};
 use paramcheck_interface::{Advice, Detail};
 use paramcheck_rewriting_clauses::induction::Counterexample;
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_model::logic::theory::Meaning;
 use paramcheck_rewriting_model::syntax::vocabulary::Rewriting;
-use paramcheck_rewriting_variables::instance::{Instance, State};
-use paramcheck_rewriting_variables::model::{ActionId, Expr, ExprKind, NONE, Type};
+use paramcheck_rewriting_variables::instance::{Instance, State, component};
+use paramcheck_rewriting_variables::model::{ActionId, Expr, ExprKind, Initial};
 use paramcheck_rewriting_variables::product::Goal;
-use paramcheck_rewriting_variables::semantics::{Interpreter, Origin, Step, Unmet};
+use paramcheck_rewriting_variables::semantics::{Entry, Interpreter, Origin, Step, Unmet};
 use paramcheck_rewriting_variables::theory::Translation;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::reading::excerpt;
@@ -34,12 +34,10 @@ struct Row {
 }
 
 struct Cell {
-    name: String,
-    value: String,
+    /// The value before the step. It counts as changed unless it is the only initial value.
+    before: Binding,
     /// The value after the step, if it is another one.
     after: Option<String>,
-    /// Whether it is an array element that is `false` or `none`. The text omits these.
-    is_blank: bool,
 }
 
 /// A line below the state.
@@ -54,33 +52,44 @@ impl Row {
     }
 
     fn line(&self) -> String {
-        let values = self
-            .cells
-            .iter()
-            .filter(|cell| !cell.is_blank)
-            .map(|cell| format!("{} = {}", cell.name, cell.value))
-            .join(", ");
-        if values.is_empty() {
-            format!("  {}", self.title())
-        } else {
-            format!("  {}: {values}", self.title())
-        }
+        let values = self.cells.iter().map(|cell| &cell.before);
+        detail_row(self.title(), &values.filter(|value| !value.is_unchanged_element()).collect_vec())
     }
 
     fn changes(&self) -> impl Iterator<Item = String> {
         let prefix = self.owner.as_ref().map_or_else(String::new, |owner| format!("{owner}."));
         self.cells
             .iter()
-            .filter_map(move |cell| Some(format!("{prefix}{} := {}", cell.name, cell.after.as_ref()?)))
+            .filter_map(move |cell| Some(format!("{prefix}{} := {}", cell.before.name, cell.after.as_ref()?)))
     }
 
     fn json(&self) -> Value {
         let cells = self
             .cells
             .iter()
-            .map(|cell| json!({ "name": cell.name, "value": cell.value, "after": cell.after }));
+            .map(|Cell { before, after }| {
+let is_omitted = before.is_unchanged_element() && after.is_none();
+json!({ "name": before.name, "value": before.value, "after": after, "is_initial_element": is_omitted })});
         json!({ "component": self.owner, "variables": cells.collect_vec() })
     }
+}
+
+/// Whether an entry has the value with which it always starts.
+fn is_initial(instance: &Instance<'_>, entry: Entry, state: &State) -> bool {
+    entry.slots().all(|slot| match &instance.slots[slot].initial {
+        Initial::OneOf(values) => values[..] == [state[slot]],
+        Initial::Owner => component(state[slot]) == instance.slots[slot].owner,
+        Initial::Any => false,
+    })
+}
+
+fn bindings(instance: &Instance<'_>, entries: &[Entry], state: &State) -> Vec<Binding> {
+    let binding = |&entry: &Entry| Binding {
+        name: instance.entry_name(entry),
+        value: instance.entry_value(entry, state),
+        is_changed: !is_initial(instance, entry, state),
+    };
+    join_records(entries.iter().map(binding).collect())
 }
 
 fn rows(instance: &Instance<'_>, before: &State, after: &State) -> Vec<Row> {
@@ -88,14 +97,11 @@ fn rows(instance: &Instance<'_>, before: &State, after: &State) -> Vec<Row> {
     let mut entries =
         instance.entries().into_iter().into_group_map_by(|entry| instance.slots[entry.first].owner);
     let rows = [None].into_iter().chain(components.indices().map(Some)).map(|owner| {
-        let cells = entries.remove(&owner).into_iter().flatten().map(|entry| {
-            let value = instance.entry_value(entry, before);
-            let after = Some(instance.entry_value(entry, after)).filter(|after| *after != value);
-            let ty = instance.slot_type(entry.first);
-            let is_element = !entry.is_set && !instance.slots[entry.first].indices.is_empty();
-            let is_default = ty.is_optional && before[entry.first] == NONE
-                || *ty == Type::BOOL && before[entry.first] == 0;
-            Cell { name: instance.entry_name(entry), value, after, is_blank: is_element && is_default }
+        let own = entries.remove(&owner).unwrap_or_default();
+        let pairs = bindings(instance, &own, before).into_iter().zip(bindings(instance, &own, after));
+        let cells = pairs.map(|(before, after)| Cell {
+            after: (after.value != before.value).then_some(after.value),
+            before,
         });
         Row { owner: owner.map(|owner| components[owner].name.clone()), cells: cells.collect() }
     });
@@ -219,8 +225,8 @@ pub(super) fn detail(
     let mut lines =
         vec![summary.clone(), "this state satisfies all invariants, but may be unreachable:".to_owned()];
     lines.extend(rows.iter().map(Row::line));
-    if rows.iter().flat_map(|row| &row.cells).any(|cell| cell.is_blank) {
-        lines.push("  all other array elements are false or none".to_owned());
+    if rows.iter().flat_map(|row| &row.cells).any(|cell| cell.before.is_unchanged_element()) {
+        lines.push("  all other array elements have their initial values".to_owned());
     }
     lines.extend(facts.iter().take(MAX_LISTED).map(|Fact { label, text }| format!("{label}: {text}")));
     if facts.len() > MAX_LISTED {
@@ -260,7 +266,7 @@ pub(super) fn abstractions(translation: &Translation<'_>, size: usize) -> String
     let Translation { protocol, theory, .. } = translation;
     let mut all = translation
         .abstracted()
-        .map(|variable| format!("knows only bounds for `{}`", protocol.variables[variable].name))
+        .map(|variable| format!("knows only bounds for {}", words::variable(protocol, variable)))
         .collect_vec();
     if theory.fields.iter().any(|field| field.is_threshold()) {
         all.push("combines at most four comparisons of counts at a time".to_owned());

@@ -83,7 +83,7 @@ pub(super) fn prove(
             return Ok(());
         }
     };
-    let omitted = product.omitted.iter().map(|id| format!("`{}`", protocol.variables[*id].name)).join(", ");
+    let omitted = product.omitted.iter().map(|id| super::words::variable(protocol, *id)).join(", ");
     let omitted = (!omitted.is_empty()).then(|| format!("the values of {omitted} were ignored"));
     let last = granted(choice, &protocol.fairness);
     let is_fair = !product.violation.is_exhaustive;
@@ -131,8 +131,8 @@ pub(super) fn prove(
         false if is_cut => &format!("the search for a proof reached its work limit; {LIFT}"),
         false => "no invariant found excludes all runs in which the wait never ends",
     };
-    task.fail(Detail::new("liveness", reason));
-    omitted.into_iter().for_each(|text| task.fail(Detail::new("projection", text)));
+    task.fail(Detail::verbose("liveness", reason));
+    omitted.into_iter().for_each(|text| task.fail(Detail::verbose("projection", text)));
     task.fail(size(&product.system));
     Ok(())
 }

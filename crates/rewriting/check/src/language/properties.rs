@@ -133,6 +133,16 @@ impl RewritingModel {
         self.plain.is_none() && property.name == FAULT
     }
 
+    /// Returns the value of `--property` that selects a property in another run: its name, or its definition if the
+    /// model's text lacks it.
+    pub(super) fn request(&self, property: &Property) -> String {
+        let mut definitions = self.properties.iter().rev().zip(self.defined.iter().rev());
+        match definitions.find(|(defined, _)| defined.name == property.name) {
+            Some((_, (_, text))) => text.clone(),
+            None => property.name.clone(),
+        }
+    }
+
     /// The property with this name.
     pub(super) fn find(&self, name: &str) -> Option<PropertyId> {
         self.properties.iter().position(|property| property.name == name).map(PropertyId::new)

@@ -12,6 +12,7 @@ use paramcheck_rewriting_model::quantified_interaction::print::print_interaction
 use paramcheck_rewriting_model::rule::{InteractionId, RuleId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_variables::model::{Protocol, VariableId};
 use serde_json::json;
 
 use super::sizes;
@@ -119,4 +120,14 @@ pub(super) fn smallest(system: &System, tree: &RewritingTree) -> Detail {
 /// A participant of a quantified interaction, as in `write` or `all kill`.
 pub(super) fn participant(quantifier: Option<Quantifier>, port: &str) -> String {
     quantifier.map_or_else(|| port.to_owned(), |quantifier| format!("{} {port}", quantifier.word()))
+}
+
+/// Quotes the name of a variable, with its component type if another variable has the same name.
+pub(super) fn variable(protocol: &Protocol, id: VariableId) -> String {
+    let name = &protocol.variables[id].name;
+    let is_ambiguous = protocol.variables.iter().filter(|other| other.name == *name).count() > 1;
+    match protocol.variables[id].owner.filter(|_| is_ambiguous) {
+        Some(owner) => format!("`{}.{name}`", protocol.architecture.types[owner].name),
+        None => format!("`{name}`"),
+    }
 }

@@ -127,6 +127,21 @@ impl Selected {
         Err(Failure::input(&NO_INSTANCE, message, "select an instance with --tree"))
     }
 
+    /// The command-line option that selects these instances, and its value.
+    pub(in crate::language) fn option(&self, system: &System) -> [String; 2] {
+        let sizes = match self {
+            Selected::One(instance) => return ["--tree".to_owned(), print_term(system, &instance.tree)],
+            Selected::Alike(first) => {
+                let counts = sizes::counts_of(system, &first.tree);
+                let entries = system.types.iter().zip(counts.iter());
+                entries.map(|(ty, count)| format!("{}={count}", ty.name)).collect::<Vec<_>>().join(",")
+            }
+            Selected::Sizes(sizes) if sizes.start() == sizes.end() => sizes.start().to_string(),
+            Selected::Sizes(sizes) => format!("{}..{}", sizes.start(), sizes.end()),
+        };
+        ["--size".to_owned(), sizes]
+    }
+
     /// The smallest and the largest selected size.
     pub(in crate::language) fn sizes(&self) -> RangeInclusive<usize> {
         match self {

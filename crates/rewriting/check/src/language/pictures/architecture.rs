@@ -61,9 +61,7 @@ pub(super) fn draw(scene: Scene<'_>, view: &View) -> Result<String, TooLarge> {
         Some(table) if diagram.wires.is_empty() => {
             Placement { areas: table.replace_headings(&sizes), junctions: Vec::new() }
         }
-        None if diagram.wires.is_empty() && scene.valuation.is_some() => {
-            Placement::unconnected(&diagram, sizes)
-        }
+        None if diagram.wires.is_empty() => Placement::grid(&diagram, &sizes),
         _ => Placement::new(&diagram, sizes),
     };
     let mut canvas = Canvas::default();

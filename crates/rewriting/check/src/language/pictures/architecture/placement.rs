@@ -12,6 +12,8 @@ use super::diagram::{Diagram, Wire};
 
 /// The minimum visible length of a wire.
 const GAP: f64 = 64.0;
+/// The width at which a row of a small grid wraps. Such a grid is still legible on a phone.
+const GRID_WIDTH: f64 = 500.0;
 
 pub(super) struct Placement {
     /// The areas of the boxes, followed by the areas of the junctions.
@@ -47,26 +49,36 @@ impl Placement {
         Placement { areas: whole.areas(&best_layout(diagram, &boxes, &whole)), junctions }
     }
 
-    /// Places boxes that have no wires. They are on a circle if they can refer to each other, so that the arrows
-    /// have room. Otherwise, they are in rows.
-    pub(super) fn unconnected(diagram: &Diagram<'_>, sizes: Vec<Point>) -> Self {
-        const MAX_WIDTH: f64 = 1_000.0;
-        let count = sizes.len();
-        let edges = (0..count).map(|from| Edge { from, to: (from + 1) % count, gap: GAP }).collect();
-        let ring = Graph { sizes, edges };
+    /// Places boxes that have no wires in a grid. Each component type starts a new row.
+    pub(super) fn grid(diagram: &Diagram<'_>, sizes: &[Point]) -> Self {
         let mut slots = diagram.boxes.iter().flat_map(|item| &item.rows.slots);
         let has_references = diagram.scene.valuation.is_some_and(|valuation| {
             slots.any(|slot| valuation.instance.slot_type(*slot).component().is_some())
         });
-        let step = ring.max_size() + point(GAP, GAP) * if has_references { 1.0 } else { 0.5 };
-        let columns = count.div_ceil((step.x * count as f64 / MAX_WIDTH).ceil().max(1.0) as usize);
-        let cell = |index: usize| point(step.x * (index % columns) as f64, step.y * (index / columns) as f64);
-        let rows = (0..count).map(cell).collect_vec();
-        let circle = has_references.then(|| layout::circle(&ring, &rows, GAP * 0.5)).flatten();
-        Placement {
-            areas: ring.areas(&circle.map_or(rows, |circle| circle.positions)),
-            junctions: Vec::new(),
+        let gap = GAP * if has_references { 0.75 } else { 0.4 };
+        // A large grid is about twice as wide as it is high.
+        let surface: f64 = sizes.iter().map(|size| (size.x + gap) * (size.y + gap)).sum();
+        let width = GRID_WIDTH.max((2.0 * surface).sqrt());
+
+        let type_of =
+            |index: &usize| diagram.scene.net.components()[diagram.boxes[*index].component].component_type;
+        let order = (0..sizes.len()).sorted_by_key(type_of).collect_vec();
+        let mut areas = vec![Area::default(); sizes.len()];
+        let mut top = 0.0;
+        for members in order.chunk_by(|first, second| type_of(first) == type_of(second)) {
+            let own = Graph { sizes: members.iter().map(|&index| sizes[index]).collect(), edges: Vec::new() };
+            let cell = own.max_size() + point(gap, gap);
+            let rows = members.len().div_ceil((width / cell.x).max(1.0) as usize);
+            let columns = members.len().div_ceil(rows);
+            for row in members.chunks(columns) {
+                for (column, &index) in row.iter().enumerate() {
+                    let x = cell.x * (column as f64 - (columns - 1) as f64 / 2.0);
+                    areas[index] = Area::new(point(x, top + sizes[index].y / 2.0), sizes[index]);
+                }
+                top += cell.y;
+            }
         }
+        Placement { areas, junctions: Vec::new() }
     }
 }
 

@@ -132,7 +132,7 @@ impl Diagram<'_> {
         let bounds = canvas.bounds();
         let table = self.shared.size();
         let size = point(table.x.max(Font::HEADING.width(SHARED)) + 18.0, table.y + 22.0);
-        let center = match bounds.half.x > 1.5 * bounds.half.y {
+        let center = match self.wires.is_empty() || bounds.half.x > 1.5 * bounds.half.y {
             true => point(bounds.center.x, bounds.top() - SHARED_GAP - size.y / 2.0),
             false => point(bounds.left() - SHARED_GAP - size.x / 2.0, bounds.center.y),
         };
