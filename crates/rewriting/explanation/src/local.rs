@@ -1,5 +1,5 @@
-//! Local invariants: one statement that holds for each application of a link or a rule, or one sum over
-//! component types.
+//! Local invariants: one statement that holds for each application of a link or a rule, or for each
+//! component of a type, or one sum over component types.
 //!
 //! The invariants of a certificate follow the rewriting tree, so one fact about a link takes a different form
 //! in each rule that applies it. This module therefore searches for invariants afresh, of the kinds that the

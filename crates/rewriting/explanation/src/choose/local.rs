@@ -171,7 +171,7 @@ fn candidates(
             }
 
             for searched in &mut searches {
-                if searched.neighborhood.scope.kind == ScopeKind::Rule && is_excluded(&candidates) {
+                if searched.neighborhood.scope.kind >= ScopeKind::Rule && is_excluded(&candidates) {
                     break;
                 }
                 for &kind in kinds {
@@ -201,7 +201,7 @@ fn cost(chosen: &Chosen) -> usize {
     let Some(local) = &chosen.local else { unreachable!("every candidate is local") };
     let slots = local.neighborhood.slots.iter();
     let mentioned = slots.filter(|slot| slot.counts(&local.weights));
-    let base = if local.scope().kind == ScopeKind::Rule { 30 } else { 20 };
+    let base = if local.scope().kind >= ScopeKind::Rule { 30 } else { 20 };
     base + mentioned.map(|slot| slot.parameter).dedup().count()
 }
 

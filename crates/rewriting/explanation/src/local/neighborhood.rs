@@ -127,7 +127,7 @@ pub(crate) struct Neighborhood {
 }
 
 impl Neighborhood {
-    /// Computes the neighborhood of `scope`, unless it is too large.
+    /// Computes the neighborhood of `scope`, unless it is too large or a partner has two parameters.
     pub(crate) fn new(system: &System, scope: &Scope) -> Option<Neighborhood> {
         let has_site = scope.kind != ScopeKind::System;
         let mut neighborhood = Neighborhood {
@@ -184,6 +184,13 @@ impl Neighborhood {
         let mut followed: IndexVec<VariableId, _> = rule.variables.iter().map(|_| others).collect();
         for (variable, parameter) in known {
             followed[variable] = parameter;
+        }
+        for partner in self.scope.partners.iter().filter(|partner| partner.rule == id) {
+            if followed[partner.shared] == Some(0)
+                && followed[partner.variable].replace(partner.parameter).is_some()
+            {
+                return None;
+            }
         }
 
         let subtree = self.intern(Subtree {

@@ -4,10 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
 use paramcheck_rewriting_instance::net::{ComponentId, Net};
+use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::lower::expand_shape;
 use paramcheck_rewriting_model::rule::{RuleId, VariableId};
 use paramcheck_rewriting_model::syntax::ast;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_text::index::Idx;
 
 use crate::instances::used_rules;
 
@@ -21,17 +23,30 @@ pub(crate) enum ScopeKind {
     System,
     Link,
     Rule,
+    /// A component of some type, which is the first parameter, and its [`Partner`]s.
+    Component,
 }
 
 /// A construct of the model that gives names to components.
 #[derive(Clone, Debug)]
 pub(crate) struct Scope {
     pub kind: ScopeKind,
-    /// The name of the system or link, or the label of the rule.
+    /// The name of the system, link or type, or the label of the rule.
     pub name: String,
     /// The parameters of the link, or the variables of the rule.
     pub parameters: Vec<String>,
     pub applications: BTreeSet<Application>,
+    pub partners: BTreeSet<Partner>,
+}
+
+/// A variable that a link relates to a shared component, such as a user of a lock. It is private to its rule.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Partner {
+    pub rule: RuleId,
+    pub shared: VariableId,
+    pub variable: VariableId,
+    /// The parameter of the scope, which stands for all partners in the same positions of the same link.
+    pub parameter: usize,
 }
 
 /// An occurrence of a scope in a rule.
@@ -103,6 +118,7 @@ impl Links {
 impl Scope {
     fn of_link(link: &ast::Link) -> Scope {
         Scope {
+            partners: BTreeSet::new(),
             kind: ScopeKind::Link,
             name: link.name.text.clone(),
             parameters: link.parameters.iter().map(|name| name.text.clone()).collect(),
@@ -110,9 +126,10 @@ impl Scope {
         }
     }
 
-    /// Returns the scopes of a system: the system itself, then its links, then its rules.
+    /// Returns the scopes of a system: the system itself, then its links, its rules and its component types.
     pub(crate) fn all(system: &System, links: &Links) -> Vec<Scope> {
         let mut scopes = vec![Scope {
+            partners: BTreeSet::new(),
             kind: ScopeKind::System,
             name: system.name().to_string(),
             parameters: Vec::new(),
@@ -122,6 +139,7 @@ impl Scope {
         for rule in used_rules(system) {
             let variables = &system.rules[rule].variables;
             scopes.push(Scope {
+                partners: BTreeSet::new(),
                 kind: ScopeKind::Rule,
                 name: system.rules[rule].label.clone(),
                 parameters: variables.iter().map(|variable| variable.name.clone()).collect(),
@@ -131,7 +149,56 @@ impl Scope {
                 }]),
             });
         }
+        let types = system.types.indices().map(|component| Scope::of_type(system, links, component));
+        scopes.extend(types.filter(|scope| !scope.partners.is_empty()));
         scopes
+    }
+
+    fn of_type(system: &System, links: &Links, component: TypeId) -> Scope {
+        let mut applications = BTreeSet::new();
+        for rule in used_rules(system) {
+            let atoms = system.rules[rule].instance_atoms().filter(|atom| atom.component == component);
+            applications.extend(atoms.map(|atom| Application { rule, arguments: vec![atom.variable] }));
+        }
+
+        let mut own = "x".to_owned();
+        while links.0.iter().any(|link| link.parameters.contains(&own)) {
+            own.push('\'');
+        }
+
+        let mut parameters = vec![own.clone()];
+        let mut partners = BTreeSet::new();
+        for link in &links.0 {
+            let positions = 0..link.parameters.len();
+            for (shared, other) in positions.clone().cartesian_product(positions) {
+                let mut found = Vec::new();
+                for &Application { rule, ref arguments } in &link.applications {
+                    if shared != other
+                        && system.rules[rule].variables[arguments[shared]].types.contains(&component)
+                    {
+                        let parameter = parameters.len();
+                        found.push(Partner {
+                            rule,
+                            shared: arguments[shared],
+                            variable: arguments[other],
+                            parameter,
+                        });
+                    }
+                }
+                if found.is_empty() || !found.iter().all(|partner| partner.is_private(system)) {
+                    continue;
+                }
+
+                let mut arguments = vec!["_"; link.parameters.len()];
+                arguments[shared] = &own;
+                arguments[other] = &link.parameters[other];
+                parameters.push(format!("{} of `{}({})`", arguments[other], link.name, arguments.join(", ")));
+                partners.extend(found);
+            }
+        }
+
+        let name = system.types[component].name.clone();
+        Scope { kind: ScopeKind::Component, name, parameters, applications, partners }
     }
 
     /// Returns the occurrences of the scope in an instance.
@@ -139,14 +206,32 @@ impl Scope {
         if self.kind == ScopeKind::System {
             return vec![net.components().indices().map(|component| (0, component)).collect()];
         }
-        let mut sites = Vec::new();
-        for (node, bound) in net.tree().nodes.iter().zip_eq(net.bindings(system)) {
+        let bindings = net.bindings(system);
+        let mut sites: Vec<Site> = Vec::new();
+        for (node, bound) in net.tree().nodes.iter().zip_eq(&bindings) {
             for application in self.applications.iter().filter(|application| application.rule == node.rule) {
                 sites.push(
                     application.arguments.iter().map(|variable| bound[*variable]).enumerate().collect(),
                 );
             }
         }
+
+        for (node, bound) in net.tree().nodes.iter().zip_eq(&bindings) {
+            for partner in self.partners.iter().filter(|partner| partner.rule == node.rule) {
+                for site in sites.iter_mut().filter(|site| site[0].1 == bound[partner.shared]) {
+                    site.push((partner.parameter, bound[partner.variable]));
+                }
+            }
+        }
         sites
+    }
+}
+
+impl Partner {
+    /// Whether no other node of a rewriting tree can refer to the partner.
+    fn is_private(&self, system: &System) -> bool {
+        let rule = &system.rules[self.rule];
+        self.variable.index() >= rule.parameter_count
+            && rule.predicate_atoms().all(|call| !call.arguments.contains(&self.variable))
     }
 }

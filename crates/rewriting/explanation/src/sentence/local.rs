@@ -1,4 +1,4 @@
-//! The statement of an invariant of a link or a rule, in the names of its parameters or variables.
+//! The statement of an invariant of a link, rule or component, in the names of its parameters or variables.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,11 +21,13 @@ struct Mentioned<'a> {
     outside: Vec<Weighted>,
 }
 
-/// Describes an invariant of a link or a rule.
+/// Describes an invariant of a link, rule or component.
 pub(crate) fn words(system: &System, local: &LocalInvariant, claim: Claim) -> Words {
     let mentioned = mentioned(system, local);
     let terms = mentioned.iter().flat_map(|own| terms(own.name, &own.inside)).collect_vec();
     let fact = match (claim.kind, &mentioned[..]) {
+        // A parameter may stand for any number of partners.
+        _ if local.scope().kind == ScopeKind::Component => claim.formula(&terms),
         (InvariantKind::TRAP | InvariantKind::MUTEX, [only]) => is_in(only.name, &only.inside),
         (InvariantKind::TRAP, [first, second]) => implication(first, second),
         _ => with_counters(&mentioned, claim).unwrap_or_else(|| claim.formula(&terms)),
@@ -35,6 +37,7 @@ pub(crate) fn words(system: &System, local: &LocalInvariant, claim: Claim) -> Wo
     let statement = match scope.kind {
         ScopeKind::Link => format!("in each `{}({})`, {fact}", scope.name, scope.parameters.join(", ")),
         ScopeKind::Rule => format!("in rule {}, {fact}", scope.name),
+        ScopeKind::Component => format!("for each {} {}, {fact}", scope.name, scope.parameters[0]),
         ScopeKind::System => unreachable!("the system has no parameters"),
     };
     Words { statement, terms, nodes: Vec::new() }

@@ -33,6 +33,19 @@ impl Reader<'_> {
         states.any(|listed| listed == state || listed.split_once('.') == Some((&component.name, state)))
     }
 
+    /// Counts the partners in `states`. The text of `partners` lacks its closing parenthesis.
+    fn count_partners(&self, partners: &str, states: &str) -> i64 {
+        let (name, link) = partners.split_once(" of `").expect(partners);
+        let (_, all) = applications(self.system, self.net, &format!("in each `{link})`, ")).expect(link);
+        let mut found = BTreeSet::new();
+        for names in all.iter().filter(|names| self.names.iter().all(|(own, id)| names[own] == *id)) {
+            if (Reader { names, ..*self }).is_in(name, states) {
+                found.insert(names[name]);
+            }
+        }
+        found.len() as i64
+    }
+
     fn term(&self, term: &str, legend: &str) -> i64 {
         if let Some((factor, rest)) = term.split_once('·') {
             return self.term(factor, legend) * self.term(rest, legend);
@@ -40,6 +53,9 @@ impl Reader<'_> {
         let Some((_, inner)) = term.trim_end_matches(')').split_once('(') else {
             return term.parse().expect(term);
         };
+        if let Some((partners, states)) = inner.split_once(")` in ") {
+            return self.count_partners(partners, states);
+        }
         if let Some((name, states)) = inner.split_once(" in ") {
             return i64::from(self.is_in(name, states));
         }
@@ -83,6 +99,15 @@ impl Reader<'_> {
 fn applications<'a>(system: &System, net: &Net, statement: &'a str) -> Option<(&'a str, Vec<Names>)> {
     let nodes = net.tree().nodes.iter().map(|node| &system.rules[node.rule]).zip(net.bindings(system));
     let mut all = Vec::new();
+    if let Some(rest) = statement.strip_prefix("for each ") {
+        let (head, fact) = rest.split_once(", ").expect(rest);
+        let (component, name) = head.split_once(' ').expect(head);
+        let own = net
+            .components()
+            .enumerate()
+            .filter(|(_, own)| system.types[own.component_type].name == component);
+        return Some((fact, own.map(|(id, _)| Names::from([(name.to_owned(), id)])).collect()));
+    }
     if let Some(rest) = statement.strip_prefix("in rule ") {
         let (label, fact) = rest.split_once(", ").expect(rest);
         for (rule, bound) in nodes.filter(|(rule, _)| rule.label == label) {
@@ -204,5 +229,24 @@ fn an_invariant_of_a_link_holds_for_all_its_applications() {
         );
         let found = statements(&text, "lost", &[InvariantKind::TRAP]);
         assert_eq!(found, ["in rule Row.2, if a is in `holding`, then b is in `held`"]);
+    }
+}
+
+#[test]
+fn an_invariant_of_a_shared_component_counts_its_partners() {
+    let types = "component Phil { states think, eat; init think; think -start-> eat; eat -stop-> think; }
+        component Fork { states free, used; init free; free -take-> used; used -drop-> free; }";
+    let row = "link seat(l, p, r) = <take(l) start(p) take(r) + drop(l) stop(p) drop(r)> forbid bare <eat(p) free(r)>;
+        Table() <- new f . Row(f);
+        Row(l) <- new p, r . <seat(l, p, r)> (Fork(l), Phil(p), Row(r)) | Fork(l);";
+    let stars = "link uses(p, f) = <take(f) start(p) + drop(f) stop(p)> forbid bare <eat(p) free(f)>;
+        Tables() <- new f . (Fork(f), Users(f), Tables()) | new f . (Fork(f), Users(f));
+        Users(f) <- new p . <uses(p, f)> (Phil(p), Users(f)) | new p . <uses(p, f)> Phil(p);";
+    for (rules, partners) in [
+        (row, "#(p of `seat(x, p, _)` in eat) + #(p of `seat(_, p, x)` in eat)"),
+        (stars, "#(p of `uses(p, x)` in eat)"),
+    ] {
+        let found = statements(&format!("{types}\n{rules}"), "bare", &[InvariantKind::MUTEX]);
+        assert_eq!(found, [format!("for each Fork x, #(x in free) + {partners} = 1")]);
     }
 }
