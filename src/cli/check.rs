@@ -280,8 +280,10 @@ impl Arguments {
         let Some(text) = subject.family("--certificate")?.certificate(result) else {
             if result.verdict() == Verdict::Proved {
                 let message =
-                    format!("no certificate written to {name}: this engine does not produce certificates");
-                return Err(Failure::unsupported(message, "use the default engine").into());
+                    format!("no certificate written to {name}: this method does not produce certificates");
+                let help =
+                    "MONA has none, nor does the exhaustive search of a model with finitely many instances";
+                return Err(Failure::unsupported(message, help).into());
             }
             session.note(&format!("no certificate written to {name}: the property is not proved"));
             return Ok(());

@@ -170,11 +170,11 @@ fn print_gaps(session: &mut Session, found: &Crosscheck, results: &[CheckResult]
         session.raise(Exit::Unknown);
         session.print_result(&line("incomplete", text))?;
     }
-    if let Some(size) = found.sizes.iter().find(|size| is_empty(size) && size.instances != "0") {
-        session.print_result(&line(
-            "vacuous",
-            &format!("no instance of size {} has an initial state", size.size),
-        ))?;
+    let vacuous = found.sizes.iter().filter(|size| is_empty(size) && size.instances != "0");
+    let vacuous = vacuous.map(|size| size.size).join(" or ");
+    if !vacuous.is_empty() {
+        session
+            .print_result(&line("vacuous", &format!("no instance of size {vacuous} has an initial state")))?;
     }
 
     // The properties for which an engine gives the same reason share a line.

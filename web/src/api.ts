@@ -881,7 +881,7 @@ export type Schedule = "any" | "round-robin" | "strict-turns";
 /** The systems and runs that a result covers. */
 export type Scope = ({
   /** The unverified assumption on which a proof depends, if any. */
-  assumption?: "no-overflow" | "initial-state" | null;
+  assumption?: "no-overflow" | "initial-state" | "no-later-error" | null;
   /** The fairness assumption. If it is absent, the model's own fairness declarations apply. */
   fairness: Fairness | null;
   /** The maximum length of the runs in steps, if they are bounded. */

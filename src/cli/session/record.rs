@@ -105,7 +105,15 @@ impl Record {
                         printable::escape(&text::claim(&result))
                     )
                 }
-                (None, _) => {
+                (None, Status::Proved { .. }) => {
+                    let claim = printable::escape(&text::claim(&result));
+                    format!(
+                        "{}  {claim}  ({})",
+                        text::verdict(result.verdict(), color),
+                        without_details(stop)
+                    )
+                }
+                (None, Status::Violated { .. }) => {
                     let name = printable::escape(&result.property.name);
                     format!("{}  {name}  ({})", text::verdict(result.verdict(), color), without_details(stop))
                 }

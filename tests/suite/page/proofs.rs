@@ -65,7 +65,7 @@ fn a_proof_without_invariants_is_described_in_words() {
 fn certificates_are_accepted_and_forged_ones_rejected() {
     let ring = ModelText::new("ring.rs", example("ring.rs").text + "live served = idle ~> busy;");
     let two_tokens = ModelText::new("ring.rs", ring.text.replace("Node(", "Node[busy]("));
-    for (id, table) in [("two_tokens", "/proof/configurations"), ("served", "/configurations")] {
+    for (id, table) in [("two_tokens", "/proof/proof/configurations"), ("served", "/proof/configurations")] {
         let accepts = |model: &ModelText, text: &str| {
             call("certify", json!({ "model": model, "certificate": text })).unwrap()["accepted"] == true
         };

@@ -195,11 +195,9 @@ pub fn candidates(model: &Model) -> Vec<Candidate<'_>> {
 /// Recognizes the `*` comments that our notation has too. A misplaced loop, as in `*(P)` or `P*`, remains an error.
 pub(crate) fn comment_between_items(rest: &str, previous: Option<TokenKind>) -> Option<Irregular> {
     let begins_item = matches!(previous, None | Some(TokenKind::Symbol(Symbol::Semicolon)));
-    if begins_item && rest.starts_with('*') && !rest.starts_with("*(") {
-        irregular(rest, previous)
-    } else {
-        None
-    }
+    let text = rest.strip_prefix('*')?.split(BREAKS).next()?;
+    let is_loop = text.starts_with('(') || text.trim().starts_with('(') && text.trim().ends_with(';');
+    if begins_item && !is_loop { irregular(rest, previous) } else { None }
 }
 
 /// Recognizes a `*` comment, a name with punctuation in it, or a command. A command counts as a comment.

@@ -195,11 +195,25 @@ pub fn scope(scope: &Scope) -> String {
         _ => format!("--{name} {value}"),
     }));
     parts.extend(scope.max_steps.map(|steps| format!("within {}", plural(steps, "step"))));
-    parts.extend(scope.assumption.map(|assumption| match assumption {
-        Assumption::NoOverflow => "assuming that no `int` overflows 64 bits".to_owned(),
-        Assumption::InitialState => "except for instances without an initial state".to_owned(),
-    }));
+    parts.extend(scope.assumption.map(|own| assumption(own).to_owned()));
     parts.join(", ")
+}
+
+fn assumption(assumption: Assumption) -> &'static str {
+    match assumption {
+        Assumption::NoOverflow => "assuming that no `int` overflows 64 bits",
+        Assumption::NoLaterError => "up to the first runtime error, if there is one",
+        Assumption::InitialState => "except for instances without an initial state",
+    }
+}
+
+/// Names the verdict of a result, followed by its assumption if it has one.
+pub fn qualified_verdict(result: &CheckResult) -> String {
+    let verdict = result.verdict().name();
+    match result.scope.assumption {
+        Some(own) => format!("{verdict} {}", assumption(own)),
+        None => verdict.to_owned(),
+    }
 }
 
 /// Formats the values of the symbolic parameters as a suffix of the extent: ` and all T with #Node > 3 * T`.

@@ -201,6 +201,8 @@ pub enum Assumption {
     NoOverflow,
     /// The instance has an initial state. Some instance in the scope has one, but `init` may exclude others.
     InitialState,
+    /// Every run settles the property before any runtime error, but a later error has not been ruled out.
+    NoLaterError,
 }
 
 impl Scope {

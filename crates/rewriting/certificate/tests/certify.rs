@@ -213,3 +213,12 @@ fn a_ranking_is_accepted_under_the_fairness_that_it_needs() {
     let (code, output, _) = call.run(&["--fairness", "none"]);
     assert!(code == 1 && output.contains("more fairness than is granted"), "{output}");
 }
+
+#[test]
+fn a_constant_may_be_set_in_the_call() {
+    let call = Call::new(&format!("const N = 1; {}", MODEL.replace(">= 2", ">= N")), CERTIFICATE);
+    let (code, output, _) = call.run(&["N=2"]);
+    assert!(code == 0 && output.ends_with(", N=2\n"), "{output}");
+    assert_eq!(call.run::<&str>(&[]).0, 1);
+    assert_eq!(call.run(&["M=2"]).0, 2);
+}

@@ -16,6 +16,7 @@ mod split;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+use itertools::Itertools;
 use paramcheck_rewriting_instance::net::{Marking, Net};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
@@ -23,7 +24,7 @@ use paramcheck_text::limits::Budget;
 
 use crate::family::{Family, Set, breaks, refuting, weight};
 use crate::goal::MARKINGS_PER_WORK_UNIT;
-use crate::grammar::{Grammar, Weights, is_decomposable, is_nothing};
+use crate::grammar::{Dropped, Grammar, Weights, is_decomposable, is_nothing};
 use crate::local::{LocalInvariant, Scope};
 use crate::pattern::Pattern;
 use crate::{NotExplained, sentence, starts};
@@ -348,13 +349,15 @@ fn pick(cases: &[Case], reasons: &[Excluded], mut candidates: Vec<Chosen>) -> Ve
 }
 
 /// Selects families, and some of `reasons`, that together exclude all error markings of `cases`. Local
-/// invariants have one of `scopes`, and a kind that occurs in `grammar`.
+/// invariants have one of `scopes`, and a kind that occurs in `grammar`. They rely on the dead transitions in
+/// `dropped` only where necessary.
 ///
 /// # Errors
 /// The budget is exhausted.
 pub(crate) fn choose(
     system: &System,
     scopes: &[Scope],
+    dropped: &[Dropped],
     grammar: &Grammar,
     cases: &[Case],
     reasons: &[Excluded],
@@ -367,9 +370,11 @@ pub(crate) fn choose(
     all.extend(preferred.iter().map(|chosen| chosen.excluded.clone()));
 
     let kinds = grammar.shapes.iter().map(|shape| shape.kind).collect();
-    for chosen in local::choose(system, scopes, &kinds, cases, &all, budget)? {
-        all.push(chosen.excluded.clone());
-        preferred.push(chosen);
+    for assumed in [&[], dropped].into_iter().dedup() {
+        for chosen in local::choose(system, scopes, assumed, &kinds, cases, &all, budget)? {
+            all.push(chosen.excluded.clone());
+            preferred.push(chosen);
+        }
     }
 
     let mut choice = by_rule_and_node(system, grammar, cases, &all, budget)?;

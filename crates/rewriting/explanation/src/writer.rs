@@ -84,8 +84,7 @@ impl Writer<'_> {
         let mut cases = goal::cases(system, &self.instances, goal, budget)?;
         grammar.add_symmetric_groups(system, dropped, &cases, budget)?;
         let Some((tree, net)) = &self.large else {
-            let choice =
-                choose(system, &self.scopes, &grammar, &cases, &self.others(&cases, dead_count), budget)?;
+            let choice = self.choose(&grammar, &cases, dead_count, budget)?;
             let mut found =
                 Found { grammar, cases, choice, is_sufficient: None, added: Vec::new(), covered: Vec::new() };
             return match self.deepen(&mut found, goal, dead_count) {
@@ -105,8 +104,7 @@ impl Writer<'_> {
         cases.insert(0, Case { tree: tree.clone(), net: net.clone(), errors: found.unwrap_or_default() });
         let mut round = 0;
         let (choice, is_sufficient) = loop {
-            let choice =
-                choose(system, &self.scopes, &grammar, &cases, &self.others(&cases, dead_count), budget)?;
+            let choice = self.choose(&grammar, &cases, dead_count, budget)?;
             if !can_search {
                 break (choice, None);
             }
@@ -153,8 +151,7 @@ impl Writer<'_> {
 
                 let mut extended = cases.clone();
                 extended.push(Case { tree: tree.clone(), net: net.clone(), errors });
-                let reasons = self.others(&extended, dead_count);
-                *choice = choose(system, &self.scopes, grammar, &extended, &reasons, budget)?;
+                *choice = self.choose(grammar, &extended, dead_count, budget)?;
                 *cases = extended;
                 if !is_local(choice) {
                     return Ok(());
@@ -181,13 +178,11 @@ impl Writer<'_> {
                 Ok(Some((at, case))) => {
                     let mut cases = found.cases.clone();
                     cases.push(case);
-                    let others = self.others(&cases, dead_count);
-                    let choice =
-                        match choose(self.system, &self.scopes, &found.grammar, &cases, &others, &budget) {
-                            Ok(choice) => choice,
-                            Err(NotExplained::Stopped(Stop::Work)) => return Ok(found),
-                            Err(reason) => return Err(reason),
-                        };
+                    let choice = match self.choose(&found.grammar, &cases, dead_count, &budget) {
+                        Ok(choice) => choice,
+                        Err(NotExplained::Stopped(Stop::Work)) => return Ok(found),
+                        Err(reason) => return Err(reason),
+                    };
                     // Keep the old selection if the new one leaves more markings unexcluded.
                     if choice.open > found.choice.open {
                         return Ok(found);
@@ -225,6 +220,18 @@ impl Writer<'_> {
             found.covered.push(at);
         }
         Ok(None)
+    }
+
+    /// Selects invariants for `cases`, assuming that the first `dead_count` transitions of `dropped` never fire.
+    fn choose(
+        &self,
+        grammar: &Grammar,
+        cases: &[Case],
+        dead_count: usize,
+        budget: &Budget,
+    ) -> Result<Choice, NotExplained> {
+        let reasons = self.others(cases, dead_count);
+        choose(self.system, &self.scopes, &self.dropped[..dead_count], grammar, cases, &reasons, budget)
     }
 
     /// The markings that each dead transition excludes.

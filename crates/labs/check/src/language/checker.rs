@@ -6,7 +6,7 @@ use paramcheck_dispatch::{Finding, Status};
 use paramcheck_driver::schedule::Method;
 use paramcheck_driver::text::{grouped, plural};
 use paramcheck_interface::{
-    Checker, Decided, Detail, Failure, Options, Property, PropertyId, Reason, Unknown,
+    Assumption, Checker, Decided, Detail, Failure, Options, Property, PropertyId, Reason, Unknown,
 };
 use paramcheck_labs_model::model;
 use paramcheck_text::limits::Budget;
@@ -147,8 +147,8 @@ impl Engine<'_> {
 
     /// Decides `goals` by explicit search. A runtime error withdraws all proofs.
     ///
-    /// A proof that does not cover all states shows that every run settles the property before any error. It assumes
-    /// nothing about later states, so it stands if the search among those is inconclusive.
+    /// A proof that does not cover all states shows that every run settles the property before any error. If the
+    /// search for later errors is inconclusive, the proof stands, and its verdict says so.
     fn search(&self, goals: &[Goal<'_>], budget: &Budget) -> Result<Results, NoStart> {
         let found = verdict::decide(&self.model.system, goals, self.model.rules, &self.options, budget)?;
         let mut pairs = goals.iter().zip(&found.results);
@@ -161,7 +161,11 @@ impl Engine<'_> {
         };
 
         if matches!(fault.status, Ok(Status::Unknown(_))) {
-            return Ok((found.results, None));
+            let mut results = found.results;
+            for finding in results.iter_mut().filter(|finding| finding.is_proved()) {
+                finding.assumption = Some(Assumption::NoLaterError);
+            }
+            return Ok((results, None));
         }
 
         let results = found.results.into_iter().map(|finding| finding.unless_faulty(&fault)).collect();

@@ -46,7 +46,7 @@ pub fn every_instance_starts(protocol: &Protocol) -> bool {
     let conditions = &protocol.initial[protocol.parameters.conditions..];
     while search.work < MAX_WORK {
         search.bound.clear();
-        if conditions.iter().all(|condition| search.is_valid(condition)) {
+        if conditions.iter().all(|condition| search.is_valid(condition)) && search.fits_integers() {
             return true;
         } else if !search.backtrack() {
             break;
@@ -68,6 +68,8 @@ enum Pattern {
     Distinct(TypeId),
     /// The comparison of the last two arguments.
     Order(Comparison),
+    /// True for as many components as the parameter at this position says. Only the count is known.
+    Subset(usize),
 }
 
 /// A variable with values for its finite indices.
@@ -114,6 +116,32 @@ impl<'a> Search<'a> {
         false
     }
 
+    /// Whether integers can realize the ordered values in use. There may be none between two constants of an imported
+    /// model.
+    fn fits_integers(&self) -> bool {
+        let mut constants = Vec::new();
+        let mut others = Vec::new();
+        for (cell, patterns) in &self.choices {
+            let variable = &self.protocol.variables[cell.variable];
+            let Some(sort) = variable.ty.sort() else { continue };
+            let is_constant = self.protocol.numbers.constants.contains_key(&variable.name);
+            let values = if is_constant { &mut constants } else { &mut others };
+            match patterns.last() {
+                Some(&Pattern::Constant(value)) => values.push((sort, value)),
+                Some(&Pattern::Leader { first, others }) => values.extend([(sort, first), (sort, others)]),
+                Some(
+                    Pattern::Argument(_) | Pattern::Distinct(_) | Pattern::Order(_) | Pattern::Subset(_),
+                )
+                | None => {}
+            }
+        }
+
+        others.iter().filter(|other| !constants.contains(other)).all(|(sort, value)| {
+            let comparable = constants.iter().filter(|(own, _)| own == sort);
+            comparable.map(|(_, constant)| constant < value).all_equal()
+        })
+    }
+
     /// Returns the types of the arguments of a variable that are components.
     fn argument_types(&self, id: VariableId) -> Vec<TypeId> {
         let variable = &self.protocol.variables[id];
@@ -151,6 +179,14 @@ impl<'a> Search<'a> {
             let comparisons = [Comparison::Equal, Comparison::NotEqual, Comparison::AtMost, Comparison::Less];
             patterns.extend(comparisons.map(Pattern::Order));
         }
+        if variable.ty == Type::BOOL
+            && let [ty] = arguments[..]
+        {
+            let parameters = 0..protocol.parameters.variables.len();
+            patterns.extend(
+                parameters.filter(|position| self.is_cardinality(*position, ty)).map(Pattern::Subset),
+            );
+        }
 
         // A pattern must suit every atom, since any of them may have created the component.
         let overrides = protocol.overrides.iter().flat_map(|atom| &atom.values);
@@ -161,6 +197,13 @@ impl<'a> Search<'a> {
         self.work += patterns.len();
         patterns.reverse();
         patterns
+    }
+
+    /// Whether the parameter at `position` always lies between 0 and the number of components of a type.
+    fn is_cardinality(&mut self, position: usize, ty: TypeId) -> bool {
+        let parameter = self.unknown(position);
+        self.compare(Comparison::AtMost, &self.constant(0), &parameter) == Some(true)
+            && self.compare(Comparison::AtMost, &parameter, &self.size(ty)) == Some(true)
     }
 
     /// Returns some values of a variable's type that exist wherever the variable does.
@@ -317,7 +360,17 @@ impl<'a> Search<'a> {
             let each = self.instantiate(local, body, &cases.possible)?.into_iter().all_equal_value();
             terms.push(each.ok().flatten().and_then(|each| compute(Arithmetic::Multiply, &each, &others)));
         }
-        Ok(terms.into_iter().try_fold(self.constant(0), |sum, term| sum.combined(1, &term?, 1)))
+        let total = terms.into_iter().try_fold(self.constant(0), |sum, term| sum.combined(1, &term?, 1));
+        Ok(total.or_else(|| self.cardinality(local, body)))
+    }
+
+    /// Returns the number of values of `local` that satisfy `body`, if that only reads a [`Pattern::Subset`].
+    fn cardinality(&self, local: &Local, body: &Expr) -> Value {
+        let ExprKind::Read(place) = &body.kind else { return None };
+        let operand = place.operands().exactly_one().ok()?;
+        let patterns = self.choices.get(&Cell { variable: place.variable, indices: Vec::new() })?;
+        let Pattern::Subset(position) = *patterns.last()? else { return None };
+        operand.is_local(local.id).then(|| self.unknown(position))
     }
 
     fn instantiate(
@@ -389,7 +442,8 @@ impl<'a> Search<'a> {
             let patterns = self.patterns(place.variable);
             self.choices.insert(cell.clone(), patterns);
         }
-        Ok(self.choices[&cell].last().map(|pattern| self.constant(pattern.apply(&arguments))))
+        let value = self.choices[&cell].last().and_then(|pattern| pattern.apply(&arguments));
+        Ok(value.map(|value| self.constant(value)))
     }
 
     /// Decides a comparison, if the assumptions leave only one outcome.
@@ -453,13 +507,13 @@ impl Pattern {
             Initial::OneOf(values) => match self {
                 Pattern::Constant(value) => values.contains(&value),
                 Pattern::Leader { first, others } => values.contains(&first) && values.contains(&others),
-                Pattern::Argument(_) | Pattern::Distinct(_) | Pattern::Order(_) => false,
+                Pattern::Argument(_) | Pattern::Distinct(_) | Pattern::Order(_) | Pattern::Subset(_) => false,
             },
         }
     }
 
-    fn apply(self, arguments: &[i64]) -> i64 {
-        match self {
+    fn apply(self, arguments: &[i64]) -> Option<i64> {
+        Some(match self {
             Pattern::Constant(value) => value,
             Pattern::Leader { first, .. } if arguments.iter().all(|argument| *argument == FIRST) => first,
             Pattern::Leader { others, .. } => others,
@@ -470,7 +524,8 @@ impl Pattern {
                 let [.., left, right] = *arguments else { unreachable!("an order has two arguments") };
                 comparison.holds(left as u64, right as u64).into()
             }
-        }
+            Pattern::Subset(_) => return None,
+        })
     }
 }
 

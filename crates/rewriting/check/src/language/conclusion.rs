@@ -249,9 +249,10 @@ impl Call<'_> {
             return Ok(result);
         }
 
-        // This record survives the end of the process. If engines disagree, the replayed counterexample stays.
+        // This record survives the end of the process, but cannot hold an assumption. If engines disagree, the
+        // replayed counterexample stays.
         let progress = &self.budget.progress;
-        if progress.outcome(&result.property.name).is_none() {
+        if result.scope.assumption.is_none() && progress.outcome(&result.property.name).is_none() {
             progress.record(&result.property.name, Outcome::Proved);
         }
         let warnings =

@@ -5,7 +5,7 @@ mod emulation;
 mod firing;
 
 use itertools::Itertools;
-use paramcheck_driver::text::plural;
+use paramcheck_driver::text::{plural, qualified_verdict};
 use paramcheck_interface::{
     CheckResult, Comparison, Crosscheck, Emulated, Extent, Failure, Options, Reason, SizeCount, Unknown,
     Validation, Verdict,
@@ -319,7 +319,7 @@ fn describe(system: &System, result: &CheckResult, seen: Seen) -> String {
         (Extent::Instance { size, components, .. }, Some(trace)) => {
             (format!("violated with {components}"), Some((*size, trace.steps.len())))
         }
-        _ => (result.verdict().name().to_owned(), None),
+        _ => (qualified_verdict(result), None),
     };
     let steps = |count: usize| plural(count, "step");
     match (violation, seen.smallest) {

@@ -132,8 +132,10 @@ impl Vacuity {
     /// Returns the facts about initial states that a proof can rely on.
     pub(super) fn support(&self, model: &RewritingModel, coverage: Coverage) -> Support {
         let protocol = &model.protocol;
-        // An instance with an initial state may lack one for other values of the parameters.
-        let has_seen_all = coverage == Coverage::All && model.free_parameters().next().is_none();
+        // An instance with an initial state may lack one for other values of the parameters, or with exact numbers.
+        let has_seen_all = coverage == Coverage::All
+            && model.free_parameters().next().is_none()
+            && !protocol.numbers.are_approximated();
         let all_start = self.vacuous.is_empty()
             && (has_seen_all || *model.every_instance_starts.get_or_init(|| every_instance_starts(protocol)));
         Support {

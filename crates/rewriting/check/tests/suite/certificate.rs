@@ -6,6 +6,7 @@ use std::fs;
 use paramcheck_rewriting_certificate::check;
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::check::rejection::Fault;
+use paramcheck_rewriting_certificate::data::document::{AnyProof, Document};
 use paramcheck_rewriting_certificate::data::{
     Certificate, Configuration, DroppedInteraction, ErrorState, Move, ParameterSet, Part, Place,
     PredicateSet, Proof, Refuting,
@@ -127,7 +128,9 @@ fn ring_deadlock() -> Certificate {
     let page = fs::read_to_string(path).expect("the page is there");
     let (_, rest) = page.split_once("```json\n").expect("the page has an example");
     let (json, _) = rest.split_once("```").expect("the example ends");
-    serde_json::from_str(json).expect("the example is a certificate")
+    let document: Document = serde_json::from_str(json).expect("the example is a certificate");
+    let Some(AnyProof::Sets(certificate)) = document.proof else { panic!("the example is a proof by sets") };
+    *certificate
 }
 
 /// The ring has one token: the set of all `busy` places is a mutex.
@@ -367,7 +370,6 @@ fn rejections_give_their_reason() {
         verdict(&system, &corrupted).expect_err("the proof is corrupted").to_string()
     };
     let texts = [
-        (Edit::Header("version"), "the certificate's version is `3`, but it should be `2`"),
         (Edit::Header("error"), "the certificate's error is `deadlockx`, but it should be `deadlock`"),
         (Edit::Header("formula"), "the certificate's formula is `deadlockx`, but it should be `deadlock`"),
         (
@@ -403,8 +405,7 @@ fn malformed_documents_are_clean_errors() {
     let read = |text: &str| serde_json::from_str::<Certificate>(text);
     assert_eq!(read(&json).expect("and read again"), ring_deadlock());
     for (from, to) in [
-        ("\"version\":2", "\"version\":-1"),
-        ("\"version\":2", "\"version\":2,\"extra\":1"),
+        ("\"dropped\":[]", "\"dropped\":[],\"extra\":1"),
         ("\"marked\":0", "\"marked\":0.5"),
         ("\"set\":0", "\"set\":99999999999999999999"),
         ("\"dropped\":[],", ""),

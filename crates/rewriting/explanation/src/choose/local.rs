@@ -14,6 +14,7 @@ use paramcheck_text::limits::Budget;
 
 use super::{Case, Chosen, Excluded, share};
 use crate::NotExplained;
+use crate::grammar::Dropped;
 use crate::local::{LocalInvariant, Neighborhood, Scope, ScopeKind, Site, Solver, Sum};
 use crate::pattern::Pattern;
 
@@ -45,13 +46,13 @@ struct Searched {
 
 impl Searched {
     /// Prepares the search, unless the scope has no site in the cases or is too large.
-    fn new(system: &System, scope: &Scope, cases: &[Case]) -> Option<Searched> {
+    fn new(system: &System, scope: &Scope, dropped: &[Dropped], cases: &[Case]) -> Option<Searched> {
         let sites = cases.iter().map(|case| scope.sites(system, &case.net)).collect_vec();
         if sites.iter().all(Vec::is_empty) {
             return None;
         }
 
-        let neighborhood = Rc::new(Neighborhood::new(system, scope)?);
+        let neighborhood = Rc::new(Neighborhood::new(system, scope, dropped)?);
         let mut starts = BTreeSet::new();
         for (Case { net, .. }, sites) in cases.iter().zip(&sites) {
             starts.extend(sites.iter().map(|site| neighborhood.marked(net, site, &net.initial())));
@@ -92,13 +93,14 @@ impl Searched {
 }
 
 /// Selects local invariants of these `kinds` against the error markings that `reasons` do not exclude. The
-/// result is in the order of `scopes`.
+/// result is in the order of `scopes`. The transitions in `dropped` need not preserve them.
 ///
 /// # Errors
 /// The budget is exhausted.
 pub(super) fn choose(
     system: &System,
     scopes: &[Scope],
+    dropped: &[Dropped],
     kinds: &BTreeSet<InvariantKind>,
     cases: &[Case],
     reasons: &[Excluded],
@@ -109,7 +111,7 @@ pub(super) fn choose(
         let is_open = |at: &usize| !reasons.iter().any(|excluded| excluded[case][*at]);
         open.push((0..errors.len()).filter(is_open).collect_vec());
     }
-    let mut candidates = candidates(system, scopes, kinds, cases, &open, budget)?;
+    let mut candidates = candidates(system, scopes, dropped, kinds, cases, &open, budget)?;
     candidates.sort_by_cached_key(|chosen| Reverse(share(&chosen.excluded, |_, _| true)));
     candidates.truncate(MAX_CANDIDATES);
 
@@ -146,6 +148,7 @@ pub(super) fn choose(
 fn candidates(
     system: &System,
     scopes: &[Scope],
+    dropped: &[Dropped],
     kinds: &BTreeSet<InvariantKind>,
     cases: &[Case],
     open: &[Vec<usize>],
@@ -154,7 +157,7 @@ fn candidates(
     let mut searches = Vec::new();
     for scope in scopes {
         budget.check()?;
-        searches.extend(Searched::new(system, scope, cases));
+        searches.extend(Searched::new(system, scope, dropped, cases));
     }
 
     let mut candidates: Vec<Chosen> = Vec::new();

@@ -17,6 +17,9 @@ use crate::model::{Arithmetic, Expr, ExprKind, Local, LocalId, Place, Statement}
 /// The maximum number of assignments on one path through a block.
 const MAX_ASSIGNMENTS: usize = 2_000;
 
+const PORT_HELP: &str =
+    "the block of a port runs first; move its assignment to the end of the action's block";
+
 impl<'a> Scope<'a> {
     pub(super) fn block(&mut self, block: &Block) -> Lowering<Vec<Statement>> {
         let count = self.bindings.len();
@@ -55,7 +58,8 @@ impl<'a> Scope<'a> {
         variables.into_iter().try_for_each(|variable| {
             let whole = Place { variable, owner: None, indices: Vec::new(), span };
             let help = "`assert` tests the state before the step; move it above the assignment, or declare an `invariant`";
-            self.check_read(&whole, || help.to_owned())
+            self.check_read(&whole, &self.written_by_ports, || PORT_HELP.to_owned())?;
+            self.check_read(&whole, &self.written, || help.to_owned())
         })
     }
 
@@ -246,8 +250,23 @@ impl<'a> Scope<'a> {
         });
     }
 
-    /// Rejects a read of `place` if the step has already assigned it.
-    pub(super) fn check_unwritten(&self, place: &Place) -> Lowering<()> {
+    /// Rejects an action whose block both reads and assigns a place that a port assigns, which would lose the port's
+    /// update. A read alone transfers the old value, as a connector does in BIP.
+    pub(super) fn check_transfers(&self) -> Lowering<()> {
+        for read in &self.transfers {
+            if self.written.iter().any(|written| is_same_place(written, read)) {
+                self.check_read(read, &self.written_by_ports, || PORT_HELP.to_owned())?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Rejects a read of `place` if the block has already assigned it, and records it if a port may have.
+    pub(super) fn check_unwritten(&mut self, place: &Place) -> Lowering<()> {
+        if self.written_by_ports.iter().any(|written| is_same_place(written, place)) {
+            self.transfers.push(place.clone());
+        }
+
         let name = &self.protocol.variables[place.variable].name;
         let help = || {
             format!(
@@ -256,25 +275,19 @@ impl<'a> Scope<'a> {
                 name.replace('.', "_")
             )
         };
-        self.check_read(place, help)
+        self.check_read(place, &self.written, help)
     }
 
-    /// Like [`Scope::check_unwritten`], with the `help` for an assignment in the same block.
-    fn check_read(&self, place: &Place, help: impl FnOnce() -> String) -> Lowering<()> {
-        let is_read = |written: &&Place| is_same_place(written, place);
-        let (written, help) = if let Some(written) = self.written_by_ports.iter().find(is_read) {
-            let help = "the block of a port runs first; move its assignment to the end of the action's block";
-            (written, help.to_owned())
-        } else if let Some(written) = self.written.iter().find(is_read) {
-            (written, help())
-        } else {
+    /// Rejects a read of `place` if it is one of the `assigned` places.
+    fn check_read(&self, place: &Place, assigned: &[Place], help: impl FnOnce() -> String) -> Lowering<()> {
+        let Some(written) = assigned.iter().find(|written| is_same_place(written, place)) else {
             return Ok(());
         };
 
         let message =
             format!("`{}` is read after it is assigned", self.protocol.variables[place.variable].name);
         let error = Diagnostic::new(&codes::READ_AFTER_WRITE, message, place.span, "read here");
-        Err(error.label(written.span, "assigned here").help(help))
+        Err(error.label(written.span, "assigned here").help(help()))
     }
 }
 

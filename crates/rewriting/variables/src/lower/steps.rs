@@ -432,6 +432,7 @@ impl<'a> Lowerer<'a> {
             }
         }
         let block = behavior.block.as_ref().map(|block| self.scope.block(block)).transpose()?;
+        self.scope.check_transfers()?;
         Ok(Body { guard, block: block.unwrap_or_default() })
     }
 

@@ -3,7 +3,7 @@
 
 use itertools::Itertools;
 use paramcheck_dispatch::verifiers::EXPLICIT;
-use paramcheck_driver::text::plural;
+use paramcheck_driver::text::{plural, qualified_verdict};
 use paramcheck_driver::{Plan, check_all};
 use paramcheck_interface::{
     CheckResult, Comparison, Crosscheck, Emulated, Extent, Failure, Model, Options, PropertyId, Reason,
@@ -199,7 +199,7 @@ fn compare(
     let covered = by_size.iter().take_while(|found| matches!(found, None | Some(Verdict::Proved))).count();
     let claim = match &result.scope.extent {
         Extent::Instance { components, .. } => format!("violated with {components}"),
-        _ => result.verdict().name().to_owned(),
+        _ => qualified_verdict(result),
     };
     let found = match smallest {
         Some(size) => format!("exploration finds a counterexample with {}", agents.describe_total(size)),

@@ -29,10 +29,11 @@ use paramcheck_text::source::SourceFile;
 const HELP: &str = "\
 Checks that a certificate proves a property of a model
 
-Usage: paramcheck-certify MODEL CERTIFICATE [-p PROPERTY] [--fairness WHICH] [--show-system]
+Usage: paramcheck-certify MODEL CERTIFICATE [NAME=VALUE]... [-p PROPERTY] [--fairness WHICH] [--show-system]
 
   MODEL          the model that the certificate is about
   CERTIFICATE    a file written by `paramcheck --certificate`
+  NAME=VALUE     the value of a constant or a parameter
   -p             the property that it must prove: a name, or a definition such as 'two = #busy >= 2'
   --fairness     the fairness assumption for liveness: as-written (the default), none, weak or strong
   --show-system  print the lowered component types and rules, before the verdict
@@ -49,6 +50,7 @@ const BAD_INPUT: u8 = 2;
 #[derive(Default)]
 struct Arguments {
     files: Vec<PathBuf>,
+    values: BTreeMap<String, i64>,
     property: Option<String>,
     fairness: Option<Strength>,
     shows_system: bool,
@@ -90,10 +92,21 @@ fn arguments(words: Vec<OsString>) -> Result<Arguments, String> {
             Some("--show-system") => arguments.shows_system = true,
             Some("-p" | "--property") if arguments.property.is_none() => arguments.property = Some(value()?),
             Some("--fairness") => arguments.fairness = strength(&value()?)?,
-            _ => arguments.files.push(word.into()),
+            text => match text.and_then(assignment) {
+                Some((name, value)) => {
+                    arguments.values.insert(name.to_owned(), value);
+                }
+                None => arguments.files.push(word.into()),
+            },
         }
     }
     Ok(arguments)
+}
+
+/// Parses `NAME=VALUE`.
+fn assignment(word: &str) -> Option<(&str, i64)> {
+    let (name, value) = word.split_once('=')?;
+    Some((name, value.parse().ok()?))
 }
 
 fn strength(word: &str) -> Result<Option<Strength>, String> {
@@ -109,7 +122,7 @@ fn strength(word: &str) -> Result<Option<Strength>, String> {
 /// Checks a certificate. Returns the exit code and the verdict, or a message about invalid input.
 fn run(arguments: &Arguments) -> Result<(u8, String), String> {
     let [model, certificate] = &arguments.files[..] else { return Err(HELP.to_owned()) };
-    let Model { syntax, constants, protocol, is_plain } = load(&read(model)?)?;
+    let Model { syntax, constants, protocol, is_plain } = load(&read(model)?, &arguments.values)?;
     let certificate = read(certificate)?;
 
     let context = Definitions { protocol: &protocol, is_plain, constants: &constants };
@@ -126,7 +139,11 @@ fn run(arguments: &Arguments) -> Result<(u8, String), String> {
             (REJECTED, format!("rejected: the certificate is for `{}`", definitions[claim.property].name))
         }
         Ok(claim) => {
-            (ACCEPTED, format!("accepted: {}", statement(subject, &definitions[claim.property], &claim)))
+            let values = arguments.values.iter().map(|(name, value)| format!(", {name}={value}")).join("");
+            (
+                ACCEPTED,
+                format!("accepted: {}{values}", statement(subject, &definitions[claim.property], &claim)),
+            )
         }
         Err(NoClaim::Rejected(reason)) => (REJECTED, format!("rejected: {reason}")),
         Err(NoClaim::Unreadable(error)) => {
@@ -138,13 +155,13 @@ fn run(arguments: &Arguments) -> Result<(u8, String), String> {
     Ok((code, listing.into_iter().chain([verdict]).join("\n")))
 }
 
-fn load(source: &SourceFile) -> Result<Model, String> {
+fn load(source: &SourceFile, values: &BTreeMap<String, i64>) -> Result<Model, String> {
     let parsed = parse(&source.text);
     if parsed.diagnostics.iter().any(Diagnostic::is_error) {
         return Err(show(source, &parsed.diagnostics));
     }
     let syntax = parsed.model;
-    let constants = Constants::of(&syntax, &BTreeMap::new()).map_err(|errors| show(source, &errors))?;
+    let constants = Constants::of(&syntax, values).map_err(|errors| show(source, &errors))?;
 
     let plain = lower_system(&syntax, &constants);
     let is_plain = plain.is_some();

@@ -31,6 +31,7 @@ fn the_usual_idioms_exclude_no_instance() {
         "init count(p in P: p.b) == 1;",
         "init exists p in P: p.b; init forall p, q in P: p.b & q.b => p == q;",
         "param T; assume #P > 3 * T; init count(p in P: p.b) >= #P - T;",
+        "param T; assume #P > 3 * T; init count(p in P: p.b) == T;",
         "init 2 * count(p in P: p.b) < #P;",
         "init s == {1, 3} & n == 500;",
         "init forall p, q in P: exists r in P: p.le[r] & q.le[r];",
@@ -47,6 +48,9 @@ fn bounds_on_the_size_are_never_missed() {
     for declarations in [
         "init n == #P;",
         "init #P != 500;",
+        "param T; assume T <= #P + 1; init count(p in P: p.b) == T;",
+        "param T; assume T <= #P; init count(p in P: p.b) == T & exists p in P: p.b;",
+        "param T; assume T <= #P; init forall q in P: count(p in P: q.b) == T;",
         "init #P % 700 != 0;",
         "init count(p in P: p.b) <= 300 & count(p in P: !p.b) <= 300;",
         "init forall p, q in P: p != q => p.k != q.k;",

@@ -81,7 +81,6 @@ fn every_state_of_a_run_shows_its_values_changes_and_references() {
 fn nameless_states_are_hidden() {
     for name in CASES {
         let model = case(name, 4);
-        let protocol = read(&format!("tests/cases/rewriting/variables/{name}.rws"));
         for (picture, as_dot) in
             ["architecture", "automata", "tree"].into_iter().cartesian_product([false, true])
         {

@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use paramcheck_driver::check_with_defaults;
-use paramcheck_interface::{About, CheckResult, Model, Options, PropertyId, Selection, Verdict};
+use paramcheck_interface::{About, Certified, CheckResult, Model, Options, PropertyId, Selection, Verdict};
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
 use paramcheck_rewriting_certificate::data::induction::{Induction, Inference, Refutation};
 use paramcheck_rewriting_check::verdict::protocol::clauses::{Claim, search};
@@ -18,6 +18,7 @@ use serde_json::{Value, json};
 
 use super::clauses::{case, certificate, mutations, named, rejection, result};
 use super::differential::Context;
+use super::product::certify;
 use super::{load, nets, sized, source, try_load};
 use crate::suite::support::random::protocol::{Fragment, protocol};
 
@@ -149,7 +150,10 @@ fn an_inductive_set_is_proved_in_a_model_without_variables() {
         + &(2..=7).map(|line| format!("error passed{line} = some l{line} left of some l7;")).join(" ");
     let why = why(&text, "critical");
     assert!(why.contains("// inductive as written"), "{why}");
-    assert_eq!(rejection(&text, &certificate(&text, "critical")), None);
+
+    let model = load(&source(&text));
+    let written = model.family().unwrap().certificate(&result(&*model, "critical")).unwrap();
+    assert!(matches!(certify(&*model, &written), Certified::Accepted(_)));
 }
 
 #[test]
@@ -288,7 +292,10 @@ fn no_certificate_is_accepted_for_a_mutant_with_a_counterexample() {
             let Some(model) = try_load(&source(&text)).model else { continue };
             let properties = named(&*model, property);
             if !properties.is_empty() && rejection(&text, &honest).is_none() {
-                assert_eq!(explore(&*model, &properties, 4), [Verdict::Proved], "{text}");
+                // The clauses alone say nothing about runtime errors.
+                let has_fault = explore(&*model, &named(&*model, "fault"), 4) == [Verdict::Violated];
+                let expected = if has_fault { Verdict::Unknown } else { Verdict::Proved };
+                assert_eq!(explore(&*model, &properties, 4), [expected], "{text}");
                 accepted += 1;
             }
         }

@@ -111,9 +111,13 @@ fn small_instances_have_the_expected_verdicts() {
         let small = case.states.iter().take_while(|(_, states)| **states <= count(5_000, 130_000));
         let largest = *small.last().unwrap().0;
         let results = check(&mut *sized(&*load(&case.source), 1..=largest).unwrap(), None).unwrap();
+        let is_violated = |expected: &serde_json::Value| {
+            expected["smallest_size"].as_u64().is_some_and(|size| size <= largest as u64)
+        };
+        let has_fault = case.properties.get("fault").is_some_and(is_violated);
+        let otherwise = if has_fault { Verdict::Unknown } else { Verdict::Proved };
         for (expected, result) in case.paired(&results) {
-            let is_violated = expected["smallest_size"].as_u64().is_some_and(|size| size <= largest as u64);
-            let verdict = if is_violated { Verdict::Violated } else { Verdict::Proved };
+            let verdict = if is_violated(expected) { Verdict::Violated } else { otherwise };
             assert_eq!(result.verdict(), verdict, "{}: {}", case.source.name, result.property.name);
         }
     }

@@ -16,7 +16,8 @@ fn assert_meaning(text: &str, built_in: &[&str]) {
     for result in check(&mut *sized(&*load(&source), 1..=4).unwrap(), None).unwrap() {
         let name = result.property.name.as_str();
         let is_violated = name.starts_with("reached") || built_in.contains(&name);
-        assert_eq!(result.verdict(), if is_violated { Verdict::Violated } else { Verdict::Proved }, "{name}");
+        let otherwise = if built_in.contains(&"fault") { Verdict::Unknown } else { Verdict::Proved };
+        assert_eq!(result.verdict(), if is_violated { Verdict::Violated } else { otherwise }, "{name}");
         result.trace().into_iter().for_each(|trace| drop(replay(ALL, &source, trace)));
     }
 }

@@ -311,7 +311,7 @@ fn check_one(model: &dyn Model, name: &str, max_states: usize) -> Option<CheckRe
     }
 }
 
-fn certify(model: &dyn Model, certificate: &str) -> Certified {
+pub(super) fn certify(model: &dyn Model, certificate: &str) -> Certified {
     model
         .family()
         .unwrap()
@@ -380,12 +380,12 @@ fn a_certificate_holds_for_its_model_and_property_only() {
     let is_accepted = |text: &str, certificate: &str| {
         matches!(certify(&*load(&source(text)), certificate), Certified::Accepted(_))
     };
-    assert!(
-        is_accepted(LOCK, &certificate) && is_accepted(&format!("{LOCK} invariant {MUTEX};"), &certificate)
-    );
-    assert!(!is_accepted(&LOCK.replace("when !taken", ""), &certificate));
+    let declared = format!("{LOCK} invariant {MUTEX};");
+    assert!(is_accepted(&declared, &certificate));
+    assert!(!is_accepted(LOCK, &certificate));
+    assert!(!is_accepted(&declared.replace("when !taken", ""), &certificate));
     assert!(!is_accepted(&format!("{LOCK} error mutex = taken;"), &certificate));
-    assert!(certificate.contains("p == q") && !is_accepted(LOCK, &certificate.replace("p == q", "p != q")));
+    assert!(!is_accepted(&declared.replace("p == q", "p != q"), &certificate));
 
     let why =
         model.family().unwrap().explain(&result, &Selection::Typical, false, &Budget::unlimited()).unwrap();

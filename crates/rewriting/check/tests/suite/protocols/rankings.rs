@@ -222,7 +222,7 @@ fn forged_certificates_are_rejected() {
             it.proofs.insert(it.proofs.len() - 1, it.proofs[0].clone());
         });
     }
-    assert!(subject.check(&RankingCertificate { rankings: Vec::new(), ..certificate }).is_err());
+    assert!(subject.check(&RankingCertificate { rankings: Vec::new() }).is_err());
 }
 
 #[test]

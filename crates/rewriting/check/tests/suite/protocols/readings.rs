@@ -18,7 +18,7 @@ fn assert_codes(common: &str, cases: &[(&str, &str)]) {
 }
 
 #[test]
-fn the_block_of_an_action_cannot_read_what_its_ports_assign() {
+fn the_block_of_an_action_cannot_update_or_assert_what_its_ports_assign() {
     let component = "component P {
           states a, b; init a;
           var n, kept, row[0..1], cell[0..1]: 0..3 = 0; var s: set of 0..1 = any; var r: R = any;
@@ -28,11 +28,14 @@ fn the_block_of_an_action_cannot_read_what_its_ports_assign() {
     for (expected, body) in [
         ("E1107", "{ p.n += 1; }"),
         ("E1107", "{ p.s := p.s + {1}; }"),
-        ("E1107", "{ q.n := #p.s; }"),
-        ("E1107", "{ q.r := p.r; }"),
-        ("E1107", "{ q.n := p.row[1]; }"),
-        ("E1107", "{ q.n := p.cell[0]; }"),
-        ("E1107", "{ q.n := value(p); }"),
+        ("E1107", "{ let old = p.n; if q.n == 0 { p.n := old; } }"),
+        ("E1107", "{ if #p.s == 0 { p.s += 1; } }"),
+        ("E1107", "{ p.r := {x: !p.r.x, y: true}; }"),
+        ("E1107", "{ p.row[1] += 1; }"),
+        ("E1107", "{ p.cell[0] += 1; }"),
+        ("E1107", "{ p.n := value(p); }"),
+        ("E1107", "{ if p.n == 1 { assert false; } }"),
+        ("", "when p != q { q.n := p.n; q.r := p.r; q.kept := #p.s; }"),
         ("E1107", "{ assert forall j in P: j.n == 0; }"),
         ("", "when p.n == 0 { p.n := p.kept; p.s += 1; }"),
         ("", "{ assert p.state == a & p.r.y; q.n := p.cell[1]; }"),
