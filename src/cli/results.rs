@@ -41,7 +41,7 @@ impl Task<'_> {
     /// errors are reported here.
     pub(super) fn run(&self, session: &mut Session, receive: &mut Receiver<'_>) -> Result<(), Error> {
         driver::validate(session.languages, self.subject.info, &self.options)?;
-        session.announce(self.subject, self.properties)?;
+        session.announce(self.subject, self.properties, self.options.max_steps)?;
         let now = Instant::now();
         let deadline =
             supervisor::deadline().map(|end| now + end.saturating_duration_since(now).mul_f64(self.share));

@@ -7,7 +7,7 @@ use std::io::{self, BufWriter, IsTerminal, Write};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use paramcheck_driver::text::{self, Style, plural};
-use paramcheck_interface::{CheckResult, Failure};
+use paramcheck_interface::{CheckResult, Failure, Scope};
 use paramcheck_text::diagnostic::codes::calls::TOO_LARGE;
 use paramcheck_text::diagnostic::{Code, Diagnostic, Severity};
 use paramcheck_text::limits::{Budget, Stop};
@@ -214,9 +214,10 @@ impl Session {
         &self,
         subject: &Subject,
         properties: &[paramcheck_interface::PropertyId],
+        max_steps: Option<usize>,
     ) -> Result<(), Error> {
         supervisor::handle_signals();
-        let scope = subject.model.summary().scope;
+        let scope = Scope { max_steps, ..subject.model.summary().scope };
         self.record().subject = Some((subject.info.name, scope));
         self.record().unannounced = properties.len();
         for &id in properties {

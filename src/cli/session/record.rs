@@ -6,7 +6,9 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_driver::text;
-use paramcheck_interface::{CheckResult, CheckedBy, Proof, Property, Scope, Status, Trace, Unknown, Verdict};
+use paramcheck_interface::{
+    CheckResult, CheckedBy, Kind, Proof, Property, Scope, Status, Trace, Unknown, Verdict,
+};
 use paramcheck_text::diagnostic::Severity;
 use paramcheck_text::limits::{Outcome, Stop};
 use paramcheck_text::printable;
@@ -188,7 +190,12 @@ impl Record {
             None => {}
         }
         let (language, scope) = self.subject.as_ref()?;
-        let status = match PROGRESS.outcome(&property.name) {
+
+        // An outcome does not say which of the model's fairness declarations a proof has assumed.
+        let may_hide_fairness =
+            matches!(property.kind, Kind::Liveness | Kind::Ltl) && scope.settings.fairness.is_none();
+        let is_complete = |outcome: &Outcome| *outcome == Outcome::Violated || !may_hide_fairness;
+        let status = match PROGRESS.outcome(&property.name).filter(is_complete) {
             None => {
                 return Some(CheckResult::new(property.clone(), scope.clone(), Unknown::from(stop).into()));
             }

@@ -368,7 +368,8 @@ fn ctrl_c_ends_the_wait_for_input() {
 #[test]
 fn a_property_that_exhausts_memory_does_not_stop_the_next() {
     let model = file(&folder("memory-next"), "endless.rs", endless());
-    let rest = ["--error", "gone = #lies == 0", "--memory-limit", "64", "-q"];
+    // The code of a debug build alone can occupy 60 MiB.
+    let rest = ["--error", "gone = #lies == 0", "--memory-limit", "128", "-q"];
     let output = run(&[&search(&model)[..], &rest].concat()).output;
     assert!(output.contains("memory limit was reached") && output.contains("proved    gone"), "{output}");
 }

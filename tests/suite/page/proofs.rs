@@ -25,8 +25,12 @@ fn invariants_keep_their_order_and_hold_in_every_size() {
             assert_eq!(each(&proof["invariants"], "kind"), each(first, "kind"));
             let net = unfold(&system, &parse_term(&system, proof["instance"].as_str().unwrap()).unwrap());
             assert_eq!(net.components().len(), size);
-            let mutexes = list(&proof["invariants"]).iter().filter(|it| it["kind"] == "mutex");
-            for places in mutexes.flat_map(|it| list(&it["members"])).map(|it| list(&it["places"])) {
+            let sets =
+                list(&proof["invariants"]).iter().filter(|it| it["kind"] == "mutex" || it["kind"] == "trap");
+            for (set, member) in
+                sets.flat_map(|set| list(&set["members"]).iter().map(move |member| (set, member)))
+            {
+                let places = list(&member["places"]);
                 let breaks = |marking: &Marking| {
                     let states = marking.enumerate().map(|(id, &state)| {
                         let component = &net.components()[id];
@@ -35,7 +39,8 @@ fn invariants_keep_their_order_and_hold_in_every_size() {
                             component.name, system.types[component.component_type].states[state].name
                         )
                     });
-                    states.filter(|state| places.contains(&json!(state))).count() != 1
+                    let marked = states.filter(|state| places.contains(&json!(state))).count();
+                    marked == 0 || marked > 1 && set["kind"] == "mutex"
                 };
                 plain::explore(&net, 10_000, |marking| assert!(!breaks(marking), "{path}: {places:?}"));
                 checked += 1;

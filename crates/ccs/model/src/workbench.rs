@@ -196,7 +196,8 @@ pub fn candidates(model: &Model) -> Vec<Candidate<'_>> {
 pub(crate) fn comment_between_items(rest: &str, previous: Option<TokenKind>) -> Option<Irregular> {
     let begins_item = matches!(previous, None | Some(TokenKind::Symbol(Symbol::Semicolon)));
     let text = rest.strip_prefix('*')?.split(BREAKS).next()?;
-    let is_loop = text.starts_with('(') || text.trim().starts_with('(') && text.trim().ends_with(';');
+    let is_loop =
+        text.starts_with('(') || text.trim().starts_with('(') && (text.contains(';') || !text.contains(')'));
     if begins_item && !is_loop { irregular(rest, previous) } else { None }
 }
 

@@ -83,7 +83,7 @@ impl<'a> Engines<'a> {
     ) -> Result<Vec<Decided>, Failure> {
         let mut results = self.run(model, group, budget, &mut |id, result| {
             // A conditional proof may still be withdrawn.
-            if result.scope.assumption != Some(Assumption::NoOverflow) {
+            if !result.scope.assumption.is_some_and(is_about_runtime_errors) {
                 report(id, result);
             }
         })?;
@@ -207,9 +207,16 @@ fn is_fault(result: &CheckResult) -> bool {
     result.property.inclusion == Inclusion::IfViolated && result.trace().is_some()
 }
 
+fn is_about_runtime_errors(assumption: Assumption) -> bool {
+    match assumption {
+        Assumption::NoOverflow | Assumption::NoLaterError => true,
+        Assumption::InitialState => false,
+    }
+}
+
 /// Makes `result` unknown if it is a proof that disregards a kind of runtime error.
 fn withdraw_conditional_proof(result: &mut CheckResult) {
-    if result.scope.assumption.take_if(|assumption| *assumption == Assumption::NoOverflow).is_none() {
+    if result.scope.assumption.take_if(|assumption| is_about_runtime_errors(*assumption)).is_none() {
         return;
     }
     result.status = Unknown::runtime_error().into();

@@ -1,5 +1,6 @@
 //! Lowers blocks, and rejects those whose meaning would depend on the order of statements or of rounds.
 
+use itertools::Itertools;
 use paramcheck_rewriting_model::syntax::ast::data::{Binder, Block, Expression, Kind, StatementKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::Idx;
@@ -254,7 +255,11 @@ impl<'a> Scope<'a> {
     /// update. A read alone transfers the old value, as a connector does in BIP.
     pub(super) fn check_transfers(&self) -> Lowering<()> {
         for read in &self.transfers {
-            if self.written.iter().any(|written| is_same_place(written, read)) {
+            let by_ports = self.written_by_ports.iter().filter(|by_port| is_same_place(by_port, read));
+            if by_ports
+                .cartesian_product(&self.written)
+                .any(|(by_port, written)| is_same_place(by_port, written))
+            {
                 self.check_read(read, &self.written_by_ports, || PORT_HELP.to_owned())?;
             }
         }

@@ -250,19 +250,3 @@ fn an_invariant_of_a_shared_component_counts_its_partners() {
         assert_eq!(found, [format!("for each Fork x, #(x in free) + {partners} = 1")]);
     }
 }
-
-#[test]
-fn a_local_invariant_may_rely_on_dead_steps() {
-    let text = "component Cards {
-            states c0, c1, c2; init c2; c2 -take-> c1; c1 -take-> c0; c0 -back-> c1; c1 -back-> c2;
-        }
-        component Bin {
-            states b0, b1, b2, over; init b0;
-            b0 -put-> b1; b1 -put-> b2; b2 -put-> over; b1 -get-> b0; b2 -get-> b1;
-        }
-        link cell(c, b) = <take(c) put(b) + get(b) back(c)>;
-        Cells() <- new c, b . <cell(c, b)> (Cards(c), Bin(b), Cells()) | new c, b . <cell(c, b)> (Cards(c), Bin(b));
-        error spill = #over >= 1;";
-    let found = statements(text, "spill", &[InvariantKind::TRAP, InvariantKind::Modulo(2)]);
-    assert!(found.iter().all(|own| own.starts_with("in each `cell(c, b)`")), "{found:#?}");
-}

@@ -33,6 +33,7 @@ fn the_block_of_an_action_cannot_update_or_assert_what_its_ports_assign() {
         ("E1107", "{ p.r := {x: !p.r.x, y: true}; }"),
         ("E1107", "{ p.row[1] += 1; }"),
         ("E1107", "{ p.cell[0] += 1; }"),
+        ("E1107", "{ p.row[0] := p.row[1] + 1; }"),
         ("E1107", "{ p.n := value(p); }"),
         ("E1107", "{ if p.n == 1 { assert false; } }"),
         ("", "when p != q { q.n := p.n; q.r := p.r; q.kept := #p.s; }"),
