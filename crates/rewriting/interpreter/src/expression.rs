@@ -141,8 +141,12 @@ impl<'a, 's> Scope<'a, 's> {
             }
             Kind::Record(fields) => self.record(fields),
             Kind::In(operands) => {
-                let member = self.value(&operands[0])?;
-                Ok(Value::Bool(self.value(&operands[1])?.members()?.contains(&member)))
+                let members = self.value(&operands[1])?.members()?;
+                match self.value(&operands[0]) {
+                    // `x in {}` does not evaluate `x`.
+                    Err(Halt::Fault) if members.is_empty() => Err(deferred_fault()),
+                    member => Ok(Value::Bool(members.contains(&member?))),
+                }
             }
             Kind::Count(term) => self.count(term).map(Value::Integer),
             Kind::Size(set) => Ok(Value::Integer(self.value(set)?.members()?.len() as i64)),
