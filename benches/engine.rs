@@ -8,8 +8,8 @@
 )]
 
 use criterion::{Criterion, criterion_group, criterion_main};
-use paramcheck_rewriting_check::verdict::{Tuning, decide};
 use paramcheck_rewriting_model::lower::load;
+use paramcheck_rewriting_strategy::{Tuning, decide};
 
 fn engine(criterion: &mut Criterion) {
     let models = [

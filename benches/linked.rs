@@ -11,8 +11,8 @@
 use std::fs;
 
 use paramcheck_bench::measure;
-use paramcheck_rewriting_check::verdict::{EngineChoice, MonaSetup, Tuning, decide};
 use paramcheck_rewriting_model::lower::load;
+use paramcheck_rewriting_strategy::{EngineChoice, MonaSetup, Tuning, decide};
 use paramcheck_rewriting_wsks::mona::Worker;
 
 /// The number of runs, of which the fastest counts.

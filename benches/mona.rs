@@ -20,9 +20,9 @@ use std::time::Duration;
 
 use paramcheck_bench::measure::Limits;
 use paramcheck_bench::{families, measure};
-use paramcheck_rewriting_check::verdict::{Status, Tuning, decide};
-use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::lower::load;
+use paramcheck_rewriting_strategy::{Status, Tuning, decide};
 use paramcheck_rewriting_wsks::emit;
 use paramcheck_rewriting_wsks::query::{Goal, query};
 

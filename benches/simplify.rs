@@ -16,7 +16,7 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use paramcheck_bench::{families, measure};
-use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_wsks::encoding::Encoder;

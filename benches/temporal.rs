@@ -14,7 +14,7 @@ use paramcheck_explicit::automaton::Automaton;
 use paramcheck_explicit::automaton::normal::Arena;
 use paramcheck_explicit::labeled::{Labeled, Step, Strength};
 use paramcheck_explicit::ltl::ltl;
-use paramcheck_explicit::result::{CheckResult, Limits};
+use paramcheck_explicit::result::{Limits, SearchResult};
 use paramcheck_explicit::system::{Action, Expanded, Halt, Hints, TransitionSystem};
 use paramcheck_temporal::formula::{Atom, Formula};
 use paramcheck_temporal::system::{Fairness, Kind};
@@ -112,7 +112,7 @@ fn temporal(criterion: &mut Criterion) {
                 let system = Counters { count: counters, fairness: *fairness };
                 bencher.iter(|| {
                     let report = ltl(&system, formula, &Limits::new(&Budget::unlimited()));
-                    assert!(matches!(report.result, CheckResult::Holds | CheckResult::Violated(_)));
+                    assert!(matches!(report.result, SearchResult::Holds | SearchResult::Violated(_)));
                     report.pairs
                 });
             });

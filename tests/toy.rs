@@ -21,7 +21,7 @@ use paramcheck_interface::{
     Info, Kind, Language, Loaded, Model, Options, Participant, Proof, Property, PropertyId, Run, Scope,
     Semantics, Settings, Simulator, Start, StateSpace, Summary, Trace, Truth, Value, Variable,
 };
-use paramcheck_rewriting_model::codes::syntax::UNEXPECTED;
+use paramcheck_rewriting_syntax::codes::UNEXPECTED;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;

@@ -6,11 +6,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use paramcheck::page::{Example, ModelText};
-use paramcheck_rewriting_check::verdict::{InvariantChoice, Status, Tuning, decide};
 use paramcheck_rewriting_model::lower::lower;
-use paramcheck_rewriting_model::syntax::parse;
-use paramcheck_rewriting_model::syntax::print::format;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning, decide};
+use paramcheck_rewriting_syntax::parse;
+use paramcheck_rewriting_syntax::print::format;
 use paramcheck_test_support::corpus;
 
 /// The maximum length of a line, in characters.
@@ -94,7 +94,7 @@ fn every_family_has_a_liveness_property() {
 fn no_model_has_a_warning() {
     for (name, text) in texts() {
         if name.starts_with("variables/") {
-            assert_eq!(paramcheck_rewriting_variables::lower::load(&text).diagnostics, [], "{name}");
+            assert_eq!(paramcheck_rewriting_protocol::lower::load(&text).diagnostics, [], "{name}");
         } else {
             system(&name, &text);
         }

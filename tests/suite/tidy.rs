@@ -97,7 +97,17 @@ fn group(folder: &str) -> &str {
 
 /// Whether a crate is neither an engine nor a prover.
 fn is_trusted(folder: &str) -> bool {
-    let names = ["/model", "/variables", "/instance", "/certificate", "/cubicle", "/replication"];
+    let names = [
+        "/syntax",
+        "/model",
+        "/logic",
+        "/protocol",
+        "/translation",
+        "/instance",
+        "/certificate",
+        "/cubicle",
+        "/replication",
+    ];
     group(folder) == "core" || names.iter().any(|name| folder.ends_with(name))
 }
 
@@ -107,6 +117,18 @@ fn dependencies_follow_the_architecture() {
         for used in used {
             assert!(group(&user) != "core" || group(&used) == "core", "{user} depends on {used}");
             assert!(!is_trusted(&user) || is_trusted(&used), "{user} depends on the engine {used}");
+        }
+    }
+}
+
+#[test]
+fn an_edit_to_the_logic_recompiles_neither_the_front_end_nor_the_engine() {
+    let all = dependencies("dependencies");
+    let mut pending = vec!["rewriting/syntax", "rewriting/model", "rewriting/protocol", "rewriting/engine"];
+    while let Some(user) = pending.pop() {
+        for used in &all[user] {
+            assert_ne!(used, "rewriting/logic", "{user} depends on the logic");
+            pending.push(used);
         }
     }
 }

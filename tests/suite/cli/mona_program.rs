@@ -2,7 +2,7 @@
 
 use paramcheck::Verdict;
 use paramcheck::interface::Options;
-use paramcheck_rewriting_check::verdict::{EngineChoice, MonaProgram, Status, Tuning, decide};
+use paramcheck_rewriting_strategy::{EngineChoice, MonaProgram, Status, Tuning, decide};
 use paramcheck_test_support::scale::every;
 use paramcheck_test_support::tools::{output, program};
 

@@ -1,7 +1,7 @@
 //! All parsers report names in quotes in the same way.
 
 use paramcheck_ccs_model::Language;
-use paramcheck_rewriting_model::syntax::{parse, parse_error_definition};
+use paramcheck_rewriting_syntax::{parse, parse_error_definition};
 use paramcheck_text::diagnostic::Diagnostic;
 
 /// Quoted names get one diagnostic with the correct spelling, in every language and for every style of

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_interface::Settings;
-use paramcheck_rewriting_model::syntax::vocabulary::{Rewriting, TokenKind};
+use paramcheck_rewriting_syntax::vocabulary::{Rewriting, TokenKind};
 use paramcheck_text::limits::Budget;
 use paramcheck_text::reading::lex;
 use paramcheck_text::source::SourceFile;

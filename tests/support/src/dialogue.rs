@@ -6,7 +6,7 @@ use std::sync::Mutex;
 
 use paramcheck_dispatch::verifiers::Verifier;
 use paramcheck_emulation::backend::{
-    About, Backend, CheckResult, Command, Counterexample, Next, Output, Unknown, spin,
+    About, Backend, BackendResult, Command, Counterexample, Next, Output, Unknown, spin,
 };
 use paramcheck_emulation::evolution::{Evolution, State};
 use paramcheck_emulation::program::Program;
@@ -21,22 +21,26 @@ use paramcheck_text::limits::{Budget, Outcome, Stop};
 use super::tools::{Limits, Session};
 
 /// Runs a back end, and returns its result.
-pub fn ask(backend: &dyn Backend, query: &Program<'_>) -> CheckResult {
+pub fn ask(backend: &dyn Backend, query: &Program<'_>) -> BackendResult {
     said(backend, query).0
 }
 
 /// Runs a back end, and returns its result with the outputs of all jobs.
-pub fn said(backend: &dyn Backend, query: &Program<'_>) -> (CheckResult, Vec<Output>) {
+pub fn said(backend: &dyn Backend, query: &Program<'_>) -> (BackendResult, Vec<Output>) {
     said_within(backend, query, Limits::default())
 }
 
 /// Like [`said`], but the result is unknown if a job exceeds the time limit.
-pub fn said_within(backend: &dyn Backend, query: &Program<'_>, limits: Limits) -> (CheckResult, Vec<Output>) {
+pub fn said_within(
+    backend: &dyn Backend,
+    query: &Program<'_>,
+    limits: Limits,
+) -> (BackendResult, Vec<Output>) {
     let mut session = Session::within(limits);
     let mut done = Vec::new();
     loop {
         let job = match backend.next(query, &done, &Budget::unlimited()) {
-            Next::CheckResult(result) => return (result, done),
+            Next::Done(result) => return (result, done),
             Next::Run(job) => job,
         };
         for (name, text) in &job.files {
@@ -50,7 +54,7 @@ pub fn said_within(backend: &dyn Backend, query: &Program<'_>, limits: Limits) -
         // The programs use no C library, and ESBMC spends most of a short run on reading it.
         arguments.extend((tool == "esbmc").then(|| "--no-library".to_owned()));
         let Some(output) = session.run(&tool, &arguments) else {
-            return (CheckResult::Unknown(Unknown::Stopped(Stop::Time)), done);
+            return (BackendResult::Unknown(Unknown::Stopped(Stop::Time)), done);
         };
         done.push(output);
         assert!(done.len() < 100, "{backend:?} goes on forever");
@@ -58,7 +62,7 @@ pub fn said_within(backend: &dyn Backend, query: &Program<'_>, limits: Limits) -
 }
 
 /// A back end that is a function, and runs no job.
-pub struct Function<'a>(pub &'a (dyn Fn(&Program<'_>, &Budget) -> CheckResult + Sync));
+pub struct Function<'a>(pub &'a (dyn Fn(&Program<'_>, &Budget) -> BackendResult + Sync));
 
 impl Function<'_> {
     /// The function as a verifier.
@@ -81,7 +85,7 @@ impl Backend for Function<'_> {
     }
 
     fn next(&self, program: &Program<'_>, _: &[Output], budget: &Budget) -> Next {
-        Next::CheckResult(self.0(program, budget))
+        Next::Done(self.0(program, budget))
     }
 }
 
@@ -127,8 +131,8 @@ pub fn holds(
 ) -> bool {
     let program = Program { model: name, structure, query, schedule };
     match ask(backend, &program) {
-        CheckResult::Proved => true,
-        CheckResult::Violated(Some(run)) => {
+        BackendResult::Proved => true,
+        BackendResult::Violated(Some(run)) => {
             let replayed = replay(&program, &run, &Budget::unlimited());
             assert!(replayed.is_ok(), "{backend:?} on {name}, {query:?}: {replayed:?}\n{run:?}");
             false
@@ -138,7 +142,7 @@ pub fn holds(
 }
 
 /// Decides a program by breadth-first search over the semantics of triples.
-pub fn search(program: &Program<'_>) -> backend::CheckResult {
+pub fn search(program: &Program<'_>) -> backend::BackendResult {
     let Demand::Never(bad) = &program.query.demand else { panic!("expected a reachability query") };
     let evolution = Evolution::new(program.structure);
     let mut open: VecDeque<State> = evolution.initial().into();
@@ -149,7 +153,7 @@ pub fn search(program: &Program<'_>) -> backend::CheckResult {
             program.structure,
             &Moment { state: &state, last: None, can: &|_| false, is_stuck: &|| false },
         ) {
-            return backend::CheckResult::Violated(Some(Counterexample::finite(path)));
+            return backend::BackendResult::Violated(Some(Counterexample::finite(path)));
         }
         for (triple, next) in evolution.successors(&state) {
             paths.entry(next).or_insert_with_key(|next| {
@@ -158,7 +162,7 @@ pub fn search(program: &Program<'_>) -> backend::CheckResult {
             });
         }
     }
-    backend::CheckResult::Proved
+    backend::BackendResult::Proved
 }
 
 /// Checks that the first property was recorded as proved and the second as violated before the last query.

@@ -7,7 +7,7 @@ use paramcheck_explicit::labeled::{Labeled, Strength};
 use paramcheck_explicit::ltl::ltl;
 use paramcheck_explicit::monitor::Avoids;
 use paramcheck_explicit::product::Product;
-use paramcheck_explicit::result::{CheckResult, Limits};
+use paramcheck_explicit::result::{Limits, SearchResult};
 use paramcheck_explicit::system::{Goal, Packed};
 use paramcheck_reference::alphabet::Alphabet;
 use paramcheck_reference::graph::Graph;
@@ -89,14 +89,14 @@ pub fn exercise<T: Labeled<State = Packed>>(system: &T) -> bool {
 
     let has_hope = graph.can_reach(&graph.states.iter().map(is_goal).collect_vec());
     let closed = closed_set(&Product::new(system, &Avoids(None)), Atom(0), &limits);
-    assert_eq!(closed.report.result == CheckResult::Holds, !has_hope.contains(&false));
+    assert_eq!(closed.report.result == SearchResult::Holds, !has_hope.contains(&false));
 
     let kripke = kripke(system, &graph);
     let goal = || Formula::Atom(Atom(0));
     let formulas = [goal().finally().globally(), goal().globally().finally(), goal().negated().globally()];
     let verdicts = formulas.map(|formula| {
         let expected = lasso(&kripke, &formula, &budget).unwrap().counterexample.is_none();
-        assert_eq!(ltl(system, &formula, &limits).result == CheckResult::Holds, expected, "{formula:?}");
+        assert_eq!(ltl(system, &formula, &limits).result == SearchResult::Holds, expected, "{formula:?}");
         expected
     });
     verdicts[0]

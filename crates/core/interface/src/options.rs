@@ -35,6 +35,10 @@ pub struct Options<'a> {
     pub memory: Option<u64>,
     /// The kinds of invariants to use, as in `trap,mutex`; by default the engine chooses.
     pub invariants: Option<&'a str>,
+    /// The methods for all sizes that get no turn, as in `network,lemmas`. Benchmarks measure what each is worth.
+    pub skip: Option<&'a str>,
+    /// Whether the provers for all sizes go on beyond their default allowances, until the budget's deadline.
+    pub uses_all_time: bool,
     /// The state-space reduction, one of [`Info::reductions`](crate::Info::reductions); by default the engine
     /// chooses.
     pub reduction: Option<&'a str>,
@@ -63,6 +67,8 @@ impl Default for Options<'_> {
             threads: 1,
             memory: None,
             invariants: None,
+            skip: None,
+            uses_all_time: false,
             reduction: None,
             cluster: None,
             host: None,

@@ -181,11 +181,17 @@ const GRACE_PERIOD: [Duration; 2] = [Duration::from_secs(2), Duration::from_secs
 pub struct Work(Option<Arc<AtomicU64>>);
 
 impl Work {
-    /// Subtracts `units` from the remaining work.
+    /// Returns the remaining work; `u64::MAX` if it is unlimited.
+    pub fn left(&self) -> u64 {
+        self.0.as_ref().map_or(u64::MAX, |left| left.load(Ordering::Relaxed))
+    }
+
+    /// Subtracts `units` from the remaining work. If there is less, none remains, so that every later check fails too.
     fn take(&self, units: u64) -> Result<(), Stop> {
         let Some(left) = &self.0 else { return Ok(()) };
-        let updated = left.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |left| left.checked_sub(units));
-        updated.map(|_| ()).map_err(|_| Stop::Work)
+        let (Ok(before) | Err(before)) =
+            left.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |left| Some(left.saturating_sub(units)));
+        if before >= units { Ok(()) } else { Err(Stop::Work) }
     }
 }
 
@@ -311,15 +317,11 @@ impl Budget {
     /// Runs `task` with at most `units` of work. Unlike with [`Budget::with_work`], that work also counts against the
     /// limit of this budget.
     pub fn bounded<T>(&self, units: u64, task: impl FnOnce(&Budget) -> T) -> T {
-        let left =
-            |budget: &Budget| budget.work.0.as_ref().map_or(u64::MAX, |left| left.load(Ordering::Relaxed));
-        let granted = units.min(left(self));
+        let granted = units.min(self.work.left());
         let inner = self.with_work(granted);
         let result = task(&inner);
         // This fails only if the task has also used this budget directly, and then all of it is spent.
-        if self.work.take(granted - left(&inner)).is_err() {
-            let _ = self.work.take(left(self));
-        }
+        let _ = self.work.take(granted - inner.work.left());
         result
     }
 }

@@ -185,11 +185,11 @@ impl External<'_> {
         let mut log = Log::default();
         let failed = |text| Finding::unknown(Unknown::new(Reason::EngineFailed, text));
         let finding = match self.run_jobs(program, budget, &mut log) {
-            Ok(backend::CheckResult::Proved) => self.proved(),
-            Ok(backend::CheckResult::Violated(None)) => {
+            Ok(backend::BackendResult::Proved) => self.proved(),
+            Ok(backend::BackendResult::Violated(None)) => {
                 failed(format!("{title} claims a violation, but gives no run that could be replayed"))
             }
-            Ok(backend::CheckResult::Violated(Some(run))) => {
+            Ok(backend::BackendResult::Violated(Some(run))) => {
                 let replayed = replay(program, &run, &budget.for_evidence()).map_err(not_replayed);
                 match replayed.and_then(|run| confirm(&run)) {
                     Ok(violation) => Finding::violated(violation),
@@ -201,7 +201,7 @@ impl External<'_> {
                     }
                 }
             }
-            Ok(backend::CheckResult::Unknown(why)) => Finding::unknown(unknown(title, why)),
+            Ok(backend::BackendResult::Unknown(why)) => Finding::unknown(unknown(title, why)),
             Err(HostError::Stopped(stop)) => Finding::unknown(stop),
             Err(HostError::Failed(text)) => failed(text),
         };
@@ -223,15 +223,15 @@ impl External<'_> {
         program: &Program<'_>,
         budget: &Budget,
         log: &mut Log,
-    ) -> Result<backend::CheckResult, HostError> {
+    ) -> Result<backend::BackendResult, HostError> {
         let folder = self.host.scratch()?;
         let mut done: Vec<Output> = Vec::new();
         loop {
             let job = match self.backend.next(program, &done, budget) {
-                Next::CheckResult(result) => return Ok(result),
+                Next::Done(result) => return Ok(result),
                 Next::Run(_) if done.len() >= MAX_JOBS => {
                     let text = format!("no result after {MAX_JOBS} jobs");
-                    return Ok(backend::CheckResult::Unknown(backend::Unknown::Inconclusive(text)));
+                    return Ok(backend::BackendResult::Unknown(backend::Unknown::Inconclusive(text)));
                 }
                 Next::Run(job) => job,
             };

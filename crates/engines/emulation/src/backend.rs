@@ -2,7 +2,7 @@
 //!
 //! This module runs no process and touches no file. [`Backend::next`] takes a
 //! [`Program`](crate::program::Program) and the outputs of the jobs so far, and returns the next [`Job`] or
-//! the [`CheckResult`]. The caller (the binary, or a test with canned outputs) manages processes, limits and
+//! the [`BackendResult`]. The caller (the binary, or a test with canned outputs) manages processes, limits and
 //! files. Equal outputs give the same next job, so back ends keep no state.
 //!
 //! A [`Counterexample`] is accepted only if [`replay`](super::replay::replay) confirms it. A proof cannot be
@@ -19,7 +19,7 @@ pub mod nusmv;
 pub mod spin;
 pub mod z3;
 
-pub use dialogue::{About, Backend, CheckResult, Command, Job, Next, Output, Tool, Unknown};
+pub use dialogue::{About, Backend, BackendResult, Command, Job, Next, Output, Tool, Unknown};
 
 pub use super::replay::Counterexample;
 

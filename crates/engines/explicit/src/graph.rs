@@ -10,7 +10,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 use crate::product::{Cursor, Product};
-use crate::result::{CheckResult, Fault, Incomplete, Limits, Order, Report, Run};
+use crate::result::{Fault, Incomplete, Limits, Order, Report, Run, SearchResult};
 use crate::state::hash;
 use crate::system::{Halt, Packed, State};
 use crate::table::{MAX_STATES, RowId, Table};
@@ -242,14 +242,14 @@ impl<'a> Graph<'a> {
     }
 
     /// The verdict of a search that has found no violation.
-    fn without_violation(&mut self) -> Result<CheckResult, Stop> {
+    fn without_violation(&mut self) -> Result<SearchResult, Stop> {
         let is_preferred =
             self.has_fault && self.prefers_faults && self.incomplete == Some(Incomplete::States);
         if let Some(incomplete) = self.incomplete.filter(|_| !is_preferred) {
-            return Ok(CheckResult::Unknown(incomplete));
+            return Ok(SearchResult::Unknown(incomplete));
         }
         if !self.has_fault {
-            return Ok(CheckResult::Holds);
+            return Ok(SearchResult::Holds);
         }
         self.begin_evidence();
         let path = self.prefix(&|graph, _| graph.cursor.edges.halt.is_some())?;
@@ -257,7 +257,7 @@ impl<'a> Graph<'a> {
         let Some(Halt::Fault(action, id)) = self.cursor.edges.halt else {
             unreachable!("all halts are faults")
         };
-        Ok(CheckResult::Fault(Fault { id, action, run: Run { end: End::Open, ..self.run(&path, &[])? } }))
+        Ok(SearchResult::Fault(Fault { id, action, run: Run { end: End::Open, ..self.run(&path, &[])? } }))
     }
 
     /// The number of the system's states in the pairs and in the frontier.
@@ -294,7 +294,7 @@ pub(crate) fn decide(
             Ok(graph) => graph,
             Err(stop) => {
                 return Report {
-                    result: CheckResult::Unknown(stop.into()),
+                    result: SearchResult::Unknown(stop.into()),
                     states: 0,
                     pairs: 0,
                     depth: None,
@@ -304,14 +304,14 @@ pub(crate) fn decide(
         let found = search(&mut graph);
         let pairs = graph.table.len();
         let result = found.and_then(|run| {
-            run.map_or_else(|| graph.without_violation(), |run| Ok(CheckResult::Violated(run)))
+            run.map_or_else(|| graph.without_violation(), |run| Ok(SearchResult::Violated(run)))
         });
-        let result = result.unwrap_or_else(|stop| CheckResult::Unknown(stop.into()));
-        if !matches!(result, CheckResult::Unknown(Incomplete::States | Incomplete::Steps))
+        let result = result.unwrap_or_else(|stop| SearchResult::Unknown(stop.into()));
+        if !matches!(result, SearchResult::Unknown(Incomplete::States | Incomplete::Steps))
             || pairs < max_states
             || max_states == limits.max_states
         {
-            let states = if result == CheckResult::Holds { graph.states() } else { pairs };
+            let states = if result == SearchResult::Holds { graph.states() } else { pairs };
             return Report { result, states, pairs, depth: None };
         }
         max_states = max_states.saturating_mul(GROWTH);

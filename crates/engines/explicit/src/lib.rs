@@ -2,7 +2,7 @@
 //!
 //! A language implements two traits on packed states ([`pack`]): [`TransitionSystem`](system::TransitionSystem),
 //! which gives successors, and [`Labeled`](labeled::Labeled), which adds atoms and units of fairness. Each search
-//! takes [`Limits`](result::Limits), and returns counts or a [`CheckResult`](result::CheckResult) with a run.
+//! takes [`Limits`](result::Limits), and returns counts or a [`SearchResult`](result::SearchResult) with a run.
 //!
 //! | to find | call |
 //! | --- | --- |

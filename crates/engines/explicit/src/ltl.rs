@@ -14,7 +14,7 @@ use crate::fair::fair_cycle;
 use crate::labeled::{AnyLabeled, AtomKind, Labeled};
 use crate::monitor::Buchi;
 use crate::product::{Product, step_atoms};
-use crate::result::{CheckResult, Incomplete, Limits, Report, Run};
+use crate::result::{Incomplete, Limits, Report, Run, SearchResult};
 use crate::safety::bad_prefix_of_pairs;
 use crate::system::State;
 use crate::units::{Assumption, IN_WORD};
@@ -51,7 +51,7 @@ fn check(
         Err(rejected) => {
             let incomplete =
                 if let Rejected::Stopped(stop) = rejected { stop.into() } else { Incomplete::Formula };
-            return Report { result: CheckResult::Unknown(incomplete), states: 0, pairs: 0, depth: None };
+            return Report { result: SearchResult::Unknown(incomplete), states: 0, pairs: 0, depth: None };
         }
     };
     let monitor = Buchi::new(&automaton, step_atoms(kinds));
@@ -68,12 +68,12 @@ fn check(
     if assumptions.is_empty() && arena.classes(negation).is_guarantee {
         let limits = Limits { job: limits.job.map(|job| job.part(&automaton.states)), ..*limits };
         let report = bad_prefix_of_pairs(&product, &limits);
-        let CheckResult::Violated(pairs) = &report.result else { return report };
+        let SearchResult::Violated(pairs) = &report.result else { return report };
         let run = product.project(pairs);
         // The automaton can see that parts of a formula contradict each other, but whoever checks the prefix cannot.
         // A whole run is then needed as evidence.
         if run.end == End::Stops || is_lost(&product, kinds, formula, pairs) {
-            return Report { result: CheckResult::Violated(run), ..report };
+            return Report { result: SearchResult::Violated(run), ..report };
         }
     }
     fair_cycle(&product, limits)

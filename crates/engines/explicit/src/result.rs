@@ -116,7 +116,7 @@ impl fmt::Display for Incomplete {
 
 /// The verdict of a search.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum CheckResult {
+pub enum SearchResult {
     /// The search was exhaustive, and found neither a violation nor a fault.
     Holds,
     /// A counterexample.
@@ -132,7 +132,7 @@ pub enum CheckResult {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Report {
     /// The verdict.
-    pub result: CheckResult,
+    pub result: SearchResult,
     /// The number of states of the system that were found. Unless the property holds, it is an upper bound.
     pub states: usize,
     /// The number of states of the product that were found.

@@ -12,7 +12,7 @@ use paramcheck_text::limits::Stop;
 use crate::breadth_first::{Reached, Source, VIOLATION, Worker, search};
 use crate::distinct::distinct;
 use crate::product::{Cursor, Product};
-use crate::result::{CheckResult, Fault, Incomplete, Limits, Report, Run};
+use crate::result::{Fault, Incomplete, Limits, Report, Run, SearchResult};
 use crate::system::{Action, Expanded, Goal, Hints, Packed, State};
 
 /// The action by which a dead state repeats.
@@ -21,7 +21,7 @@ const REPEAT: Action = Action::MAX;
 /// Searches for a shortest run to a pair in which the monitor [`is_violated`](crate::monitor::Monitor::is_violated).
 pub fn bad_prefix(product: &Product<'_>, limits: &Limits<'_>) -> Report {
     let mut report = bad_prefix_of_pairs(product, limits);
-    if let CheckResult::Violated(run) = &mut report.result {
+    if let SearchResult::Violated(run) = &mut report.result {
         *run = product.project(run);
     }
     report
@@ -35,19 +35,19 @@ pub(crate) fn bad_prefix_of_pairs(product: &Product<'_>, limits: &Limits<'_>) ->
     let is_preferred = limits.prefers_faults && reached.fault.is_some();
     let incomplete = reached.incomplete.filter(|reason| !is_preferred || *reason != Incomplete::States);
     let result = match (reached.goals[0].run.take(), incomplete, reached.fault.take()) {
-        (Some(run), ..) => CheckResult::Violated(without_repeats(run)),
-        (None, Some(incomplete), _) => CheckResult::Unknown(incomplete),
-        (None, None, Some(fault)) => CheckResult::Fault(Fault {
+        (Some(run), ..) => SearchResult::Violated(without_repeats(run)),
+        (None, Some(incomplete), _) => SearchResult::Unknown(incomplete),
+        (None, None, Some(fault)) => SearchResult::Fault(Fault {
             run: Run { end: End::Open, ..product.project(&without_repeats(fault.run)) },
             ..fault
         }),
-        (None, None, None) if product.monitor.is_history() => CheckResult::Holds,
+        (None, None, None) if product.monitor.is_history() => SearchResult::Holds,
         (None, None, None) => match count_states(product, &reached, limits) {
             Ok(count) => {
                 states = count;
-                CheckResult::Holds
+                SearchResult::Holds
             }
-            Err(stop) => CheckResult::Unknown(stop.into()),
+            Err(stop) => SearchResult::Unknown(stop.into()),
         },
     };
     Report { result, states, pairs, depth: Some(reached.depth) }

@@ -6,7 +6,7 @@
 //! limit proves nothing.
 
 use paramcheck_explicit::labeled::Labeled;
-use paramcheck_explicit::result::{CheckResult, Incomplete, Limits};
+use paramcheck_explicit::result::{Incomplete, Limits, SearchResult};
 use paramcheck_explicit::system::Packed;
 use paramcheck_labs_model::model::{Expr, KindId, Modality, Property, System};
 use paramcheck_labs_model::number::Fault;
@@ -196,20 +196,20 @@ impl<'a> Engine<'a> {
         let Found { report, closed } = found;
         let is_bounded = limits.depth.is_some_and(|bound| report.depth.is_none_or(|depth| depth >= bound));
         Ok(match report.result {
-            CheckResult::Holds if space.is_cut => Outcome::Unknown(Incomplete::States),
-            CheckResult::Holds if is_bounded => Outcome::Within(report.states as u64),
-            CheckResult::Holds => Outcome::Holds(report.states as u64),
-            CheckResult::Violated(run) => {
+            SearchResult::Holds if space.is_cut => Outcome::Unknown(Incomplete::States),
+            SearchResult::Holds if is_bounded => Outcome::Within(report.states as u64),
+            SearchResult::Holds => Outcome::Holds(report.states as u64),
+            SearchResult::Violated(run) => {
                 let searched = closed.map(|size| size as u64);
                 Outcome::Violated(Evidence { searched, ..unfold(space, &self.machine, &run, None)? })
             }
-            CheckResult::Fault(found) => {
+            SearchResult::Fault(found) => {
                 let fault = fault_of(found.id);
                 let step = found.action.map(|action| (action, fault));
                 Outcome::Fault(fault, unfold(space, &self.machine, &found.run, step)?)
             }
-            CheckResult::Unknown(Incomplete::NoRoom) => return Err(Unsupported::NoRoom),
-            CheckResult::Unknown(incomplete) => Outcome::Unknown(incomplete),
+            SearchResult::Unknown(Incomplete::NoRoom) => return Err(Unsupported::NoRoom),
+            SearchResult::Unknown(incomplete) => Outcome::Unknown(incomplete),
         })
     }
 }

@@ -8,7 +8,7 @@
 use paramcheck_dispatch::budget::roll_call;
 use paramcheck_explicit::cluster::Job;
 use paramcheck_explicit::ltl::is_safety;
-use paramcheck_explicit::result::{CheckResult, Incomplete, Limits, Run as FoundRun};
+use paramcheck_explicit::result::{Incomplete, Limits, Run as FoundRun, SearchResult};
 use paramcheck_explicit::system::Halt;
 use paramcheck_interface::{Assumption, Bug, Failure, Options, Reason, Unknown};
 use paramcheck_rcheck_engine::{Engine, Explored, NO_VALUE, Property, Reducer, Trace};
@@ -346,13 +346,13 @@ impl<'a> Decider<'a> {
             Goal::Spec(position, fairness) => {
                 let spec = &self.system.specs[position];
                 match self.reducer.check(&spec.formula, &spec.observations, fairness, &self.limits) {
-                    CheckResult::Holds => return self.holds(spec, fairness),
-                    CheckResult::Violated(run) => Some(run),
-                    CheckResult::Fault(fault) if fault.id == NO_VALUE => {
+                    SearchResult::Holds => return self.holds(spec, fairness),
+                    SearchResult::Violated(run) => Some(run),
+                    SearchResult::Fault(fault) if fault.id == NO_VALUE => {
                         return Ok(Status::Unknown(no_value()));
                     }
-                    CheckResult::Fault(_) => return Ok(Status::Unknown(Unknown::runtime_error())),
-                    CheckResult::Unknown(incomplete) => {
+                    SearchResult::Fault(_) => return Ok(Status::Unknown(Unknown::runtime_error())),
+                    SearchResult::Unknown(incomplete) => {
                         return Ok(Status::Unknown(unknown(incomplete, &self.limits)));
                     }
                 }
@@ -381,8 +381,8 @@ impl<'a> Decider<'a> {
         });
         let Some(space) = space else { return Ok(Status::Proved(Proof::Explored)) };
         match reference::check_within(system, space, spec, fairness, &budget.with_work(MAX_RECHECKING_WORK)) {
-            reference::CheckResult::Holds => Ok(Status::Proved(Proof::Rechecked)),
-            reference::CheckResult::Unknown(_) => Ok(Status::Proved(Proof::Explored)),
+            reference::ReferenceResult::Holds => Ok(Status::Proved(Proof::Rechecked)),
+            reference::ReferenceResult::Unknown(_) => Ok(Status::Proved(Proof::Explored)),
             other => {
                 Err(Bug::new(format!("the property does not hold in the reference semantics: {other:?}")))
             }

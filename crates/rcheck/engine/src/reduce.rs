@@ -10,7 +10,7 @@ use paramcheck_explicit::candidate::{is_fair, satisfies, step_letter};
 use paramcheck_explicit::lift::lift;
 use paramcheck_explicit::ltl::{is_safety, ltl};
 use paramcheck_explicit::random::random_run;
-use paramcheck_explicit::result::{CheckResult, Incomplete, Limits, Run};
+use paramcheck_explicit::result::{Incomplete, Limits, Run, SearchResult};
 use paramcheck_explicit::stored::Stored;
 use paramcheck_explicit::system::{Action, Goal, Packed, State};
 use paramcheck_rcheck_model::model::{Formula, InstanceId, Observation};
@@ -119,7 +119,7 @@ impl<'a> Reducer<'a> {
         observations: &[Observation],
         fairness: Fairness,
         limits: &Limits<'_>,
-    ) -> CheckResult {
+    ) -> SearchResult {
         self.is_alone = false;
         self.by_parts(formula, observations, fairness, limits).unwrap_or_else(|| {
             let property = &Property::new(self.engine, formula, observations);
@@ -127,7 +127,7 @@ impl<'a> Reducer<'a> {
         })
     }
 
-    fn search(&mut self, checked: &Checked<'_>, limits: &Limits<'_>) -> CheckResult {
+    fn search(&mut self, checked: &Checked<'_>, limits: &Limits<'_>) -> SearchResult {
         let Checked { space, property, .. } = checked;
         // A search that is not shared may end differently in each process, so later ones are not shared either.
         let job = limits.job.filter(|_| !self.is_alone);
@@ -144,7 +144,7 @@ impl<'a> Reducer<'a> {
         };
         self.is_alone |= report.depth.is_none() && report.pairs > 0;
         self.most_states = self.most_states.max(report.states);
-        if report.result == CheckResult::Holds {
+        if report.result == SearchResult::Holds {
             self.states = self.states.max(report.states);
         }
         report.result
@@ -157,17 +157,17 @@ impl<'a> Reducer<'a> {
         observations: &[Observation],
         fairness: Fairness,
         limits: &Limits<'_>,
-    ) -> Option<CheckResult> {
+    ) -> Option<SearchResult> {
         self.classes.members.first()?;
         let space = self.engine.space(limits.budget);
-        let mut result = CheckResult::Holds;
+        let mut result = SearchResult::Holds;
         for part in parts::parts(formula, observations, &self.classes) {
             let property = &Property::new(self.engine, &part.formula, observations);
             match self.part(&Checked { space, property, fairness }, &part.named, limits)? {
-                CheckResult::Holds => {}
+                SearchResult::Holds => {}
                 // Another part may still be violated.
-                open @ CheckResult::Unknown(Incomplete::States | Incomplete::Formula) => result = open,
-                CheckResult::Fault(_) | CheckResult::Unknown(Incomplete::Steps) => return None,
+                open @ SearchResult::Unknown(Incomplete::States | Incomplete::Formula) => result = open,
+                SearchResult::Fault(_) | SearchResult::Unknown(Incomplete::Steps) => return None,
                 result => return Some(result),
             }
         }
@@ -180,13 +180,13 @@ impl<'a> Reducer<'a> {
         checked: &Checked<'_>,
         named: &[InstanceId],
         limits: &Limits<'_>,
-    ) -> Option<CheckResult> {
+    ) -> Option<SearchResult> {
         for seed in (1..=RANDOM_RUNS).take_while(|_| named.len() > MAX_NAMED) {
             if let Some(run) = random_run(checked, self.engine.initial().next()?, seed, limits.budget)
                 && satisfies(checked, checked.property.formula(), &run) == Some(false)
                 && is_fair(checked, &run)
             {
-                return Some(CheckResult::Violated(run));
+                return Some(SearchResult::Violated(run));
             }
         }
         let quotient = &self.engine.quotient(self.classes.without(named), limits.budget).ok()?;
@@ -195,7 +195,7 @@ impl<'a> Reducer<'a> {
         let space = Space { quotient, ..checked.space };
         let reduced = Checked { space, fairness: Fairness::None, ..*checked };
         let run = match self.search(&reduced, limits) {
-            CheckResult::Violated(run) => run,
+            SearchResult::Violated(run) => run,
             result => return Some(result),
         };
         let has_same_letter = |position: usize, from: &Packed, action| {
@@ -203,7 +203,7 @@ impl<'a> Reducer<'a> {
             let wanted = wanted.and_then(|wanted| step_letter(&reduced, state, wanted));
             wanted.is_some() && step_letter(checked, from, action) == wanted
         };
-        space.lift(&run, has_same_letter).filter(|run| is_fair(checked, run)).map(CheckResult::Violated)
+        space.lift(&run, has_same_letter).filter(|run| is_fair(checked, run)).map(SearchResult::Violated)
     }
 
     /// Like [`Space::explore`], but the counts may be those of a quotient.

@@ -28,7 +28,7 @@
 //! let space = explore::explore(&system, 100, &Budget::unlimited()).map_err(|_| "too many states")?;
 //! assert_eq!((space.states.len(), space.transitions()), (2, 1));
 //! let result = check::check(&system, &space, &system.specs[0], check::Fairness::None);
-//! assert_eq!(result, check::CheckResult::Holds);
+//! assert_eq!(result, check::ReferenceResult::Holds);
 //! # Ok::<(), &str>(())
 //! ```
 

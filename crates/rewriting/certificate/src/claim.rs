@@ -6,11 +6,11 @@ use std::fmt::Display;
 
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::live::{Fairness, Strength};
-use paramcheck_rewriting_variables::lower::FAULT;
-use paramcheck_rewriting_variables::model::Protocol;
-use paramcheck_rewriting_variables::product::{LiveProduct, NoProduct, Product, Variables};
-use paramcheck_rewriting_variables::property::{Goal, Temporal, Violation};
-use paramcheck_rewriting_variables::theory::{NoTheory, Translation};
+use paramcheck_rewriting_protocol::lower::FAULT;
+use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
+use paramcheck_rewriting_translation::product::{LiveProduct, NoProduct, Product, Variables};
+use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 use paramcheck_text::limits::Budget;
 use paramcheck_text::printable::blank_json;
 use serde::Deserialize;

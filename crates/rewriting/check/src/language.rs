@@ -50,8 +50,8 @@ use paramcheck_dispatch::verifiers;
 use paramcheck_interface::editor::{Completion, Index};
 use paramcheck_interface::{Choice, Inclusion, Info, Language, Loaded, Model, Settings};
 use paramcheck_rewriting_model::lower::Constants;
-use paramcheck_rewriting_model::syntax::ast::Item;
-use paramcheck_rewriting_model::syntax::{ast, parse, print};
+use paramcheck_rewriting_syntax::ast::Item;
+use paramcheck_rewriting_syntax::{ast, parse, print};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
@@ -87,7 +87,7 @@ static INFO: Info = Info {
     has_parameters: true,
     engines: &concat::<_, { ENGINES.len() + verifiers::ENGINES.len() }>(&ENGINES, &verifiers::ENGINES),
     reductions: search::REDUCTIONS,
-    invariants: crate::verdict::INVARIANTS,
+    invariants: paramcheck_rewriting_strategy::INVARIANTS,
     formats: &concat::<_, { 2 + formula::FORMATS.len() + net::FORMATS.len() }>(
         &concat::<_, { 2 + formula::FORMATS.len() }>(&[expanded::RWS, clauses::SMT], &formula::FORMATS),
         &net::FORMATS,

@@ -1,10 +1,9 @@
 //! Model checking of rewriting systems.
 //!
-//! [`verdict`] runs the engines on a property and checks their evidence. `language` implements the traits of
+//! The crate `strategy` runs the engines on a property and checks their evidence. `language` implements the traits of
 //! `paramcheck-interface` on top of it, and converts verdicts to results, traces and pictures.
 
 mod language;
-pub mod verdict;
 
 pub use language::{Cubicle, Generated, Rewriting};
 

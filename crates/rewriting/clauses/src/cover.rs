@@ -3,8 +3,8 @@
 //! This is the DPLL procedure on bit masks, with backjumping. It reports the clauses that its refutation needs.
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::formula::{FALSE, TRUE};
-use paramcheck_rewriting_model::logic::theory::{Meaning, Theory};
+use paramcheck_rewriting_logic::formula::{FALSE, TRUE};
+use paramcheck_rewriting_logic::theory::{Meaning, Theory};
 use paramcheck_text::define_index;
 use paramcheck_text::limits::Stop;
 use smallvec::SmallVec;

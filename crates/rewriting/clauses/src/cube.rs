@@ -4,9 +4,9 @@
 //! bit that stands for no element of the right sort equals the highest, so adding an element changes no mask.
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::cube as logic;
-use paramcheck_rewriting_model::logic::formula::{Atom, FALSE, Mask, NONE, TRUE, Values};
-use paramcheck_rewriting_model::logic::theory::{FieldId, Meaning, SortId, Theory};
+use paramcheck_rewriting_logic::cube as logic;
+use paramcheck_rewriting_logic::formula::{Atom, FALSE, Mask, NONE, TRUE, Values};
+use paramcheck_rewriting_logic::theory::{FieldId, Meaning, SortId, Theory};
 use paramcheck_text::index::Idx;
 use smallvec::SmallVec;
 

@@ -31,15 +31,14 @@ mod witnesses;
 
 use effort::Effort;
 use paramcheck_explicit::system::{Action, Packed};
-use paramcheck_rewriting_model::logic::cube::Cube;
-pub use paramcheck_rewriting_model::logic::proof::Depth;
-use paramcheck_rewriting_model::logic::proof::Proof;
-use paramcheck_rewriting_model::logic::theory::{Goal, StepId, Theory};
+use paramcheck_rewriting_logic::cube::Cube;
+use paramcheck_rewriting_logic::proof::Proof;
+use paramcheck_rewriting_logic::theory::{Goal, StepId, Theory};
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_rewriting_variables::instance::signature;
-use paramcheck_rewriting_variables::model::ActionId;
-use paramcheck_rewriting_variables::product;
-use paramcheck_rewriting_variables::theory::Translation;
+use paramcheck_rewriting_protocol::goal;
+use paramcheck_rewriting_protocol::instance::signature;
+use paramcheck_rewriting_protocol::model::ActionId;
+use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_text::limits::{Budget, Stop};
 use samples::Samples;
 use search::{Ending, Search};
@@ -49,7 +48,7 @@ use strategy::Strategy;
 #[derive(Clone, Debug)]
 pub struct Property<'a> {
     /// The property in terms of the protocol.
-    pub source: product::Goal<'a>,
+    pub source: goal::Goal<'a>,
     /// Its translation.
     pub goal: Goal,
     /// Whether its result is needed. Otherwise, it serves only as a lemma.
@@ -61,12 +60,28 @@ pub struct Property<'a> {
 impl Property<'_> {
     /// Whether the property is a condition on states that can serve as a lemma.
     fn is_invariant(&self) -> bool {
-        matches!(self.source, product::Goal::Condition(_)) && !self.goal.is_deadlock && !self.is_obligation
+        matches!(self.source, goal::Goal::Condition(_)) && !self.goal.is_deadlock && !self.is_obligation
     }
 }
 
+/// The extent of a search for a proof.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Depth {
+    /// No search: only the invariants that are inductive as written are proved. Unless the topology matters, no instance
+    /// is sampled.
+    Written,
+    /// Only the first attempts of the backward search, with little work.
+    Quick,
+    /// These, and proofs by induction. It suits conjectures, which may be false or needlessly hard.
+    Broad,
+    /// All attempts of the backward search.
+    Full,
+    /// These, and proofs by induction. A property that stays open gets a counterexample to induction.
+    Thorough,
+}
+
 /// Decides claims about the initial states of all instances.
-pub trait TreeEngine {
+pub trait DirectEngine {
     /// Decides whether some instance starts in `cube`.
     ///
     /// # Errors
@@ -74,7 +89,7 @@ pub trait TreeEngine {
     fn decide(&mut self, theory: &Theory, cube: &Cube) -> Result<Start, Stop>;
 }
 
-/// The result of [`TreeEngine::decide`].
+/// The result of [`DirectEngine::decide`].
 #[derive(Clone, Debug)]
 pub enum Start {
     /// No instance starts in the cube.
@@ -136,16 +151,16 @@ pub struct Outcomes {
 pub fn prove(
     translation: &Translation<'_>,
     properties: &[Property<'_>],
-    tree_engine: &mut dyn TreeEngine,
+    direct_engine: &mut dyn DirectEngine,
     depth: Depth,
     budget: &Budget,
 ) -> Outcomes {
     let conditions = properties
         .iter()
-        .filter_map(|it| if let product::Goal::Condition(error) = it.source { Some(error) } else { None });
+        .filter_map(|it| if let goal::Goal::Condition(error) = it.source { Some(error) } else { None });
     let samples = Samples::new(translation, signature(translation.protocol, conditions));
     let mut strategy =
-        Strategy::new(Search::new(samples, properties, tree_engine, Effort::new(budget)), depth);
+        Strategy::new(Search::new(samples, properties, direct_engine, Effort::new(budget)), depth);
     // The caller learns from the budget that it is exhausted.
     let _ = strategy.run();
     let Strategy { search, endings, diagnoses, .. } = strategy;

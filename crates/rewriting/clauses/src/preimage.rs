@@ -4,9 +4,10 @@
 //! formula. They remember it, and require it of each witness that is added later.
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::cube::{self as logic, MAX_ELEMENTS};
-use paramcheck_rewriting_model::logic::formula::{Atom, Formula, Mask, Name, Update, Values};
-use paramcheck_rewriting_model::logic::theory::{FieldId, MAX_ARITY, SortId, Step, Theory};
+use paramcheck_rewriting_logic::cube as logic;
+use paramcheck_rewriting_logic::cube::MAX_ELEMENTS;
+use paramcheck_rewriting_logic::formula::{Atom, Formula, Mask, Name, Update, Values};
+use paramcheck_rewriting_logic::theory::{FieldId, MAX_ARITY, SortId, Step, Theory};
 use paramcheck_text::limits::Stop;
 use smallvec::SmallVec;
 

@@ -9,13 +9,13 @@ use std::ops::RangeFrom;
 
 use comparisons::{Compared, Simplified, simplify};
 use itertools::Itertools;
+use paramcheck_rewriting_logic::cube::{Cube, position};
+use paramcheck_rewriting_logic::formula::{Atom, FALSE, Mask, NONE, TRUE, Values};
+use paramcheck_rewriting_logic::proof::{Inference, Proof, Provenance};
+use paramcheck_rewriting_logic::theory::{FieldId, Meaning, Range, SortId, Theory};
 use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
-use paramcheck_rewriting_model::logic::cube::{Cube, position};
-use paramcheck_rewriting_model::logic::formula::{Atom, FALSE, Mask, NONE, TRUE, Values};
-use paramcheck_rewriting_model::logic::proof::{Inference, Proof, Provenance};
-use paramcheck_rewriting_model::logic::theory::{FieldId, Meaning, Range, SortId, Theory};
-use paramcheck_rewriting_variables::model::{Domain, Relation};
-use paramcheck_rewriting_variables::theory::{Source, Translation};
+use paramcheck_rewriting_protocol::model::{Domain, Relation};
+use paramcheck_rewriting_translation::theory::{Source, Translation};
 use paramcheck_text::comparison::Comparison;
 
 /// The names of components, in the order in which they are used. A name that the model uses gets a prime.
@@ -111,7 +111,10 @@ impl Printer<'_> {
         let conjunction = if lines.is_empty() { "uses" } else { "and" };
         let noun = if shapes.len() == 1 { "clause" } else { "clauses" };
         lines.extend((!shapes.is_empty()).then(|| {
-            format!("// {conjunction} {} {noun} about the topology, proved by the tree engine", shapes.len())
+            format!(
+                "// {conjunction} {} {noun} about the topology, proved by the direct engine",
+                shapes.len()
+            )
         }));
         if lines.is_empty() && proof.lemmas().is_empty() {
             let uses_axiom = proof

@@ -13,11 +13,11 @@ use std::ops::Range;
 
 use ground::{Declaration, Ground};
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::formula::Formula;
-use paramcheck_rewriting_model::logic::obligation::{Obligation, constant};
-use paramcheck_rewriting_model::logic::proof::{Inference, Refutation};
-use paramcheck_rewriting_model::logic::theory::Theory;
-use paramcheck_rewriting_model::logic::threshold::{Bound, Pigeonhole, Subject, Weight};
+use paramcheck_rewriting_logic::formula::Formula;
+use paramcheck_rewriting_logic::obligation::{Obligation, constant};
+use paramcheck_rewriting_logic::proof::{Inference, Refutation};
+use paramcheck_rewriting_logic::theory::Theory;
+use paramcheck_rewriting_logic::threshold::{Bound, Pigeonhole, Subject, Weight};
 use paramcheck_text::graph::reachable;
 use paramcheck_text::limits::Stop;
 pub(crate) use pigeonhole::Arithmetic;

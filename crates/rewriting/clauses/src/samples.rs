@@ -18,11 +18,11 @@ use itertools::Itertools;
 pub(crate) use matching::Among;
 use paramcheck_rewriting_instance::enumerate::{smallest_size, trees_within};
 use paramcheck_rewriting_instance::structure::Signature;
+use paramcheck_rewriting_logic::cube::MAX_ELEMENTS;
+use paramcheck_rewriting_logic::theory::Theory;
 use paramcheck_rewriting_model::error::structure::Relation;
-use paramcheck_rewriting_model::logic::cube::MAX_ELEMENTS;
-use paramcheck_rewriting_model::logic::theory::Theory;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_rewriting_variables::theory::Translation;
+use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_text::limits::Stop;
 use paramcheck_text::random::Random;
 

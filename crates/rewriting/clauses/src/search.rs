@@ -12,9 +12,9 @@ use std::cmp::Reverse;
 use std::collections::{BTreeSet, BinaryHeap};
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::formula::{FALSE, Formula, Name};
-use paramcheck_rewriting_model::logic::proof::{Cases, Proof, Split};
-use paramcheck_rewriting_model::logic::theory::{FieldId, SortId, StepId, Theory};
+use paramcheck_rewriting_logic::formula::{FALSE, Formula, Name};
+use paramcheck_rewriting_logic::proof::{Cases, Proof, Split};
+use paramcheck_rewriting_logic::theory::{FieldId, SortId, StepId, Theory};
 use paramcheck_text::define_index;
 use paramcheck_text::graph::reachable;
 use paramcheck_text::index::IndexVec;
@@ -26,7 +26,7 @@ use crate::effort::Effort;
 use crate::preimage::{Expander, Region, Scope};
 use crate::samples::{Among, Hit, Samples};
 use crate::witnesses::blockers;
-use crate::{Obstacle, Property, TreeEngine};
+use crate::{DirectEngine, Obstacle, Property};
 
 /// The number of steps of all walks above which growing clauses cause no further walks.
 const MAX_STEPS: usize = 50_000;
@@ -98,7 +98,7 @@ enum Role {
     Property(usize),
     /// No reachable state is in it.
     Invariant,
-    /// No initial state is in it, as the tree engine has shown.
+    /// No initial state is in it, as the direct engine has shown.
     Start,
     /// It is empty by the definition of a witness variable.
     Axiom,
@@ -147,7 +147,7 @@ pub(crate) struct Search<'a> {
     /// The relations with which an uncovered cube is completed.
     pub(crate) relations: Vec<FieldId>,
     pub(crate) properties: &'a [Property<'a>],
-    tree_engine: &'a mut dyn TreeEngine,
+    direct_engine: &'a mut dyn DirectEngine,
     clauses: IndexVec<ClauseId, Clause>,
     duties: IndexVec<DutyId, Duty>,
     /// The invariants and the axioms that covers may use.
@@ -169,7 +169,7 @@ impl<'a> Search<'a> {
     pub(crate) fn new(
         samples: Samples<'a>,
         properties: &'a [Property<'a>],
-        tree_engine: &'a mut dyn TreeEngine,
+        direct_engine: &'a mut dyn DirectEngine,
         effort: Effort,
     ) -> Self {
         Search {
@@ -178,7 +178,7 @@ impl<'a> Search<'a> {
             samples,
             relations: Vec::new(),
             properties,
-            tree_engine,
+            direct_engine,
             clauses: IndexVec::new(),
             duties: IndexVec::new(),
             live: Vec::new(),

@@ -1,6 +1,6 @@
 //! Writes the obligations of a proof by clauses in SMT-LIB, so that a solver can confirm them.
 //!
-//! Each `check-sat` must be `unsat`. The script assumes that no instance starts in a start cube; the tree engine proves
+//! Each `check-sat` must be `unsat`. The script assumes that no instance starts in a start cube; the direct engine proves
 //! that. Values of finite types are integers, and all components have one sort.
 
 mod induction;
@@ -8,10 +8,10 @@ mod induction;
 use std::fmt::Write;
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::cube::{Cube, element};
-use paramcheck_rewriting_model::logic::formula::{Atom, Formula, Mask, NONE, Name, TRUE, Update, Values};
-use paramcheck_rewriting_model::logic::proof::Proof;
-use paramcheck_rewriting_model::logic::theory::{FieldId, Goal, Range, SortId, Step, Theory};
+use paramcheck_rewriting_logic::cube::{Cube, element};
+use paramcheck_rewriting_logic::formula::{Atom, Formula, Mask, NONE, Name, TRUE, Update, Values};
+use paramcheck_rewriting_logic::proof::Proof;
+use paramcheck_rewriting_logic::theory::{FieldId, Goal, Range, SortId, Step, Theory};
 use paramcheck_text::index::Idx;
 
 use crate::cube::bits;
@@ -281,7 +281,7 @@ pub fn obligations(theory: &Theory, goal: &Goal, proof: &Proof) -> String {
     let mut queries = Vec::new();
     if !proof.clauses.is_empty() {
         queries.push(Query {
-            title: "the initial states, given the claims that the tree engine has proved".to_owned(),
+            title: "the initial states, given the claims that the direct engine has proved".to_owned(),
             declarations: String::new(),
             claims: vec![
                 now.formula(&theory.initial),

@@ -1,11 +1,11 @@
 //! The order of the attempts. Each has limits on guesses and on counted work, never on time.
 
 use itertools::Itertools;
+use paramcheck_rewriting_logic::formula::{Formula, TRUE, Update};
+use paramcheck_rewriting_logic::theory::{FieldId, Meaning, StepId};
 use paramcheck_rewriting_model::error::structure::Relation;
-use paramcheck_rewriting_model::logic::formula::{Formula, TRUE, Update};
-use paramcheck_rewriting_model::logic::theory::{FieldId, Meaning, StepId};
-use paramcheck_rewriting_variables::model::Domain;
-use paramcheck_rewriting_variables::theory::Translation;
+use paramcheck_rewriting_protocol::model::Domain;
+use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_text::limits::Stop;
 
 use crate::cube::{Cube, Literal};

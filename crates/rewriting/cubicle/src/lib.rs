@@ -22,9 +22,9 @@ mod tests;
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::syntax::ast::{Item, Model};
-use paramcheck_rewriting_model::syntax::print::with_comments;
-use paramcheck_rewriting_variables::numbers::Numbers;
+use paramcheck_rewriting_protocol::numbers::Numbers;
+use paramcheck_rewriting_syntax::ast::{Item, Model};
+use paramcheck_rewriting_syntax::print::with_comments;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::document::Source;
 use paramcheck_text::reading::{Comment, read};

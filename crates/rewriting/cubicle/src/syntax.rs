@@ -1,7 +1,7 @@
 //! The syntax tree of Cubicle files. Names are unresolved, and parentheses are dropped.
 
-use paramcheck_rewriting_model::syntax::ast::data::{Operator, Quantifier};
-use paramcheck_rewriting_variables::numbers::Number;
+use paramcheck_rewriting_protocol::numbers::Number;
+use paramcheck_rewriting_syntax::ast::data::{Operator, Quantifier};
 use paramcheck_text::comparison::Comparison;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;

@@ -15,13 +15,13 @@ pub use logic::{all, any, not};
 use paramcheck_emulation::expression::terms::{FALSE, TRUE, is, number, variable};
 use paramcheck_emulation::expression::{Expression, VariableId};
 use paramcheck_rewriting_instance::net::ComponentId;
-use paramcheck_rewriting_variables::instance::{
+use paramcheck_rewriting_protocol::instance::{
     Instance, NotBuilt, Participant, SlotId, component, reference,
 };
-use paramcheck_rewriting_variables::model::{
+use paramcheck_rewriting_protocol::model::{
     Action, Body, Domain, Expr, Initial, PortTransitionId, SortId, Statement, Type,
 };
-use paramcheck_rewriting_variables::semantics::Origin;
+use paramcheck_rewriting_protocol::semantics::Origin;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use terms::{Grounder, Term};

@@ -1,7 +1,7 @@
 //! The exploration of the nets that the crate `instance` builds.
 //!
 //! [`system`] turns an instance into a transition system, searches it, and replays traces. [`sweep`] explores
-//! all instances of some sizes. Proofs for all sizes are in the crates `invariants` and `check`.
+//! all instances of some sizes. Proofs for all sizes are in the crates `direct` and `check`.
 //!
 //! # Example
 //!

@@ -18,9 +18,9 @@ use paramcheck_explicit::pack::{Condition, Cubes, FieldId, Layout, Value, ValueS
 use paramcheck_explicit::system::{
     Action, Expanded, FaultId, Goal, Halt, Hints, Packed, State as _, TransitionSystem,
 };
-use paramcheck_rewriting_variables::instance::{Instance, NotBuilt, SlotId, State};
-use paramcheck_rewriting_variables::model::{NONE, SortId};
-use paramcheck_rewriting_variables::semantics::UNIT;
+use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId, State};
+use paramcheck_rewriting_protocol::model::{NONE, SortId};
+use paramcheck_rewriting_protocol::semantics::UNIT;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 

@@ -9,8 +9,8 @@ mod widen;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::net::{Marking, Net};
-use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_text::index::Idx;

@@ -13,9 +13,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
 use paramcheck_rewriting_certificate::data::{DroppedInteraction, Proof};
-use paramcheck_rewriting_invariants::firing::{Choice, InteractionFiring};
-use paramcheck_rewriting_invariants::kind::InvariantKind;
-use paramcheck_rewriting_invariants::summary::Summary;
+use paramcheck_rewriting_direct::firing::{Choice, InteractionFiring};
+use paramcheck_rewriting_direct::kind::InvariantKind;
+use paramcheck_rewriting_direct::summary::Summary;
 use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
 use paramcheck_rewriting_model::rule::{InteractionId, PredicateId, RuleId};
 use paramcheck_rewriting_model::system::System;

@@ -13,7 +13,7 @@ mod solver;
 use std::rc::Rc;
 
 pub(crate) use neighborhood::{Neighborhood, Sum};
-use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::system::System;
 pub use scope::Links;
 pub(crate) use scope::{Scope, ScopeKind, Site};

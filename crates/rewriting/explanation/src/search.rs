@@ -7,9 +7,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use batsat::{Callbacks, Lit, Solver, SolverInterface, SolverOpts, lbool};
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::net::{ComponentId, Marking, Net, NetTransition};
 use paramcheck_rewriting_instance::structure::ground::{Ground, ground};
-use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::system::System;

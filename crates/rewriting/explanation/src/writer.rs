@@ -7,9 +7,9 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use paramcheck_rewriting_certificate::data::Proof;
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::net::Marking;
 use paramcheck_rewriting_instance::term::print_term;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::{Budget, Stop};
 

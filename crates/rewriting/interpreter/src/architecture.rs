@@ -7,9 +7,9 @@ use std::ops::Range;
 
 use itertools::Itertools;
 use paramcheck_rewriting_model::quantified_interaction::{Quantifier, Side};
-use paramcheck_rewriting_model::syntax::ast::data::{NamedValue, Shape, Topology};
-use paramcheck_rewriting_model::syntax::ast::structure::Relation;
-use paramcheck_rewriting_model::syntax::ast::{
+use paramcheck_rewriting_syntax::ast::data::{NamedValue, Shape, Topology};
+use paramcheck_rewriting_syntax::ast::structure::Relation;
+use paramcheck_rewriting_syntax::ast::{
     Atom, Body, Forbid, Interaction, Link, PortAtom, Quantified, Region, StateSet,
 };
 use paramcheck_text::graph::reachable;

@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use paramcheck_rewriting_model::syntax::ast::data::{
+use paramcheck_rewriting_syntax::ast::data::{
     self, Action, Behavior, Block, Definition, Expression, Kind, Parameters, Part, Safety, Shape, Topology,
     TypeBody, Variables,
 };
-use paramcheck_rewriting_model::syntax::ast::live::{LivenessDefinition, ResponseDefinition};
-use paramcheck_rewriting_model::syntax::ast::property::PropertyDefinition;
-use paramcheck_rewriting_model::syntax::ast::{
+use paramcheck_rewriting_syntax::ast::live::{LivenessDefinition, ResponseDefinition};
+use paramcheck_rewriting_syntax::ast::property::PropertyDefinition;
+use paramcheck_rewriting_syntax::ast::{
     Body, Component, ComponentItem, CountTerm, ErrorExpression, Forbid, Item, Link, Model, Rule, StateSet,
     SystemDeclaration,
 };

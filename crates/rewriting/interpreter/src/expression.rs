@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::syntax::ast::data::{
+use paramcheck_rewriting_syntax::ast::data::{
     self, Arithmetic, Binder, Definition, Expression, Kind, Operator, Quantifier,
 };
-use paramcheck_rewriting_model::syntax::ast::{Comparison, CountTerm};
+use paramcheck_rewriting_syntax::ast::{Comparison, CountTerm};
 use paramcheck_text::reading::Ident;
 
 use crate::declarations::text;

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 use paramcheck_rewriting_model::quantified_interaction::Side;
-use paramcheck_rewriting_model::syntax::ast::data::SafetyKind;
-use paramcheck_rewriting_model::syntax::ast::structure::{Arrangement, Position, StructuralAtom};
-use paramcheck_rewriting_model::syntax::ast::{
+use paramcheck_rewriting_syntax::ast::data::SafetyKind;
+use paramcheck_rewriting_syntax::ast::structure::{Arrangement, Position, StructuralAtom};
+use paramcheck_rewriting_syntax::ast::{
     ErrorExpression, Order, WsksAtom, WsksFormula, WsksName, WsksQuantified, WsksRelation,
 };
 use paramcheck_text::reading::Ident;

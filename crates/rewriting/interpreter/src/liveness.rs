@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use paramcheck_rewriting_model::syntax::ast::live::{Form, LivenessDefinition, ResponseDefinition, States};
+use paramcheck_rewriting_syntax::ast::live::{Form, LivenessDefinition, ResponseDefinition, States};
 
 use crate::declarations::text;
 use crate::expression::Scope;

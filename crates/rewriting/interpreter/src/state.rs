@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::syntax::ast::data::Variables;
+use paramcheck_rewriting_syntax::ast::data::Variables;
 use paramcheck_text::limits::Budget;
 
 use crate::architecture::Architecture;

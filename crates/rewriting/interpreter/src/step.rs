@@ -3,9 +3,7 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::syntax::ast::data::{
-    Action, Arithmetic, Block, Expression, Kind, StatementKind,
-};
+use paramcheck_rewriting_syntax::ast::data::{Action, Arithmetic, Block, Expression, Kind, StatementKind};
 
 use crate::architecture::Participant;
 use crate::declarations::{Transition, text};

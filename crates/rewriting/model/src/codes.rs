@@ -1,45 +1,4 @@
-//! The diagnostic codes of rewriting systems (`E01..`, `E02..`, `W02..`).
-
-/// Syntax errors in rewriting systems (`E01..`). The parser gives no warnings: the grammar is unambiguous,
-/// and likely mistakes become apparent only during lowering.
-pub mod syntax {
-    paramcheck_text::codes! {
-        UNREADABLE = "E0101";
-        UNTERMINATED_COMMENT = "E0102";
-        UNTERMINATED_BLOCK = "E0103";
-        BAD_NUMBER = "E0104";
-        NUMBER_TOO_LARGE = "E0105";
-        RESERVED_WORD = "E0106";
-        NESTED_TOO_DEEP = "E0107";
-        TOO_MANY = "E0108";
-        UNEXPECTED = "E0110";
-        MISSING_SEMICOLON = "E0111";
-        UNCLOSED_BRACKET = "E0112";
-        UNMATCHED_BRACKET = "E0113";
-        MISSING_COMMA = "E0114";
-        WRONG_ARROW = "E0115";
-        MISSING_DOT = "E0116";
-        MALFORMED_TRANSITION = "E0117";
-        NO_ATOMS = "E0118";
-        BARE_ATOMS = "E0119";
-        BODY_ORDER = "E0120";
-        WRONG_SEPARATOR = "E0121";
-        WRONG_COMPARISON = "E0122";
-        WRONG_CONNECTIVE = "E0123";
-        UNKNOWN_ITEM = "E0124";
-        UNCOUNTED_STATE = "E0125";
-        MISSING_COLON = "E0126";
-        WRONG_QUANTIFIER = "E0127";
-        MALFORMED_CONDITION = "E0128";
-        MIXED_ARROWS = "E0129";
-        OTHER_LANGUAGE = "E0130";
-        MALFORMED_QUANTIFIED = "E0131";
-        MALFORMED_RELATION = "E0132";
-        MALFORMED_LIVE = "E0133";
-        MALFORMED_FAIRNESS = "E0134";
-        WRONG_EQUALS = "E0135";
-    }
-}
+//! The diagnostic codes of lowering and its lints (`E02..`, `W02..`).
 
 /// Errors that make a model invalid.
 pub mod errors {

@@ -7,7 +7,7 @@ use paramcheck_text::define_index;
 
 use crate::component::{StateId, TypeId};
 use crate::rule::PatternGroupId;
-pub use crate::syntax::ast::Comparison;
+pub use paramcheck_rewriting_syntax::ast::Comparison;
 
 pub mod print;
 pub mod structure;

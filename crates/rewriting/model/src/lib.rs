@@ -1,13 +1,13 @@
 //! Rewriting systems: from source text to a [`System`](system::System) that is well-formed by construction.
 //!
-//! [`syntax`] parses text into a syntax tree, and prints trees in canonical form. [`lower`] checks a tree,
+//! The crate `syntax` parses text into a syntax tree. [`lower`] checks a tree,
 //! resolves every name to an id, and reports all mistakes. The resulting system consists of component types
 //! ([`component`]), predicates and rewriting rules ([`rule`]), [`error`] conditions and liveness properties.
 //! This crate also defines LTL properties of an instance ([`property`]), and rewriting trees ([`tree`]),
 //! which describe how an instance is derived. The source text is not used after lowering.
 //!
-//! Instances and their state spaces are in the crate `engine`, invariants in `invariants`, and verdicts in
-//! `verdict`. The language follows Bozga and Iosif, *Specification and Safety Verification of Parametric
+//! Instances and their state spaces are in the crate `engine`, invariants in `direct`, and verdicts in
+//! `strategy`. The language follows Bozga and Iosif, *Specification and Safety Verification of Parametric
 //! Hierarchical Distributed Systems*, FACS 2021, section 2, and is described in `docs/reference/language.md`.
 //!
 //! The input is a string, and the output is a system and a list of diagnostics. This crate prints nothing.
@@ -45,12 +45,10 @@ pub mod lemma;
 pub mod linear;
 pub mod lint;
 pub mod live;
-pub mod logic;
 pub mod lower;
 pub mod property;
 pub mod quantified_interaction;
 pub mod rule;
 pub mod statistics;
-pub mod syntax;
 pub mod system;
 pub mod tree;

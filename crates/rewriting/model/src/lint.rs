@@ -17,8 +17,8 @@ use crate::lower::finish::Findings;
 use crate::lower::link::Links;
 use crate::lower::live::definitions;
 use crate::lower::{Purpose, fairness};
-use crate::syntax::ast::{Item, Model};
 use crate::system::System;
+use paramcheck_rewriting_syntax::ast::{Item, Model};
 
 /// Returns the warnings about the declarations of `model`, which has been lowered to `system`.
 pub(crate) fn system(model: &Model, system: &System, findings: &Findings, links: &Links) -> Vec<Diagnostic> {

@@ -13,7 +13,7 @@ pub mod violation;
 pub use fairness::Fairness;
 
 use crate::component::{StateId, TypeId};
-pub use crate::syntax::ast::live::Strength;
+pub use paramcheck_rewriting_syntax::ast::live::Strength;
 
 /// A list of states of component types, in ascending order.
 pub type Places = Vec<(TypeId, StateId)>;

@@ -30,8 +30,8 @@ use paramcheck_text::source::Span;
 use crate::error::NamedError;
 use crate::lint;
 use crate::rule::Link;
-use crate::syntax::{ast, parser};
 use crate::system::System;
+use paramcheck_rewriting_syntax::{ast, parser};
 
 pub(crate) mod component;
 mod constants;

@@ -15,7 +15,7 @@ pub mod print;
 
 use crate::component::PortId;
 use crate::rule::PredicateId;
-pub use crate::syntax::ast::quantified_interaction::{Quantifier, Side};
+pub use paramcheck_rewriting_syntax::ast::quantified_interaction::{Quantifier, Side};
 
 /// The maximum number of `some` participants in one interaction. It is small because summaries track which of
 /// them have been picked.
@@ -78,16 +78,6 @@ impl Region {
             Region::Around { side, within } => {
                 Beyond { side: side.map(|(side, _)| side), within }.above(head)
             }
-        }
-    }
-}
-
-impl Side {
-    /// Whether `atom` is on this side of the atom `of` in the same rule.
-    pub fn holds(self, atom: usize, of: usize) -> bool {
-        match self {
-            Side::Left => atom < of,
-            Side::Right => atom > of,
         }
     }
 }

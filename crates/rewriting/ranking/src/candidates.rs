@@ -4,13 +4,13 @@ use std::slice;
 
 use itertools::Itertools;
 use paramcheck_rewriting_certificate::data::ranking::Set;
-use paramcheck_rewriting_variables::model::build::{
+use paramcheck_rewriting_protocol::model::build::{
     all, any, compare, constant, equal, exists, having, none, not, read, value,
 };
-use paramcheck_rewriting_variables::model::{
+use paramcheck_rewriting_protocol::model::{
     Action, Domain, Expr, ExprKind, Local, LocalId, Protocol, Statement, Type, VariableId,
 };
-use paramcheck_rewriting_variables::monitor::{FairAction, Monitor};
+use paramcheck_rewriting_translation::monitor::{FairAction, Monitor};
 use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::Idx;
 

@@ -2,8 +2,8 @@
 
 use itertools::Itertools;
 use paramcheck_rewriting_certificate::data::ranking::{Argument, Assumed, Claim, Set};
-use paramcheck_rewriting_variables::model::ActionId;
-use paramcheck_rewriting_variables::monitor::Monitor;
+use paramcheck_rewriting_protocol::model::ActionId;
+use paramcheck_rewriting_translation::monitor::Monitor;
 
 use crate::Gap;
 use crate::candidates::ALL;

@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
-use paramcheck_rewriting_variables::model::{
+use paramcheck_rewriting_protocol::model::{
     Domain, Expr, ExprKind, Local, LocalId, Protocol, Quantifier, Relation,
 };
 

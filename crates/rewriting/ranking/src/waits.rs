@@ -3,10 +3,10 @@
 use std::cell::{Cell, RefCell};
 
 use itertools::Itertools;
-use paramcheck_rewriting_variables::instance::State;
-use paramcheck_rewriting_variables::model::Local;
-use paramcheck_rewriting_variables::monitor::{Condition, Monitor};
-use paramcheck_rewriting_variables::semantics::Interpreter;
+use paramcheck_rewriting_protocol::instance::State;
+use paramcheck_rewriting_protocol::model::Local;
+use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_translation::monitor::{Condition, Monitor};
 use paramcheck_text::limits::Stop;
 use paramcheck_text::random::Random;
 use rustc_hash::FxHashMap;

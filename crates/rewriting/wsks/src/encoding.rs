@@ -14,8 +14,8 @@
 //! Quantified interactions are not in the paper. `cast` encodes their participants, and `quantified_interaction`
 //! their moves.
 
-use paramcheck_rewriting_invariants::firing::InteractionFiring;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_direct::firing::InteractionFiring;
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::rule::{InstanceAtom, InteractionId, PredicateId, Rule, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;

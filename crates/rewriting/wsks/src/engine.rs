@@ -2,7 +2,7 @@
 //!
 //! Each query, with some kinds of invariants, is one formula (Theorem 1). If it is unsatisfiable, no instance
 //! has such a marking. Otherwise its model is an instance with a marking. The order of queries comes from the
-//! same [strategy](paramcheck_rewriting_invariants::strategy) as in the direct engine. Nothing is learned between
+//! same [strategy](paramcheck_rewriting_direct::strategy) as in the direct engine. Nothing is learned between
 //! formulas. Proofs trust MONA: there is no certificate, only a record of the queries ([`QueryRecord`]).
 //!
 //! See [`query`](crate::query) for formulas, [`crate::mona`] for automata, and the crate `check` for the
@@ -10,11 +10,11 @@
 
 use std::time::Duration;
 
-use paramcheck_rewriting_invariants::firing::InteractionFiring;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
-use paramcheck_rewriting_invariants::outcome::{BoundedExplorer, MonaFailure, Outcome, Unfinished};
-use paramcheck_rewriting_invariants::record::{Automaton, Finding, QueryRecord};
-use paramcheck_rewriting_invariants::strategy::{CheckResult, InvariantChoice, Prover, Subject, run};
+use paramcheck_rewriting_direct::firing::InteractionFiring;
+use paramcheck_rewriting_direct::kind::InvariantKind;
+use paramcheck_rewriting_direct::outcome::{BoundedExplorer, MonaFailure, Outcome, Unfinished};
+use paramcheck_rewriting_direct::record::{Automaton, Finding, QueryRecord};
+use paramcheck_rewriting_direct::strategy::{InvariantChoice, Prover, QueryResult, Subject, run};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::{Budget, Instant, Phase};
@@ -67,8 +67,8 @@ impl Solver for Means {
         let request = mona::Query { store: &query.store, formula: query.formula, successors: query.kappa };
         let mona::Decision { result, built } = mona::decide(&request, self)?;
         let witness = match result {
-            mona::CheckResult::Unsatisfiable => None,
-            mona::CheckResult::Satisfiable(witness) => Some(witness.sets()),
+            mona::MonaResult::Unsatisfiable => None,
+            mona::MonaResult::Satisfiable(witness) => Some(witness.sets()),
         };
         Ok(Solution { witness, built })
     }
@@ -155,7 +155,7 @@ impl Prover for Session<'_, '_> {
         subject: &Subject,
         kinds: &[InvariantKind],
         _: u64,
-    ) -> Result<CheckResult<()>, Obstacle> {
+    ) -> Result<QueryResult<()>, Obstacle> {
         let begin = Instant::now();
         let goal = match subject {
             Subject::Error => Goal::Error(&self.error.formula),
@@ -167,11 +167,11 @@ impl Prover for Session<'_, '_> {
         let mut summaries = Summaries::new(&query.store, query.formula, &query.definitions);
         let (result, finding, built) = match decision {
             Ok(Solution { witness: None, built }) => {
-                (Ok(CheckResult::Proved(())), Finding::Unsatisfiable, built)
+                (Ok(QueryResult::Proved(())), Finding::Unsatisfiable, built)
             }
             Ok(Solution { witness: Some(witness), built }) => {
                 let found = query.decode(&witness);
-                let result = found.map(|(tree, marking)| CheckResult::PotentialCounterexample(tree, marking));
+                let result = found.map(|(tree, marking)| QueryResult::PotentialCounterexample(tree, marking));
                 (result.map_err(Obstacle::Model), Finding::Satisfiable, built)
             }
             Err(Undecided { what, at, built }) => {

@@ -8,7 +8,7 @@
 //! with `all` or `some` are in `quantified_interaction`.
 
 use itertools::Itertools;
-use paramcheck_rewriting_invariants::firing::InteractionFiring;
+use paramcheck_rewriting_direct::firing::InteractionFiring;
 use paramcheck_rewriting_model::component::{PortId, StateId, TransitionId, TypeId};
 use paramcheck_rewriting_model::rule::{Interaction, InteractionId, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;

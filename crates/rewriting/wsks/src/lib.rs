@@ -8,11 +8,11 @@
 //! [`encoding`] has one function per definition of the paper,
 //! [`query`](mod@query) combines them, and [`tracks`] decodes a model of the formula as an instance with a marking.
 //!
-//! Other crates contain MONA itself (`mona-sys`), the order of the queries (`invariants`) and the handling of
-//! potential counterexamples (`verdict`). Without the feature `mona`, the caller supplies an [`engine::Solver`].
+//! Other crates contain MONA itself (`mona-sys`), the order of the queries (`direct`) and the handling of
+//! potential counterexamples (`strategy`). Without the feature `mona`, the caller supplies an [`engine::Solver`].
 //!
 //! ```
-//! use paramcheck_rewriting_invariants::kind::InvariantKind;
+//! use paramcheck_rewriting_direct::kind::InvariantKind;
 //! use paramcheck_rewriting_wsks::emit;
 //! use paramcheck_rewriting_wsks::query::{Goal, query};
 //!

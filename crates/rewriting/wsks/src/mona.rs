@@ -12,7 +12,7 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-pub use paramcheck_rewriting_invariants::outcome::MonaFailure;
+pub use paramcheck_rewriting_direct::outcome::MonaFailure;
 use paramcheck_text::limits::Budget;
 
 use crate::formula::{FormulaId, SetVariable, Store, Variable};
@@ -121,7 +121,7 @@ impl Witness {
 
 /// The result of a query.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum CheckResult {
+pub enum MonaResult {
     /// Nothing satisfies the formula.
     Unsatisfiable,
     /// This witness satisfies the formula.
@@ -145,7 +145,7 @@ pub struct Built {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Decision {
     /// The result.
-    pub result: CheckResult,
+    pub result: MonaResult,
     /// The automata, in the order of building.
     pub built: Vec<Built>,
 }

@@ -1,8 +1,8 @@
 //! The query of Theorem 1 as one formula: some instance has a marking that satisfies every invariant and is
 //! in the error set.
 
-use paramcheck_rewriting_invariants::firing::InteractionFiring;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_direct::firing::InteractionFiring;
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::{RewritingTree, TreeMarking};

@@ -1,6 +1,6 @@
 //! ESBMC and Z3 prove the properties that hold, and their counterexamples replay.
 
-use paramcheck_emulation::backend::{Backend, CheckResult};
+use paramcheck_emulation::backend::{Backend, BackendResult};
 use paramcheck_emulation::query::Query;
 use paramcheck_emulation::replay::replay;
 use paramcheck_reference::Schedule;
@@ -21,13 +21,13 @@ pub fn assert_verdict(
     let asked = subject.program(query, schedule);
     let name = format!("{}, {} of {}, {schedule:?}", backend.about().name, query.name, subject.name);
     match said_within(backend, &asked, limits).0 {
-        CheckResult::Proved => assert!(!is_violated, "{name}: proved"),
-        CheckResult::Violated(run) => {
+        BackendResult::Proved => assert!(!is_violated, "{name}: proved"),
+        BackendResult::Violated(run) => {
             assert!(is_violated, "{name}: violated by {run:?}");
             let run = run.unwrap_or_else(|| panic!("{name}: no steps"));
             replay(&asked, &run, &Budget::unlimited()).unwrap_or_else(|why| panic!("{name}: {why}: {run:?}"));
         }
-        CheckResult::Unknown(_) => return false,
+        BackendResult::Unknown(_) => return false,
     }
     true
 }

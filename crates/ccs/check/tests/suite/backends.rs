@@ -11,7 +11,7 @@ use paramcheck_ccs_model::semantics::check::{Outcome, RunStep, decide, retrace};
 use paramcheck_ccs_model::semantics::explore::{explore_with, with_interpreter};
 use paramcheck_ccs_model::{Language, load};
 use paramcheck_emulation::Structure;
-use paramcheck_emulation::backend::{Backend, CheckResult, nusmv, spin, z3};
+use paramcheck_emulation::backend::{Backend, BackendResult, nusmv, spin, z3};
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::replay::replay;
 use paramcheck_reference::Schedule;
@@ -69,7 +69,7 @@ fn ask(
     let program = Program { model: name, structure, query: &query, schedule };
     let (result, outputs) = said(backend, &program);
     match result {
-        CheckResult::Proved => {
+        BackendResult::Proved => {
             // In this case, Spin's states correspond one to one to ours.
             let is_plain = schedule == Schedule::Any
                 && check.goal == Goal::NoDeadlock
@@ -80,7 +80,7 @@ fn ask(
             }
             None
         }
-        CheckResult::Violated(Some(run)) => {
+        BackendResult::Violated(Some(run)) => {
             let run = replay(&program, &run, &Budget::unlimited())
                 .unwrap_or_else(|mismatch| panic!("{context}: {mismatch}\n{run:?}"));
             let step = |id: &_| {

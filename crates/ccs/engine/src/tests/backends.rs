@@ -3,7 +3,7 @@
 use paramcheck_ccs_model::{Language, load};
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::backend::{
-    ALL, CheckResult, Command, Counterexample, Next, Output, Unknown, named,
+    ALL, BackendResult, Command, Counterexample, Next, Output, Unknown, named,
 };
 use paramcheck_emulation::program::Program;
 use paramcheck_reference::Schedule;
@@ -27,7 +27,7 @@ fn output(code: i32, stdout: &str) -> Output {
 }
 
 /// Returns the result after these outputs. Each output except the last must lead to another job.
-fn result(backend: &str, check: &str, outputs: &[Output]) -> CheckResult {
+fn result(backend: &str, check: &str, outputs: &[Output]) -> BackendResult {
     let backend = named(backend).unwrap();
     with(check, Schedule::Any, |program| {
         for number in 0..outputs.len() {
@@ -35,14 +35,14 @@ fn result(backend: &str, check: &str, outputs: &[Output]) -> CheckResult {
             assert!(matches!(next, Next::Run(_)), "{number}: {next:?}");
         }
         match backend.next(program, outputs, &Budget::unlimited()) {
-            Next::CheckResult(result) => result,
+            Next::Done(result) => result,
             Next::Run(job) => panic!("asks for {job:?}"),
         }
     })
 }
 
-fn has_failed(result: &CheckResult) -> bool {
-    matches!(result, CheckResult::Unknown(Unknown::Failed(_)))
+fn has_failed(result: &BackendResult) -> bool {
+    matches!(result, BackendResult::Unknown(Unknown::Failed(_)))
 }
 
 #[test]
@@ -70,7 +70,7 @@ fn dialogues_are_functions_of_outputs() {
             for output in [Output::default(), output(0, "\u{0}garbage"), output(1, "")] {
                 assert!(!matches!(
                     backend.next(program, &[output], &Budget::unlimited()),
-                    Next::CheckResult(CheckResult::Proved | CheckResult::Violated(_))
+                    Next::Done(BackendResult::Proved | BackendResult::Violated(_))
                 ));
             }
         }
@@ -86,7 +86,7 @@ fn spin_is_read() {
     let of = |check: &str, outputs: &[Output]| {
         result("spin", check, &[&[ok.clone(), ok.clone()], outputs].concat())
     };
-    assert_eq!(of("never", &[output(0, CLEAN)]), CheckResult::Proved);
+    assert_eq!(of("never", &[output(0, CLEAN)]), BackendResult::Proved);
     // Truncated output, an incomplete search, a bad exit status, or no search at all.
     let early = CLEAN.replace("\n\nFull", "\nWarning: Search not completed\n\nFull");
     for invalid in [&CLEAN[..100], &early, "errors: 0\n", "", &CLEAN.replace("errors: 0", "errors: none")] {
@@ -98,9 +98,9 @@ fn spin_is_read() {
     assert!(has_failed(&result("spin", "never", &[ok.clone(), output(1, "")])));
     // The depth bound increases, and is then exceeded.
     let deep = format!("error: max search depth too small\n{CLEAN}");
-    assert_eq!(of("comes", &[output(0, &deep), output(0, CLEAN)]), CheckResult::Proved);
+    assert_eq!(of("comes", &[output(0, &deep), output(0, CLEAN)]), BackendResult::Proved);
     let too_deep = of("comes", &[output(0, &deep), output(0, &deep)]);
-    assert!(matches!(too_deep, CheckResult::Unknown(Unknown::Inconclusive(_))), "{too_deep:?}");
+    assert!(matches!(too_deep, BackendResult::Unknown(Unknown::Inconclusive(_))), "{too_deep:?}");
     // A counterexample.
     let found =
         output(0, &format!("pan: wrote program.pml.trail\n{}", CLEAN.replace("errors: 0", "errors: 1")));
@@ -108,11 +108,11 @@ fn spin_is_read() {
     let trail = "          step 1: b, A\n  <<<<<START OF CYCLE>>>>>\n          step 0: a, A\nspin: trail ends after 9 \
                  steps\n";
     let expected = Counterexample { steps: vec![Idx::new(1), Idx::new(0)], loop_start: Some(1) };
-    assert_eq!(run(trail), CheckResult::Violated(Some(expected)));
+    assert_eq!(run(trail), BackendResult::Violated(Some(expected)));
     let ends = "step 1: b\n<<<<<START OF CYCLE>>>>>\nspin: trail ends after 9 steps";
     assert_eq!(
         run(ends),
-        CheckResult::Violated(Some(Counterexample { steps: vec![Idx::new(1)], loop_start: None }))
+        BackendResult::Violated(Some(Counterexample { steps: vec![Idx::new(1)], loop_start: None }))
     );
     assert!(has_failed(&run("step 1: b")) && has_failed(&run("step one: b\nspin: trail ends after 1 steps")));
 }
@@ -136,11 +136,11 @@ fn only_a_clean_exit_proves() {
     let proofs = proofs();
     assert_eq!(proofs.len(), ALL.len());
     for (name, outputs) in proofs {
-        assert_eq!(result(name, "never", &outputs), CheckResult::Proved, "{name}");
+        assert_eq!(result(name, "never", &outputs), BackendResult::Proved, "{name}");
         let (last, before) = outputs.split_last().unwrap();
         let rejected = |changed: Output| {
             let found = result(name, "never", &[before, std::slice::from_ref(&changed)].concat());
-            assert!(matches!(found, CheckResult::Unknown(_)), "{name}: {changed:?}: {found:?}");
+            assert!(matches!(found, BackendResult::Unknown(_)), "{name}: {changed:?}: {found:?}");
         };
         rejected(Output { code: None, signal: Some(11), ..last.clone() });
         for code in [0, 1, 2, 7, 10, 101, 134, 139, 255] {
@@ -164,7 +164,7 @@ fn nothing_is_written_once_the_budget_has_ended() {
     with("comes", Schedule::Any, |program| {
         for backend in ALL {
             let next = backend.next(program, &[], &budget);
-            let expected = Next::CheckResult(CheckResult::Unknown(Unknown::Stopped(Stop::Memory)));
+            let expected = Next::Done(BackendResult::Unknown(Unknown::Stopped(Stop::Memory)));
             assert_eq!(next, expected, "{backend:?}");
         }
     });
@@ -173,7 +173,7 @@ fn nothing_is_written_once_the_budget_has_ended() {
 #[test]
 fn failures_report_the_exit_status() {
     let words = |output: Output| match output.failure("it failed") {
-        CheckResult::Unknown(Unknown::Failed(words)) => words,
+        BackendResult::Unknown(Unknown::Failed(words)) => words,
         other => panic!("{other:?}"),
     };
     assert_eq!(words(output(7, "no license")), "it failed: exit code 7: no license");
@@ -186,7 +186,7 @@ fn fairness_is_rejected_by_spin_where_it_matters() {
     let spin = named("spin").unwrap();
     let rejects = |check, schedule| {
         let begin = |program: &Program<'_>| spin.next(program, &[], &Budget::unlimited());
-        matches!(with(check, schedule, begin), Next::CheckResult(CheckResult::Unknown(Unknown::Rejected(_))))
+        matches!(with(check, schedule, begin), Next::Done(BackendResult::Unknown(Unknown::Rejected(_))))
     };
     assert!(rejects("comes", Schedule::WeaklyFair) && rejects("comes", Schedule::StronglyFair));
     assert!(!rejects("never", Schedule::WeaklyFair) && !rejects("comes", Schedule::RoundRobin));
@@ -195,12 +195,12 @@ fn fairness_is_rejected_by_spin_where_it_matters() {
 #[test]
 fn nusmv_is_read() {
     let of = |text: &str| result("nusmv", "comes", &[output(0, text)]);
-    assert_eq!(of("-- specification  F did = 1  is true\n"), CheckResult::Proved);
+    assert_eq!(of("-- specification  F did = 1  is true\n"), BackendResult::Proved);
     let printed = "-- specification  F did = 1  is false\n-- Loop starts here\n-> State: 1.1 <-\n  did = 0\n-> Input: 1.2 \
                 <-\n  step = t1\n-> State: 1.2 <-\n";
     let found = of(printed);
     assert!(
-        matches!(&found, CheckResult::Violated(Some(run)) if run.steps == [Idx::new(1)] && run.loop_start == Some(0))
+        matches!(&found, BackendResult::Violated(Some(run)) if run.steps == [Idx::new(1)] && run.loop_start == Some(0))
     );
     assert!(has_failed(&of(&printed.replace("t1", "t99"))));
     assert!(has_failed(&of("")) && has_failed(&of("-- specification  F did = 1  is false\n")));
@@ -211,8 +211,8 @@ fn nusmv_is_read() {
 fn verifiers_of_c_are_read() {
     let yes = output(0, "VERIFICATION SUCCESSFUL\n");
     let no = output(10, "State 5\n  choice=1u (00000000)\nVERIFICATION FAILED\n");
-    assert_eq!(result("cbmc", "never", &[yes.clone(), yes.clone()]), CheckResult::Proved);
-    let violated = |steps: Vec<_>| CheckResult::Violated(Some(Counterexample { steps, loop_start: None }));
+    assert_eq!(result("cbmc", "never", &[yes.clone(), yes.clone()]), BackendResult::Proved);
+    let violated = |steps: Vec<_>| BackendResult::Violated(Some(Counterexample { steps, loop_start: None }));
     assert_eq!(result("cbmc", "never", &[yes.clone(), no.clone(), no.clone()]), violated(vec![Idx::new(1)]));
     assert!(has_failed(&result("cbmc", "never", &[output(0, "VERIFICATION FAILED\n")])));
     assert!(has_failed(&result("cbmc", "never", &[output(6, "VERIFICATION SUCCESSFUL\n")])));

@@ -70,10 +70,10 @@ impl Job {
         match text {
             Ok(text) => self.files.insert(0, (name.to_owned(), text)),
             Err(NotWritable::Stopped(stop)) => {
-                return Next::CheckResult(CheckResult::Unknown(Unknown::Stopped(stop)));
+                return Next::Done(BackendResult::Unknown(Unknown::Stopped(stop)));
             }
             Err(reason) => {
-                return Next::CheckResult(CheckResult::Unknown(Unknown::Rejected(reason.to_string())));
+                return Next::Done(BackendResult::Unknown(Unknown::Rejected(reason.to_string())));
             }
         }
         Next::Run(self)
@@ -135,11 +135,11 @@ impl Output {
     }
 
     /// Returns a failure with the description `what`, the exit status and the last lines of output.
-    pub fn failure(&self, what: &str) -> CheckResult {
+    pub fn failure(&self, what: &str) -> BackendResult {
         let end = self.end();
         let words = self.last_lines();
         let words = if words.is_empty() { "no output".to_owned() } else { words };
-        CheckResult::Unknown(Unknown::Failed(format!("{what}: {end}: {words}")))
+        BackendResult::Unknown(Unknown::Failed(format!("{what}: {end}: {words}")))
     }
 }
 
@@ -154,12 +154,12 @@ pub enum Next {
     /// Run this job, append its output, and call again.
     Run(Job),
     /// The check is finished.
-    CheckResult(CheckResult),
+    Done(BackendResult),
 }
 
 /// A back end's result for the property of a program.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum CheckResult {
+pub enum BackendResult {
     /// The back end reports that the property holds.
     Proved,
     /// The back end reports a violation. The counterexample, if the tool prints one, must still be replayed.

@@ -8,7 +8,7 @@
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
-use super::dialogue::{CheckResult, Next, Output, Unknown};
+use super::dialogue::{BackendResult, Next, Output, Unknown};
 use crate::program::Program;
 use crate::replay::{Counterexample, replay};
 use crate::triple::TripleId;
@@ -33,9 +33,9 @@ pub(super) fn next(
     if let Some(last) = done.last() {
         match (is_safe(last), was_base) {
             (Some(true), true) | (Some(false), false) => {}
-            (Some(true), false) => return Next::CheckResult(CheckResult::Proved),
-            (Some(false), true) => return Next::CheckResult(CheckResult::Violated(trace(last))),
-            (None, _) => return Next::CheckResult(last.failure(&format!("{title} gives no verdict"))),
+            (Some(true), false) => return Next::Done(BackendResult::Proved),
+            (Some(false), true) => return Next::Done(BackendResult::Violated(trace(last))),
+            (None, _) => return Next::Done(last.failure(&format!("{title} gives no verdict"))),
         }
     }
     match STEPS.get(done.len() / 2) {
@@ -45,7 +45,7 @@ pub(super) fn next(
             let most = STEPS[STEPS.len() - 1];
             let reason =
                 format!("no error within {most} steps, and k-induction up to that bound found no proof");
-            Next::CheckResult(CheckResult::Unknown(Unknown::Inconclusive(reason)))
+            Next::Done(BackendResult::Unknown(Unknown::Inconclusive(reason)))
         }
     }
 }

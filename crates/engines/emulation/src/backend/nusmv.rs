@@ -3,7 +3,7 @@
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
-use super::dialogue::{About, Backend, CheckResult, Command, Job, Next, Output, Tool};
+use super::dialogue::{About, Backend, BackendResult, Command, Job, Next, Output, Tool};
 use crate::program::Program;
 use crate::query::Demand;
 use crate::replay::Counterexample;
@@ -41,20 +41,20 @@ impl Backend for NuSmv {
             let job = Job { files, ..Job::new(Command::Tool(0), &format!("-source {COMMANDS}")) };
             return job.with_program(FILE, smv(program, budget));
         };
-        Next::CheckResult(result(program.structure, output))
+        Next::Done(result(program.structure, output))
     }
 }
 
-fn result(structure: &Structure, output: &Output) -> CheckResult {
+fn result(structure: &Structure, output: &Output) -> BackendResult {
     let is_verdict = |line: &&str| {
         (line.starts_with("-- invariant ") || line.starts_with("-- specification "))
             && (line.ends_with(" is true") || line.ends_with(" is false"))
     };
     let verdicts: Vec<&str> = output.whole_lines().filter(is_verdict).collect();
     match verdicts.as_slice() {
-        [verdict] if output.code == Some(0) && verdict.ends_with(" is true") => CheckResult::Proved,
+        [verdict] if output.code == Some(0) && verdict.ends_with(" is true") => BackendResult::Proved,
         [_] if output.code == Some(0) => match run(structure, &output.stdout) {
-            Some(run) => CheckResult::Violated(Some(run)),
+            Some(run) => BackendResult::Violated(Some(run)),
             None => output.failure("cannot parse the counterexample"),
         },
         _ => output.failure("no verdict"),

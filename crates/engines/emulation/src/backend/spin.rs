@@ -8,7 +8,7 @@
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
-use super::dialogue::{About, Backend, CheckResult, Command, Job, Next, Output, Tool, Unknown};
+use super::dialogue::{About, Backend, BackendResult, Command, Job, Next, Output, Tool, Unknown};
 use crate::program::Program;
 use crate::query::Demand;
 use crate::replay::Counterexample;
@@ -44,7 +44,7 @@ impl Backend for Spin {
                 return job.with_program(FILE, promela(program, budget));
             };
             if written.code != Some(0) {
-                return Next::CheckResult(written.failure("Spin rejects the program"));
+                return Next::Done(written.failure("Spin rejects the program"));
             }
             let vector = vector_bytes(program.structure).div_ceil(64) * 64;
             let kind = if is_live { "" } else { "-DSAFETY -DBFS " };
@@ -52,25 +52,25 @@ impl Backend for Spin {
             return Next::Run(Job { makes: Some(VERIFIER), ..Job::new(Command::Tool(1), &line) });
         };
         if written.code != Some(0) || compiled.code != Some(0) {
-            return Next::CheckResult(compiled.failure("the verifier does not compile"));
+            return Next::Done(compiled.failure("the verifier does not compile"));
         }
         // The remaining outputs are the searches, followed by the trail.
         for (position, output) in searches.iter().enumerate() {
             match read(output) {
-                Search::Clean if is_live || position == 0 => return Next::CheckResult(CheckResult::Proved),
+                Search::Clean if is_live || position == 0 => return Next::Done(BackendResult::Proved),
                 Search::Violated => {
                     return match searches.get(position + 1) {
                         None => Next::Run(Job::new(Command::Tool(0), &format!("-t {FILE}"))),
-                        Some(trail) => Next::CheckResult(run(trail)),
+                        Some(trail) => Next::Done(run(trail)),
                     };
                 }
                 Search::TooDeep if position + 1 < DEPTHS.len() => {}
                 Search::TooDeep => {
                     let reason = format!("some runs are longer than {} steps", DEPTHS[DEPTHS.len() - 1]);
-                    return Next::CheckResult(CheckResult::Unknown(Unknown::Inconclusive(reason)));
+                    return Next::Done(BackendResult::Unknown(Unknown::Inconclusive(reason)));
                 }
                 Search::Clean | Search::Failed => {
-                    return Next::CheckResult(output.failure("the search failed"));
+                    return Next::Done(output.failure("the search failed"));
                 }
             }
         }
@@ -106,7 +106,7 @@ fn read(output: &Output) -> Search {
 }
 
 /// Parses the counterexample that Spin prints from a trail.
-fn run(trail: &Output) -> CheckResult {
+fn run(trail: &Output) -> BackendResult {
     let mut run = Counterexample::default();
     let mut has_ended = false;
     for line in trail.stdout.lines().map(str::trim) {
@@ -123,5 +123,5 @@ fn run(trail: &Output) -> CheckResult {
     if !has_ended {
         return trail.failure("cannot parse the counterexample");
     }
-    CheckResult::Violated(Some(run.without_empty_loop()))
+    BackendResult::Violated(Some(run.without_empty_loop()))
 }

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use paramcheck_reference::LabelId;
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::dialogue::{About, Backend, CheckResult, Command, Job, Next, Output, Tool, Unknown};
+use super::dialogue::{About, Backend, BackendResult, Command, Job, Next, Output, Tool, Unknown};
 use crate::evolution::{Evolution, State};
 use crate::program::Program;
 use crate::replay::{Counterexample, Mismatch, replay};
@@ -56,16 +56,16 @@ impl Backend for Z3 {
             return attempt(0)
                 .with_program(FILE, chc(program, Options { encoding, with_proof: true }, budget));
         };
-        Next::CheckResult(match output.whole_lines().next().map(str::trim) {
-            Some("sat") if is_clean_sat(output) => CheckResult::Proved,
+        Next::Done(match output.whole_lines().next().map(str::trim) {
+            Some("sat") if is_clean_sat(output) => BackendResult::Proved,
             Some("unsat") => match counterexample(program, &output.stdout, &budget.for_evidence()) {
-                Ok(run) => CheckResult::Violated(run),
-                Err(stop) => CheckResult::Unknown(Unknown::Stopped(stop)),
+                Ok(run) => BackendResult::Violated(run),
+                Err(stop) => BackendResult::Unknown(Unknown::Stopped(stop)),
             },
             Some("unknown" | "timeout") if done.len() < ATTEMPTS => {
                 return Next::Run(attempt(done.len()));
             }
-            Some("unknown") => CheckResult::Unknown(Unknown::Inconclusive("Spacer gives up".to_owned())),
+            Some("unknown") => BackendResult::Unknown(Unknown::Inconclusive("Spacer gives up".to_owned())),
             _ => output.failure("Z3 gives no verdict"),
         })
     }

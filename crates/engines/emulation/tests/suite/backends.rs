@@ -1,7 +1,7 @@
 //! Handwritten triple structures with variables, guards and assignments.
 
 use paramcheck_emulation::Structure;
-use paramcheck_emulation::backend::{Backend, CheckResult, Next, Unknown, nusmv, spin, z3};
+use paramcheck_emulation::backend::{Backend, BackendResult, Next, Unknown, nusmv, spin, z3};
 use paramcheck_emulation::expression::{Assignment, Expression, Operator, Reference, Variable, VariableId};
 use paramcheck_emulation::query::{Condition, Demand, Query};
 use paramcheck_emulation::triple::{
@@ -228,7 +228,7 @@ fn possible_overflow_is_rejected() {
             schedule: Schedule::Any,
         };
         let first = backend.next(&program, &[], &Budget::unlimited());
-        let Next::CheckResult(CheckResult::Unknown(Unknown::Rejected(reason))) = first else {
+        let Next::Done(BackendResult::Unknown(Unknown::Rejected(reason))) = first else {
             panic!("{first:?}")
         };
         assert!(reason.contains("32 bits"), "{name}: {reason}");

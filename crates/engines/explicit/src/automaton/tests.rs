@@ -11,7 +11,7 @@ use super::{Automaton, Rejected, tableau};
 use crate::automaton::normal::Arena;
 use crate::labeled::{Labeled, Step, Strength};
 use crate::ltl::ltl;
-use crate::result::{CheckResult, Limits};
+use crate::result::{Limits, SearchResult};
 use crate::system::{Action, Expanded, Halt, Hints, TransitionSystem};
 use crate::tests::formulas as random;
 use crate::tests::tiny::successors;
@@ -160,8 +160,12 @@ fn a_word_is_read_if_and_only_if_it_satisfies_the_formula() {
         let word = paramcheck_temporal::evaluate::Word { letters: letters.clone(), back, is_step };
         let system = Word { letters, back, atoms: vec![Kind::State; atoms] };
         let report = ltl(&system, &formula, &Limits::new(&Budget::unlimited()));
-        assert_eq!(report.result == CheckResult::Holds, word.satisfies(&formula), "seed {seed}: {formula:?}");
-        read += usize::from(report.result == CheckResult::Holds);
+        assert_eq!(
+            report.result == SearchResult::Holds,
+            word.satisfies(&formula),
+            "seed {seed}: {formula:?}"
+        );
+        read += usize::from(report.result == SearchResult::Holds);
         count += 1;
     }
     assert!(read * 4 > count && read * 4 < count * 3, "{read} of {count}");

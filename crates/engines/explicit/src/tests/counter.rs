@@ -9,7 +9,7 @@ use paramcheck_text::limits::{Budget, Stop};
 use super::tiny::successors;
 use crate::labeled::{AtomKind, Labeled, Step, Strength};
 use crate::ltl::ltl;
-use crate::result::{CheckResult, Incomplete, Limits, Run};
+use crate::result::{Incomplete, Limits, Run, SearchResult};
 use crate::system::{Action, Expanded, Halt, Hints, TransitionSystem};
 
 /// Unit `u` leads from `n` to `n + 1 + u`, below `size` or modulo it. Atom 0 holds in `size - 1`; atom 1 in the steps of
@@ -88,12 +88,12 @@ fn p(atom: u32) -> Formula<Atom> {
     Formula::Atom(Atom(atom))
 }
 
-fn result(system: Counter, formula: &Formula<Atom>) -> CheckResult {
+fn result(system: Counter, formula: &Formula<Atom>) -> SearchResult {
     ltl(&system, formula, &Limits::new(&Budget::unlimited())).result
 }
 
 fn violation(system: Counter, formula: &Formula<Atom>) -> Run {
-    let CheckResult::Violated(run) = result(system, formula) else { panic!("{formula:?} is not violated") };
+    let SearchResult::Violated(run) = result(system, formula) else { panic!("{formula:?} is not violated") };
     run
 }
 
@@ -123,7 +123,7 @@ fn units_may_exceed_a_word() {
     let acts = p(1).finally().globally();
     for strength in [Strength::Weak, Strength::Strong] {
         let many = Counter { units: 70, size: 71, strength, ..RING };
-        assert_eq!(result(many, &acts), CheckResult::Holds);
+        assert_eq!(result(many, &acts), SearchResult::Holds);
         assert!((70..100).contains(&violation(many, &acts.clone().negated()).positions.len()));
     }
 }
@@ -134,7 +134,7 @@ fn assumptions_do_not_grow_the_automaton() {
     let often = |unit: u32| p(3 + unit).finally().globally();
     let chain = |from| (from..40).map(|unit| implies(often(unit + 1), often(unit))).chain([often(40)]);
     let system = Counter { units: 41, ..RING };
-    assert_eq!(result(system, &implies(Formula::And(chain(0).collect()), often(0))), CheckResult::Holds);
+    assert_eq!(result(system, &implies(Formula::And(chain(0).collect()), often(0))), SearchResult::Holds);
     assert!(violation(system, &implies(Formula::And(chain(1).collect()), often(0))).positions.len() >= 40);
 }
 
@@ -142,7 +142,7 @@ fn assumptions_do_not_grow_the_automaton() {
 fn deep_systems_need_no_stack() {
     let deep = Counter { size: 50_001, units: 1, strength: Strength::Strong, ..LINE };
     let check = move || {
-        assert_eq!(result(deep, &p(0).finally().globally()), CheckResult::Holds);
+        assert_eq!(result(deep, &p(0).finally().globally()), SearchResult::Holds);
         assert_eq!(violation(deep, &p(0).negated().globally()).positions.len(), 50_001);
         let run = violation(deep, &p(0).globally().finally().negated());
         assert_eq!((run.positions.len(), run.end), (50_001, End::Stops));
@@ -158,10 +158,10 @@ fn limits_give_no_verdict() {
         let all = Limits::new(&budget);
         let short = budget.with_work(20);
         for (limits, expected) in [
-            (Limits { max_states: 1000, ..all }, CheckResult::Unknown(Incomplete::States)),
-            (Limits { memory: Some(1 << 20), ..all }, CheckResult::Unknown(Stop::Memory.into())),
-            (Limits::new(&short), CheckResult::Unknown(Stop::Work.into())),
-            (all, CheckResult::Holds),
+            (Limits { max_states: 1000, ..all }, SearchResult::Unknown(Incomplete::States)),
+            (Limits { memory: Some(1 << 20), ..all }, SearchResult::Unknown(Stop::Memory.into())),
+            (Limits::new(&short), SearchResult::Unknown(Stop::Work.into())),
+            (all, SearchResult::Holds),
         ] {
             assert_eq!(ltl(&large, &formula, &limits).result, expected, "{formula:?}");
         }

@@ -18,7 +18,7 @@ use super::formulas::{ATOMS, formula, seeds};
 use super::tiny::Tiny;
 use crate::labeled::Strength;
 use crate::ltl::ltl;
-use crate::result::{CheckResult, Limits};
+use crate::result::{Limits, SearchResult};
 
 /// The number of formulas per system.
 const FORMULAS: usize = 8;
@@ -128,7 +128,7 @@ fn engine_and_nusmv_agree() {
         assert_eq!(results.len(), FORMULAS, "seed {seed}: {report}{text}");
         for (formula, expected) in formulas.iter().zip(results) {
             let result = ltl(&system, formula, &Limits::new(&Budget::unlimited())).result;
-            assert_eq!(result == CheckResult::Holds, expected, "seed {seed}: {}\n{text}", spelled(formula));
+            assert_eq!(result == SearchResult::Holds, expected, "seed {seed}: {}\n{text}", spelled(formula));
             violated += usize::from(!expected);
             count += 1;
         }

@@ -17,7 +17,7 @@ use crate::labeled::Strength::{self, Strong, Unfair, Weak};
 use crate::ltl::ltl;
 use crate::monitor::Avoids;
 use crate::product::Product;
-use crate::result::{CheckResult, Incomplete, Limits, Order};
+use crate::result::{Incomplete, Limits, Order, SearchResult};
 use crate::stored::Stored;
 
 /// The verdict of the textbook checker.
@@ -71,9 +71,9 @@ fn agree(strengths: &[Strength], formula: fn(&mut Random) -> Formula<Atom>) {
             let limits = Limits { order, ..Limits::new(&budget) };
             let report = ltl(&system, &formula, &limits);
             let is_right = match &report.result {
-                CheckResult::Holds => expected,
-                CheckResult::Violated(run) => !expected && system.is_counterexample(run, &formula),
-                CheckResult::Fault(_) | CheckResult::Unknown(_) => false,
+                SearchResult::Holds => expected,
+                SearchResult::Violated(run) => !expected && system.is_counterexample(run, &formula),
+                SearchResult::Fault(_) | SearchResult::Unknown(_) => false,
             };
             assert!(is_right, "seed {seed}: {formula:?}: {report:?}\n{system:?}");
             assert_eq!(ltl(&stored, &formula, &limits), report, "seed {seed}");
@@ -128,19 +128,19 @@ fn faults_and_limits_give_no_false_verdict() {
             ..Limits::new(&budget)
         };
         match ltl(&system, &formula, &limits).result {
-            CheckResult::Holds => assert!(holds(&whole, &formula), "seed {seed}"),
-            CheckResult::Violated(run) => {
+            SearchResult::Holds => assert!(holds(&whole, &formula), "seed {seed}"),
+            SearchResult::Violated(run) => {
                 assert!(system.is_counterexample(&run, &formula), "seed {seed}: {formula:?}: {run:?}");
                 counts[0] += 1;
             }
-            CheckResult::Fault(fault) => {
+            SearchResult::Fault(fault) => {
                 let (last, _) = *system.follow(&fault.run).last().unwrap();
                 assert_eq!(system.steps[last][fault.action.unwrap() as usize].target, None, "seed {seed}");
                 counts[1] += 1;
             }
             // A few random formulas have an automaton that is too large.
-            CheckResult::Unknown(Incomplete::Formula) => {}
-            CheckResult::Unknown(reason) => {
+            SearchResult::Unknown(Incomplete::Formula) => {}
+            SearchResult::Unknown(reason) => {
                 assert!(reason == Incomplete::States && limits.max_states <= 5, "seed {seed}: {reason}");
                 counts[2] += 1;
             }
@@ -180,12 +180,12 @@ fn closed_sets_are_found_by_a_shortest_run() {
                 &Limits { order, ..Limits::new(&budget) },
             );
             match found.report.result {
-                CheckResult::Violated(run) => {
+                SearchResult::Violated(run) => {
                     let positions = system.follow(&run);
                     assert!(is_hopeless(&positions.last().unwrap().0), "seed {seed}");
                     assert_eq!(Some(positions.len() - 1), distance, "seed {seed}");
                 }
-                other => assert_eq!((other, distance), (CheckResult::Holds, None), "seed {seed}"),
+                other => assert_eq!((other, distance), (SearchResult::Holds, None), "seed {seed}"),
             }
         }
     }

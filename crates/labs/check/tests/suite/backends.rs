@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use paramcheck_dispatch::Status;
-use paramcheck_emulation::backend::{Backend, CheckResult, Unknown, cbmc, esbmc, nusmv, spin, z3};
+use paramcheck_emulation::backend::{Backend, BackendResult, Unknown, cbmc, esbmc, nusmv, spin, z3};
 use paramcheck_emulation::program::Program;
 use paramcheck_interface::{Options, Reason};
 use paramcheck_labs_check::verdict::verifiers::{Replies, Translation};
@@ -42,9 +42,9 @@ impl Tool {
         }
     }
 
-    fn result(&self, program: &Program<'_>) -> CheckResult {
+    fn result(&self, program: &Program<'_>) -> BackendResult {
         if program.structure.variables.iter().any(|one| one.greatest.abs_diff(one.least) > self.max_range) {
-            return CheckResult::Unknown(Unknown::Rejected("a range is too wide".to_owned()));
+            return BackendResult::Unknown(Unknown::Rejected("a range is too wide".to_owned()));
         }
         said_within(self.backend, program, self.limits).0
     }

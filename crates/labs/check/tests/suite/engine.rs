@@ -8,7 +8,7 @@ use paramcheck_labs_engine::reduce::symmetry::is_symmetric;
 use paramcheck_labs_engine::simulate::End;
 use paramcheck_labs_model::model::{Expr, Modality, Property, System};
 use paramcheck_labs_model::number::Width;
-use paramcheck_labs_model::semantics::check::{CheckResult, decide};
+use paramcheck_labs_model::semantics::check::{ReferenceResult, decide};
 use paramcheck_labs_model::semantics::explore::{NoSpace, Space, explore, holds_in};
 use paramcheck_labs_model::semantics::step::{Fairness, Rules, Schedule, Semantics, State, Stepper};
 use paramcheck_labs_model::{Parameters, load};
@@ -105,8 +105,8 @@ fn engine_and_rules_agree_on_random_systems() {
                 let outcome = outcome.unwrap_or_else(|error| panic!("{what}: {error}"));
                 symmetric += u64::from(reductions.symmetry && is_symmetric(&system, property, &rules));
                 match (&expected, &outcome) {
-                    (Ok(CheckResult::Holds), Outcome::Holds(_)) => held += 1,
-                    (Ok(CheckResult::Violated(state)), Outcome::Violated(evidence)) => {
+                    (Ok(ReferenceResult::Holds), Outcome::Holds(_)) => held += 1,
+                    (Ok(ReferenceResult::Violated(state)), Outcome::Violated(evidence)) => {
                         if property.modality == Modality::Always {
                             assert_eq!(evidence.len(), space.depth(*state), "{what}: shortest");
                         }
@@ -123,8 +123,8 @@ fn engine_and_rules_agree_on_random_systems() {
                     (Err(_), Outcome::Violated(_) | Outcome::Fault(..)) => {}
                     (Err(_), Outcome::Holds(_)) if !sees_all(property) => {}
                     (_, Outcome::Fault(..)) if space.fault.is_some() => {}
-                    (Ok(CheckResult::Holds), Outcome::Violated(_)) if space.fault.is_some() => {}
-                    (Ok(CheckResult::Violated(_)), Outcome::Holds(_)) if space.fault.is_some() => {
+                    (Ok(ReferenceResult::Holds), Outcome::Violated(_)) if space.fault.is_some() => {}
+                    (Ok(ReferenceResult::Violated(_)), Outcome::Holds(_)) if space.fault.is_some() => {
                         panic!("{what}: it holds")
                     }
                     _ => panic!("{what}: {expected:?}, {outcome:?}"),

@@ -6,7 +6,7 @@ use paramcheck_explicit::fair::fair_cycle;
 use paramcheck_explicit::ltl::ltl;
 use paramcheck_explicit::monitor::{Avoids, Monitor};
 use paramcheck_explicit::product::Product;
-use paramcheck_explicit::result::{CheckResult, Fault, Incomplete, Limits, Report, Run};
+use paramcheck_explicit::result::{Fault, Incomplete, Limits, Report, Run, SearchResult};
 use paramcheck_explicit::safety::bad_prefix;
 use paramcheck_explicit::system::{Goal, Packed, State, TransitionSystem};
 use paramcheck_labs_model::model::Modality;
@@ -51,8 +51,8 @@ pub(super) fn search(
             let report = bad_prefix(&Product::new(&*space, &monitor), limits);
             // A state counts once for each length of the runs that reach it.
             let mut report = Report { states: report.pairs, ..report };
-            if report.result == CheckResult::Holds && report.depth >= Some(Deadline::MAX_STEPS) {
-                report.result = CheckResult::Unknown(Incomplete::States);
+            if report.result == SearchResult::Holds && report.depth >= Some(Deadline::MAX_STEPS) {
+                report.result = SearchResult::Unknown(Incomplete::States);
             }
             report
         }
@@ -69,8 +69,8 @@ fn scopes(space: &mut Space<'_>, scope: Scope<'_>, limits: &Limits<'_>) -> Repor
         }
         let mut report = bad_prefix(&Product::new(&*space, &scope), limits);
         // Seeing all states within the bound does not rule out a cycle. If there may be one, the bound matters.
-        let is_exhaustive = report.result == CheckResult::Holds && report.depth < limits.depth;
-        if is_exhaustive && scope.is_liveness() && starvation(space, scope, limits) != CheckResult::Holds {
+        let is_exhaustive = report.result == SearchResult::Holds && report.depth < limits.depth;
+        if is_exhaustive && scope.is_liveness() && starvation(space, scope, limits) != SearchResult::Holds {
             report.depth = limits.depth;
         }
         return report;
@@ -78,15 +78,15 @@ fn scopes(space: &mut Space<'_>, scope: Scope<'_>, limits: &Limits<'_>) -> Repor
     space.observe(FAULTY);
     let report = bad_prefix(&Product::new(&*space, &scope), &Limits { prefers_faults: true, ..*limits });
     let result = match report.result {
-        CheckResult::Violated(run) => refuted(space, run),
-        CheckResult::Holds if scope.is_liveness() => starvation(space, scope, limits),
+        SearchResult::Violated(run) => refuted(space, run),
+        SearchResult::Holds if scope.is_liveness() => starvation(space, scope, limits),
         result => result,
     };
     Report { result, ..report }
 }
 
 /// Searches for a fair run that stays in an unsatisfied scope forever, once all states are known to fit the limit.
-fn starvation(space: &Space<'_>, scope: Scope<'_>, limits: &Limits<'_>) -> CheckResult {
+fn starvation(space: &Space<'_>, scope: Scope<'_>, limits: &Limits<'_>) -> SearchResult {
     let monitor = Starves(scope);
     // Each state may be paired with any state of the monitor.
     let max_states = limits.max_states.saturating_mul(monitor.states() as usize);
@@ -100,7 +100,7 @@ fn of_condition(space: &mut Space<'_>, atoms: &Atoms, modality: &Modality, limit
     let mut open = Vec::new();
     for state in space.initial() {
         let result = match space.machine.check_if_large(limits.budget).map(|()| condition(space, &state)) {
-            Err(stop) => CheckResult::Unknown(stop.into()),
+            Err(stop) => SearchResult::Unknown(stop.into()),
             Ok(Ok(true)) if until.is_some() => continue,
             Ok(Ok(holds)) if holds || *modality != Modality::Always => {
                 open.extend_from_slice(state.words());
@@ -128,18 +128,18 @@ fn invariant(space: &Space<'_>, atoms: &Atoms, limits: &Limits<'_>) -> Report {
     let mut reached = breadth_first(space, &[goal.weighing(atoms.size() / PARTS_PER_WEIGHT)], limits);
     let result = match (reached.goals[0].run.take(), reached.fault.take(), reached.incomplete) {
         (Some(run), ..) => refuted(space, run),
-        (None, Some(fault), _) => CheckResult::Fault(fault),
-        (None, None, Some(incomplete)) => CheckResult::Unknown(incomplete),
-        (None, None, None) => CheckResult::Holds,
+        (None, Some(fault), _) => SearchResult::Fault(fault),
+        (None, None, Some(incomplete)) => SearchResult::Unknown(incomplete),
+        (None, None, None) => SearchResult::Holds,
     };
     Report { result, states: reached.states, pairs: reached.states, depth: Some(reached.depth) }
 }
 
 /// The verdict for a run whose last state violates the property, unless a condition there causes a runtime error.
-fn refuted(space: &Space<'_>, run: Run) -> CheckResult {
+fn refuted(space: &Space<'_>, run: Run) -> SearchResult {
     match condition(space, &run.positions[run.positions.len() - 1].0) {
-        Err(fault) => CheckResult::Fault(Fault { id: id_of(fault), run, action: None }),
-        Ok(_) => CheckResult::Violated(run),
+        Err(fault) => SearchResult::Fault(Fault { id: id_of(fault), run, action: None }),
+        Ok(_) => SearchResult::Violated(run),
     }
 }
 

@@ -24,7 +24,7 @@ const MAX_WORK: u64 = 1 << 13;
 
 /// The result of checking a property.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum CheckResult {
+pub enum ReferenceResult {
     /// The property holds.
     Holds,
     /// The property is violated. The index refers to a witness state: the violating state, the end of a run,
@@ -44,7 +44,7 @@ pub fn decide(
     space: &Space,
     property: &Property,
     rules: &Rules,
-) -> Result<CheckResult, Halt> {
+) -> Result<ReferenceResult, Halt> {
     let holds = truths(system, space, &property.formula, rules)?;
     let runs = Runs { system, space, rules };
     let violated = match &property.modality {
@@ -72,7 +72,7 @@ pub fn decide(
             return Ok(Scopes { is_open: *is_open, within, opens, closes, holds, first }.decide(&runs));
         }
     };
-    Ok(violated.map_or(CheckResult::Holds, CheckResult::Violated))
+    Ok(violated.map_or(ReferenceResult::Holds, ReferenceResult::Violated))
 }
 
 fn truths(system: &System, space: &Space, formula: &Expr, rules: &Rules) -> Result<Vec<bool>, Halt> {
@@ -120,7 +120,7 @@ impl Runs<'_> {
         state_of: impl Fn(usize) -> usize,
         holds: impl Fn(usize) -> bool,
         operators: fn(Formula<Atom>) -> Formula<Atom>,
-    ) -> CheckResult {
+    ) -> ReferenceResult {
         let letters = (0..graph.states.len()).map(|node| letter([holds(node)].into_iter())).collect();
         let kripke = self.kripke(graph, &state_of, Alphabet::new(&[Kind::State]), letters);
         check_ltl(&kripke, &operators(Formula::Atom(Atom(0))), state_of, &Budget::unlimited())
@@ -132,10 +132,10 @@ fn check_ltl(
     formula: &Formula<Atom>,
     state_of: impl Fn(usize) -> usize,
     budget: &Budget,
-) -> CheckResult {
-    let Ok(report) = lasso(kripke, formula, budget) else { return CheckResult::TooLarge };
-    let Some(run) = report.counterexample else { return CheckResult::Holds };
-    CheckResult::Violated(state_of(run.positions[run.positions.len() - 1].0))
+) -> ReferenceResult {
+    let Ok(report) = lasso(kripke, formula, budget) else { return ReferenceResult::TooLarge };
+    let Some(run) = report.counterexample else { return ReferenceResult::Holds };
+    ReferenceResult::Violated(state_of(run.positions[run.positions.len() - 1].0))
 }
 
 /// The state of the monitor for a scope property.
@@ -185,7 +185,7 @@ impl Scopes<'_> {
         if is_lost && self.is_open { None } else { Some(after) }
     }
 
-    fn decide(&self, runs: &Runs<'_>) -> CheckResult {
+    fn decide(&self, runs: &Runs<'_>) -> ReferenceResult {
         let enter = |before, state| (state, self.next(before, state));
         let initial = (0..runs.space.initial).map(|state| enter(Monitor::Outside, state));
         let product = Graph::of(initial, |&(state, monitor)| {
@@ -193,10 +193,10 @@ impl Scopes<'_> {
             steps.filter_map(move |(label, target)| Some((label.clone(), enter(monitor?, *target))))
         });
         if let Some((state, _)) = product.states.iter().find(|(_, monitor)| monitor.is_none()) {
-            return CheckResult::Violated(*state);
+            return ReferenceResult::Violated(*state);
         }
         if !self.is_open || !matches!(self.within, Within::ThereIs) {
-            return CheckResult::Holds;
+            return ReferenceResult::Holds;
         }
         // No run may stay in a scope forever without reaching a witness for `thereIs`.
         let is_satisfied = |node: usize| product.states[node].1 != Some(Monitor::Unsatisfied);

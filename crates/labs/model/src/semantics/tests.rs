@@ -1,6 +1,6 @@
 use paramcheck_text::limits::Budget;
 
-use super::check::{CheckResult, decide};
+use super::check::{ReferenceResult, decide};
 use super::explore::{Space, explore};
 use super::run::{Ending, NoRun, Run, replay};
 use super::step::{Rules, Schedule};
@@ -37,7 +37,7 @@ fn runs_are_replayed_and_forged_ones_are_not() {
     let rules = Rules::default();
     let space = space(&system, rules);
     let result = decide(&system, &space, &system.properties[0], &rules).expect("the formula evaluates");
-    let CheckResult::Violated(state) = result else { panic!("the property is violated") };
+    let ReferenceResult::Violated(state) = result else { panic!("the property is violated") };
     let run = run_to(&space, state);
     let states = replay(&system, rules, &run, &Ending::Open).expect("the run replays");
     assert_eq!(states.last(), Some(&space.states[state]));
@@ -90,9 +90,9 @@ fn conditions_are_evaluated_from_left_to_right() {
         let space = space(&system, Rules::default());
         match (&space.fault, decide(&system, &space, &system.properties[0], &Rules::default())) {
             (Some(_), _) => "fault",
-            (None, Ok(CheckResult::Holds)) => "true",
-            (None, Ok(CheckResult::Violated(_))) => "not true",
-            (None, Ok(CheckResult::TooLarge)) => "not known",
+            (None, Ok(ReferenceResult::Holds)) => "true",
+            (None, Ok(ReferenceResult::Violated(_))) => "not true",
+            (None, Ok(ReferenceResult::TooLarge)) => "not known",
             (None, Err(_)) => panic!("no value"),
         }
     };
@@ -119,7 +119,7 @@ fn round_robin_waits_for_messages_and_skips_blocked_agents() {
         let rules = Rules { schedule, ..Rules::default() };
         decide(&system, &space(&system, rules), &system.properties[0], &rules).expect("the formula evaluates")
     };
-    assert!(matches!(result(Schedule::Free), CheckResult::Violated(_)));
+    assert!(matches!(result(Schedule::Free), ReferenceResult::Violated(_)));
     // B's first turn may come while A's message is pending. A's second turn comes after the message is sent.
     let turns = Rules { schedule: Schedule::RoundRobin, ..Rules::default() };
     let all = space(&system, turns);
@@ -137,5 +137,5 @@ fn a_state_with_only_a_runtime_error_is_not_a_deadlock() {
     let space = space(&system, Rules::default());
     assert_eq!((space.fault.clone().map(|step| step.state), space.stuck_stores()), (Some(1), 0));
     let result = decide(&system, &space, &system.properties[0], &Rules::default());
-    assert_eq!(result, Ok(CheckResult::Holds));
+    assert_eq!(result, Ok(ReferenceResult::Holds));
 }

@@ -4,7 +4,7 @@
 //! second time, and there is no warning if the verdicts agree. Both semantics have the same steps unless an
 //! out-of-range assignment is reachable, which has a warning of its own.
 
-use paramcheck_explicit::result::{CheckResult, Limits};
+use paramcheck_explicit::result::{Limits, SearchResult};
 use paramcheck_rcheck_model::dialect::{Translation, fault_warning, translate};
 use paramcheck_rcheck_model::model::{Spec, System};
 use paramcheck_text::diagnostic::Diagnostic;
@@ -29,9 +29,9 @@ impl Decider<'_> {
                     };
                     let Spec { formula, observations, .. } = &translation.spec;
                     let theirs = match self.reducer.check(formula, observations, fairness, &limits) {
-                        CheckResult::Holds => Some(true),
-                        CheckResult::Violated(_) => Some(false),
-                        CheckResult::Fault(_) | CheckResult::Unknown(_) => None,
+                        SearchResult::Holds => Some(true),
+                        SearchResult::Violated(_) => Some(false),
+                        SearchResult::Fault(_) | SearchResult::Unknown(_) => None,
                     };
                     let agree = theirs == Some(matches!(ours, Status::Proved(_)));
                     *warning = (!agree).then(|| translation.warning(theirs.is_some()));

@@ -1,7 +1,7 @@
 //! Properties that hold vacuously: no step satisfies their observations, or the left sides of their
 //! implications are never true.
 
-use paramcheck_explicit::result::{CheckResult, Limits};
+use paramcheck_explicit::result::{Limits, SearchResult};
 use paramcheck_rcheck_engine::Reducer;
 use paramcheck_rcheck_model::model::Proposition::{
     State, {self},
@@ -22,7 +22,7 @@ pub(super) fn vacuous(reducer: &mut Reducer<'_>, spec: &Spec, budget: &Budget) -
     let limits = Limits { max_states: MAX_STATES, ..Limits::new(budget) };
     let mut never = |formula: &Formula| {
         let formula = formula.clone().globally();
-        reducer.check(&formula, &spec.observations, Fairness::None, &limits) == CheckResult::Holds
+        reducer.check(&formula, &spec.observations, Fairness::None, &limits) == SearchResult::Holds
     };
     let all = |formulas: Vec<Formula>, never: &mut dyn FnMut(&Formula) -> bool| {
         !formulas.is_empty() && formulas.iter().all(never)

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use paramcheck_rcheck_model::load;
 use paramcheck_rcheck_model::parser::Options;
-use paramcheck_rcheck_model::semantics::check::{CheckResult, Fairness, check};
+use paramcheck_rcheck_model::semantics::check::{Fairness, ReferenceResult, check};
 use paramcheck_rcheck_model::semantics::explore::explore;
 use paramcheck_test_support::root;
 use paramcheck_text::diagnostic::render::render;
@@ -21,10 +21,10 @@ fn verdicts(text: &str, options: Options) -> Vec<&'static str> {
     let space = explore(&system, 1_000, &Budget::unlimited()).expect("the state space is small");
     let results = system.specs.iter().map(|spec| check(&system, &space, spec, Fairness::None));
     let name = |result| match result {
-        CheckResult::Holds => "holds",
-        CheckResult::Violated(_) => "violated",
-        CheckResult::Fault => "fault",
-        CheckResult::Unknown(_) => "unknown",
+        ReferenceResult::Holds => "holds",
+        ReferenceResult::Violated(_) => "violated",
+        ReferenceResult::Fault => "fault",
+        ReferenceResult::Unknown(_) => "unknown",
     };
     results.map(name).collect()
 }

@@ -3,7 +3,7 @@
 
 use paramcheck_rcheck_model::load;
 use paramcheck_rcheck_model::parser::Options;
-use paramcheck_rcheck_model::semantics::check::{CheckResult, Fairness, check};
+use paramcheck_rcheck_model::semantics::check::{Fairness, ReferenceResult, check};
 use paramcheck_rcheck_model::semantics::explore::explore;
 use paramcheck_text::limits::Budget;
 
@@ -20,7 +20,7 @@ fn the_documented_models_satisfy_their_properties() {
         let space = explore(&system, 10_000, &Budget::unlimited()).unwrap();
         assert!(space.states.len() > 5 && space.deadlocks().is_empty());
         for spec in &system.specs {
-            assert_eq!(check(&system, &space, spec, Fairness::None), CheckResult::Holds, "{}", spec.text);
+            assert_eq!(check(&system, &space, spec, Fairness::None), ReferenceResult::Holds, "{}", spec.text);
             checked += 1;
         }
     }

@@ -140,7 +140,7 @@ fn exactly_the_verdicts_that_change_as_rcheck_have_a_warning() {
 #[test]
 fn a_verifier_that_lies_is_not_believed() {
     let system = system(&case("upstream/paxoscommit"));
-    let liar = Function(&|_, _| backend::CheckResult::Violated(Some(Counterexample::default())));
+    let liar = Function(&|_, _| backend::BackendResult::Violated(Some(Counterexample::default())));
     assert!(foreign(&system, Fairness::None, &liar)[1..].iter().all(|reply| verdict(reply).is_none()));
 }
 

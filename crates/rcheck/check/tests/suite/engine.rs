@@ -7,7 +7,7 @@ use std::ops::ControlFlow;
 use paramcheck_explicit::candidate::{is_fair, satisfies};
 use paramcheck_explicit::ltl::ltl;
 use paramcheck_explicit::random::random_run;
-use paramcheck_explicit::result::{CheckResult, Limits, Run};
+use paramcheck_explicit::result::{Limits, Run, SearchResult};
 use paramcheck_explicit::system::{Halt, State, TransitionSystem};
 use paramcheck_rcheck_engine::{Checked, Counts, Engine, NO_VALUE, Property, RUNTIME_ERROR, Reducer};
 use paramcheck_rcheck_model::load;
@@ -129,19 +129,21 @@ fn assert_same_results(
             let property = &Property::new(engine, &spec.formula, &spec.observations);
             let checked = Checked { space: engine.space(&budget), property, fairness };
             let report = ltl(&checked, property.formula(), &Limits::new(&budget));
-            let is_undefined = matches!(&report.result, CheckResult::Fault(fault) if fault.id == NO_VALUE);
+            let is_undefined = matches!(&report.result, SearchResult::Fault(fault) if fault.id == NO_VALUE);
             let kind = match (&wanted, &report.result) {
-                (reference::CheckResult::Unknown(_), _) if is_undefined => "undefined",
+                (reference::ReferenceResult::Unknown(_), _) if is_undefined => "undefined",
                 _ if is_undefined => panic!("{what}: undefined, but {wanted:?}"),
-                (reference::CheckResult::Holds, CheckResult::Holds) => "holds",
-                (reference::CheckResult::Violated(_), CheckResult::Violated(run)) => {
+                (reference::ReferenceResult::Holds, SearchResult::Holds) => "holds",
+                (reference::ReferenceResult::Violated(_), SearchResult::Violated(run)) => {
                     assert_violates(&what, &checked, run);
                     "violated"
                 }
-                (reference::CheckResult::Fault, CheckResult::Holds | CheckResult::Fault(..)) => "fault",
+                (reference::ReferenceResult::Fault, SearchResult::Holds | SearchResult::Fault(..)) => "fault",
                 // A violation before the runtime error is found, although the reference semantics has no run
                 // through that state.
-                (reference::CheckResult::Fault, CheckResult::Violated(run)) if run.end == End::Open => "lost",
+                (reference::ReferenceResult::Fault, SearchResult::Violated(run)) if run.end == End::Open => {
+                    "lost"
+                }
                 (wanted, found) => panic!("{what} ({fairness:?}): {found:?}, not {wanted:?}"),
             };
             *counts.entry(kind).or_default() += 1;
@@ -270,7 +272,7 @@ fn assert_reduced_searches_agree(text: fn(u64) -> String, as_rcheck: bool) {
             let property = &Property::new(&engine, &spec.formula, &spec.observations);
             let checked = Checked { space: engine.space(&budget), property, fairness };
             match reducer.check(&spec.formula, &spec.observations, fairness, &limits) {
-                CheckResult::Violated(run) => assert_violates(&what, &checked, &run),
+                SearchResult::Violated(run) => assert_violates(&what, &checked, &run),
                 result => assert_eq!(result, ltl(&checked, property.formula(), &limits).result, "{what}"),
             }
         }

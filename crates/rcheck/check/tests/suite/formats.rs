@@ -11,7 +11,7 @@ use paramcheck_rcheck_engine::smv::{NotWritten, smv};
 use paramcheck_rcheck_model::load;
 use paramcheck_rcheck_model::model::System;
 use paramcheck_rcheck_model::parser::Options;
-use paramcheck_rcheck_model::semantics::check::{CheckResult, Fairness, check};
+use paramcheck_rcheck_model::semantics::check::{Fairness, ReferenceResult, check};
 use paramcheck_rcheck_model::semantics::explore::explore;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::{every, fixed_and_fresh_seeds, is_sampled};
@@ -96,7 +96,7 @@ fn nusmv_agrees_with_the_reference_on_random_systems() {
                     Err(NotWritten::Division) => break,
                     written => written.unwrap(),
                 };
-                let holds = check(&system, &space, spec, Fairness::None) == CheckResult::Holds;
+                let holds = check(&system, &space, spec, Fairness::None) == ReferenceResult::Holds;
                 let what = format!("seed {seed}, as_rcheck = {as_rcheck}, {}: {text}", spec.name());
                 assert_eq!(results(&what, &written, 1), [true, holds], "{what}");
                 verdicts[usize::from(holds)] += 1;

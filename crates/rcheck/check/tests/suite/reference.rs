@@ -5,7 +5,7 @@ use paramcheck_rcheck_model::format::format_to_today;
 use paramcheck_rcheck_model::load;
 use paramcheck_rcheck_model::model::{Spec, System};
 use paramcheck_rcheck_model::parser::Options;
-use paramcheck_rcheck_model::semantics::check::{CheckResult, Fairness, check};
+use paramcheck_rcheck_model::semantics::check::{Fairness, ReferenceResult, check};
 use paramcheck_rcheck_model::semantics::explore::{Space, explore};
 use paramcheck_rcheck_model::semantics::property::value;
 use paramcheck_rcheck_model::vocabulary::Syntax;
@@ -21,8 +21,8 @@ fn explored(system: &System) -> Space {
 /// The verdict on a specification. A counterexample is replayed.
 fn verdict(what: &str, system: &System, space: &Space, spec: &Spec, fairness: Fairness) -> &'static str {
     match check(system, space, spec, fairness) {
-        CheckResult::Holds => "proved",
-        CheckResult::Violated(lasso) => {
+        ReferenceResult::Holds => "proved",
+        ReferenceResult::Violated(lasso) => {
             let run = space.follow(&lasso).unwrap_or_else(|| panic!("{what}: {lasso:?}"));
             assert_eq!(value(system, spec, &run), Ok(Some(false)), "{what}: {lasso:?}");
             "violated"

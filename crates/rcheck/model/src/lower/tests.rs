@@ -9,7 +9,7 @@ use crate::load;
 use crate::model::Proposition::State;
 use crate::model::{Formula, StateAtom, System, Term};
 use crate::parser::Options;
-use crate::semantics::check::{CheckResult, Fairness, check};
+use crate::semantics::check::{Fairness, ReferenceResult, check};
 use crate::semantics::explore::explore;
 
 fn codes(text: &str) -> Vec<&'static str> {
@@ -133,7 +133,7 @@ fn an_empty_quantifier_is_still_type_checked() {
                 agent B local: y : bool repeat: ( {true} *! (true)()[] )\nsystem = A(one, true)\nSPEC ";
     let model = system(&format!("{text} forall k : B . k-y; SPEC exists k : B . k-y"));
     let space = explore(&model, 10, &Budget::unlimited()).unwrap();
-    let holds = |spec| check(&model, &space, &model.specs[spec], Fairness::None) == CheckResult::Holds;
+    let holds = |spec| check(&model, &space, &model.specs[spec], Fairness::None) == ReferenceResult::Holds;
     assert!(holds(0) && !holds(1));
     assert_eq!(codes(&format!("{text} forall k : B . k-x")), ["E1006"]);
 }
@@ -164,7 +164,7 @@ fn maximally_nested_expressions_are_lowered() {
     );
     let model = load(&chain, Options::default()).system.unwrap();
     let space = explore(&model, 10, &Budget::unlimited()).unwrap();
-    assert_eq!(check(&model, &space, &model.specs[0], Fairness::None), CheckResult::Holds);
+    assert_eq!(check(&model, &space, &model.specs[0], Fairness::None), ReferenceResult::Holds);
     let chain = format!("{text}SPEC F one-x{}", " <-> F one-x".repeat(60));
     assert!(load(&chain, Options::default()).system.is_some());
 }

@@ -21,7 +21,7 @@ const ATOMS_PER_UNIT: usize = 4;
 
 /// The result of [`check`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum CheckResult {
+pub enum ReferenceResult {
     /// Every fair run satisfies the property.
     Holds,
     /// This fair run violates the property. It consists of state indices and the indices of their
@@ -34,7 +34,7 @@ pub enum CheckResult {
 }
 
 /// Decides a property of an explored system. Fairness applies to each instance.
-pub fn check(system: &System, space: &Space, spec: &Spec, fairness: Fairness) -> CheckResult {
+pub fn check(system: &System, space: &Space, spec: &Spec, fairness: Fairness) -> ReferenceResult {
     check_within(system, space, spec, fairness, &Budget::unlimited())
 }
 
@@ -45,9 +45,9 @@ pub fn check_within(
     spec: &Spec,
     fairness: Fairness,
     budget: &Budget,
-) -> CheckResult {
+) -> ReferenceResult {
     decide(system, space, spec, fairness, budget)
-        .unwrap_or(CheckResult::Unknown("checking the property exceeds the work limit"))
+        .unwrap_or(ReferenceResult::Unknown("checking the property exceeds the work limit"))
 }
 
 fn decide(
@@ -56,7 +56,7 @@ fn decide(
     spec: &Spec,
     fairness: Fairness,
     budget: &Budget,
-) -> Result<CheckResult, Incomplete> {
+) -> Result<ReferenceResult, Incomplete> {
     let property = Property::new(system, spec);
     let alphabet = property.alphabet(Kind::State);
     let mut kripke = Kripke::new(alphabet.clone(), space.initial, vec![fairness; system.instances.len()]);
@@ -83,11 +83,11 @@ fn decide(
     }
     let report = lasso(&kripke, &property.formula, budget)?;
     if let Some((_, error)) = errors.iter().find(|(state, _)| report.unexplored == Some(*state)) {
-        return Ok(CheckResult::Unknown(error.message()));
+        return Ok(ReferenceResult::Unknown(error.message()));
     }
     Ok(match report.counterexample {
-        Some(run) => CheckResult::Violated(run),
-        None if space.fault.is_some() => CheckResult::Fault,
-        None => CheckResult::Holds,
+        Some(run) => ReferenceResult::Violated(run),
+        None if space.fault.is_some() => ReferenceResult::Fault,
+        None => ReferenceResult::Holds,
     })
 }

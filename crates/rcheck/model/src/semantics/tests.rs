@@ -7,7 +7,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_text::random::Random;
 use pretty_assertions::assert_eq;
 
-use super::check::{CheckResult, Fairness, check};
+use super::check::{Fairness, ReferenceResult, check};
 use super::explore::{Space, explore};
 use super::initial::initial_states;
 use super::property::value;
@@ -168,10 +168,10 @@ fn verdicts_agree_with_evaluation_on_single_runs() {
         for spec in &system.specs {
             for fairness in [Fairness::None, Fairness::Weak, Fairness::Strong] {
                 let result = check(&system, &space, spec, fairness);
-                if let CheckResult::Violated(lasso) = &result {
+                if let ReferenceResult::Violated(lasso) = &result {
                     assert_eq!(satisfies(&system, &space, spec, lasso), Some(false), "{formula}: {lasso:?}");
                 }
-                results.push(matches!(result, CheckResult::Holds));
+                results.push(matches!(result, ReferenceResult::Holds));
             }
             if results[results.len() - 3] {
                 held += 1;
@@ -200,7 +200,7 @@ fn strong_fairness_excludes_more_runs_than_weak() {
                 system = Door(d, true) || Guest(g, true)\nSPEC F g-in";
     let first = system(text);
     let space = explored(&first);
-    assert_eq!(check(&first, &space, &first.specs[0], Fairness::Weak), CheckResult::Holds);
+    assert_eq!(check(&first, &space, &first.specs[0], Fairness::Weak), ReferenceResult::Holds);
     let text = "enum item {key, none}\nmessage-structure: ITEM : item\nproperty-variables: has : item\n\
                 agent Door local: has_ : item init: has_ = key relabel: has <- has_\n\
                   repeat: ( give: {has_ = key} SUPPLY@(any)(ITEM := key)[] + swap: {has_ = key} *! (false)()[has_ := none]\n\
@@ -209,8 +209,8 @@ fn strong_fairness_excludes_more_runs_than_weak() {
                 system = Door(d, true) || Guest(g, true)\nSPEC F g-in";
     let other = system(text);
     let space = explored(&other);
-    assert!(matches!(check(&other, &space, &other.specs[0], Fairness::Weak), CheckResult::Violated(_)));
-    assert_eq!(check(&other, &space, &other.specs[0], Fairness::Strong), CheckResult::Holds);
+    assert!(matches!(check(&other, &space, &other.specs[0], Fairness::Weak), ReferenceResult::Violated(_)));
+    assert_eq!(check(&other, &space, &other.specs[0], Fairness::Strong), ReferenceResult::Holds);
 }
 
 #[test]
@@ -225,7 +225,7 @@ fn an_observation_of_a_missing_field_is_false() {
     let system = system(text);
     let space = explored(&system);
     for spec in &system.specs {
-        assert_eq!(check(&system, &space, spec, Fairness::None), CheckResult::Holds, "{}", spec.text);
+        assert_eq!(check(&system, &space, spec, Fairness::None), ReferenceResult::Holds, "{}", spec.text);
     }
     assert_eq!(system.specs.len(), 5);
 }
@@ -240,7 +240,11 @@ fn a_runtime_error_ends_the_run_and_prevents_proofs() {
         let system = system(&text);
         let space = explored(&system);
         let results = system.specs.iter().map(|spec| check(&system, &space, spec, Fairness::None));
-        assert_eq!(results.collect::<Vec<_>>(), [CheckResult::Fault, CheckResult::Fault], "{command}");
+        assert_eq!(
+            results.collect::<Vec<_>>(),
+            [ReferenceResult::Fault, ReferenceResult::Fault],
+            "{command}"
+        );
         space.fault.unwrap().1.message
     };
     assert_eq!(with("{true} c! (true)()[n := n - 1]"), "`n := -1` is outside the range 0..2");

@@ -18,16 +18,16 @@ mod tableau;
 
 use cover::Clauses;
 use itertools::Itertools;
+use paramcheck_rewriting_logic::cube::{Cube, element};
+use paramcheck_rewriting_logic::formula::{Atom, FALSE, Formula, NONE, Name, TRUE};
+use paramcheck_rewriting_logic::proof::{Cases, Proof, Split};
+use paramcheck_rewriting_logic::skeleton::Skeleton;
+use paramcheck_rewriting_logic::theory::{Goal, Step, Theory};
 use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::logic::cube::{Cube, element};
-use paramcheck_rewriting_model::logic::formula::{Atom, FALSE, Formula, NONE, Name, TRUE};
-use paramcheck_rewriting_model::logic::proof::{Cases, Proof, Split};
-use paramcheck_rewriting_model::logic::skeleton::Skeleton;
-use paramcheck_rewriting_model::logic::theory::{Goal, Step, Theory};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_variables::plain::embed;
-use paramcheck_rewriting_variables::product;
-use paramcheck_rewriting_variables::theory::{NoTheory, Translation};
+use paramcheck_rewriting_protocol::goal;
+use paramcheck_rewriting_translation::plain::embed;
+use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 use paramcheck_text::limits::Budget;
 use tableau::{Branch, Tableau};
 
@@ -76,7 +76,7 @@ pub fn check_system(
     else {
         return reject("clauses do not apply to this system and error");
     };
-    let goal = product::Goal::Condition(condition);
+    let goal = goal::Goal::Condition(condition);
     match Translation::new(protocol, budget).and_then(|mut own| Ok((own.goal(goal)?, own.theory))) {
         Ok((goal, theory)) => check(&theory, &error.name, &goal, certificate, budget),
         Err(NoTheory::Stopped(stop)) => Err(stop.into()),

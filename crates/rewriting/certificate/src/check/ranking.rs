@@ -2,18 +2,19 @@
 //! monitor, and checks their proofs by clauses. `docs/internals/rankings.md` has the soundness argument.
 
 use itertools::Itertools;
+use paramcheck_rewriting_logic::formula::Formula;
+use paramcheck_rewriting_logic::theory::Goal;
 use paramcheck_rewriting_model::live::{Fairness, Strength};
-use paramcheck_rewriting_model::logic::formula::Formula;
-use paramcheck_rewriting_model::logic::theory::Goal;
-use paramcheck_rewriting_model::syntax::parser::parse_safety;
-use paramcheck_rewriting_variables::lower::lower_safety;
-use paramcheck_rewriting_variables::model::build::{
-    all, any, equal, exists, forall, is, none, truth, values,
+use paramcheck_rewriting_protocol::goal;
+use paramcheck_rewriting_protocol::goal::LiveGoal;
+use paramcheck_rewriting_protocol::lower::lower_safety;
+use paramcheck_rewriting_protocol::model::build::{all, any, equal, exists, forall, is, none, truth, values};
+use paramcheck_rewriting_protocol::model::{Action, Body, Expr, ExprKind, Local, Protocol, SafetyKind};
+use paramcheck_rewriting_syntax::parser::parse_safety;
+use paramcheck_rewriting_translation::monitor::{
+    Condition, Inexpressible, Monitor, Rewriter, StepKind, Time,
 };
-use paramcheck_rewriting_variables::model::{Action, Body, Expr, ExprKind, Local, Protocol, SafetyKind};
-use paramcheck_rewriting_variables::monitor::{Condition, Inexpressible, Monitor, Rewriter, StepKind, Time};
-use paramcheck_rewriting_variables::product::{self, LiveGoal};
-use paramcheck_rewriting_variables::theory::{NoTheory, Translation};
+use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::Span;
@@ -166,7 +167,7 @@ impl Obligations {
         }
         let mut goals = Vec::new();
         for obligation in &self.all {
-            let mut goal = translation.goal(product::Goal::Condition(&obligation.error))?;
+            let mut goal = translation.goal(goal::Goal::Condition(&obligation.error))?;
             goal.is_deadlock = obligation.lemma.is_none() && self.protocol.actions.len() > self.first_probe;
             goals.push(goal);
         }

@@ -14,7 +14,7 @@ use indexmap::IndexMap;
 use itertools::Itertools;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::linear::{Inequality, is_infeasible};
-use paramcheck_rewriting_variables::model::{
+use paramcheck_rewriting_protocol::model::{
     Arithmetic, Domain, Expr, ExprKind, Initial, Local, NONE, Place, Protocol, Quantifier, Type, VariableId,
 };
 use paramcheck_text::comparison::Comparison;

@@ -10,10 +10,11 @@ mod rankings;
 
 use paramcheck_rewriting_certificate::check::clauses::check;
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
-use paramcheck_rewriting_model::logic::theory::{Goal, Theory};
-use paramcheck_rewriting_variables::model::Protocol;
-use paramcheck_rewriting_variables::theory::Translation;
-use paramcheck_rewriting_variables::{lower, product};
+use paramcheck_rewriting_logic::theory::{Goal, Theory};
+use paramcheck_rewriting_protocol::goal;
+use paramcheck_rewriting_protocol::lower;
+use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_text::limits::Budget;
 use serde_json::{Value, json};
 
@@ -113,7 +114,7 @@ impl Problem {
     fn new(items: &str, error: &str) -> Problem {
         let protocol = protocol(&format!("{DECLARATIONS} {items} error e = {error};"));
         let mut translation = Translation::new(&protocol, &Budget::unlimited()).unwrap();
-        let goal = translation.goal(product::Goal::Condition(&protocol.properties[0].error)).unwrap();
+        let goal = translation.goal(goal::Goal::Condition(&protocol.properties[0].error)).unwrap();
         Problem { theory: translation.theory, goal }
     }
 

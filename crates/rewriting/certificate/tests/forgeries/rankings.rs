@@ -4,10 +4,10 @@ use paramcheck_rewriting_certificate::check::ranking::{Obligations, check};
 use paramcheck_rewriting_certificate::data::ranking::{
     Argument, Assumed, Claim, Lemma, Premise, Ranking, RankingCertificate, Set,
 };
-use paramcheck_rewriting_variables::model::Protocol;
-use paramcheck_rewriting_variables::monitor::Monitor;
-use paramcheck_rewriting_variables::product::LiveGoal;
-use paramcheck_rewriting_variables::validation::{Monitored, Properties, Validator};
+use paramcheck_rewriting_protocol::goal::LiveGoal;
+use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_translation::monitor::Monitor;
+use paramcheck_rewriting_translation::validation::{Monitored, Properties, Validator};
 use paramcheck_text::limits::Budget;
 use serde_json::json;
 

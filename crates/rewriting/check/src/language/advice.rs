@@ -10,9 +10,11 @@ use paramcheck_text::limits::{Budget, Stop};
 use super::certificate::{Evidence, SystemVerdict};
 use super::model::RewritingModel;
 use super::{sizes, words};
-use crate::verdict::live::LivenessUnknown;
-use crate::verdict::nearest::{Nearest, nearest};
-use crate::verdict::{EngineChoice, PotentialCounterexample, Reach, Status, Tuning, Unresolved};
+use paramcheck_rewriting_strategy::live::LivenessUnknown;
+use paramcheck_rewriting_strategy::nearest::{Nearest, nearest};
+use paramcheck_rewriting_strategy::{
+    EngineChoice, PotentialCounterexample, Reach, Status, Tuning, Unresolved,
+};
 
 /// The maximum distance between the explored sizes and a suggested larger size.
 const MAX_GAP: usize = 64;

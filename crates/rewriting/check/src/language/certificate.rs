@@ -9,7 +9,7 @@ use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::data::document::{AnyProof, Document, FORMAT, VERSION};
 use paramcheck_rewriting_certificate::premise::Start;
 use paramcheck_rewriting_certificate::{NoClaim, Subject, data};
-use paramcheck_rewriting_invariants::strategy::InvariantChoice;
+use paramcheck_rewriting_direct::strategy::InvariantChoice;
 use paramcheck_text::diagnostic::codes::input::BAD_CERTIFICATE;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
@@ -19,8 +19,8 @@ use super::conclusion::{Provisional, Support, conclude};
 use super::model::RewritingModel;
 use super::properties::Goal;
 use super::{liveness, ranking, safety};
-use crate::verdict::live::{LivenessVerdict, strength};
-use crate::verdict::{EngineChoice, Status, Verdict};
+use paramcheck_rewriting_strategy::live::{LivenessVerdict, strength};
+use paramcheck_rewriting_strategy::{EngineChoice, Status, Verdict};
 
 /// The method of a proof of `fault` that needs no invariant.
 pub(super) const BY_TYPES: &str = "by the types";

@@ -10,13 +10,13 @@ use paramcheck_rewriting_clauses::induction::Diagnosis;
 use paramcheck_rewriting_clauses::print::{Printer, unused_numbers};
 use paramcheck_rewriting_clauses::{Depth, Obstacle, Outcome, Outcomes, smt};
 use paramcheck_rewriting_engine::system::ProtocolSystem;
-use paramcheck_rewriting_model::logic::cube::Cube;
-use paramcheck_rewriting_model::logic::formula::Formula;
-use paramcheck_rewriting_model::logic::theory::StepId;
-use paramcheck_rewriting_model::syntax::vocabulary::Rewriting;
+use paramcheck_rewriting_logic::cube::Cube;
+use paramcheck_rewriting_logic::formula::Formula;
+use paramcheck_rewriting_logic::theory::StepId;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_rewriting_variables::semantics::Interpreter;
-use paramcheck_rewriting_variables::theory::{NoTheory, Translation};
+use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_syntax::vocabulary::Rewriting;
+use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 use paramcheck_text::limits::{Budget, Phase};
 use paramcheck_text::reading::excerpt;
 
@@ -28,9 +28,11 @@ use super::properties::Goal;
 use super::semantics::Reference;
 use super::sweep::{Attempt, Sweep, Task, Totals};
 use super::{induction, words};
-use crate::verdict::protocol::clauses::{Claim, Searched, StatedLemmas, search, stated_lemmas};
-use crate::verdict::protocol::walk::Walk;
-use crate::verdict::protocol::{Violation, walk};
+use paramcheck_rewriting_strategy::protocol::clauses::{
+    Claim, Searched, StatedLemmas, search, stated_lemmas,
+};
+use paramcheck_rewriting_strategy::protocol::walk::Walk;
+use paramcheck_rewriting_strategy::protocol::{Violation, walk};
 
 pub(super) const SMT: Output = Output {
     name: "smt",

@@ -11,7 +11,7 @@ use paramcheck_interface::{
 };
 use paramcheck_rewriting_certificate::data::document::AnyProof;
 use paramcheck_rewriting_certificate::premise::Start;
-use paramcheck_rewriting_variables::lower::FAULT;
+use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::{Budget, Outcome};
 use rustc_hash::FxHashMap;

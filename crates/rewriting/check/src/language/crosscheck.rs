@@ -12,8 +12,8 @@ use paramcheck_interface::{
 };
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_variables::product::LiveProduct;
-use paramcheck_rewriting_variables::validation::{Monitored, Projected, Properties, Safety};
+use paramcheck_rewriting_translation::product::LiveProduct;
+use paramcheck_rewriting_translation::validation::{Monitored, Projected, Properties, Safety};
 use paramcheck_text::limits::Budget;
 
 use self::firing::Unfired;
@@ -25,7 +25,7 @@ use super::search::search_limits;
 use super::sizes;
 use super::sweep::{Sweep, Task, Totals};
 use super::validation::{validate, validate_lowering};
-use crate::verdict::live::granted;
+use paramcheck_rewriting_strategy::live::granted;
 
 /// The default limit on the total number of states of all instances.
 const CROSSCHECK_STATES: usize = 1_000_000;

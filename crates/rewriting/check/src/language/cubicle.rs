@@ -9,9 +9,9 @@ use paramcheck_interface::{
 };
 use paramcheck_rewriting_cubicle::{EXTENSION, import};
 use paramcheck_rewriting_model::lower::Constants;
-use paramcheck_rewriting_variables::codes::{NEVER_ASSIGNED, NEVER_READ, UNCLEAR_OTHER};
-use paramcheck_rewriting_variables::instance::Instance;
-use paramcheck_rewriting_variables::semantics::Interpreter;
+use paramcheck_rewriting_protocol::codes::{NEVER_ASSIGNED, NEVER_READ, UNCLEAR_OTHER};
+use paramcheck_rewriting_protocol::instance::Instance;
+use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::UNSUPPORTED;
 use paramcheck_text::limits::Budget;
@@ -19,7 +19,7 @@ use paramcheck_text::source::{SourceFile, Span};
 
 use super::Dialect;
 use super::model::RewritingModel;
-use crate::verdict::protocol::Counterexample;
+use paramcheck_rewriting_strategy::protocol::Counterexample;
 
 /// The input language of Cubicle.
 pub struct Cubicle;

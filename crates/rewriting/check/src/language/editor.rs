@@ -18,16 +18,16 @@ use paramcheck_interface::editor::{Category, Completion, Index, Symbol, SymbolKi
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::lower::{Constants, is_protocol, lower_with};
 use paramcheck_rewriting_model::rule::Ownership;
-use paramcheck_rewriting_model::syntax::ast::data::{Safety, SafetyKind, Shape};
-use paramcheck_rewriting_model::syntax::ast::live::{States, Transitions};
-use paramcheck_rewriting_model::syntax::ast::structure::{Position, Relation, StructuralAtom};
-use paramcheck_rewriting_model::syntax::ast::{
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_syntax::ast::data::{Safety, SafetyKind, Shape};
+use paramcheck_rewriting_syntax::ast::live::{States, Transitions};
+use paramcheck_rewriting_syntax::ast::structure::{Position, Relation, StructuralAtom};
+use paramcheck_rewriting_syntax::ast::{
     Component, ComponentItem, CountTerm, ErrorExpression, Forbid, Interaction, Item, Model, Region, Rule,
     StateSet, WsksAtom, WsksFormula, WsksName,
 };
-use paramcheck_rewriting_model::syntax::parse;
-use paramcheck_rewriting_model::syntax::vocabulary::Rewriting;
-use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_syntax::parse;
+use paramcheck_rewriting_syntax::vocabulary::Rewriting;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::{SourceFile, Span};
@@ -78,7 +78,7 @@ pub(super) fn index(source: &SourceFile) -> Index {
 fn architecture(model: &Model) -> Option<Arc<System>> {
     let constants = Constants::of(model, &BTreeMap::new()).ok()?;
     if is_protocol(model, &constants) {
-        Some(paramcheck_rewriting_variables::lower::lower(model, &constants).protocol?.architecture)
+        Some(paramcheck_rewriting_protocol::lower::lower(model, &constants).protocol?.architecture)
     } else {
         lower_with(model, &constants).system.map(Arc::new)
     }

@@ -13,7 +13,7 @@ use paramcheck_rewriting_model::component::{State, Transition};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::rule::Atom;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_variables::product::{NoProduct, Product, Variables};
+use paramcheck_rewriting_translation::product::{NoProduct, Product, Variables};
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
@@ -100,7 +100,7 @@ fn verification_condition(
         if !is_smt {
             return formula::emit(&model.core, property, &error, format, about);
         }
-        let obligations = crate::verdict::obligations(&model.core.system, &error, budget)?;
+        let obligations = paramcheck_rewriting_strategy::obligations(&model.core.system, &error, budget)?;
         return obligations.ok_or_else(|| formula::no_clauses(property, &"none was found", budget));
     } else if is_smt {
         return clauses::emit(model, property, budget);

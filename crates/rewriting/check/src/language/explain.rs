@@ -22,9 +22,9 @@ use super::instance::Instance;
 use super::model::RewritingModel;
 use super::pictures::Scene;
 use super::{pictures, sizes, words};
-use crate::verdict::live::{LivenessUnknown, LivenessVerdict};
-use crate::verdict::nearest::nearest;
-use crate::verdict::{Proved, Status, Unresolved, Verdict};
+use paramcheck_rewriting_strategy::live::{LivenessUnknown, LivenessVerdict};
+use paramcheck_rewriting_strategy::nearest::nearest;
+use paramcheck_rewriting_strategy::{Proved, Status, Unresolved, Verdict};
 
 /// The maximum number of lines in the explanation of a liveness proof, and of the lemmas among them.
 const MAX_LINES: usize = 13;

@@ -12,7 +12,7 @@ use super::model::RewritingModel;
 use super::properties::Goal;
 use super::search::{Wanted, search_limits};
 use super::vacuity::{Coverage, Vacuity};
-use crate::verdict::Status;
+use paramcheck_rewriting_strategy::Status;
 
 /// An engine for programs, applied to a model.
 pub(super) struct Foreign<'a> {

@@ -5,13 +5,13 @@ use paramcheck_driver::text::{Binding, detail_row, join_records, plural};
 use paramcheck_interface::{Advice, Detail};
 use paramcheck_rewriting_clauses::induction::Counterexample;
 use paramcheck_rewriting_instance::term::print_term;
-use paramcheck_rewriting_model::logic::theory::Meaning;
-use paramcheck_rewriting_model::syntax::vocabulary::Rewriting;
-use paramcheck_rewriting_variables::instance::{Instance, State, component};
-use paramcheck_rewriting_variables::model::{ActionId, Expr, ExprKind, Initial};
-use paramcheck_rewriting_variables::product::Goal;
-use paramcheck_rewriting_variables::semantics::{Entry, Interpreter, Origin, Step, Unmet};
-use paramcheck_rewriting_variables::theory::Translation;
+use paramcheck_rewriting_logic::theory::Meaning;
+use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::instance::{Instance, State, component};
+use paramcheck_rewriting_protocol::model::{ActionId, Expr, ExprKind, Initial};
+use paramcheck_rewriting_protocol::semantics::{Entry, Interpreter, Origin, Step, Unmet};
+use paramcheck_rewriting_syntax::vocabulary::Rewriting;
+use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
@@ -19,7 +19,7 @@ use serde_json::{Value, json};
 
 use super::model::RewritingModel;
 use super::{instance, sizes, words};
-use crate::verdict::protocol::clauses::Claim;
+use paramcheck_rewriting_strategy::protocol::clauses::Claim;
 
 /// The number of reasons for disabled steps that the text lists.
 const MAX_LISTED: usize = 16;

@@ -17,8 +17,8 @@ use paramcheck_rewriting_instance::enumerate::smallest_size;
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_rewriting_variables::product::{LiveProduct, NoProduct, Product};
-use paramcheck_rewriting_variables::temporal::Assumption;
+use paramcheck_rewriting_protocol::temporal::Assumption;
+use paramcheck_rewriting_translation::product::{LiveProduct, NoProduct, Product};
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::certificate::Evidence;
@@ -30,10 +30,10 @@ use super::search::search_limits;
 use super::sizes;
 use super::sweep::{Attempt, Sweep, Task};
 use super::temporal::Temporal;
-use crate::verdict::live::{below, granted, level, prove_claim, strongest};
-use crate::verdict::order::LIFT;
-use crate::verdict::protocol::temporal::check;
-use crate::verdict::{Status, Tuning};
+use paramcheck_rewriting_strategy::live::{below, granted, level, prove_claim, strongest};
+use paramcheck_rewriting_strategy::order::LIFT;
+use paramcheck_rewriting_strategy::protocol::temporal::check;
+use paramcheck_rewriting_strategy::{Status, Tuning};
 
 /// The work limit of a proof with all its lemmas, in budget checks: under the granted fairness, and under less.
 const MAX_WORK: u64 = 100_000;

@@ -18,13 +18,13 @@ use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::structure::Signature;
 use paramcheck_rewriting_model::lower::Constants;
 use paramcheck_rewriting_model::statistics::Statistics;
-use paramcheck_rewriting_model::syntax::ast;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_variables::instance::{Instance, NotBuilt, signature};
-use paramcheck_rewriting_variables::lower::{Lowered, lower};
-use paramcheck_rewriting_variables::model::Protocol;
-use paramcheck_rewriting_variables::plain::{Exact, lower_system};
-use paramcheck_rewriting_variables::semantics::Interpreter;
+use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, signature};
+use paramcheck_rewriting_protocol::lower::{Lowered, lower};
+use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_syntax::ast;
+use paramcheck_rewriting_translation::plain::{Exact, lower_system};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::NO_INSTANCE;
 use paramcheck_text::limits::Budget;
@@ -50,7 +50,7 @@ pub(super) struct RewritingModel {
     /// The syntax tree, with which `crosscheck` validates the protocol.
     pub(super) syntax: Arc<ast::Model>,
     /// The kind and the text of each property that was defined later.
-    pub(super) defined: Vec<(paramcheck_rewriting_variables::property::Kind, String)>,
+    pub(super) defined: Vec<(paramcheck_rewriting_protocol::property::Kind, String)>,
     pub(super) protocol: Arc<Protocol>,
     /// The correspondence between the protocol and the nets of `core.system`, if the model has no variables.
     pub(super) plain: Option<Arc<Exact>>,

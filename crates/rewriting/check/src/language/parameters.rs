@@ -6,9 +6,9 @@ use itertools::Itertools;
 use paramcheck_interface::{Failure, Selection, Symbolic};
 use paramcheck_rewriting_instance::structure::Signature;
 use paramcheck_rewriting_model::linear::{Inequality, is_infeasible};
-use paramcheck_rewriting_variables::codes::CONTRADICTORY;
-use paramcheck_rewriting_variables::instance::{Instance, State};
-use paramcheck_rewriting_variables::model::VariableId;
+use paramcheck_rewriting_protocol::codes::CONTRADICTORY;
+use paramcheck_rewriting_protocol::instance::{Instance, State};
+use paramcheck_rewriting_protocol::model::VariableId;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::Budget;
 

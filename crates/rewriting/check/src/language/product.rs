@@ -7,11 +7,11 @@ use itertools::Itertools;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{Bug, CheckResult, Detail, Property, Reason};
 use paramcheck_rewriting_certificate::data::document::AnyProof;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_rewriting_variables::model::{Arrow, Domain, ExprKind, Variable};
-use paramcheck_rewriting_variables::product::{NoProduct, Product, Variables};
+use paramcheck_rewriting_protocol::model::{Arrow, Domain, ExprKind, Variable};
+use paramcheck_rewriting_translation::product::{NoProduct, Product, Variables};
 use paramcheck_text::limits::{Budget, Phase};
 
 use super::certificate::Evidence;
@@ -21,8 +21,8 @@ use super::properties::Goal;
 use super::prover::Prover;
 use super::sweep::{Attempt, SWEEP_STATES, Sweep, Task};
 use super::{safety, words};
-use crate::verdict::protocol::Violation;
-use crate::verdict::{Decider, InvariantChoice, Proved, Status, Tuning, proof_by_counting};
+use paramcheck_rewriting_strategy::protocol::Violation;
+use paramcheck_rewriting_strategy::{Decider, InvariantChoice, Proved, Status, Tuning, proof_by_counting};
 
 /// The work limit of the direct engine for one property, in budget checks.
 const MAX_WORK: u64 = 30_000;

@@ -5,11 +5,11 @@ use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_model::codes::errors::DUPLICATE_DEFINITION;
 use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::syntax::ast;
-use paramcheck_rewriting_variables::lower::FAULT;
-use paramcheck_rewriting_variables::model::{Expr, ExprKind};
-pub(super) use paramcheck_rewriting_variables::property::Goal;
-use paramcheck_rewriting_variables::property::{self, DEADLOCK, Definition, Definitions};
+use paramcheck_rewriting_protocol::lower::FAULT;
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind};
+pub(super) use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_protocol::property::{self, DEADLOCK, Definition, Definitions};
+use paramcheck_rewriting_syntax::ast;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::UNSUPPORTED;
 use paramcheck_text::index::Idx;
@@ -19,7 +19,7 @@ use paramcheck_text::source::{SourceFile, Span};
 use super::instance::{Selected, Target};
 use super::model::RewritingModel;
 use super::temporal::{Temporal, no_component};
-use crate::verdict::protocol::Violation;
+use paramcheck_rewriting_strategy::protocol::Violation;
 
 /// Returns a safety property of a model without variables as an error condition on its nets.
 pub(super) fn net_error(property: &Property, violation: &Violation) -> NamedError {

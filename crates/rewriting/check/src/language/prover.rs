@@ -15,7 +15,7 @@ use super::model::RewritingModel;
 use super::properties::{Goal, net_error};
 use super::temporal::Temporal;
 use super::{liveness, safety};
-use crate::verdict::{
+use paramcheck_rewriting_strategy::{
     Decider, EngineChoice, MonaProgram, MonaSetup, Status, Tuning, Verdict, live, reconcile,
 };
 

@@ -9,18 +9,18 @@ use paramcheck_rewriting_certificate::data::document::AnyProof;
 use paramcheck_rewriting_certificate::data::ranking::{Ranking, RankingCertificate};
 use paramcheck_rewriting_clauses::Depth;
 use paramcheck_rewriting_model::live::Fairness;
+use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_ranking::{Gap, explain};
-use paramcheck_rewriting_variables::monitor::Monitor;
-use paramcheck_rewriting_variables::product::LiveGoal;
+use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use super::certificate::{Evidence, by_clauses};
 use super::properties::Goal;
 use super::prover::Prover;
 use super::sweep::{Attempt, Sweep, Task};
-use crate::verdict::live::{below, granted, level, strongest};
-use crate::verdict::order::LIFT;
-use crate::verdict::protocol::ranking::{NoRanking, RankingProver};
+use paramcheck_rewriting_strategy::live::{below, granted, level, strongest};
+use paramcheck_rewriting_strategy::order::LIFT;
+use paramcheck_rewriting_strategy::protocol::ranking::{NoRanking, RankingProver};
 
 /// The default work limit of a proof, in budget checks.
 const MAX_WORK: u64 = 80_000;

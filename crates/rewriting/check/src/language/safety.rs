@@ -7,12 +7,12 @@ use paramcheck_dispatch::concrete::relevant_scope;
 use paramcheck_driver::text::{grouped, plural, time};
 use paramcheck_interface::{Bug, CheckResult, CheckedBy, Detail, Extent, Proof, Property, Scope};
 use paramcheck_rewriting_certificate::data::Certificate;
+use paramcheck_rewriting_direct::kind::InvariantKind;
+use paramcheck_rewriting_direct::record::{Finding, QueryRecord};
+use paramcheck_rewriting_direct::strategy::Subject;
 use paramcheck_rewriting_engine::nets::system::goal::implies_dead;
 use paramcheck_rewriting_instance::net::{ComponentId, Marking, Net};
 use paramcheck_rewriting_instance::term::print_term;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
-use paramcheck_rewriting_invariants::record::{Finding, QueryRecord};
-use paramcheck_rewriting_invariants::strategy::Subject;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::system::System;
 use serde_json::json;
@@ -20,7 +20,9 @@ use serde_json::json;
 use super::model::RewritingModel;
 use super::pictures::Scene;
 use super::{sizes, words};
-use crate::verdict::{PotentialCounterexample, Proved, Reach, Status, Unresolved, UpTo, Vacuous, Verdict};
+use paramcheck_rewriting_strategy::{
+    PotentialCounterexample, Proved, Reach, Status, Unresolved, UpTo, Vacuous, Verdict,
+};
 
 /// The maximum number of MONA's automata that are listed per formula.
 const MAX_AUTOMATA: usize = 8;

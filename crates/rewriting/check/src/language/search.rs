@@ -10,9 +10,9 @@ use paramcheck_rewriting_engine::nets::system::search::{Reduction, symmetry_pays
 use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_variables::codes::NO_INITIAL_STATE;
-use paramcheck_rewriting_variables::instance::Instance;
-use paramcheck_rewriting_variables::semantics::{Halt, Interpreter};
+use paramcheck_rewriting_protocol::codes::NO_INITIAL_STATE;
+use paramcheck_rewriting_protocol::instance::Instance;
+use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::Span;
@@ -21,9 +21,11 @@ use super::instance;
 use super::model::RewritingModel;
 use super::properties::net_error;
 use super::semantics::Reference;
-use crate::verdict::protocol::foreign::run_verifier;
-use crate::verdict::protocol::{Counterexample, Searched, Violation, no_system, not_built, search};
-use crate::verdict::{Status, net, protocol};
+use paramcheck_rewriting_strategy::protocol::foreign::run_verifier;
+use paramcheck_rewriting_strategy::protocol::{
+    Counterexample, Searched, Violation, no_system, not_built, search,
+};
+use paramcheck_rewriting_strategy::{Status, net, protocol};
 
 /// The values of `--reduction`.
 pub(super) const REDUCTIONS: &[Choice] = &[

@@ -19,10 +19,10 @@ use paramcheck_rewriting_engine::nets::system::search::Reduction;
 use paramcheck_rewriting_instance::enumerate::smallest_size;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_rewriting_variables::codes::NEVER_FIRED;
-use paramcheck_rewriting_variables::model::{ActionId, Expr, ExprKind};
-use paramcheck_rewriting_variables::semantics::Origin;
-use paramcheck_rewriting_variables::temporal::Assumption;
+use paramcheck_rewriting_protocol::codes::NEVER_FIRED;
+use paramcheck_rewriting_protocol::model::{ActionId, Expr, ExprKind};
+use paramcheck_rewriting_protocol::semantics::Origin;
+use paramcheck_rewriting_protocol::temporal::Assumption;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Outcome, Phase};
@@ -38,10 +38,10 @@ use super::search::{Encoded, Prepared, Wanted, reduction, search_limits, withdra
 use super::temporal::Temporal;
 use super::vacuity::{Coverage, Vacuity};
 use super::{sizes, temporal};
-use crate::verdict::order::Method;
-use crate::verdict::protocol::walk::Walk;
-use crate::verdict::protocol::{Found, Searched, Violation};
-use crate::verdict::{Status as Finding, net};
+use paramcheck_rewriting_strategy::order::Method;
+use paramcheck_rewriting_strategy::protocol::walk::Walk;
+use paramcheck_rewriting_strategy::protocol::{Found, Searched, Violation};
+use paramcheck_rewriting_strategy::{Status as Finding, net};
 
 /// The default number of states that the search for counterexamples visits, over all sizes.
 pub(super) const SWEEP_STATES: usize = 300_000;

@@ -14,7 +14,7 @@ use super::prover::Prover;
 use super::sweep::{Attempt, SWEEP_STATES, Sweep, Task, Totals};
 use super::vacuity::Coverage;
 use super::{clauses, product};
-use crate::verdict::order::{Method, TURNS};
+use paramcheck_rewriting_strategy::order::{Method, TURNS};
 
 impl Sweep<'_> {
     /// Decides the tasks for all sizes, one for each of `ids`. A result that is ready before the others goes to `report`.

@@ -8,8 +8,8 @@ use std::ops::RangeInclusive;
 use paramcheck_driver::text::plural;
 use paramcheck_rewriting_certificate::premise::{Start, every_instance_starts};
 use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_variables::codes::VACUOUS_INSTANCE;
-use paramcheck_rewriting_variables::instance::{Instance, NotBuilt, State};
+use paramcheck_rewriting_protocol::codes::VACUOUS_INSTANCE;
+use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::Budget;
 
@@ -18,7 +18,7 @@ use super::instance::{self, Selected};
 use super::model::RewritingModel;
 use super::search::Encoded;
 use super::sizes;
-use crate::verdict::protocol::initial::initial_state;
+use paramcheck_rewriting_strategy::protocol::initial::initial_state;
 
 /// The work for finding an initial state of one instance, and of any instance, in budget checks.
 const INSTANCE_WORK: u64 = 10_000;

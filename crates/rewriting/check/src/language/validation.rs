@@ -5,7 +5,7 @@ use paramcheck_driver::text::plural;
 use paramcheck_interface::Validation;
 use paramcheck_rewriting_interpreter::comparison::{Failure, Lowering};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_variables::validation::{Coverage, NotValidated, Validator};
+use paramcheck_rewriting_translation::validation::{Coverage, NotValidated, Validator};
 use paramcheck_text::limits::Budget;
 
 use super::model::RewritingModel;

@@ -3,20 +3,20 @@
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{Detail, Unknown};
+use paramcheck_rewriting_direct::firing::InteractionFiring;
 use paramcheck_rewriting_instance::net::{ComponentId, Marking, Net, NetTransition};
 use paramcheck_rewriting_instance::term::print_term;
-use paramcheck_rewriting_invariants::firing::InteractionFiring;
 use paramcheck_rewriting_model::component::{TransitionId, TypeId};
 use paramcheck_rewriting_model::quantified_interaction::Quantifier;
 use paramcheck_rewriting_model::quantified_interaction::print::print_interaction;
 use paramcheck_rewriting_model::rule::{InteractionId, RuleId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_rewriting_variables::model::{Protocol, VariableId};
+use paramcheck_rewriting_protocol::model::{Protocol, VariableId};
 use serde_json::json;
 
 use super::sizes;
-use crate::verdict::Explored;
+use paramcheck_rewriting_strategy::Explored;
 
 /// The maximum number of items that [`listed`] names.
 const MAX_LISTED: usize = 4;

@@ -3,12 +3,12 @@
 use itertools::Itertools;
 use paramcheck_rewriting_certificate::check::{Rejection, check};
 use paramcheck_rewriting_certificate::data::Certificate;
+use paramcheck_rewriting_direct::direct::{Direct, Outcome};
+use paramcheck_rewriting_direct::outcome::NoExplorer;
+use paramcheck_rewriting_direct::strategy::InvariantChoice;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking};
 use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_invariants::direct::{Direct, Outcome};
-use paramcheck_rewriting_invariants::outcome::NoExplorer;
-use paramcheck_rewriting_invariants::strategy::InvariantChoice;
 use paramcheck_rewriting_model::error::print::print_formula;
 use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_model::system::System;

@@ -6,7 +6,6 @@ use itertools::Itertools;
 use paramcheck_rewriting_certificate::check;
 use paramcheck_rewriting_certificate::check::Rejection;
 use paramcheck_rewriting_certificate::data::{Certificate, LemmaProof};
-use paramcheck_rewriting_check::verdict::{Proved, Status, Tuning, decide};
 use paramcheck_rewriting_engine::nets::system::search::reachable;
 use paramcheck_rewriting_instance::enumerate::{smallest_size, trees};
 use paramcheck_rewriting_instance::marking::ErrorCheck;
@@ -16,9 +15,10 @@ use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::lemma::Lemma;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_rewriting_variables::instance::{Instance, signature};
-use paramcheck_rewriting_variables::plain::{Embedding, embed};
-use paramcheck_rewriting_variables::semantics::Interpreter;
+use paramcheck_rewriting_protocol::instance::{Instance, signature};
+use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_strategy::{Proved, Status, Tuning, decide};
+use paramcheck_rewriting_translation::plain::{Embedding, embed};
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
@@ -157,7 +157,7 @@ fn an_embedding_has_the_states_and_the_errors_of_its_system() {
 #[test]
 fn no_proof_for_groups_has_a_counterexample() {
     let mut proofs = 0;
-    let clauses = paramcheck_rewriting_check::verdict::parse_invariants("clauses").unwrap();
+    let clauses = paramcheck_rewriting_strategy::parse_invariants("clauses").unwrap();
     for seed in seeds(20, 600) {
         let text = grouped(&mut Random::new(seed));
         let system = support::system(&text);

@@ -5,9 +5,9 @@ use std::fs;
 use std::path::Path;
 
 use paramcheck_interface::Settings;
-use paramcheck_rewriting_check::verdict::{EngineChoice, Reach, Status, Tuning, Verdict, decide};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::{EngineChoice, Reach, Status, Tuning, Verdict, decide};
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::every;
 use paramcheck_text::limits::Budget;
@@ -195,7 +195,7 @@ fn quantified_interactions() {
 #[cfg(feature = "mona")]
 #[test]
 fn table1_by_mona() {
-    use paramcheck_rewriting_check::verdict::MonaSetup;
+    use paramcheck_rewriting_strategy::MonaSetup;
     use paramcheck_rewriting_wsks::mona::Worker;
 
     let worker = Worker { program: env!("CARGO_BIN_EXE_mona-worker").into() };
@@ -278,7 +278,7 @@ fn a_proof_about_another_model_is_reported_as_a_contradiction() {
 fn a_wrong_proof_is_detected() {
     use std::os::unix::fs::PermissionsExt;
 
-    use paramcheck_rewriting_check::verdict::MonaSetup;
+    use paramcheck_rewriting_strategy::MonaSetup;
     use paramcheck_rewriting_wsks::mona::Worker;
 
     let liar = Path::new(env!("CARGO_TARGET_TMPDIR")).join("crosscheck-denies.sh");

@@ -14,16 +14,16 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
+use paramcheck_rewriting_direct::direct::Direct;
+use paramcheck_rewriting_direct::kind::InvariantKind;
+use paramcheck_rewriting_direct::outcome::Outcome;
+use paramcheck_rewriting_direct::strategy::InvariantChoice;
 use paramcheck_rewriting_instance::marking::{ErrorCheck, from_tree};
 use paramcheck_rewriting_instance::unfold::{check_tree, unfold};
-use paramcheck_rewriting_invariants::direct::Direct;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
-use paramcheck_rewriting_invariants::outcome::Outcome;
-use paramcheck_rewriting_invariants::strategy::InvariantChoice;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_wsks::engine::Wsks;
-use paramcheck_rewriting_wsks::mona::{CheckResult, Means, Worker};
+use paramcheck_rewriting_wsks::mona::{Means, MonaResult, Worker};
 use paramcheck_rewriting_wsks::query::{Goal, Query, query};
 use paramcheck_rewriting_wsks::tracks::Witness;
 use paramcheck_rewriting_wsks::{emit, mona};
@@ -157,8 +157,8 @@ fn ask_mona(query: &Query, allowance: Allowance) -> Result<Option<Witness>, Stri
     let asked = mona::Query { store: &query.store, formula: query.formula, successors: query.kappa };
     let decision = mona::decide(&asked, &means(allowance)).map_err(|failed| failed.to_string())?;
     Ok(match decision.result {
-        CheckResult::Satisfiable(witness) => Some(witness.sets()),
-        CheckResult::Unsatisfiable => None,
+        MonaResult::Satisfiable(witness) => Some(witness.sets()),
+        MonaResult::Unsatisfiable => None,
     })
 }
 

@@ -10,18 +10,18 @@ use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{
     CheckResult, Language, Model, Options, PropertyId, Settings, Truth, Unknown, Verdict,
 };
-use paramcheck_rewriting_check::verdict::Status;
-use paramcheck_rewriting_check::verdict::live::search_instance;
-use paramcheck_rewriting_check::verdict::protocol::Counterexample;
-use paramcheck_rewriting_check::verdict::protocol::temporal::{Lasso, Refutation, judge};
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::live::{Fairness, Liveness, NamedLiveness, Strength};
 use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_variables::plain::Exact;
-use paramcheck_rewriting_variables::semantics::Interpreter;
-use paramcheck_rewriting_variables::temporal::Assumption;
+use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_protocol::temporal::Assumption;
+use paramcheck_rewriting_strategy::Status;
+use paramcheck_rewriting_strategy::live::search_instance;
+use paramcheck_rewriting_strategy::protocol::Counterexample;
+use paramcheck_rewriting_strategy::protocol::temporal::{Lasso, Refutation, judge};
+use paramcheck_rewriting_translation::plain::Exact;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::index::Idx;

@@ -7,12 +7,12 @@
 
 use paramcheck_rewriting_certificate::check;
 use paramcheck_rewriting_certificate::data::Certificate;
-use paramcheck_rewriting_check::verdict::{Status, Tuning, decide};
 use paramcheck_rewriting_engine::nets::sweep::Sweep;
 use paramcheck_rewriting_model::component::{StateId, Transition, TypeId};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::rule::{Atom, InteractionId, RuleId};
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::{Status, Tuning, decide};
 use paramcheck_test_support::scale::{assert_enough, every, seeds};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;

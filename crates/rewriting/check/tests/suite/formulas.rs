@@ -5,12 +5,12 @@ use std::collections::BTreeSet;
 use std::fs;
 
 use itertools::Itertools;
+use paramcheck_rewriting_direct::firing::InteractionFiring;
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::enumerate::{smallest_size, trees};
 use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking};
 use paramcheck_rewriting_instance::net::{ComponentId, Net};
 use paramcheck_rewriting_instance::unfold::{check_tree, unfold};
-use paramcheck_rewriting_invariants::firing::InteractionFiring;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::system::System;

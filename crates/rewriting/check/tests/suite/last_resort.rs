@@ -1,14 +1,14 @@
 //! Tests of the last-resort invariants: weighted invariants, compared with brute force on small nets, and
 //! lemmas.
 
-use paramcheck_rewriting_check::verdict::{InvariantChoice, Status, Tuning, decide};
+use paramcheck_rewriting_direct::direct::{Direct, Outcome};
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking, from_tree};
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_invariants::direct::{Direct, Outcome};
-use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_model::component::StateId;
+use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning, decide};
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::index::Idx;
 

@@ -5,8 +5,8 @@ use std::sync::LazyLock;
 
 use paramcheck_driver::codes::explanation;
 use paramcheck_rewriting_model::lower::{Lowered, load, lower};
-use paramcheck_rewriting_model::syntax::ast::{Atom, Item, Model};
-use paramcheck_rewriting_model::syntax::parser::parse;
+use paramcheck_rewriting_syntax::ast::{Atom, Item, Model};
+use paramcheck_rewriting_syntax::parser::parse;
 use paramcheck_test_support::root;
 use paramcheck_test_support::scale::count;
 use paramcheck_text::reading::Ident;

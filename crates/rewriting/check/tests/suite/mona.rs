@@ -5,12 +5,12 @@ use std::io::Write;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
-use paramcheck_rewriting_invariants::outcome::MonaFailure;
+use paramcheck_rewriting_direct::outcome::MonaFailure;
 use paramcheck_rewriting_wsks::formula::{
     Formula, FormulaId, NodeVariable, SetVariable, Store, TermId, Variable,
 };
 use paramcheck_rewriting_wsks::mona::{
-    CheckResult, Decision, Means, Query, Undecided, Value, Witness, Worker, decide,
+    Decision, Means, MonaResult, Query, Undecided, Value, Witness, Worker, decide,
 };
 use paramcheck_test_support::process::Watched;
 use paramcheck_test_support::scale::fixed_and_fresh_seeds;
@@ -32,8 +32,8 @@ fn ask(store: &Store, formula: FormulaId, successors: u8) -> Result<Decision, Un
 
 fn witness(store: &Store, formula: FormulaId, successors: u8) -> Option<Witness> {
     match ask(store, formula, successors).unwrap().result {
-        CheckResult::Unsatisfiable => None,
-        CheckResult::Satisfiable(witness) => Some(witness),
+        MonaResult::Unsatisfiable => None,
+        MonaResult::Satisfiable(witness) => Some(witness),
     }
 }
 
@@ -166,8 +166,8 @@ fn constants_need_no_child() {
     let falsity = store.falsity();
     let nowhere = Means { worker: Worker { program: "/nonexistent".into() }, ..means() };
     let ask = |formula| decide(&Query { store: &store, formula, successors: 1 }, &nowhere).unwrap().result;
-    assert_eq!(ask(falsity), CheckResult::Unsatisfiable);
-    assert_eq!(ask(truth), CheckResult::Satisfiable(Witness { nodes: vec![None], values: vec![] }));
+    assert_eq!(ask(falsity), MonaResult::Unsatisfiable);
+    assert_eq!(ask(truth), MonaResult::Satisfiable(Witness { nodes: vec![None], values: vec![] }));
 }
 
 // ---- random formulas against the stand-alone program ----

@@ -4,9 +4,9 @@
 use std::fs;
 
 use paramcheck_expected::Expectation;
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::marking::{ErrorCheck, from_tree};
 use paramcheck_rewriting_instance::unfold::{check_tree, unfold};
-use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_wsks::encoding::{EncodeError, Encoder};
@@ -182,7 +182,7 @@ fn the_papers_definitions_mean_the_same() {
 /// If MONA is built in, a trivially true formula needs no child process.
 #[test]
 fn the_library_reports_that_mona_is_missing() {
-    use paramcheck_rewriting_invariants::outcome::MonaFailure;
+    use paramcheck_rewriting_direct::outcome::MonaFailure;
     use paramcheck_rewriting_wsks::formula::Store;
     use paramcheck_rewriting_wsks::mona::{IS_BUILT, Means, Query, Worker, decide};
     use paramcheck_text::limits::Budget;

@@ -1,11 +1,11 @@
 //! Tests the naive reference implementation itself, by comparing it with brute force and with exploration.
 
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_engine::nets::sweep::Sweep;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::marking::{ErrorCheck, Marking};
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::system::System;

@@ -2,12 +2,12 @@
 
 use paramcheck_rewriting_certificate::check::check;
 use paramcheck_rewriting_certificate::data::Certificate;
-use paramcheck_rewriting_check::verdict::{Status, Tuning, decide};
 use paramcheck_rewriting_engine::nets::sweep::Sweep;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_network::search;
+use paramcheck_rewriting_strategy::{Status, Tuning, decide};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::limits::Budget;

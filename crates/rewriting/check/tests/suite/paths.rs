@@ -1,8 +1,8 @@
 //! Path automata against the unfolding of instances, and the names in the formulas that encode them.
 
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::system::System;

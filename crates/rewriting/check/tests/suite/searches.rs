@@ -5,10 +5,10 @@ use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::live::Strength;
-use paramcheck_rewriting_model::syntax::parser::parse_property;
-use paramcheck_rewriting_variables::lower::lower_ltl;
-use paramcheck_rewriting_variables::plain::Exact;
-use paramcheck_rewriting_variables::temporal::{Assumption, Demand, numbered_atoms};
+use paramcheck_rewriting_protocol::lower::lower_ltl;
+use paramcheck_rewriting_protocol::temporal::{Assumption, Demand, numbered_atoms};
+use paramcheck_rewriting_syntax::parser::parse_property;
+use paramcheck_rewriting_translation::plain::Exact;
 use paramcheck_test_support::searches::exercise;
 use paramcheck_text::limits::Budget;
 

@@ -1,7 +1,7 @@
 //! Sharing work between the properties of a system changes no verdict and no certificate.
 
-use paramcheck_rewriting_check::verdict::{Decider, Tuning, decide};
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::{Decider, Tuning, decide};
 use paramcheck_test_support::scale::every;
 
 use super::support::{case, errors, system};

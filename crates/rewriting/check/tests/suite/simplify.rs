@@ -1,10 +1,10 @@
 //! Checks with MONA that simplification preserves equivalence in WSκS, not only on finite domains, and that
 //! queries keep their results.
 
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::unfold::check_tree;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_wsks::formula::{Formula, FormulaId, NodeVariable, SetVariable, Store, TermId};
-use paramcheck_rewriting_wsks::mona::{CheckResult, Means, Query, Worker, decide};
+use paramcheck_rewriting_wsks::mona::{Means, MonaResult, Query, Worker, decide};
 use paramcheck_rewriting_wsks::print::mathematics;
 use paramcheck_rewriting_wsks::query::{Goal, query};
 use paramcheck_rewriting_wsks::simplify::rules::Rule;
@@ -16,7 +16,7 @@ use rand::{RngExt, SeedableRng};
 
 use super::support::{case, expected};
 
-fn result(store: &Store, formula: FormulaId, successors: u8) -> CheckResult {
+fn result(store: &Store, formula: FormulaId, successors: u8) -> MonaResult {
     let means = Means {
         worker: Worker { program: env!("CARGO_BIN_EXE_mona-worker").into() },
         budget: Budget::unlimited(),
@@ -122,7 +122,7 @@ fn simplified_formulas_mean_the_same() {
             let witness = result(&store, differ, successors);
             assert_eq!(
                 witness,
-                CheckResult::Unsatisfiable,
+                MonaResult::Unsatisfiable,
                 "{rules:?}, seed {seed}:\n{}\n{}",
                 text(before),
                 text(after)
@@ -155,10 +155,10 @@ fn queries_keep_their_results() {
             let effort = Effort { least: 0, ..Effort::default() };
             most.formula = simplify(&mut most.store, most.formula, &effort).formula;
             let results = [&plain, &usual, &most].map(|q| result(&q.store, q.formula, q.kappa));
-            let is_satisfiable = results[0] != CheckResult::Unsatisfiable;
+            let is_satisfiable = results[0] != MonaResult::Unsatisfiable;
             for (result, query) in results.iter().zip([&plain, &usual, &most]) {
-                assert_eq!(result != &CheckResult::Unsatisfiable, is_satisfiable, "{file}, {}", error.name);
-                if let CheckResult::Satisfiable(witness) = result {
+                assert_eq!(result != &MonaResult::Unsatisfiable, is_satisfiable, "{file}, {}", error.name);
+                if let MonaResult::Satisfiable(witness) = result {
                     let (tree, _) = query.decode(&witness.sets()).unwrap();
                     assert_eq!(check_tree(&system, &tree), Ok(()), "{file}");
                 }

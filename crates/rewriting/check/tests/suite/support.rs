@@ -1,12 +1,12 @@
 //! Shared test support: the corpus, random systems, and naive reference implementations of the engines.
 
-use paramcheck_rewriting_check::verdict::{InvariantChoice, Status, Tuning, decide};
+pub(super) use paramcheck_rewriting_direct::outcome::NoExplorer;
 use paramcheck_rewriting_engine::nets::system::search::reachable;
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::Net;
-pub(super) use paramcheck_rewriting_invariants::outcome::NoExplorer;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning, decide};
 use paramcheck_text::limits::{Budget, Stop};
 
 pub(super) mod evaluate;

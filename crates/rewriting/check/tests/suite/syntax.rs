@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::sync::LazyLock;
 
 use paramcheck_driver::codes::explanation;
-use paramcheck_rewriting_model::syntax::{format, parse, parse_error_definition, print};
+use paramcheck_rewriting_syntax::{format, parse, parse_error_definition, print};
 use paramcheck_test_support::root;
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::source::SourceFile;
@@ -104,7 +104,7 @@ fn example(explanation: &str, heading: &str) -> String {
 
 #[test]
 fn examples_in_explanations_give_their_codes() {
-    for code in paramcheck_rewriting_model::codes::syntax::ALL {
+    for code in paramcheck_rewriting_syntax::codes::ALL {
         if matches!(code.id, "E0107" | "E0108") {
             continue; // too long to be shown in full
         }
@@ -125,7 +125,7 @@ fn examples_in_explanations_give_their_codes() {
 
 #[test]
 fn codes_are_distinct_and_ascending() {
-    let ids: Vec<&str> = paramcheck_rewriting_model::codes::syntax::ALL.iter().map(|code| code.id).collect();
+    let ids: Vec<&str> = paramcheck_rewriting_syntax::codes::ALL.iter().map(|code| code.id).collect();
     assert!(ids.windows(2).all(|pair| pair[0] < pair[1]), "{ids:?}");
     assert!(ids.iter().all(|id| id.starts_with("E01")));
 }
@@ -254,8 +254,8 @@ fn a_definition_may_be_given_alone() {
     for text in ["crowd = #busy >= 2", "error crowd = #busy >= 2;", "\tcrowd=#busy>=2 // many"] {
         let (definition, diagnostics) = parse_error_definition(text);
         assert_eq!(diagnostics, []);
-        let shown = print(&paramcheck_rewriting_model::syntax::ast::Model {
-            items: vec![paramcheck_rewriting_model::syntax::ast::Item::Error(definition.unwrap())],
+        let shown = print(&paramcheck_rewriting_syntax::ast::Model {
+            items: vec![paramcheck_rewriting_syntax::ast::Item::Error(definition.unwrap())],
         });
         assert_eq!(shown, "error crowd = #busy >= 2;\n");
     }

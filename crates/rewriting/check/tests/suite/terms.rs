@@ -7,12 +7,12 @@ mod reference;
 use itertools::Itertools;
 use paramcheck_rewriting_certificate::check::check;
 use paramcheck_rewriting_certificate::data::Certificate;
-use paramcheck_rewriting_check::verdict::{InvariantChoice, Status, Tuning, decide};
+use paramcheck_rewriting_direct::direct::{Direct, Outcome};
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_engine::nets::sweep::Sweep;
-use paramcheck_rewriting_invariants::direct::{Direct, Outcome};
-use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning, decide};
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::limits::Budget;
 

@@ -1,10 +1,10 @@
 //! Uniform invariants: the engine restarts with them when the smallest invariants do not generalize.
 
 use paramcheck_rewriting_certificate::check::check;
-use paramcheck_rewriting_invariants::direct::{Direct, Outcome};
-use paramcheck_rewriting_invariants::kind::InvariantKind;
-use paramcheck_rewriting_invariants::outcome::NoExplorer;
-use paramcheck_rewriting_invariants::strategy::InvariantChoice;
+use paramcheck_rewriting_direct::direct::{Direct, Outcome};
+use paramcheck_rewriting_direct::kind::InvariantKind;
+use paramcheck_rewriting_direct::outcome::NoExplorer;
+use paramcheck_rewriting_direct::strategy::InvariantChoice;
 use paramcheck_text::limits::Budget;
 
 use super::support::case;

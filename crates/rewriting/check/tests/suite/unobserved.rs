@@ -3,10 +3,10 @@
 
 use paramcheck_rewriting_certificate::check::check;
 use paramcheck_rewriting_certificate::data::{Certificate, UNOBSERVED};
-use paramcheck_rewriting_invariants::direct::Direct;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
-use paramcheck_rewriting_invariants::outcome::{NoExplorer, Outcome};
-use paramcheck_rewriting_invariants::strategy::InvariantChoice;
+use paramcheck_rewriting_direct::direct::Direct;
+use paramcheck_rewriting_direct::kind::InvariantKind;
+use paramcheck_rewriting_direct::outcome::{NoExplorer, Outcome};
+use paramcheck_rewriting_direct::strategy::InvariantChoice;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_test_support::scale;
 use paramcheck_test_support::scale::assert_enough;

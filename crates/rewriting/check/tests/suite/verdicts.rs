@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 
 use paramcheck_expected::Expectation;
-use paramcheck_rewriting_check::verdict::{
-    InvariantChoice, PotentialCounterexample, Reach, Status, Tuning, Verdict, decide,
-};
-use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::{
+    InvariantChoice, PotentialCounterexample, Reach, Status, Tuning, Verdict, decide,
+};
 use paramcheck_test_support::scale::{every, is_long};
 
 use super::support;
@@ -202,7 +202,7 @@ fn a_potential_counterexample_is_explored_before_expensive_invariants() {
 #[cfg(feature = "mona")]
 mod with_mona {
     use paramcheck_expected::Outcome;
-    use paramcheck_rewriting_check::verdict::{EngineChoice, MonaSetup, reconcile};
+    use paramcheck_rewriting_strategy::{EngineChoice, MonaSetup, reconcile};
     use paramcheck_rewriting_wsks::mona::Worker;
 
     use super::*;

@@ -5,11 +5,11 @@
 //! theory, so the reference semantics confirms each counterexample.
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::threshold::Time;
+use paramcheck_rewriting_logic::threshold::Time;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_rewriting_variables::instance::State;
-use paramcheck_rewriting_variables::product::Goal;
-use paramcheck_rewriting_variables::semantics::{Interpreter, Step};
+use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::instance::State;
+use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
 use paramcheck_text::limits::Stop;
 
 use super::Failure;

@@ -5,10 +5,10 @@
 //! can still join it.
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::cube::element;
-use paramcheck_rewriting_model::logic::formula::Formula;
-use paramcheck_rewriting_model::logic::theory::{FieldId, SortId, Theory};
-use paramcheck_rewriting_model::logic::threshold::{Count, Threshold};
+use paramcheck_rewriting_logic::cube::element;
+use paramcheck_rewriting_logic::formula::Formula;
+use paramcheck_rewriting_logic::theory::{FieldId, SortId, Theory};
+use paramcheck_rewriting_logic::threshold::{Count, Threshold};
 
 use crate::witnesses::names;
 

@@ -1,9 +1,9 @@
 //! One step of one instance as a SAT problem. Its models are concrete counterexamples to induction, with exact counts.
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::formula::{Atom, FALSE, Formula, Mask, NONE, Name, TRUE, Update};
-use paramcheck_rewriting_model::logic::theory::{Meaning, SortId, Step, StepId};
-use paramcheck_rewriting_model::logic::threshold::Time;
+use paramcheck_rewriting_logic::formula::{Atom, FALSE, Formula, Mask, NONE, Name, TRUE, Update};
+use paramcheck_rewriting_logic::theory::{Meaning, SortId, Step, StepId};
+use paramcheck_rewriting_logic::threshold::Time;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::Stop;
 use rustc_hash::FxHashMap;

@@ -3,9 +3,9 @@
 mod testing;
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::proof::Refutation;
-use paramcheck_rewriting_model::logic::theory::FieldId;
-use paramcheck_rewriting_model::logic::threshold::Time;
+use paramcheck_rewriting_logic::proof::Refutation;
+use paramcheck_rewriting_logic::theory::FieldId;
+use paramcheck_rewriting_logic::threshold::Time;
 use paramcheck_text::limits::Stop;
 
 use super::finite::Finite;

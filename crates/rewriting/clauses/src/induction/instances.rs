@@ -3,10 +3,10 @@
 
 use itertools::Itertools;
 use paramcheck_rewriting_instance::enumerate::trees_within;
-use paramcheck_rewriting_model::logic::cube::MAX_ELEMENTS;
-use paramcheck_rewriting_model::logic::theory::{Meaning, SortId, Theory};
+use paramcheck_rewriting_logic::cube::MAX_ELEMENTS;
+use paramcheck_rewriting_logic::theory::{Meaning, SortId, Theory};
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_rewriting_variables::model::{Expr, ExprKind, Relation};
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Relation};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Stop;
 

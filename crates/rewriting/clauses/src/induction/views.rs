@@ -7,9 +7,9 @@
 
 use indexmap::{IndexMap, IndexSet};
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::cube::element;
-use paramcheck_rewriting_model::logic::formula::Mask;
-use paramcheck_rewriting_model::logic::theory::{FieldId, Meaning, SortId};
+use paramcheck_rewriting_logic::cube::element;
+use paramcheck_rewriting_logic::formula::Mask;
+use paramcheck_rewriting_logic::theory::{FieldId, Meaning, SortId};
 use paramcheck_text::limits::Stop;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 

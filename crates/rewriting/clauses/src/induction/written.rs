@@ -5,8 +5,8 @@
 //! the refuter persist: with elements of any generation, and with the facts about the topology that it lacks.
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::proof::Refutation;
-use paramcheck_rewriting_model::logic::theory::FieldId;
+use paramcheck_rewriting_logic::proof::Refutation;
+use paramcheck_rewriting_logic::theory::FieldId;
 use paramcheck_text::limits::Stop;
 
 use super::finite::Finite;
@@ -43,7 +43,7 @@ struct Prover<'s, 'a> {
     encoded: Vec<Option<Finite>>,
     /// The relations that shape clauses may use.
     relations: Vec<FieldId>,
-    /// The shapes that the tree engine has not decided.
+    /// The shapes that the direct engine has not decided.
     rejected: Vec<Pattern>,
 }
 
@@ -124,7 +124,7 @@ impl Prover<'_, '_> {
         Ok(false)
     }
 
-    /// Alternates between the refuter and the tree engine, which proves the shape clauses that the refuter lacks.
+    /// Alternates between the refuter and the direct engine, which proves the shape clauses that the refuter lacks.
     fn persist(&mut self, task: Task) -> Result<Option<Refutation>, Stop> {
         let Search { theory, effort, .. } = &mut *self.search;
         let witnesses = witnesses::topological(theory, effort, &self.relations)?;

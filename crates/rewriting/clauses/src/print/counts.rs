@@ -1,9 +1,9 @@
 //! Prints threshold variables as comparisons of counts.
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::cube::position;
-use paramcheck_rewriting_model::logic::formula::{FALSE, Formula, NONE, TRUE};
-use paramcheck_rewriting_model::logic::theory::{FieldId, Meaning};
+use paramcheck_rewriting_logic::cube::position;
+use paramcheck_rewriting_logic::formula::{FALSE, Formula, NONE, TRUE};
+use paramcheck_rewriting_logic::theory::{FieldId, Meaning};
 
 use super::{Printer, Text, joined};
 

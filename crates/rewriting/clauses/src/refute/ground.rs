@@ -4,8 +4,8 @@
 
 use indexmap::IndexMap;
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::formula::{Atom, Values};
-use paramcheck_rewriting_model::logic::theory::{Field, Range, SortId, Theory};
+use paramcheck_rewriting_logic::formula::{Atom, Values};
+use paramcheck_rewriting_logic::theory::{Field, Range, SortId, Theory};
 use paramcheck_text::index::IndexVec;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
@@ -140,7 +140,7 @@ impl<'a> Ground<'a> {
         }
     }
 
-    /// Returns a literal that implies a [`Formula::Test`](paramcheck_rewriting_model::logic::formula::Formula::Test).
+    /// Returns a literal that implies a [`Formula::Test`](paramcheck_rewriting_logic::formula::Formula::Test).
     pub(super) fn test(&mut self, atom: &Atom, values: &Values, scope: &Scope) -> Lit {
         let key = Key::new(atom, |name| scope.get(name));
         let targets = values.names.iter().map(|name| Value::Target(scope.get(*name)));

@@ -3,9 +3,9 @@
 use std::cell::RefCell;
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::obligation::{WEIGHED, constant};
-use paramcheck_rewriting_model::logic::theory::{FieldId, SortId, Theory};
-use paramcheck_rewriting_model::logic::threshold::{Bound, MAX_BOUNDS, Pigeonhole, Subject};
+use paramcheck_rewriting_logic::obligation::{WEIGHED, constant};
+use paramcheck_rewriting_logic::theory::{FieldId, SortId, Theory};
+use paramcheck_rewriting_logic::threshold::{Bound, MAX_BOUNDS, Pigeonhole, Subject};
 use paramcheck_text::limits::Stop;
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;

@@ -1,9 +1,9 @@
 //! The finite structure that a model of the ground formulas describes, and the truth of formulas in it.
 
-use paramcheck_rewriting_model::logic::formula::{Atom, Formula, Mask, Name};
-use paramcheck_rewriting_model::logic::obligation::constant;
-use paramcheck_rewriting_model::logic::theory::{Field, FieldId, MAX_ARITY, Meaning, Range, SortId, Theory};
-use paramcheck_rewriting_model::logic::threshold::{Bound, Subject};
+use paramcheck_rewriting_logic::formula::{Atom, Formula, Mask, Name};
+use paramcheck_rewriting_logic::obligation::constant;
+use paramcheck_rewriting_logic::theory::{Field, FieldId, MAX_ARITY, Meaning, Range, SortId, Theory};
+use paramcheck_rewriting_logic::threshold::{Bound, Subject};
 use paramcheck_text::index::IndexVec;
 use rustc_hash::FxHashMap;
 

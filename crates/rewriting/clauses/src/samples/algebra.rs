@@ -1,8 +1,8 @@
 //! Expands a formula in one instance. The result is a column of samples, or a circuit for a SAT solver.
 
-use paramcheck_rewriting_model::logic::cube::element;
-use paramcheck_rewriting_model::logic::formula::{Atom, Formula, Mask, TRUE};
-use paramcheck_rewriting_model::logic::theory::{SortId, Theory};
+use paramcheck_rewriting_logic::cube::element;
+use paramcheck_rewriting_logic::formula::{Atom, Formula, Mask, TRUE};
+use paramcheck_rewriting_logic::theory::{SortId, Theory};
 
 use super::Sampled;
 use crate::cube::{ElementSet, Elements, Literal, bits, target};

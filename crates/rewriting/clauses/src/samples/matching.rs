@@ -5,8 +5,8 @@
 use std::ops::ControlFlow;
 use std::rc::Rc;
 
-use paramcheck_rewriting_model::logic::formula::{FALSE, TRUE};
-use paramcheck_rewriting_model::logic::theory::{Meaning, Theory};
+use paramcheck_rewriting_logic::formula::{FALSE, TRUE};
+use paramcheck_rewriting_logic::theory::{Meaning, Theory};
 use paramcheck_text::index::Idx;
 use smallvec::SmallVec;
 

@@ -6,10 +6,10 @@
 use std::ops::ControlFlow;
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::cube::element;
-use paramcheck_rewriting_model::logic::formula::TRUE;
-use paramcheck_rewriting_model::logic::proof::Cases;
-use paramcheck_rewriting_model::logic::theory::Meaning;
+use paramcheck_rewriting_logic::cube::element;
+use paramcheck_rewriting_logic::formula::TRUE;
+use paramcheck_rewriting_logic::proof::Cases;
+use paramcheck_rewriting_logic::theory::Meaning;
 use paramcheck_text::limits::Stop;
 
 use super::discharge::Context;

@@ -1,11 +1,11 @@
 //! Covers one duty, with new clauses if necessary, or else refutes the clause that it belongs to.
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::formula::{FALSE, Formula, TRUE};
-use paramcheck_rewriting_model::logic::proof::Cases;
-use paramcheck_rewriting_model::logic::theory::{Meaning, StepId};
-use paramcheck_rewriting_variables::product::Goal;
-use paramcheck_rewriting_variables::semantics::Interpreter;
+use paramcheck_rewriting_logic::formula::{FALSE, Formula, TRUE};
+use paramcheck_rewriting_logic::proof::Cases;
+use paramcheck_rewriting_logic::theory::{Meaning, StepId};
+use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_text::limits::Stop;
 
 use super::generalize::Leaf;
@@ -109,7 +109,7 @@ impl Search<'_> {
         let theory = &self.theory;
         let components_first = cube.components(theory).chain(cube.elements()).unique().collect_vec();
         let whole = cube.select(theory, &components_first);
-        // The other literals hold in all initial states, or the tree engine cannot use them.
+        // The other literals hold in all initial states, or the direct engine cannot use them.
         let is_relevant = |literal: &Literal| match &theory.fields[literal.place.field()].meaning {
             Meaning::Variable { overrides, .. } => !overrides.is_empty() && !literal.place.is_reference(),
             Meaning::Witness(_) => literal.mask == FALSE,
@@ -131,11 +131,11 @@ impl Search<'_> {
         Err(Obstacle::Start.into())
     }
 
-    /// Asks the tree engine whether an instance starts in `cube`. Returns the new clause if none does, and `None` if a
+    /// Asks the direct engine whether an instance starts in `cube`. Returns the new clause if none does, and `None` if a
     /// new instance that may do so has been opened.
     pub(super) fn exclude(&mut self, cube: Cube) -> Result<Option<ClauseId>, Interrupt> {
         self.effort.spend(100_000)?;
-        match self.tree_engine.decide(&self.theory, &cube.export())? {
+        match self.direct_engine.decide(&self.theory, &cube.export())? {
             Start::Impossible => {
                 let id = self.add(Role::Start, cube);
                 self.starts.push(id);
@@ -264,7 +264,7 @@ impl Search<'_> {
         let first = region.cube.elements().end;
         let named = || {
             Formula::Target(
-                paramcheck_rewriting_model::logic::formula::Name::Witness(0),
+                paramcheck_rewriting_logic::formula::Name::Witness(0),
                 atom.clone(),
                 Formula::constant(true).into(),
             )

@@ -1,9 +1,9 @@
 //! Turns a part of a duty that contains no sample into a clause, by making it as large as the samples allow.
 
 use itertools::Itertools;
+use paramcheck_rewriting_logic::formula::{FALSE, Mask, TRUE};
+use paramcheck_rewriting_logic::theory::Meaning;
 use paramcheck_rewriting_model::error::structure::Relation;
-use paramcheck_rewriting_model::logic::formula::{FALSE, Mask, TRUE};
-use paramcheck_rewriting_model::logic::theory::Meaning;
 use paramcheck_text::limits::Stop;
 
 use super::discharge::Context;

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::syntax::ast::data::{
+use paramcheck_rewriting_syntax::ast::data::{
     Behavior, Block, Expression, Parameters, Statement, StatementKind,
 };
 use paramcheck_text::comparison::Comparison;

@@ -8,8 +8,8 @@ use paramcheck_emulation::query::{Condition, Demand};
 use paramcheck_emulation::triple::{CounterId, LocationId};
 use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
-use paramcheck_rewriting_variables::instance::{Instance, NotBuilt, SlotId, component};
-use paramcheck_rewriting_variables::model::{
+use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId, component};
+use paramcheck_rewriting_protocol::model::{
     Arithmetic, Domain, Expr, ExprKind, Local, LocalId, NONE, Place, Quantifier, Type,
 };
 use paramcheck_text::comparison::Comparison;

@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 use paramcheck_emulation::expression::Expression;
 use paramcheck_explicit::pack::FieldId;
 use paramcheck_explicit::system::{Halt, Packed, State};
-use paramcheck_rewriting_variables::model::NONE;
+use paramcheck_rewriting_protocol::model::NONE;
 use paramcheck_text::index::Idx;
 
 use super::{Compiled, ProtocolSystem, SortSlots, evaluate};

@@ -22,8 +22,8 @@ use itertools::Itertools;
 use paramcheck_explicit::result::Run;
 use paramcheck_explicit::system::{Action, Expanded, Halt, Hints, Packed, State, TransitionSystem};
 use paramcheck_rewriting_instance::net::ComponentId;
-use paramcheck_rewriting_variables::instance::{Instance, SlotId, component, reference, signature};
-use paramcheck_rewriting_variables::model::{Domain, Expr, ExprKind, NONE};
+use paramcheck_rewriting_protocol::instance::{Instance, SlotId, component, reference, signature};
+use paramcheck_rewriting_protocol::model::{Domain, Expr, ExprKind, NONE};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Stop;
 

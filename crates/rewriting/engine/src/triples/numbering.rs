@@ -13,8 +13,8 @@ use itertools::Itertools;
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::expression::terms::{at_most, choose, equal, is, less, number, plus, variable};
 use paramcheck_emulation::triple::{Counter, Location, LocationId, OfferId, Triple};
-use paramcheck_rewriting_variables::instance::{Instance, NotBuilt, SlotId};
-use paramcheck_rewriting_variables::model::{Initial, NONE, SortId};
+use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId};
+use paramcheck_rewriting_protocol::model::{Initial, NONE, SortId};
 use paramcheck_text::index::{Idx, IndexVec};
 
 use super::MAX_DEPTH;

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use itertools::Itertools;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::Budget;
 

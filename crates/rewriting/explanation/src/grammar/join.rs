@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::rule::{Atom, InteractionId, Rule, RuleId, VariableId};
 use paramcheck_rewriting_model::system::System;

@@ -2,13 +2,13 @@
 //!
 //! From the contents of a rule's variables and the summaries of its children, this module computes the
 //! summary of the head, and whether some choice of participants violates the invariant. It uses the engine's
-//! algebra ([`paramcheck_rewriting_invariants::summary`]).
+//! algebra ([`paramcheck_rewriting_direct::summary`]).
 
 use std::collections::BTreeSet;
 
 use paramcheck_rewriting_certificate::data::PredicateSet;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
-use paramcheck_rewriting_invariants::summary::{Algebra, Measure, Member, Plan, Site, Summary};
+use paramcheck_rewriting_direct::kind::InvariantKind;
+use paramcheck_rewriting_direct::summary::{Algebra, Measure, Member, Plan, Site, Summary};
 use paramcheck_rewriting_model::rule::{Atom, PredicateId, RuleId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::Idx;

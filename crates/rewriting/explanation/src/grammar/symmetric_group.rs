@@ -10,8 +10,8 @@ mod holds;
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::net::Marking;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::rule::{Atom, PredicateId, Rule};
 use paramcheck_rewriting_model::system::System;

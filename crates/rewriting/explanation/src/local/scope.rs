@@ -7,8 +7,8 @@ use paramcheck_rewriting_instance::net::{ComponentId, Net};
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::lower::expand_shape;
 use paramcheck_rewriting_model::rule::{RuleId, VariableId};
-use paramcheck_rewriting_model::syntax::ast;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_syntax::ast;
 use paramcheck_text::index::Idx;
 
 use crate::instances::used_rules;

@@ -9,7 +9,7 @@ use std::rc::Rc;
 
 use batsat::{Callbacks, Lit, SolverInterface, SolverOpts, lbool};
 use itertools::Itertools;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::system::System;
 
 use super::{Neighborhood, ScopeKind, Sum};

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::system::System;
 
 use super::{Claim, Words, by_weight, enumeration, terms};

@@ -1,7 +1,7 @@
 //! The statement of a symmetric group, which refers to component types and not to nodes.
 
 use itertools::Itertools;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::system::System;
 

@@ -3,8 +3,8 @@
 use paramcheck_rewriting_model::component::{StateId, TypeId};
 use paramcheck_rewriting_model::error::Count;
 use paramcheck_rewriting_model::lower::lower_error;
-use paramcheck_rewriting_model::syntax::parse_error_definition;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_syntax::parse_error_definition;
 
 use super::*;
 use crate::enumerate::trees;

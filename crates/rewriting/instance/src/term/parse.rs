@@ -6,9 +6,9 @@
 use itertools::Itertools;
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::rule::{InstanceAtom, Predicate, Rule, RuleId};
-use paramcheck_rewriting_model::syntax::vocabulary::{Rewriting, Symbol, TokenKind};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::{RewritingTree, TreeNode};
+use paramcheck_rewriting_syntax::vocabulary::{Rewriting, Symbol, TokenKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::NO_SUCH_TREE;
 use paramcheck_text::nearest;

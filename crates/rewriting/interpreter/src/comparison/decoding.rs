@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use itertools::Itertools;
 use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_model::rule::Atom;
-use paramcheck_rewriting_variables::instance::{self, Instance, SlotId, component};
-use paramcheck_rewriting_variables::model::{self, Domain, NONE};
+use paramcheck_rewriting_protocol::instance::{self, Instance, SlotId, component};
+use paramcheck_rewriting_protocol::model::{self, Domain, NONE};
 
 use super::{Compared, Exit};
 use crate::architecture::{Architecture, Derivation, Member};

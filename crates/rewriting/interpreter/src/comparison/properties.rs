@@ -3,10 +3,10 @@
 use itertools::Itertools;
 use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_model::live::{Liveness, Places};
-use paramcheck_rewriting_model::syntax::ast::property::PropertyAtom;
-use paramcheck_rewriting_variables::instance::State;
-use paramcheck_rewriting_variables::property::{Goal, Temporal, Violation};
-use paramcheck_rewriting_variables::temporal::{Atom, Ltl, Response};
+use paramcheck_rewriting_protocol::instance::State;
+use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
+use paramcheck_rewriting_protocol::temporal::{Atom, Ltl, Response};
+use paramcheck_rewriting_syntax::ast::property::PropertyAtom;
 
 use super::{Compared, Pair};
 use crate::expression::Scope;

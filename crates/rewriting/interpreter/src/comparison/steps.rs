@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
-use paramcheck_rewriting_variables::{instance, semantics};
+use paramcheck_rewriting_protocol::{instance, semantics};
 
 use super::decoding::scalars;
 use super::{Compared, Exit, Pair};

@@ -13,7 +13,7 @@ use rustc_hash::FxHashMap;
 
 use crate::component::{PortId, StateId, TypeId};
 use crate::rule::{LinkId, PredicateId};
-pub use crate::syntax::ast::{Order, Quantifier};
+pub use paramcheck_rewriting_syntax::ast::{Order, Quantifier};
 
 pub mod terms;
 

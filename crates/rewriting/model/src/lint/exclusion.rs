@@ -14,7 +14,7 @@ use crate::codes::warnings;
 use crate::component::{StateId, TypeId};
 use crate::error::{Comparison, Count, ErrorFormula};
 use crate::lower::error::span_of;
-use crate::syntax::ast::{self, ErrorExpression};
+use paramcheck_rewriting_syntax::ast::{self, ErrorExpression};
 
 #[cfg(test)]
 mod tests;

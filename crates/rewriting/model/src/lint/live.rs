@@ -11,8 +11,8 @@ use crate::codes::warnings;
 use crate::component::{PortId, StateId, TypeId};
 use crate::live::{Liveness, NamedLiveness, Places};
 use crate::lower::live::span_of;
-use crate::syntax::ast::live::LivenessDefinition;
 use crate::system::System;
+use paramcheck_rewriting_syntax::ast::live::LivenessDefinition;
 
 /// Returns the warnings about some properties of `system`, each given with its definition.
 pub(crate) fn vacuous<'a>(

@@ -15,7 +15,7 @@ use crate::lower::link::Links;
 use crate::lower::productive::Derivable;
 use crate::lower::types::Types;
 use crate::rule::PredicateId;
-use crate::syntax::ast;
+use paramcheck_rewriting_syntax::ast;
 
 /// The maximum number of labels for one port.
 const SHOWN_LABELS: usize = 4;

@@ -5,8 +5,8 @@ use itertools::Itertools;
 use super::fairness::{Declared, Grouping, Subject};
 use super::{Fairness, Strength};
 use crate::component::{TransitionId, TypeId};
-pub use crate::syntax::ast::live::declaration;
 use crate::system::System;
+pub use paramcheck_rewriting_syntax::ast::live::declaration;
 
 /// Prints the declarations on one line, strongest first, such as `fair strong take; fair weak *;`. The result
 /// is empty if only progress is assumed. For assumptions that came from a source text, parsing the result

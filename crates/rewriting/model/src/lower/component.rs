@@ -16,8 +16,8 @@ use crate::component::{
     ComponentType, PortId, State, StateId, Transition, TransitionId, Transitions, TypeId,
 };
 use crate::rule::{Link, LinkId, PredicateId};
-use crate::syntax::ast::{self, ComponentItem, StateSet};
 use crate::system::System;
+use paramcheck_rewriting_syntax::ast::{self, ComponentItem, StateSet};
 
 /// The maximum number of transitions that state lists and `*` may add, beyond one per statement.
 const MAX_ABBREVIATED: usize = 1_000_000;

@@ -11,8 +11,8 @@ use paramcheck_text::source::Span;
 use super::link::{report_cycle, used_first};
 use super::names::{Report, defined_twice};
 use crate::codes::errors;
-use crate::syntax::ast::data::{Definition, Expression, Kind, Operator};
-use crate::syntax::ast::{Item, Model};
+use paramcheck_rewriting_syntax::ast::data::{Definition, Expression, Kind, Operator};
+use paramcheck_rewriting_syntax::ast::{Item, Model};
 
 /// The values of a model's constants, by name. Each fits in 32 bits.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

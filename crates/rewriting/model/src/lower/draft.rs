@@ -10,7 +10,7 @@ use super::component::Components;
 use crate::component::{PortId, StateId, TypeId};
 use crate::quantified_interaction::{Quantified, Quantifier, Region, Side};
 use crate::rule::{AppliedLink, LinkId, PatternGroupId, PredicateId, RuleId, VariableId};
-use crate::syntax::ast;
+use paramcheck_rewriting_syntax::ast;
 
 /// The whole model except its properties, with names resolved.
 pub(crate) struct Draft<'a> {

@@ -19,8 +19,8 @@ use crate::codes::errors;
 use crate::component::{StateId, TypeId};
 use crate::error::{Comparison, Count, ErrorFormula, NamedError};
 use crate::lint::exclusion;
-use crate::syntax::ast::{self, CountTerm, ErrorExpression};
 use crate::system::System;
+use paramcheck_rewriting_syntax::ast::{self, CountTerm, ErrorExpression};
 
 /// The maximum nesting depth of a formula after inlining. It bounds the only recursion in lowering.
 pub(super) const MAX_FORMULA_DEPTH: usize = 200;

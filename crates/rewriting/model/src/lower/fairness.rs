@@ -17,9 +17,9 @@ use crate::live::print::declaration;
 use crate::live::{Fairness, Strength};
 use crate::quantified_interaction::Quantifier;
 use crate::rule::{InteractionId, RuleId};
-use crate::syntax::ast::live::{FairItem, FairnessDeclaration, Transitions};
-use crate::syntax::ast::{Item, Model};
 use crate::system::System;
+use paramcheck_rewriting_syntax::ast::live::{FairItem, FairnessDeclaration, Transitions};
+use paramcheck_rewriting_syntax::ast::{Item, Model};
 
 /// The number of assignments of types to an interaction for which the members of a union are compared.
 const MAX_TYPINGS: usize = 256;

@@ -21,8 +21,8 @@ use crate::rule::{
     Atom, InstanceAtom, Interaction, Ownership, Parameter, Pattern, Predicate, PredicateAtom, PredicateId,
     Rule, RuleId, Variable,
 };
-use crate::syntax::ast;
 use crate::system::System;
+use paramcheck_rewriting_syntax::ast;
 
 /// The results of the earlier passes.
 pub(crate) struct Findings<'f, 'a> {

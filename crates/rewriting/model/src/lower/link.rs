@@ -19,7 +19,7 @@ use super::names::{Report, defined_twice};
 use super::resolve::{Collector, LinkUse, Resolved, Resolver, Scope};
 use crate::codes::errors;
 use crate::rule::{AppliedLink, LinkId, NamedLink, PredicateId, VariableId};
-use crate::syntax::ast;
+use paramcheck_rewriting_syntax::ast;
 
 /// The maximum total number of participants that all link uses may expand to.
 const MAX_EXPANSION: usize = 2_000_000;

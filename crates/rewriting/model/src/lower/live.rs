@@ -16,10 +16,10 @@ use crate::codes::errors;
 use crate::component::TypeId;
 use crate::lint;
 use crate::live::{Liveness, NamedLiveness, Places};
-use crate::syntax::ast::live::{Form, LivenessDefinition, States};
-use crate::syntax::ast::{Item, Model};
-use crate::syntax::print;
 use crate::system::System;
+use paramcheck_rewriting_syntax::ast::live::{Form, LivenessDefinition, States};
+use paramcheck_rewriting_syntax::ast::{Item, Model};
+use paramcheck_rewriting_syntax::print;
 
 /// Lowers a liveness property that is given separately from the model, such as on the command line. Returns
 /// it with its warnings, whose spans refer to the text of the *definition*.

@@ -1,15 +1,17 @@
 //! Reduces invariants, definitions and constants to plain error conditions, in models without variables.
 //!
 //! Such a model stays a [`System`](crate::system::System), so all engines apply to it. A model that cannot be
-//! reduced is a *protocol*, and is lowered by the crate `variables`.
+//! reduced is a *protocol*, and is lowered by the crate `protocol`.
 
 use itertools::Itertools;
 use rustc_hash::FxHashSet;
 
 use super::constants::Constants;
-use crate::syntax::ast::data::{Arithmetic, Behavior, Expression, Kind, Operator, Safety, SafetyKind};
-use crate::syntax::ast::structure::{Position, Relation};
-use crate::syntax::ast::{
+use paramcheck_rewriting_syntax::ast::data::{
+    Arithmetic, Behavior, Expression, Kind, Operator, Safety, SafetyKind,
+};
+use paramcheck_rewriting_syntax::ast::structure::{Position, Relation};
+use paramcheck_rewriting_syntax::ast::{
     Comparison, ComponentItem, Count, CountTerm, ErrorDefinition, ErrorExpression, Item, Model, WsksFormula,
 };
 

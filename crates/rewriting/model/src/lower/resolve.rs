@@ -17,7 +17,7 @@ use crate::component::{PortId, TypeId};
 use crate::live::Places;
 use crate::quantified_interaction::Quantifier;
 use crate::rule::{AppliedLink, LinkId, PatternGroupId, PredicateId, VariableId};
-use crate::syntax::ast;
+use paramcheck_rewriting_syntax::ast;
 
 mod quantified;
 

@@ -8,9 +8,9 @@ use super::draft::Draft;
 use super::names::{Report, with_help};
 use crate::codes::errors;
 use crate::rule::PredicateId;
-use crate::syntax::ast;
 use crate::system::System;
 use crate::tree::smallest::{MAX_SMALLEST_TREE, cheapest};
+use paramcheck_rewriting_syntax::ast;
 
 /// Whether the smallest instance is small enough to build. Reports an error if it is not.
 pub(super) fn check_smallest_size(draft: &Draft, system: &System, report: &mut Report) -> bool {

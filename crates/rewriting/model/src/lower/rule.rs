@@ -11,10 +11,11 @@ use super::draft::{AtomDraft, Draft, Groups, PredicateDraft, RuleDraft, Target, 
 use super::link::{Budget, Links};
 use super::names::{Report, counted};
 use super::resolve::{Resolver, Scope};
-use crate::codes::{errors, syntax};
+use crate::codes::errors;
 use crate::component::{ComponentType, StateId, TypeId};
 use crate::rule::VariableId;
-use crate::syntax::ast;
+use paramcheck_rewriting_syntax::ast;
+use paramcheck_rewriting_syntax::codes as syntax;
 
 /// Drafts all rules.
 pub(super) fn draft_rules<'a>(

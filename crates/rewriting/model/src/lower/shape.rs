@@ -9,8 +9,8 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
 use crate::codes::errors;
-use crate::syntax::ast::data::{Part, Shape, Topology};
-use crate::syntax::ast::{Atom, Body, Interaction, Item, Link, Model, PortAtom, Rule};
+use paramcheck_rewriting_syntax::ast::data::{Part, Shape, Topology};
+use paramcheck_rewriting_syntax::ast::{Atom, Body, Interaction, Item, Link, Model, PortAtom, Rule};
 
 /// The maximum number of parts, and of links, in a shape. The size of the rules is their product.
 const MAX_PARTS: usize = 100;

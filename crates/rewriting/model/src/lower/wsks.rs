@@ -20,11 +20,11 @@ use crate::codes::{errors, warnings};
 use crate::component::{StateId, TypeId};
 use crate::error::ErrorFormula;
 use crate::error::structure::{MAX_VARIABLES, Variable};
-use crate::syntax::ast::structure::Arrangement;
-use crate::syntax::ast::{
+use paramcheck_rewriting_syntax::ast::structure::Arrangement;
+use paramcheck_rewriting_syntax::ast::{
     ErrorExpression, Order, Wsks, WsksAtom, WsksFormula, WsksName, WsksQuantified, WsksRelation,
 };
-use crate::syntax::print;
+use paramcheck_rewriting_syntax::print;
 
 mod relations;
 mod resolved;

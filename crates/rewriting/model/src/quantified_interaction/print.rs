@@ -5,8 +5,8 @@ use paramcheck_text::source::Span;
 
 use super::{Quantified, Region};
 use crate::rule::{Atom, Interaction, PredicateId, Rule, VariableId};
-use crate::syntax::ast;
 use crate::system::System;
+use paramcheck_rewriting_syntax::ast;
 
 /// Prints an interaction of `rule` with its named participants first, such as `go(x) all free`.
 pub fn print_interaction(system: &System, rule: &Rule, interaction: &Interaction) -> String {

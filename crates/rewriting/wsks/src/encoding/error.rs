@@ -1,7 +1,7 @@
 //! Error sets: deadlocks, counts, local patterns and their Boolean combinations. (Formulas over components:
 //! `components` and `structure`.)
 
-use paramcheck_rewriting_invariants::firing::InteractionFiring;
+use paramcheck_rewriting_direct::firing::InteractionFiring;
 use paramcheck_rewriting_model::error::{Comparison, Count, ErrorFormula};
 use paramcheck_rewriting_model::rule::PatternGroupId;
 use paramcheck_text::index::Idx;

@@ -1,6 +1,6 @@
 //! Encodes which sets θ are invariants, and which markings they refute (Def. 2).
 
-use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_direct::kind::InvariantKind;
 
 use crate::encoding::binding::{Needed, Property};
 use crate::encoding::{EncodeError, Encoder, MAX_BOUND};

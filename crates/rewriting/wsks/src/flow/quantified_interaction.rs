@@ -4,7 +4,7 @@
 //! The input is an interaction and its dropped firings. `encoding::cast` determines which components fill the
 //! roles in a tree.
 
-use paramcheck_rewriting_invariants::firing::{InteractionFiring, firings};
+use paramcheck_rewriting_direct::firing::{InteractionFiring, firings};
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::quantified_interaction::Quantifier;
 use paramcheck_rewriting_model::rule::{Combination, InteractionId, RuleId, VariableId};

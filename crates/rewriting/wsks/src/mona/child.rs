@@ -8,7 +8,7 @@ use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::time::Duration;
 
-use paramcheck_rewriting_invariants::outcome::MonaFailure;
+use paramcheck_rewriting_direct::outcome::MonaFailure;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::message::{Message, Request};

@@ -1,10 +1,10 @@
 //! Decides a query: builds the plan, runs the child and decodes the witness.
 
-use paramcheck_rewriting_invariants::outcome::MonaFailure;
+use paramcheck_rewriting_direct::outcome::MonaFailure;
 
 use super::message::{Labeling, Message, Request};
 use super::plan::{Lowered, TooManyTracks, lower};
-use super::{Built, CheckResult, Decision, Means, Query, Undecided, Value, Witness, child};
+use super::{Built, Decision, Means, MonaResult, Query, Undecided, Value, Witness, child};
 use crate::formula::Variable;
 
 #[cfg(test)]
@@ -24,11 +24,11 @@ pub fn decide(query: &Query<'_>, means: &Means) -> Result<Decision, Undecided> {
         Err(TooManyTracks(at)) => return Err(early(MonaFailure::Tracks(super::plan::MAX_TRACKS), Some(at))),
     };
     if lowered.impossible {
-        return Ok(Decision { result: CheckResult::Unsatisfiable, built: Vec::new() });
+        return Ok(Decision { result: MonaResult::Unsatisfiable, built: Vec::new() });
     }
     if lowered.plan.conjuncts.is_empty() {
         let witness = witness(&lowered.variables, Labeling::default());
-        return Ok(Decision { result: CheckResult::Satisfiable(witness), built: Vec::new() });
+        return Ok(Decision { result: MonaResult::Satisfiable(witness), built: Vec::new() });
     }
     let Lowered { plan, sources, variables, .. } = lowered;
     let request = Request { successors: query.successors, memory: means.memory, plan };
@@ -42,9 +42,9 @@ pub fn decide(query: &Query<'_>, means: &Means) -> Result<Decision, Undecided> {
                 means.budget.progress.set(built.len() as u64 + 1);
                 built.push(Built { formula: source(step), states, nodes, micros });
             }
-            Message::Unsatisfiable => return Some(CheckResult::Unsatisfiable),
+            Message::Unsatisfiable => return Some(MonaResult::Unsatisfiable),
             Message::Satisfiable(labeling) => {
-                return Some(CheckResult::Satisfiable(witness(&variables, labeling)));
+                return Some(MonaResult::Satisfiable(witness(&variables, labeling)));
             }
             Message::Rejected(_) => {}
         }

@@ -14,7 +14,7 @@ use paramcheck_emulation::packed::{Observed, PackedTriples};
 use paramcheck_emulation::query::{Condition, Demand};
 use paramcheck_explicit::cluster::Job;
 use paramcheck_explicit::ltl::ltl;
-use paramcheck_explicit::result::{CheckResult, Limits, Order};
+use paramcheck_explicit::result::{Limits, Order, SearchResult};
 use paramcheck_explicit::stored::Stored;
 use paramcheck_interface::Bug;
 use paramcheck_reference::{Incomplete, Lts, Schedule};
@@ -137,19 +137,19 @@ impl Decider<'_> {
             None => ltl(self.observed, formula, &Limits { threads: options.threads, ..limits }),
         };
         let reason = match (report.result, whole.explored.incomplete) {
-            (CheckResult::Violated(run), _) => {
+            (SearchResult::Violated(run), _) => {
                 let loop_start = if let End::Loop(start) = run.end { Some(start) } else { None };
                 let steps = run_steps(system.structure, &PackedTriples::steps_of(&run));
                 return self.checker.violation(goal, &steps, loop_start, budget);
             }
             (_, Some(reason)) => reason,
             // All states of the system fit, so it is the automaton that makes the product too large.
-            (CheckResult::Unknown(paramcheck_explicit::result::Incomplete::States), None) => {
+            (SearchResult::Unknown(paramcheck_explicit::result::Incomplete::States), None) => {
                 Incomplete::Formula
             }
-            (CheckResult::Unknown(reason), None) => incomplete(reason, options.state_limit()),
-            (CheckResult::Fault(_), None) => unreachable!("only a step beyond a limit is a fault"),
-            (CheckResult::Holds, None) => return self.temporal_proof(whole, goal, budget),
+            (SearchResult::Unknown(reason), None) => incomplete(reason, options.state_limit()),
+            (SearchResult::Fault(_), None) => unreachable!("only a step beyond a limit is a fault"),
+            (SearchResult::Holds, None) => return self.temporal_proof(whole, goal, budget),
         };
         // A property that was interrupted gets another chance, in the time that is left for evidence.
         budget.check().map(|()| Ok(Status::Unknown(unknown(reason))))

@@ -5,7 +5,7 @@ use paramcheck_text::limits::Budget;
 use super::Esbmc;
 use crate::Structure;
 use crate::backend::induction::STEPS;
-use crate::backend::{Backend, CheckResult, Counterexample, Next, Output, Unknown};
+use crate::backend::{Backend, BackendResult, Counterexample, Next, Output, Unknown};
 use crate::expression::Expression;
 use crate::program::Program;
 use crate::query::{Condition, Demand, Query};
@@ -103,7 +103,7 @@ fn base_and_step_together_are_a_proof() {
     assert_eq!(step.arguments[0], "step2.c");
     assert_eq!(
         result(&never, &[printed(SUCCESS, 0), printed(SUCCESS, 0)]),
-        Next::CheckResult(CheckResult::Proved)
+        Next::Done(BackendResult::Proved)
     );
     // The inductive step fails, so the bound increases.
     let Next::Run(more) = result(&never, &[printed(SUCCESS, 0), printed(TRACE, 1)]) else { panic!() };
@@ -114,8 +114,8 @@ fn base_and_step_together_are_a_proof() {
 fn traces_are_read() {
     let never = query(true, 2);
     let steps = [0, 1].map(TripleId::new).to_vec();
-    let expected = CheckResult::Violated(Some(Counterexample { steps, loop_start: None }));
-    assert_eq!(result(&never, &[printed(TRACE, 1)]), Next::CheckResult(expected));
+    let expected = BackendResult::Violated(Some(Counterexample { steps, loop_start: None }));
+    assert_eq!(result(&never, &[printed(TRACE, 1)]), Next::Done(expected));
     // A lasso: the state was saved after the first step.
     let round = [
         "saves = 7",
@@ -129,9 +129,9 @@ fn traces_are_read() {
     ];
     let round: String = round.iter().map(|line| format!("  {line} (00000000)\n")).collect();
     let steps = [0, 1, 2, 0].map(TripleId::new).to_vec();
-    let expected = CheckResult::Violated(Some(Counterexample { steps, loop_start: Some(1) }));
+    let expected = BackendResult::Violated(Some(Counterexample { steps, loop_start: Some(1) }));
     let outputs = [printed(&format!("{round}VERIFICATION FAILED\n"), 1)];
-    assert_eq!(result(&query(false, 2), &outputs), Next::CheckResult(expected));
+    assert_eq!(result(&query(false, 2), &outputs), Next::Done(expected));
 }
 
 #[test]
@@ -147,14 +147,11 @@ fn output_without_a_verdict_is_unknown() {
     ] {
         let result = result(&never, &[printed(words, code)]);
         assert!(
-            matches!(result, Next::CheckResult(CheckResult::Unknown(Unknown::Failed(_)))),
+            matches!(result, Next::Done(BackendResult::Unknown(Unknown::Failed(_)))),
             "{words}: {result:?}"
         );
     }
     let open: Vec<Output> = STEPS.iter().flat_map(|_| [printed(SUCCESS, 0), printed(TRACE, 1)]).collect();
     let result = result(&never, &open);
-    assert!(
-        matches!(result, Next::CheckResult(CheckResult::Unknown(Unknown::Inconclusive(_)))),
-        "{result:?}"
-    );
+    assert!(matches!(result, Next::Done(BackendResult::Unknown(Unknown::Inconclusive(_)))), "{result:?}");
 }

@@ -4,7 +4,7 @@ use paramcheck_text::limits::Budget;
 
 use super::{ATTEMPTS, Z3};
 use crate::backend::esbmc::tests::{query, round};
-use crate::backend::{Backend, CheckResult, Counterexample, Next, Output, Unknown};
+use crate::backend::{Backend, BackendResult, Counterexample, Next, Output, Unknown};
 use crate::program::Program;
 use crate::query::Query;
 use crate::triple::TripleId;
@@ -38,14 +38,14 @@ const REFUTATION: &str = "unsat
 #[test]
 fn refutations_are_read() {
     let steps = [0, 1].map(TripleId::new).to_vec();
-    let expected = CheckResult::Violated(Some(Counterexample { steps, loop_start: None }));
-    assert_eq!(result(&query(true, 2), REFUTATION), Next::CheckResult(expected));
+    let expected = BackendResult::Violated(Some(Counterexample { steps, loop_start: None }));
+    assert_eq!(result(&query(true, 2), REFUTATION), Next::Done(expected));
     // The search also recovers a lasso.
     let states =
         "unsat\n(reach 1 false 0) (reach 0 false 0) (reach 2 true 1) (reach 0 true 1) (reach 1 true 1)";
     let steps = [0, 1, 2].map(TripleId::new).to_vec();
-    let expected = CheckResult::Violated(Some(Counterexample { steps, loop_start: Some(0) }));
-    assert_eq!(result(&query(false, 2), states), Next::CheckResult(expected));
+    let expected = BackendResult::Violated(Some(Counterexample { steps, loop_start: Some(0) }));
+    assert_eq!(result(&query(false, 2), states), Next::Done(expected));
     // Without the states there are no steps.
     for text in [
         "unsat\n",
@@ -54,7 +54,7 @@ fn refutations_are_read() {
         // A one-hot encoding with zero or two true bits is not a state.
         "unsat\n(reach true false false) (reach false false false) (reach true true false) (reach false false true)",
     ] {
-        assert_eq!(result(&query(true, 2), text), Next::CheckResult(CheckResult::Violated(None)), "{text}");
+        assert_eq!(result(&query(true, 2), text), Next::Done(BackendResult::Violated(None)), "{text}");
     }
 }
 
@@ -62,7 +62,7 @@ fn refutations_are_read() {
 fn verdicts_are_read() {
     let never = query(true, 2);
     let proof = "sat\n(error \"line 40 column 10: proof is not available\")\n";
-    assert_eq!(result_with_code(&never, proof, 1), Next::CheckResult(CheckResult::Proved));
+    assert_eq!(result_with_code(&never, proof, 1), Next::Done(BackendResult::Proved));
     // Any other error, before or after the verdict, invalidates it.
     for invalid in [
         "sat\n",
@@ -74,14 +74,14 @@ fn verdicts_are_read() {
         for code in [0, 1] {
             let result = result_with_code(&never, invalid, code);
             assert!(
-                matches!(result, Next::CheckResult(CheckResult::Unknown(Unknown::Failed(_)))),
+                matches!(result, Next::Done(BackendResult::Unknown(Unknown::Failed(_)))),
                 "{invalid}: {result:?}"
             );
         }
     }
     for text in ["", "(error \"line 1 column 2: unexpected\")\nsat\n"] {
         let result = result(&never, text);
-        assert!(matches!(result, Next::CheckResult(CheckResult::Unknown(Unknown::Failed(_)))), "{text}");
+        assert!(matches!(result, Next::Done(BackendResult::Unknown(Unknown::Failed(_)))), "{text}");
     }
 }
 
@@ -103,11 +103,8 @@ fn inconclusive_runs_are_retried_with_another_seed() {
         done.push(if number % 2 == 0 { unknown.clone() } else { printed("timeout\n") });
     }
     let given_up = Z3.next(&program, &done, &Budget::unlimited());
-    assert!(
-        matches!(given_up, Next::CheckResult(CheckResult::Unknown(Unknown::Inconclusive(_)))),
-        "{given_up:?}"
-    );
+    assert!(matches!(given_up, Next::Done(BackendResult::Unknown(Unknown::Inconclusive(_)))), "{given_up:?}");
     // The result of the last attempt counts.
     done[ATTEMPTS - 1] = printed("sat\n(error \"line 40 column 10: proof is not available\")\n");
-    assert_eq!(Z3.next(&program, &done, &Budget::unlimited()), Next::CheckResult(CheckResult::Proved));
+    assert_eq!(Z3.next(&program, &done, &Budget::unlimited()), Next::Done(BackendResult::Proved));
 }

@@ -8,7 +8,7 @@ use paramcheck_dispatch::Proof;
 use paramcheck_interface::Bug;
 use paramcheck_labs_engine::values::Values;
 use paramcheck_labs_model::model::{Expr, Modality, Property, System};
-use paramcheck_labs_model::semantics::check::{CheckResult, decide};
+use paramcheck_labs_model::semantics::check::{ReferenceResult, decide};
 use paramcheck_labs_model::semantics::domain::Domain;
 use paramcheck_labs_model::semantics::explore::{FaultyStep, Space, explore_by, holds_in};
 use paramcheck_labs_model::semantics::inductive::implies;
@@ -79,11 +79,11 @@ impl<'a> Rechecks<'a> {
             return Err(Bug::new(format!("the reference semantics reaches a runtime error: {fault}")));
         }
         match decide(system, space, property, &rules) {
-            Ok(CheckResult::Holds) => {}
-            Ok(CheckResult::Violated(_)) => {
+            Ok(ReferenceResult::Holds) => {}
+            Ok(ReferenceResult::Violated(_)) => {
                 return Err(Bug::new("the reference semantics has a run that violates the property"));
             }
-            Ok(CheckResult::TooLarge) => return Ok(Proof::Explored),
+            Ok(ReferenceResult::TooLarge) => return Ok(Proof::Explored),
             Err(_) if is_temporal => return Ok(Proof::Explored),
             Err(halt) => {
                 return Err(Bug::new(format!(

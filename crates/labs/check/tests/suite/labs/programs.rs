@@ -13,7 +13,7 @@ use paramcheck_labs_engine::program::{AgentProgram, Goal, program};
 use paramcheck_labs_engine::reduce::Reductions;
 use paramcheck_labs_model::model::{Property, System};
 use paramcheck_labs_model::number::Width;
-use paramcheck_labs_model::semantics::check::{CheckResult, decide};
+use paramcheck_labs_model::semantics::check::{ReferenceResult, decide};
 use paramcheck_labs_model::semantics::explore::{NoSpace, Space, explore};
 use paramcheck_labs_model::semantics::step::{Rules, Schedule, Semantics};
 use paramcheck_labs_model::semantics::store::Store;
@@ -186,7 +186,7 @@ fn compare(what: &str, system: &System, rules: Rules, space: &Space, count: &mut
             // Properties are not evaluated beyond a runtime error.
             && space.fault.is_none()
         {
-            let is_violated = matches!(expected, CheckResult::Violated(_));
+            let is_violated = matches!(expected, ReferenceResult::Violated(_));
             assert_eq!(all.is_violated(&own), is_violated, "{what}: {:?}", own.query.demand);
             count.violated += usize::from(is_violated);
             count.held += usize::from(!is_violated);

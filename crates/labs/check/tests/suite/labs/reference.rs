@@ -2,7 +2,7 @@
 
 use paramcheck_expected::{Case, Expectation};
 use paramcheck_labs_model::model::System;
-use paramcheck_labs_model::semantics::check::{CheckResult, decide};
+use paramcheck_labs_model::semantics::check::{ReferenceResult, decide};
 use paramcheck_labs_model::semantics::explore::{explore, holds_in, initial_values};
 use paramcheck_labs_model::semantics::step::Rules;
 use paramcheck_labs_model::semantics::store::Store;
@@ -27,8 +27,8 @@ fn compare(what: &str, system: &System, case: &Case, rules: Rules) {
     for Expectation { property: name, outcome, .. } in &case.results {
         let property = system.properties.iter().find(|property| property.name == *name).unwrap();
         let found = match decide(system, &space, property, &rules).unwrap() {
-            CheckResult::Violated(state) => ("violated", outcome.steps.map(|_| space.depth(state))),
-            result => (if result == CheckResult::Holds { "proved" } else { "unknown" }, None),
+            ReferenceResult::Violated(state) => ("violated", outcome.steps.map(|_| space.depth(state))),
+            result => (if result == ReferenceResult::Holds { "proved" } else { "unknown" }, None),
         };
         assert_eq!(found, (outcome.verdict.name(), outcome.steps), "{what}: {name}");
     }

@@ -1,9 +1,9 @@
 //! Decides whether every state of a case is in the cube of some clause, by the case's own elements.
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::cube::{Cube, position};
-use paramcheck_rewriting_model::logic::formula::{Atom, FALSE, TRUE, Values};
-use paramcheck_rewriting_model::logic::theory::{SortId, Theory};
+use paramcheck_rewriting_logic::cube::{Cube, position};
+use paramcheck_rewriting_logic::formula::{Atom, FALSE, TRUE, Values};
+use paramcheck_rewriting_logic::theory::{SortId, Theory};
 use paramcheck_text::limits::Stop;
 
 use super::tableau::{Branch, Fact, Place, Tableau, pair};

@@ -7,8 +7,8 @@
 use batsat::Lit;
 use indexmap::IndexSet;
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::formula::{Atom, Formula, Name, Values};
-use paramcheck_rewriting_model::logic::theory::{Field, FieldId, Range, SortId, Theory};
+use paramcheck_rewriting_logic::formula::{Atom, Formula, Name, Values};
+use paramcheck_rewriting_logic::theory::{Field, FieldId, Range, SortId, Theory};
 use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::{FxBuildHasher, FxHashMap};
 

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::cube::{Cube, element, position};
-use paramcheck_rewriting_model::logic::formula::Formula;
-use paramcheck_rewriting_model::logic::obligation::{Obligation, constant};
-use paramcheck_rewriting_model::logic::theory::{Goal, MAX_ARITY, Meaning, SortId, Theory};
-use paramcheck_rewriting_model::logic::threshold::{
+use paramcheck_rewriting_logic::cube::{Cube, element, position};
+use paramcheck_rewriting_logic::formula::Formula;
+use paramcheck_rewriting_logic::obligation::{Obligation, constant};
+use paramcheck_rewriting_logic::theory::{Goal, MAX_ARITY, Meaning, SortId, Theory};
+use paramcheck_rewriting_logic::threshold::{
     Bound, Count, MAX_BOUNDS, MAX_COUNTS, MAX_WEIGHT, Pigeonhole, Subject, Threshold, Time,
 };
 use paramcheck_text::limits::{Budget, Stop};

@@ -6,9 +6,9 @@
 use std::rc::Rc;
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::cube::{Cube, position};
-use paramcheck_rewriting_model::logic::formula::{Atom, FALSE, Formula, Mask, Name, TRUE, Update, Values};
-use paramcheck_rewriting_model::logic::theory::{FieldId, SortId, Step, Theory};
+use paramcheck_rewriting_logic::cube::{Cube, position};
+use paramcheck_rewriting_logic::formula::{Atom, FALSE, Formula, Mask, Name, TRUE, Update, Values};
+use paramcheck_rewriting_logic::theory::{FieldId, SortId, Step, Theory};
 use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 

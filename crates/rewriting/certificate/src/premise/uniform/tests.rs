@@ -3,10 +3,10 @@
 use itertools::Itertools;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_variables::instance::{Instance, signature};
-use paramcheck_rewriting_variables::lower::load;
-use paramcheck_rewriting_variables::model::Protocol;
-use paramcheck_rewriting_variables::semantics::Interpreter;
+use paramcheck_rewriting_protocol::instance::{Instance, signature};
+use paramcheck_rewriting_protocol::lower::load;
+use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_text::limits::Budget;
 
 use super::every_instance_starts;

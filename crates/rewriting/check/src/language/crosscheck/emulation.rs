@@ -10,7 +10,7 @@ use paramcheck_text::limits::Budget;
 use super::Row;
 use crate::language::properties::Goal;
 use crate::language::search::{Encoded, Wanted};
-use crate::verdict::Status;
+use paramcheck_rewriting_strategy::Status;
 
 /// The name of the column that the built-in emulator fills by default.
 const DEFAULT: &str = "emulation";

@@ -7,11 +7,11 @@ use paramcheck_explicit::result::Limits;
 use paramcheck_interface::Unknown;
 use paramcheck_rewriting_engine::nets::system::search::Reduction;
 use paramcheck_rewriting_model::component::{PortId, TypeId};
-use paramcheck_rewriting_variables::model::{ActionId, Protocol};
-use paramcheck_rewriting_variables::semantics::Origin;
+use paramcheck_rewriting_protocol::model::{ActionId, Protocol};
+use paramcheck_rewriting_protocol::semantics::Origin;
 
 use crate::language::search::Prepared;
-use crate::verdict::protocol::search;
+use paramcheck_rewriting_strategy::protocol::search;
 
 /// The parts of a model that have not fired so far.
 pub(super) struct Unfired {

@@ -1,11 +1,11 @@
 //! Indexes variables, types, definitions, actions and their expressions.
 //!
-//! Names are resolved as in the crate `variables`, but the model may be incomplete or invalid. The recursion is
+//! Names are resolved as in the crate `protocol`, but the model may be incomplete or invalid. The recursion is
 //! safe because the parser limits the depth of expressions and blocks.
 
 use paramcheck_interface::editor::SymbolKind;
-use paramcheck_rewriting_model::syntax::ast::CountTerm;
-use paramcheck_rewriting_model::syntax::ast::data::{
+use paramcheck_rewriting_syntax::ast::CountTerm;
+use paramcheck_rewriting_syntax::ast::data::{
     Behavior, Block, Definition, Expression, Fields, Kind, ModelParameters, NamedValue, Operator,
     StatementKind, Type, TypeBody, TypeDefinition, Variables,
 };

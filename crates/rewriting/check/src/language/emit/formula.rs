@@ -3,7 +3,7 @@
 use std::fmt::Display;
 
 use paramcheck_interface::{About, Failure, Needs, Output, Property};
-use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_wsks::emit;
 use paramcheck_rewriting_wsks::encoding::EncodeError;
@@ -13,7 +13,7 @@ use paramcheck_text::limits::Budget;
 
 use crate::language::certificate::error_text;
 use crate::language::model::Core;
-use crate::verdict::parse_invariants;
+use paramcheck_rewriting_strategy::parse_invariants;
 
 const MONA: Output = Output {
     name: "mona",

@@ -12,9 +12,9 @@ use paramcheck_rewriting_engine::ground;
 use paramcheck_rewriting_engine::ground::Command;
 use paramcheck_rewriting_engine::triples::Triples;
 use paramcheck_rewriting_instance::term::print_term;
-use paramcheck_rewriting_variables::instance::Instance;
-use paramcheck_rewriting_variables::lower::FAULT;
-use paramcheck_rewriting_variables::semantics::Origin;
+use paramcheck_rewriting_protocol::instance::Instance;
+use paramcheck_rewriting_protocol::lower::FAULT;
+use paramcheck_rewriting_protocol::semantics::Origin;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
@@ -22,7 +22,7 @@ use super::net::not_safety;
 use crate::language::model::{RewritingModel, not_built};
 use crate::language::properties::Goal;
 use crate::language::sizes::of_net;
-use crate::verdict::protocol::{Violation, foreign};
+use paramcheck_rewriting_strategy::protocol::{Violation, foreign};
 
 /// The maximum number of initial states that are enumerated to check the `init` conditions.
 const MAX_INITIAL_STATES: usize = 10_000;

@@ -3,10 +3,10 @@
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{Explanation, Failure, Invariant, InvariantMember, Selection};
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_explanation as explanation;
 use paramcheck_rewriting_explanation::{Claim, Explained, Reason, Set, ShownSet, weight};
 use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::Budget;
 

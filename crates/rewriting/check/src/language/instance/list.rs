@@ -11,8 +11,8 @@ use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, try_unfold};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_rewriting_variables::instance as data;
-use paramcheck_rewriting_variables::model::Protocol;
+use paramcheck_rewriting_protocol::instance as data;
+use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_text::limits::{Budget, Phase};
 use serde_json::json;
 

@@ -6,10 +6,8 @@ use std::iter::repeat_n;
 use itertools::Itertools;
 use paramcheck_rewriting_model::lower::expand_shape;
 use paramcheck_rewriting_model::rule::{InteractionId, Rule};
-use paramcheck_rewriting_model::syntax::ast::{
-    Body, ComponentItem, Interaction, Item, Model, Transition, {self},
-};
-use paramcheck_rewriting_model::syntax::{parse, print};
+use paramcheck_rewriting_syntax::ast::{self, Body, ComponentItem, Interaction, Item, Model, Transition};
+use paramcheck_rewriting_syntax::{parse, print};
 use paramcheck_text::index::Idx;
 use paramcheck_text::line;
 use paramcheck_text::source::Span;

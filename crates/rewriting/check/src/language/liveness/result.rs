@@ -7,9 +7,9 @@ use paramcheck_interface::{
 };
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
 use paramcheck_rewriting_certificate::data::{Certificate, LemmaProof};
+use paramcheck_rewriting_direct::direct::live::Limit;
+use paramcheck_rewriting_direct::strategy::InvariantChoice;
 use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_invariants::direct::live::Limit;
-use paramcheck_rewriting_invariants::strategy::InvariantChoice;
 use paramcheck_rewriting_model::live::{NamedLiveness, Strength, print};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
@@ -21,8 +21,8 @@ use crate::language::pictures::Scene;
 use crate::language::safety::{certificate_size, invariants_phrase, kind_names, potential_counterexample};
 use crate::language::temporal::{Refuted, Temporal};
 use crate::language::{sizes, words};
-use crate::verdict::Status;
-use crate::verdict::live::{LivenessVerdict, MoreFairness, granted, level, strongest};
+use paramcheck_rewriting_strategy::Status;
+use paramcheck_rewriting_strategy::live::{LivenessVerdict, MoreFairness, granted, level, strongest};
 
 /// The maximum number of steps that are listed for a potential counterexample.
 const MAX_RECURRING: usize = 12;

@@ -8,12 +8,12 @@ use paramcheck_driver::text::plural;
 use paramcheck_interface::{About, CheckResult, Failure, Selection, Verdict};
 use paramcheck_picture::palette::FRAMES;
 use paramcheck_picture::{TooLarge, undrawable};
+use paramcheck_rewriting_direct::direct::live::Limit;
 use paramcheck_rewriting_explanation::{Set, ShownSet};
 use paramcheck_rewriting_instance::marking::{Marking, evaluate};
 use paramcheck_rewriting_instance::net::{ComponentId, Net};
 use paramcheck_rewriting_instance::structure::ground;
 use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_invariants::direct::live::Limit;
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::error::print::print_formula;
 use paramcheck_rewriting_model::error::{Comparison, ErrorFormula, NamedError};
@@ -27,7 +27,7 @@ use crate::language::explain::{explained, families, representative};
 use crate::language::instance::Instance;
 use crate::language::model::RewritingModel;
 use crate::language::sizes;
-use crate::verdict::Status;
+use paramcheck_rewriting_strategy::Status;
 
 /// The components that make `formula` true in `marking`. Returns `None` if the formula is false or too
 /// expensive to evaluate.

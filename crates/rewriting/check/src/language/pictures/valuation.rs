@@ -7,9 +7,9 @@ use paramcheck_interface::{About, Bug};
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_model::component::StateId;
-use paramcheck_rewriting_variables::instance::{Instance, SlotId};
-use paramcheck_rewriting_variables::model::Initial;
-use paramcheck_rewriting_variables::semantics::Entry;
+use paramcheck_rewriting_protocol::instance::{Instance, SlotId};
+use paramcheck_rewriting_protocol::model::Initial;
+use paramcheck_rewriting_protocol::semantics::Entry;
 use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 

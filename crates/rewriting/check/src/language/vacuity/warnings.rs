@@ -4,11 +4,11 @@ use paramcheck_interface::{CheckResult, Inclusion, Kind, Options, Property, Prop
 use paramcheck_rewriting_model::codes::warnings::VACUOUS_LEADS_TO;
 use paramcheck_rewriting_model::error::{Count, ErrorFormula};
 use paramcheck_rewriting_model::live::Liveness;
-use paramcheck_rewriting_variables::codes::VACUOUS_INSTANCE;
-use paramcheck_rewriting_variables::instance::NotBuilt;
-use paramcheck_rewriting_variables::model::{Expr, ExprKind, Quantifier};
-use paramcheck_rewriting_variables::plain;
-use paramcheck_rewriting_variables::property::{Goal, Temporal, Violation};
+use paramcheck_rewriting_protocol::codes::VACUOUS_INSTANCE;
+use paramcheck_rewriting_protocol::instance::NotBuilt;
+use paramcheck_rewriting_protocol::model::plain;
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Quantifier};
+use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_text::comparison::Comparison;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::Idx;
@@ -22,7 +22,7 @@ use crate::language::model::RewritingModel;
 use crate::language::prover::{DIRECT, Prover};
 use crate::language::sizes;
 use crate::language::sweep::Sweep;
-use crate::verdict::Status;
+use paramcheck_rewriting_strategy::Status;
 
 /// The work for the proof that no wait begins, in budget checks.
 const MAX_WORK: u64 = 20_000;

@@ -1,8 +1,8 @@
 //! The reference semantics of formulas over components. Sets are bit masks over a list of components.
 
 use paramcheck_rewriting_model::component::{StateId, TypeId};
-use paramcheck_rewriting_model::syntax::ast::{Order, WsksFormula, WsksName, WsksRelation};
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_syntax::ast::{Order, WsksFormula, WsksName, WsksRelation};
 
 /// The type and the state of each component.
 pub(crate) type Components = Vec<(TypeId, StateId)>;
@@ -62,7 +62,7 @@ impl Naive<'_> {
 
     fn quantified<'f>(
         &self,
-        quantifier: paramcheck_rewriting_model::syntax::ast::Quantifier,
+        quantifier: paramcheck_rewriting_syntax::ast::Quantifier,
         names: &[&'f str],
         body: &'f WsksFormula,
         scope: &mut Scope<'f>,

@@ -5,10 +5,10 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use paramcheck_rewriting_invariants::kind::InvariantKind;
-use paramcheck_rewriting_invariants::outcome::{MonaFailure, Outcome, Unfinished};
-use paramcheck_rewriting_invariants::record::Finding;
-use paramcheck_rewriting_invariants::strategy::InvariantChoice;
+use paramcheck_rewriting_direct::kind::InvariantKind;
+use paramcheck_rewriting_direct::outcome::{MonaFailure, Outcome, Unfinished};
+use paramcheck_rewriting_direct::record::Finding;
+use paramcheck_rewriting_direct::strategy::InvariantChoice;
 use paramcheck_rewriting_wsks::engine::Wsks;
 use paramcheck_rewriting_wsks::mona::{Means, Worker};
 use paramcheck_test_support::process::Watched;

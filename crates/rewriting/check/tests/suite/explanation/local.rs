@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use itertools::Itertools;
 use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_model::lower::{Purpose, expand_shape, lower_expanded};
-use paramcheck_rewriting_model::syntax::parser::parse;
+use paramcheck_rewriting_syntax::parser::parse;
 
 use super::*;
 

@@ -1,11 +1,11 @@
 //! Explanations of proofs with quantified interactions are true in every reachable marking, and exclude the
 //! errors.
 
-use paramcheck_rewriting_check::verdict::InvariantChoice;
+use paramcheck_rewriting_direct::direct::{Direct, Outcome};
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_explanation::{Links, explain};
-use paramcheck_rewriting_invariants::direct::{Direct, Outcome};
-use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::InvariantChoice;
 use paramcheck_test_support::scale::{assert_enough, every, seeds};
 use paramcheck_text::limits::Budget;
 

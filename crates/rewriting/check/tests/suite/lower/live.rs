@@ -3,8 +3,8 @@
 use itertools::Itertools;
 use paramcheck_rewriting_model::live::{Liveness, Places, print};
 use paramcheck_rewriting_model::lower::{load, lower_live};
-use paramcheck_rewriting_model::syntax::ast::Item;
-use paramcheck_rewriting_model::syntax::parse_live_definition;
+use paramcheck_rewriting_syntax::ast::Item;
+use paramcheck_rewriting_syntax::parse_live_definition;
 
 use super::{codes_of, models};
 use crate::suite::support::system;

@@ -3,11 +3,11 @@
 //! of small instances.
 
 use itertools::Itertools;
+use paramcheck_rewriting_direct::firing::{Choice, InteractionFiring};
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::net::{Move, Net};
 use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_invariants::firing::{Choice, InteractionFiring};
-use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_model::quantified_interaction::Quantifier;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;

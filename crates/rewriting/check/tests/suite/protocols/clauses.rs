@@ -5,9 +5,9 @@ use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::{About, CheckResult, Failure, Model, Options, PropertyId, Selection, Verdict};
 use paramcheck_rewriting_certificate::data::clauses::{Cases, ClauseCertificate};
 use paramcheck_rewriting_certificate::data::document::{AnyProof, Document};
-use paramcheck_rewriting_model::syntax::parse;
-use paramcheck_rewriting_variables::property::{self, Definitions};
-use paramcheck_rewriting_variables::theory::Translation;
+use paramcheck_rewriting_protocol::property::{self, Definitions};
+use paramcheck_rewriting_syntax::parse;
+use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, every, is_sampled, seeds};
 use paramcheck_test_support::tools::Session;
@@ -65,7 +65,7 @@ pub(super) fn certificate(text: &str, property: &str) -> ClauseCertificate {
 
 /// Returns the reason why a proof is rejected, if it is. The premises of a whole certificate do not matter here.
 pub(super) fn rejection(text: &str, certificate: &ClauseCertificate) -> Option<String> {
-    let protocol = &paramcheck_rewriting_variables::lower::load(text).protocol.unwrap();
+    let protocol = &paramcheck_rewriting_protocol::lower::load(text).protocol.unwrap();
     let declared =
         Definitions { protocol, is_plain: false, constants: &<_>::default() }.declared(&parse(text).model);
     let name = &certificate.error;
@@ -308,7 +308,7 @@ fn forged_certificates_are_rejected_for_their_reason() {
     for (literals, splits, reason) in [
         (r#"["P.on(0)", "true"]"#, "", "`go` may violate clause 0"),
         (r#"["P.on(0)", "false"]"#, "", "may be false in an initial state"),
-        // This holds in the smallest instance, but it needs a proof by the tree engine.
+        // This holds in the smallest instance, but it needs a proof by the direct engine.
         (r#"["next(0, 1)", "false"], ["left of(0, 1)", "true"]"#, "", "may be false in an initial state"),
         (r#"["W()", "true"]"#, "", "only say that a witness variable is false"),
         (r#"["P.on(2)", "true"]"#, "", "fitting arguments"),

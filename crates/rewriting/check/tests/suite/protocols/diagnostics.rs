@@ -35,8 +35,8 @@ fn each_bad_model_gets_its_diagnostic() {
         // The models share their declarations, and leave some of the variables unused.
         let is_unused = |code| {
             [
-                &paramcheck_rewriting_variables::codes::NEVER_READ,
-                &paramcheck_rewriting_variables::codes::NEVER_ASSIGNED,
+                &paramcheck_rewriting_protocol::codes::NEVER_READ,
+                &paramcheck_rewriting_protocol::codes::NEVER_ASSIGNED,
             ]
             .contains(&code)
         };
@@ -68,7 +68,7 @@ fn the_link_next_is_not_confused_with_the_document_order() {
 #[test]
 fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
     let mut wrong = Vec::new();
-    for code in paramcheck_rewriting_variables::codes::ALL {
+    for code in paramcheck_rewriting_protocol::codes::ALL {
         for (heading, expected) in [("Wrong:", &[code.id][..]), ("Right:", &[])] {
             let name = if code.id.starts_with("E12") { "model.cub" } else { "model.rws" };
             let found = diagnostics(&Arc::new(SourceFile::new(name, example(explanation(code), heading))));

@@ -9,15 +9,15 @@ use paramcheck_expected::Outcome;
 use paramcheck_explicit::result::Limits;
 use paramcheck_explicit::system::{Halt, Packed, TransitionSystem};
 use paramcheck_interface::{Failure, Verdict};
-use paramcheck_rewriting_check::verdict::Status;
-use paramcheck_rewriting_check::verdict::protocol::{Violation, search};
 use paramcheck_rewriting_engine::ground::{ErrorCondition, error_condition};
 use paramcheck_rewriting_engine::nets::system::search::Reduction;
 use paramcheck_rewriting_engine::system::{NoSystem, ProtocolSystem};
 use paramcheck_rewriting_instance::net::{ComponentId, Net};
-use paramcheck_rewriting_variables::instance::{Instance, State, signature};
-use paramcheck_rewriting_variables::model::{Expr, ExprKind, Protocol};
-use paramcheck_rewriting_variables::semantics::{Interpreter, Origin, Step};
+use paramcheck_rewriting_protocol::instance::{Instance, State, signature};
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
+use paramcheck_rewriting_protocol::semantics::{Interpreter, Origin, Step};
+use paramcheck_rewriting_strategy::Status;
+use paramcheck_rewriting_strategy::protocol::{Violation, search};
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_test_support::traces::replay;
 use paramcheck_text::limits::Budget;
@@ -196,7 +196,7 @@ fn compare_instance(protocol: &Protocol, net: &Net, counts: &mut Counts) {
     let unconstrained = Instance::new(&unconstrained, net, &signature, &budget).unwrap();
     let Some(candidates) = initial_states(&Interpreter::new(&unconstrained, &budget)) else { return };
     let filtered = candidates.into_iter().map(|it| Ok(interpreter.is_initial(&it)?.then_some(it)));
-    let filtered: Result<Vec<State>, paramcheck_rewriting_variables::semantics::Halt> =
+    let filtered: Result<Vec<State>, paramcheck_rewriting_protocol::semantics::Halt> =
         filtered.flatten_ok().collect();
     let system = ProtocolSystem::new(&instance, usize::MAX, &budget);
     let Ok(initial) = filtered else { return assert_eq!(system.err(), Some(NoSystem::InitialFault)) };
@@ -263,7 +263,7 @@ fn the_engine_agrees_with_the_interpreter_on_counts_and_sets() {
 fn nearly_all_random_texts_are_valid() {
     for fragment in [Fragment::Finite, Fragment::Relational, Fragment::Notation, Fragment::Thresholds] {
         let loaded =
-            (1..=200).map(|seed| paramcheck_rewriting_variables::lower::load(&random::text(seed, fragment)));
+            (1..=200).map(|seed| paramcheck_rewriting_protocol::lower::load(&random::text(seed, fragment)));
         let errors =
             loaded.filter_map(|it| it.diagnostics.into_iter().find(|it| it.is_error())).collect_vec();
         assert!(errors.len() <= 20, "{:#?}", errors.iter().map(|error| &error.message).collect_vec());

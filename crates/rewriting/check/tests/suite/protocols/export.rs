@@ -10,17 +10,17 @@ use paramcheck_emulation::query::{Demand, Moment};
 use paramcheck_explicit::result::Limits;
 use paramcheck_explicit::system::{Packed, TransitionSystem};
 use paramcheck_interface::{About, Model, Options, Selection, Verdict};
-use paramcheck_rewriting_check::verdict::Status;
-use paramcheck_rewriting_check::verdict::protocol::foreign::{query, run_verifier};
-use paramcheck_rewriting_check::verdict::protocol::{Violation, search};
 use paramcheck_rewriting_engine::ground::error_condition;
 use paramcheck_rewriting_engine::nets::system::search::Reduction;
 use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_engine::triples::Triples;
 use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_variables::instance::{Instance, signature};
-use paramcheck_rewriting_variables::model::{Expr, ExprKind, Protocol};
-use paramcheck_rewriting_variables::semantics::Interpreter;
+use paramcheck_rewriting_protocol::instance::{Instance, signature};
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
+use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_strategy::Status;
+use paramcheck_rewriting_strategy::protocol::foreign::{query, run_verifier};
+use paramcheck_rewriting_strategy::protocol::{Violation, search};
 use paramcheck_test_support::dialogue::{Function, ask};
 use paramcheck_test_support::scale::{assert_enough, count, is_sampled, seeds};
 use paramcheck_test_support::{corpus, root};
@@ -159,7 +159,7 @@ fn interesting_size(case: &Case) -> usize {
 
 /// Calls `each` with the instances of a case that have the [`interesting_size`].
 fn each_subject(case: &Case, mut each: impl FnMut(&Subject<'_>)) {
-    let protocol = paramcheck_rewriting_variables::lower::load(&case.source.text).protocol.unwrap();
+    let protocol = paramcheck_rewriting_protocol::lower::load(&case.source.text).protocol.unwrap();
     for net in nets(&protocol.architecture, interesting_size(case)) {
         each(&Subject::new(&protocol, &net).unwrap());
     }
@@ -206,7 +206,7 @@ fn a_step_can_choose_several_new_values() {
         action above(p: P, a, b: Key) when p.high < a & a < b { p.low := a; p.high := b; }
         action draw(p: P, c, d: Data) when c != d & (forall q in P: q.data != c & q.data != d) { p.data := d; }
         system many P;";
-    let protocol = paramcheck_rewriting_variables::lower::load(text).protocol.unwrap();
+    let protocol = paramcheck_rewriting_protocol::lower::load(text).protocol.unwrap();
     let net = nets(&protocol.architecture, 2).next().unwrap();
     // There are 75 weak orders of four keys, and two partitions of the data.
     assert_eq!(Subject::new(&protocol, &net).unwrap().compare_triples(text, usize::MAX), Some(150));
@@ -334,7 +334,7 @@ fn all_back_ends_agree() {
         action raise(p: P, k: Key) when p.state == on & key < k & k < top { key := k; steps := steps + 1; }
         invariant below = key < top; error twice = steps == 2; error stuck = deadlock & steps == 2;
         system many P;";
-    let protocol = paramcheck_rewriting_variables::lower::load(text).protocol.unwrap();
+    let protocol = paramcheck_rewriting_protocol::lower::load(text).protocol.unwrap();
     let net = nets(&protocol.architecture, 1).next().unwrap();
     let subject = Subject::new(&protocol, &net).unwrap();
     for backend in [&spin::Spin as &dyn Backend, &nusmv::NuSmv, &z3::Z3, &esbmc::Esbmc, &cbmc::Cbmc] {

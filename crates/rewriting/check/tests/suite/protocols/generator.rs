@@ -4,20 +4,19 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 use paramcheck_rewriting_model::live::Liveness;
-use paramcheck_rewriting_model::syntax::ast::data::{
+use paramcheck_rewriting_protocol::goal::{Goal, LiveGoal};
+use paramcheck_rewriting_protocol::lower::load;
+use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_syntax::ast::data::{
     Arithmetic, Behavior, Block, Expression, Kind, Operator, Quantifier, SafetyKind, StatementKind, Topology,
     Type, TypeBody,
 };
-use paramcheck_rewriting_model::syntax::ast::live::{Form, States, Transitions};
-use paramcheck_rewriting_model::syntax::ast::structure::{Position, Relation};
-use paramcheck_rewriting_model::syntax::ast::{
-    ComponentItem, ErrorExpression, Item, Region, StateSet, WsksFormula,
-};
-use paramcheck_rewriting_model::syntax::parser::parse;
-use paramcheck_rewriting_variables::lower::load;
-use paramcheck_rewriting_variables::model::Protocol;
-use paramcheck_rewriting_variables::product::{Goal, LiveGoal, LiveProduct, Product, Variables};
-use paramcheck_rewriting_variables::theory::Translation;
+use paramcheck_rewriting_syntax::ast::live::{Form, States, Transitions};
+use paramcheck_rewriting_syntax::ast::structure::{Position, Relation};
+use paramcheck_rewriting_syntax::ast::{ComponentItem, ErrorExpression, Item, Region, StateSet, WsksFormula};
+use paramcheck_rewriting_syntax::parser::parse;
+use paramcheck_rewriting_translation::product::{LiveProduct, Product, Variables};
+use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_text::limits::Budget;
 
 use super::differential::Context;

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 use paramcheck_rewriting_model::linear::{Inequality, is_infeasible};
-use paramcheck_rewriting_variables::instance::{Instance, State, signature};
-use paramcheck_rewriting_variables::lower::load;
-use paramcheck_rewriting_variables::model::Protocol;
-use paramcheck_rewriting_variables::semantics::{Interpreter, Origin};
+use paramcheck_rewriting_protocol::instance::{Instance, State, signature};
+use paramcheck_rewriting_protocol::lower::load;
+use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_protocol::semantics::{Interpreter, Origin};
 use paramcheck_text::limits::Budget;
 
 use super::differential::Context;

@@ -13,10 +13,11 @@ use paramcheck_rewriting_instance::net::{Marking, Net};
 use paramcheck_rewriting_instance::unfold::unfold_within;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::rule::Rule;
-use paramcheck_rewriting_variables::instance::{Instance, signature};
-use paramcheck_rewriting_variables::model::{Expr, ExprKind, Protocol};
-use paramcheck_rewriting_variables::product::{Goal, NoProduct, Product, Variables};
-use paramcheck_rewriting_variables::semantics::Interpreter;
+use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::instance::{Instance, signature};
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
+use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_translation::product::{NoProduct, Product, Variables};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, count, seeds};
 use paramcheck_text::index::Idx;
@@ -218,7 +219,7 @@ fn products_of_special_constructs_agree_with_the_interpreter() {
             if rest.contains(": D") { process.to_owned() } else { process.replace("var d: D? = none;", "") };
         let text = format!("type D; {process} system many P; {rest}");
         let _context = Context(0, &text);
-        let lowered = paramcheck_rewriting_variables::lower::load(&text);
+        let lowered = paramcheck_rewriting_protocol::lower::load(&text);
         let protocol = lowered.protocol.unwrap_or_else(|| panic!("{:#?}", lowered.diagnostics));
         let mut counts = Counts::default();
         compare(
@@ -239,7 +240,7 @@ fn cases() -> Vec<(String, Protocol, Value)> {
         serde_json::from_str(&corpus::read("tests/cases/rewriting/variables/expected.json").text).unwrap();
     let case = |(name, expected): (String, Value)| {
         let text = corpus::read(&format!("tests/cases/rewriting/variables/{name}")).text;
-        (name, paramcheck_rewriting_variables::lower::load(&text).protocol.unwrap(), expected)
+        (name, paramcheck_rewriting_protocol::lower::load(&text).protocol.unwrap(), expected)
     };
     all.into_iter().map(case).collect()
 }

@@ -6,12 +6,12 @@ use paramcheck_rewriting_certificate::check::{Rejection, ranking};
 use paramcheck_rewriting_certificate::data::ranking::{
     Argument, Assumed, Claim, Lemma, Premise, Ranking, RankingCertificate, Set,
 };
-use paramcheck_rewriting_check::verdict::protocol::ranking::{NoRanking, RankingProver};
 use paramcheck_rewriting_clauses::Depth;
-use paramcheck_rewriting_variables::lower;
-use paramcheck_rewriting_variables::model::Protocol;
-use paramcheck_rewriting_variables::monitor::Monitor;
-use paramcheck_rewriting_variables::product::LiveGoal;
+use paramcheck_rewriting_protocol::goal::LiveGoal;
+use paramcheck_rewriting_protocol::lower;
+use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_strategy::protocol::ranking::{NoRanking, RankingProver};
+use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::limits::Budget;

@@ -1,8 +1,8 @@
 //! Lowering keeps the meaning of a text, and a text with two readings is rejected or gets a warning.
 
 use itertools::Itertools;
-use paramcheck_rewriting_variables::codes::{NEVER_ASSIGNED, NEVER_READ};
-use paramcheck_rewriting_variables::lower::load;
+use paramcheck_rewriting_protocol::codes::{NEVER_ASSIGNED, NEVER_READ};
+use paramcheck_rewriting_protocol::lower::load;
 
 /// Checks the codes of the diagnostics for `common` followed by each case. Unused variables do not count.
 fn assert_codes(common: &str, cases: &[(&str, &str)]) {

@@ -6,9 +6,9 @@ use itertools::Itertools;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::structure::Signature;
 use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
-use paramcheck_rewriting_variables::instance::Instance;
-use paramcheck_rewriting_variables::lower::load;
-use paramcheck_rewriting_variables::model::{LinkId, Protocol, Relation};
+use paramcheck_rewriting_protocol::instance::Instance;
+use paramcheck_rewriting_protocol::lower::load;
+use paramcheck_rewriting_protocol::model::{LinkId, Protocol, Relation};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 

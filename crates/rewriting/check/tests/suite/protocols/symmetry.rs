@@ -8,16 +8,16 @@ use paramcheck_explicit::breadth_first::{Reached, breadth_first};
 use paramcheck_explicit::result::Limits;
 use paramcheck_explicit::system::{Packed, State as _};
 use paramcheck_interface::{Options, Verdict};
-use paramcheck_rewriting_check::verdict::Status;
-use paramcheck_rewriting_check::verdict::protocol::{Violation, search};
 use paramcheck_rewriting_engine::nets::system::search::Reduction;
 use paramcheck_rewriting_engine::nets::system::symmetry::Family;
 use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_engine::system::symmetry::Quotient;
 use paramcheck_rewriting_instance::net::{ComponentId, Net};
-use paramcheck_rewriting_variables::instance::{Instance, State, component, reference, signature};
-use paramcheck_rewriting_variables::model::{Expr, ExprKind, Protocol, Type};
-use paramcheck_rewriting_variables::semantics::Interpreter;
+use paramcheck_rewriting_protocol::instance::{Instance, State, component, reference, signature};
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol, Type};
+use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_strategy::Status;
+use paramcheck_rewriting_strategy::protocol::{Violation, search};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, count, seeds};
 use paramcheck_test_support::traces::replay;
@@ -123,7 +123,7 @@ fn compare(protocol: &Protocol, net: &Net, max_states: usize) -> Option<Compared
     let [plain, reduced] = [false, true].map(|symmetry| {
         let reduction = Reduction { symmetry, stubborn: false };
         let searched = search(&instance, &system, &violations.iter().collect_vec(), reduction, &limits);
-        let length = |found: paramcheck_rewriting_check::verdict::protocol::Found| match found.unwrap() {
+        let length = |found: paramcheck_rewriting_strategy::protocol::Found| match found.unwrap() {
             Status::Proved(()) => None,
             Status::Violated(run) => Some(run.steps.len()),
             Status::Unknown(unknown) => panic!("{unknown:?}"),
@@ -136,7 +136,7 @@ fn compare(protocol: &Protocol, net: &Net, max_states: usize) -> Option<Compared
 }
 
 fn lower(text: &str) -> Protocol {
-    let lowered = paramcheck_rewriting_variables::lower::load(text);
+    let lowered = paramcheck_rewriting_protocol::lower::load(text);
     lowered.protocol.unwrap_or_else(|| panic!("{:#?}", lowered.diagnostics))
 }
 

@@ -5,11 +5,12 @@ use itertools::Itertools;
 use paramcheck_driver::{Request, check_with_defaults};
 use paramcheck_interface::{Certified, CheckResult, Options, Verdict};
 use paramcheck_rewriting_certificate::check::live::Claim;
-use paramcheck_rewriting_check::verdict::InvariantChoice;
-use paramcheck_rewriting_check::verdict::live::prove_claim;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_variables::model::{Protocol, Type};
-use paramcheck_rewriting_variables::product::{LiveGoal, LiveProduct};
+use paramcheck_rewriting_protocol::goal::LiveGoal;
+use paramcheck_rewriting_protocol::model::{Protocol, Type};
+use paramcheck_rewriting_strategy::InvariantChoice;
+use paramcheck_rewriting_strategy::live::prove_claim;
+use paramcheck_rewriting_translation::product::LiveProduct;
 use paramcheck_test_support::scale::{assert_enough, is_long, seeds};
 use paramcheck_test_support::traces::replay;
 use paramcheck_text::limits::Budget;
@@ -272,7 +273,7 @@ fn proofs_for_all_sizes_hold_on_instances() {
             _ => format!("{text}\n{}", liveness_of(&protocol, random)),
         };
         let _context = Context(seed, &text);
-        let Some(protocol) = paramcheck_rewriting_variables::lower::load(&text).protocol else { continue };
+        let Some(protocol) = paramcheck_rewriting_protocol::lower::load(&text).protocol else { continue };
         let states =
             protocol.architecture.lives.iter().map(|live| (&live.name, LiveGoal::States(&live.form)));
         for (name, goal) in
@@ -347,7 +348,7 @@ fn a_step_is_ready_only_if_it_is_for_all_values_of_an_omitted_variable() {
         let text = format!(
             "fair {strength} *; live it = a ~> b; component P {{ states a, b; init a; var x: 0..2 = any; {model}"
         );
-        let protocol = paramcheck_rewriting_variables::lower::load(&text).protocol.expect(&text);
+        let protocol = paramcheck_rewriting_protocol::lower::load(&text).protocol.expect(&text);
         let budget = &Budget::unlimited();
         let goal = LiveGoal::States(&protocol.architecture.lives[0].form);
         let omitted = LiveProduct::omissible(&protocol, goal, budget).unwrap();
@@ -401,7 +402,7 @@ fn each_divides_a_port_with_variables() {
              {system} fair {fairness}; live wins = up ~> won;"
         );
         assert_eq!(verdict_for_all_sizes(&text, "wins"), verdict, "{text}");
-        let protocol = paramcheck_rewriting_variables::lower::load(&text).protocol.unwrap();
+        let protocol = paramcheck_rewriting_protocol::lower::load(&text).protocol.unwrap();
         let goal = LiveGoal::States(&protocol.architecture.lives[0].form);
         let product = LiveProduct::new(&protocol, goal, &Budget::unlimited()).unwrap();
         assert_eq!(is_proved(&protocol, &product), verdict == Verdict::Proved, "{text}");

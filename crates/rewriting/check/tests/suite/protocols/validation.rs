@@ -3,13 +3,14 @@
 use itertools::Itertools;
 use paramcheck_rewriting_model::live::Strength;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_variables::lower::load;
-use paramcheck_rewriting_variables::model::{Expr, ExprKind, Protocol};
-use paramcheck_rewriting_variables::monitor::Monitor;
-use paramcheck_rewriting_variables::plain::Exact;
-use paramcheck_rewriting_variables::product::{Goal, LiveGoal, LiveProduct};
-use paramcheck_rewriting_variables::temporal::Response;
-use paramcheck_rewriting_variables::validation::{
+use paramcheck_rewriting_protocol::goal::{Goal, LiveGoal};
+use paramcheck_rewriting_protocol::lower::load;
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
+use paramcheck_rewriting_protocol::temporal::Response;
+use paramcheck_rewriting_translation::monitor::Monitor;
+use paramcheck_rewriting_translation::plain::Exact;
+use paramcheck_rewriting_translation::product::LiveProduct;
+use paramcheck_rewriting_translation::validation::{
     Coverage, Monitored, Projected, Properties, Safety, Validator,
 };
 use paramcheck_test_support::scale::{assert_enough, count, every, seeds};

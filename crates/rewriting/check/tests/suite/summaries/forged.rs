@@ -3,10 +3,10 @@
 use paramcheck_rewriting_certificate::check::rejection::Fault;
 use paramcheck_rewriting_certificate::check::{Rejection, check};
 use paramcheck_rewriting_certificate::data::{Certificate, Values};
-use paramcheck_rewriting_check::verdict::InvariantChoice;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::component::Transition;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::InvariantChoice;
 use paramcheck_test_support::scale::{assert_enough, every};
 use paramcheck_text::limits::Budget;
 

@@ -5,17 +5,17 @@
 //! counterexample must be a smallest one that no invariant excludes.
 
 use itertools::Itertools;
-use paramcheck_rewriting_check::verdict::InvariantChoice;
+use paramcheck_rewriting_direct::direct::Outcome;
+use paramcheck_rewriting_direct::firing::InteractionFiring;
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::marking::{ErrorCheck, from_tree};
 use paramcheck_rewriting_instance::net::{Marking, Move, Net};
 use paramcheck_rewriting_instance::unfold::unfold;
-use paramcheck_rewriting_invariants::direct::Outcome;
-use paramcheck_rewriting_invariants::firing::InteractionFiring;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::InvariantChoice;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::index::Idx;
 

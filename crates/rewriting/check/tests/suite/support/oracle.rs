@@ -6,7 +6,6 @@
 use paramcheck_explicit::breadth_first::End;
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::Bug;
-use paramcheck_rewriting_check::verdict::{Reach, Status, Verdict};
 use paramcheck_rewriting_engine::nets::sweep::{ReachedError, SizeTotal, Sweep};
 use paramcheck_rewriting_engine::nets::system::search::{Reduction, Until, explore_net};
 use paramcheck_rewriting_engine::nets::system::trace::{Trace, replay};
@@ -15,6 +14,7 @@ use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_strategy::{Reach, Status, Verdict};
 use paramcheck_text::limits::Budget;
 
 /// The bounds of an exploration.

@@ -1,9 +1,9 @@
 //! Computes the invariants of one net by trying all subsets of its places, independently of rules and trees.
 //! The naive reference implementation is tested against this.
 
+use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_invariants::kind::InvariantKind;
 use paramcheck_text::index::Idx;
 
 use super::naive::DeadSet;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use paramcheck_rewriting_model::lower::{self, Constants};
-use paramcheck_rewriting_model::syntax::{format, parse};
+use paramcheck_rewriting_syntax::{format, parse};
 use paramcheck_text::diagnostic::Diagnostic;
 
 use super::corpus;
@@ -20,7 +20,7 @@ fn is_protocol(text: &str) -> bool {
 /// The diagnostics of parsing and lowering.
 fn diagnostics(text: &str) -> Vec<Diagnostic> {
     if is_protocol(text) {
-        paramcheck_rewriting_variables::lower::load(text).diagnostics
+        paramcheck_rewriting_protocol::lower::load(text).diagnostics
     } else {
         lower::load(text).diagnostics
     }

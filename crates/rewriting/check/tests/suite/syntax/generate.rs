@@ -4,17 +4,17 @@
 
 use paramcheck_rewriting_model::live::Strength;
 use paramcheck_rewriting_model::quantified_interaction::{self, Side};
-use paramcheck_rewriting_model::syntax::ast::live::{
+use paramcheck_rewriting_syntax::ast::live::{
     FairItem, FairnessDeclaration, Form, LivenessDefinition, States, Transitions,
 };
-use paramcheck_rewriting_model::syntax::ast::structure::{Arrangement, Position, Relation, StructuralAtom};
-use paramcheck_rewriting_model::syntax::ast::{
+use paramcheck_rewriting_syntax::ast::structure::{Arrangement, Position, Relation, StructuralAtom};
+use paramcheck_rewriting_syntax::ast::{
     Atom, Body, Comparison, Component, ComponentItem, Count, CountTerm, Critical, ErrorDefinition,
     ErrorExpression, Forbid, Guard, Interaction, Item, Link, Model, PortAtom, Quantified, Quantifier, Region,
     Rule, StateSet, SystemDeclaration, Transition, Wsks, WsksAtom, WsksFormula, WsksName, WsksQuantified,
     WsksRelation,
 };
-use paramcheck_rewriting_model::syntax::vocabulary::Keyword;
+use paramcheck_rewriting_syntax::vocabulary::Keyword;
 use paramcheck_text::reading::{Ident, Spelled};
 use paramcheck_text::source::Span;
 use proptest::collection::vec;

@@ -1,7 +1,7 @@
 //! Property-based tests on arbitrary texts and syntax trees.
 
-use paramcheck_rewriting_model::syntax::vocabulary::{Keyword, Rewriting, Symbol};
-use paramcheck_rewriting_model::syntax::{format, parse, parse_error_definition, print};
+use paramcheck_rewriting_syntax::vocabulary::{Keyword, Rewriting, Symbol};
+use paramcheck_rewriting_syntax::{format, parse, parse_error_definition, print};
 use paramcheck_test_support::scale::{count, every};
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::line::with_ending;

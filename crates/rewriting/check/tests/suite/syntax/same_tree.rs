@@ -1,7 +1,7 @@
 //! Equality of syntax trees up to spans, and tests that it ignores nothing else.
 
-use paramcheck_rewriting_model::syntax::ast::Model;
-use paramcheck_rewriting_model::syntax::parse;
+use paramcheck_rewriting_syntax::ast::Model;
+use paramcheck_rewriting_syntax::parse;
 
 /// Whether two trees are equal except for their spans.
 pub(super) fn same_tree(a: &Model, b: &Model) -> bool {

@@ -4,7 +4,7 @@ use paramcheck_rewriting_certificate::check::rejection::Fault;
 use paramcheck_rewriting_certificate::check::{Rejection, check};
 use paramcheck_rewriting_certificate::data::Proof;
 use paramcheck_rewriting_certificate::data::terms::{Position, Term};
-use paramcheck_rewriting_invariants::direct::Outcome;
+use paramcheck_rewriting_direct::direct::Outcome;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::error::print::print_formula;
 use paramcheck_text::limits::Budget;

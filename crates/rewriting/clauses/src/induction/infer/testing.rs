@@ -1,7 +1,7 @@
 //! Tests claims in instances: on samples, and with the SAT solver.
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::threshold::Time;
+use paramcheck_rewriting_logic::threshold::Time;
 use paramcheck_text::limits::Stop;
 
 use super::{CONFLICTS, Encoded, Failure, PATIENCE, Prover};

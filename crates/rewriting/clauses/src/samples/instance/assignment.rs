@@ -1,11 +1,11 @@
 //! Converts between samples and the values of their places.
 
-use paramcheck_rewriting_model::logic::formula::{Formula, Mask, NONE as NONE_BIT, TRUE};
-use paramcheck_rewriting_model::logic::theory::Theory;
-use paramcheck_rewriting_variables::instance::{Instance, State};
-use paramcheck_rewriting_variables::model::{Initial, NONE};
-use paramcheck_rewriting_variables::semantics::{Interpreter, UNIT};
-use paramcheck_rewriting_variables::theory::Translation;
+use paramcheck_rewriting_logic::formula::{Formula, Mask, NONE as NONE_BIT, TRUE};
+use paramcheck_rewriting_logic::theory::Theory;
+use paramcheck_rewriting_protocol::instance::{Instance, State};
+use paramcheck_rewriting_protocol::model::{Initial, NONE};
+use paramcheck_rewriting_protocol::semantics::{Interpreter, UNIT};
+use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Stop;
 

@@ -4,8 +4,8 @@
 //! So it rarely sees a quorum that leaves some components behind, or a history of several rounds.
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::logic::theory::SortId;
-use paramcheck_rewriting_variables::theory::Translation;
+use paramcheck_rewriting_logic::theory::SortId;
+use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Stop;
 use paramcheck_text::random::Random;

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
-use paramcheck_rewriting_invariants::summary::Summary;
+use paramcheck_rewriting_direct::summary::Summary;
 use paramcheck_rewriting_model::rule::Rule;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::Idx;

@@ -12,7 +12,7 @@ use crate::lower::draft::{QuantifiedDraft, RegionDraft};
 use crate::lower::names::{Report, listed, with_help};
 use crate::quantified_interaction::{MAX_PICKED, MAX_QUANTIFIED, Quantifier};
 use crate::rule::PredicateId;
-use crate::syntax::ast;
+use paramcheck_rewriting_syntax::ast;
 
 impl<'a> Resolver<'_, 'a> {
     /// Resolves the quantified participants of an interaction, or returns `None` after reporting an error.

@@ -7,9 +7,9 @@ use super::{NODE, codes, load, system};
 use crate::error::print::print_formula;
 use crate::error::{Count, ErrorFormula, NamedError};
 use crate::lower::lower_error;
-use crate::syntax::ast::Comparison;
-use crate::syntax::parser::parse_error_definition;
 use crate::system::System;
+use paramcheck_rewriting_syntax::ast::Comparison;
+use paramcheck_rewriting_syntax::parser::parse_error_definition;
 
 const SYSTEM: &str =
     "component Holder { states idle, hbusy; init hbusy; hbusy -out-> idle; idle -in-> hbusy; }

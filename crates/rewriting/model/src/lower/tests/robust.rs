@@ -6,7 +6,7 @@ use paramcheck_text::reading::Ident;
 
 use super::{NODE, codes, load};
 use crate::lower::lower;
-use crate::syntax::ast::{self, ErrorExpression};
+use paramcheck_rewriting_syntax::ast::{self, ErrorExpression};
 
 const MANY: usize = 10_000;
 

@@ -16,8 +16,9 @@ use crate::lower::names::{listed, with_help};
 use crate::lower::structure::Mention;
 use crate::quantified_interaction::Side;
 use crate::rule::PredicateId;
-use crate::syntax::ast::WsksName;
-use crate::syntax::ast::structure::{self as ast, Arrangement, Position, StructuralAtom};
+use paramcheck_rewriting_syntax::ast::WsksName;
+use paramcheck_rewriting_syntax::ast::structure as ast;
+use paramcheck_rewriting_syntax::ast::structure::{Arrangement, Position, StructuralAtom};
 
 /// A relation, or its converse.
 #[derive(Clone, Copy, PartialEq)]

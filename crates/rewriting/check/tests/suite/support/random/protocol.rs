@@ -15,8 +15,8 @@ use std::collections::BTreeMap;
 use expression::{Local, Scope};
 use itertools::Itertools;
 pub(crate) use limits::Limit;
-use paramcheck_rewriting_variables::lower::load;
-use paramcheck_rewriting_variables::model::Protocol;
+use paramcheck_rewriting_protocol::lower::load;
+use paramcheck_rewriting_protocol::model::Protocol;
 pub(crate) use spelling::Spelling;
 
 use super::Random;

@@ -1,12 +1,12 @@
 //! Generates random syntax trees with variables, expressions, actions and shapes.
 
-use paramcheck_rewriting_model::syntax::ast::data::{
+use paramcheck_rewriting_syntax::ast::data::{
     Action, Arithmetic, Behavior, Binder, Block, Constraint, Declared, Definition, Expression, Fields, Kind,
     ModelParameters, NamedValue, Operator, Parameters, Part, Quantifier, Safety, SafetyKind, Shape,
     Statement, StatementKind, Topology, Type, TypeBody, TypeDefinition, Variables,
 };
-use paramcheck_rewriting_model::syntax::ast::structure::Relation;
-use paramcheck_rewriting_model::syntax::ast::{
+use paramcheck_rewriting_syntax::ast::structure::Relation;
+use paramcheck_rewriting_syntax::ast::{
     Atom, Body, Component, ComponentItem, ErrorExpression, Guard, Item, Model, PortAtom, Rule, StateSet,
     Transition, Wsks,
 };

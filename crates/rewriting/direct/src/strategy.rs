@@ -1,0 +1,197 @@
+//! The proof strategy: a table of attempts, generated from a choice of invariants.
+//!
+//! An [`InvariantChoice`] yields a list of [`Attempt`]s. [`run`] executes this list for either engine, so an
+//! engine only has to decide single queries ([`Prover`]). The tests of this module print the tables.
+//!
+//! The order is based on three observations. A problem that is hard for one set of kinds is often easy for
+//! another, so all sets get a little effort before any gets much. The error may well be reachable in a small
+//! instance, so some instances are explored before a proof gets more effort. Dead interactions and weighted
+//! kinds are the most expensive and the least often needed, so they come last. With quantified interactions,
+//! clauses prove most of the properties that traps and mutexes leave open, so they are tried early.
+
+mod run;
+
+use crate::outcome::ClauseSearch;
+pub use run::{Findings, Prover, QueryResult, Subject, run};
+
+use crate::kind::InvariantKind;
+
+/// The number of states to explore in small instances, or in the instance of a potential counterexample,
+/// before a proof gets more effort than [`MAX_TRY`].
+pub const SHALLOW_STATES: usize = 5_000;
+
+/// The number of states to explore before a proof gets unlimited effort.
+pub(crate) const THOROUGH_STATES: usize = 100_000;
+
+/// The maximum number of joins for a set of kinds before small instances are explored.
+const MAX_TRY: u64 = 60_000;
+
+/// The maximum number of joins for each set of kinds in the first and in the second round.
+const MAX_FIRST: u64 = 100_000;
+const MAX_SECOND: u64 = 2_000_000;
+
+/// The maximum number of joins for a query with the last-resort kinds.
+const MAX_LAST: u64 = 2_000_000;
+
+/// The invariants that a proof may use.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct InvariantChoice {
+    /// Sets of kinds, tried in order until one yields a proof. Later stages reuse the invariants found by
+    /// earlier ones.
+    pub stages: Vec<Vec<InvariantKind>>,
+    /// Whether to drop provably dead interactions after the last stage and repeat the query.
+    pub dead_interactions: bool,
+    /// Kinds that are added to the last stage when everything else has failed. Only the direct engine
+    /// supports them.
+    pub last_resort: Vec<InvariantKind>,
+    /// Whether the clause engine may prove the property, or lemmas for it. The caller runs that engine.
+    pub clauses: bool,
+}
+
+impl Default for InvariantChoice {
+    /// Tries the cheapest invariants first: traps; siphons; mutexes; traps and mutexes; these with siphons
+    /// and at-most-one sets; all kinds up to bound 2 with parity. Then come dead interactions, and finally
+    /// weighted sets and clauses.
+    fn default() -> Self {
+        Self::up_to(2)
+    }
+}
+
+impl InvariantChoice {
+    /// The default with bounds up to `k` (at least 1) in the last stage.
+    pub fn up_to(k: u8) -> Self {
+        use InvariantKind as Kind;
+        let simple = vec![Kind::TRAP, Kind::MUTEX, Kind::SIPHON, Kind::AT_MOST_ONE];
+        InvariantChoice {
+            stages: vec![
+                vec![Kind::TRAP],
+                vec![Kind::SIPHON],
+                vec![Kind::MUTEX],
+                vec![Kind::TRAP, Kind::MUTEX],
+                simple,
+                Kind::all_up_to(k.max(1)),
+            ],
+            dead_interactions: true,
+            last_resort: vec![Kind::LINEAR, Kind::Modulo(3)],
+            clauses: true,
+        }
+    }
+
+    /// Uses exactly these kinds in one stage, without dead-interaction analysis or clauses.
+    pub fn only(kinds: impl IntoIterator<Item = InvariantKind>) -> Self {
+        InvariantChoice {
+            stages: vec![InvariantKind::sorted(kinds)],
+            dead_interactions: false,
+            last_resort: Vec::new(),
+            clauses: false,
+        }
+    }
+
+    /// All kinds of all stages, cheapest first, without the last resort.
+    pub fn kinds(&self) -> Vec<InvariantKind> {
+        InvariantKind::sorted(self.stages.iter().flatten().copied())
+    }
+
+    /// Returns the table for an engine that supports effort limits and all kinds.
+    pub(crate) fn attempts(&self, has_quantified_interactions: bool) -> Vec<Attempt> {
+        let Some(all) = self.stages.last().cloned() else { return Vec::new() };
+        let mut table = Vec::new();
+        let is_early = self.clauses && has_quantified_interactions;
+        for kinds in self.stages.iter().cloned() {
+            table.push(Attempt::Try { kinds: kinds.clone(), effort: MAX_TRY });
+            table.push(Attempt::Explore { states: SHALLOW_STATES });
+            table.push(Attempt::Prove { kinds: kinds.clone(), effort: MAX_FIRST });
+            let is_next = is_early && kinds == [InvariantKind::TRAP, InvariantKind::MUTEX];
+            table.extend(is_next.then_some(Attempt::Clauses(ClauseSearch::Quick)));
+        }
+        table.extend(is_early.then_some(Attempt::Clauses(ClauseSearch::Full)));
+        for kinds in self.stages.iter().cloned() {
+            table.push(Attempt::Prove { kinds, effort: MAX_SECOND });
+        }
+        for kinds in self.stages.iter().cloned() {
+            table.push(Attempt::Explore { states: THOROUGH_STATES });
+            table.push(Attempt::Prove { kinds, effort: u64::MAX });
+        }
+        let with_weights = InvariantKind::sorted(all.iter().chain(&self.last_resort).copied());
+        if self.dead_interactions {
+            table.push(Attempt::Confirm { states: THOROUGH_STATES });
+            table.push(Attempt::DropDead { kinds: all.clone(), effort: MAX_FIRST });
+            table.push(Attempt::Explore { states: THOROUGH_STATES });
+            table.push(Attempt::DropDead { kinds: all.clone(), effort: u64::MAX });
+        }
+        if !self.last_resort.is_empty() {
+            table.push(Attempt::LastResort { kinds: with_weights, effort: MAX_LAST });
+        }
+        table
+    }
+
+    /// Returns the table for an engine that decides formulas. Such an engine has no effort limits, and no
+    /// formulas for weighted kinds or clauses.
+    pub fn attempts_by_formulas(&self) -> Vec<Attempt> {
+        let Some(all) = self.stages.last().cloned() else { return Vec::new() };
+        let effort = u64::MAX;
+        let stages = self.stages.iter().cloned().map(|kinds| Attempt::Prove { kinds, effort });
+        let dead = self.dead_interactions.then_some(Attempt::DropDead { kinds: all, effort });
+        std::iter::once(Attempt::NoInvariant).chain(stages).chain(dead).collect()
+    }
+}
+
+/// One row of the table. *Effort* is measured in joins of the direct engine.
+///
+/// The strategy ends when it finds a proof or an instance that reaches the error. Redundant rows are skipped,
+/// as described for each variant.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Attempt {
+    /// Tries to prove that no marking at all is an error, without invariants. A potential counterexample is
+    /// ignored.
+    NoInvariant,
+    /// Tries a proof with these kinds. The instance of a potential counterexample is explored up to
+    /// [`SHALLOW_STATES`]. Skipped if small instances have been explored (the next attempt has more effort), or
+    /// if the kinds have failed.
+    Try {
+        /// The kinds.
+        kinds: Vec<InvariantKind>,
+        /// The effort.
+        effort: u64,
+    },
+    /// Like `Try`, but skipped only if these kinds, or a superset, have failed by leaving a potential
+    /// counterexample.
+    Prove {
+        /// The kinds.
+        kinds: Vec<InvariantKind>,
+        /// The effort.
+        effort: u64,
+    },
+    /// Explores small instances. Skipped if the next row is skipped, or if this many states have already been
+    /// explored.
+    Explore {
+        /// The maximum number of states to visit.
+        states: usize,
+    },
+    /// Explores the instance of the last potential counterexample.
+    Confirm {
+        /// The maximum number of states to visit.
+        states: usize,
+    },
+    /// Drops provably dead interactions and retries the proof, until nothing changes. The effort limit
+    /// applies to each query. Skipped if an earlier such attempt stayed within its limit.
+    DropDead {
+        /// The kinds.
+        kinds: Vec<InvariantKind>,
+        /// The effort.
+        effort: u64,
+    },
+    /// Tries a proof with more expensive kinds. Then, if dead-interaction analysis is enabled, drops any
+    /// further interactions that these kinds prove dead. Skipped if the kinds have failed.
+    LastResort {
+        /// The kinds.
+        kinds: Vec<InvariantKind>,
+        /// The effort.
+        effort: u64,
+    },
+    /// Lets the clause engine try to prove the property by itself.
+    Clauses(ClauseSearch),
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,191 @@
+//! Lowers a syntax tree to a [`Protocol`]: resolves names, checks types and expands definitions.
+//!
+//! 1. `architecture` removes all data from the tree, and the crate `model` lowers the rest.
+//! 2. `declarations` builds the symbol tables, the `types` and the variables.
+//! 3. `steps` lowers initial values, actions, transitions and properties, using `statement` and `expression`.
+//!    Records and sets exist only during this pass; see `value`. `assumptions` then analyzes the parameters, and
+//!    `temporal` lowers the fairness declarations.
+//! 4. The module `lint` of this crate adds warnings.
+//!
+//! Lowering translates each construct by its definition, and leaves optimization to the engines.
+//!
+//! Each item reports only its first error. A pass runs only if the earlier ones have reported none.
+
+pub(crate) mod architecture;
+mod assumptions;
+mod counts;
+mod declarations;
+pub(crate) mod expression;
+mod faults;
+mod operators;
+mod places;
+mod sets;
+mod statement;
+mod steps;
+mod temporal;
+mod types;
+mod value;
+
+use std::collections::BTreeMap;
+
+use expression::Scope;
+use paramcheck_rewriting_model::error::ErrorFormula;
+use paramcheck_rewriting_model::lower::{Constants, expand_shape};
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_syntax::{ast, parse};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::nearest::nearest;
+use paramcheck_text::source::Span;
+use rustc_hash::FxHashMap;
+pub use temporal::{lower_ltl, lower_response};
+
+use crate::lint;
+use crate::model::notation::{DataType, Notation};
+use crate::model::{Domain, LinkId, Protocol, Safety, SymbolId, VariableId};
+use crate::temporal::Response;
+
+/// The name of the built-in property that no step has a runtime error.
+pub const FAULT: &str = "fault";
+
+/// The built-in names. A model cannot declare them, except for `none` as a value or a state.
+const BUILT_IN: [&str; 8] = ["any", "bool", "deadlock", "false", FAULT, "none", "self", "true"];
+
+/// The result of [`lower`].
+#[derive(Clone, Debug)]
+pub struct Lowered {
+    /// The protocol. It is present if and only if no diagnostic is an error.
+    pub protocol: Option<Protocol>,
+    /// The errors and warnings, sorted by span.
+    pub diagnostics: Vec<Diagnostic>,
+}
+
+/// The symbol tables of a protocol.
+#[derive(Clone, Debug, Default)]
+pub struct Names {
+    constants: Constants,
+    /// The names that expressions can use anywhere, each with its first declaration.
+    pub(crate) globals: FxHashMap<String, (Global, Span)>,
+    /// The variables of the component types, by name.
+    fields: FxHashMap<String, Vec<VariableId>>,
+    types: FxHashMap<String, DataType>,
+    /// The declared type of each variable, by the first of the consecutive variables that it is lowered to.
+    declared: FxHashMap<VariableId, DataType>,
+    pub(crate) notation: Notation,
+    /// The `final when` conditions, which `deadlock` excludes.
+    termination: Vec<ast::data::Expression>,
+    links: FxHashMap<String, LinkId>,
+    /// The error conditions, which properties can use as operands.
+    errors: FxHashMap<String, NamedCondition>,
+}
+
+impl Names {
+    /// Returns the names that the LTL properties of a system without variables can use.
+    pub fn of_system(system: &System) -> Self {
+        let mut names = Names::default();
+        for (id, ty) in system.types.enumerate() {
+            names.types.insert(ty.name.clone(), DataType::Scalar(Domain::Component(id).into()));
+        }
+        // The definitions come last, because an invariant's name denotes its condition as written.
+        for named in system.errors.iter().chain(&system.definitions) {
+            names.errors.insert(named.name.clone(), NamedCondition::Formula(named.formula.clone()));
+        }
+        names
+    }
+}
+
+/// The meaning of a global name.
+#[derive(Clone, Debug)]
+pub(crate) enum Global {
+    Constant(i64),
+    Variable(VariableId),
+    Symbol(SymbolId),
+    Definition(Box<ast::data::Definition>),
+}
+
+/// The definition of a safety property.
+#[derive(Clone, Debug)]
+enum NamedCondition {
+    Expression(ast::data::Safety),
+    Counts(ast::ErrorExpression),
+    /// `critical`, a group of `forbid` patterns, or any condition of a system without variables.
+    Formula(ErrorFormula),
+}
+
+/// Lowers a syntax tree, with these values for its constants. This function is total.
+pub fn lower(model: &ast::Model, constants: &Constants) -> Lowered {
+    let mut diagnostics = Vec::new();
+    let protocol = passes(model, constants, &mut diagnostics);
+    diagnostics.sort_by_key(Diagnostic::span);
+    // A definition repeats its diagnostics at each use.
+    diagnostics.dedup();
+    Lowered { protocol, diagnostics }
+}
+
+/// Parses and lowers a text, with the constants that it declares.
+pub fn load(text: &str) -> Lowered {
+    let parsed = parse(text);
+    if parsed.diagnostics.iter().any(Diagnostic::is_error) {
+        return Lowered { protocol: None, diagnostics: parsed.diagnostics };
+    }
+    match Constants::of(&parsed.model, &BTreeMap::new()) {
+        Ok(constants) => lower(&parsed.model, &constants),
+        Err(diagnostics) => Lowered { protocol: None, diagnostics },
+    }
+}
+
+/// Lowers a property that is given separately from the model. Returns it with its warnings.
+///
+/// # Errors
+/// The condition is invalid. The spans refer to the text of `safety`.
+pub fn lower_safety(
+    protocol: &Protocol,
+    safety: &ast::data::Safety,
+) -> Result<(Safety, Vec<Diagnostic>), Diagnostic> {
+    let mut scope = Scope::new(protocol);
+    let lowered = steps::safety(&mut scope, safety)?;
+    Ok((Safety { span: None, ..lowered }, scope.warnings))
+}
+
+fn passes(model: &ast::Model, constants: &Constants, report: &mut Vec<Diagnostic>) -> Option<Protocol> {
+    let is_valid = |report: &[Diagnostic]| !report.iter().any(Diagnostic::is_error);
+    let model = expand_shape(model).map_err(|error| report.push(error)).ok()?;
+    let architecture = architecture::lower(&model);
+    report.extend(lint::architecture(&model, architecture.diagnostics));
+
+    let mut protocol = declarations::declare(&model, architecture.system?, constants, report);
+    is_valid(report).then(|| steps::check_definitions(&model, &protocol, report))?;
+    is_valid(report).then(|| steps::lower(&model, &mut protocol, report))?;
+    is_valid(report).then(|| report.extend(assumptions::lower(&model, &mut protocol).err()))?;
+    protocol.fairness = is_valid(report).then(|| temporal::fairness(&model, &protocol, report))?;
+    for written in items!(model, Response) {
+        match lower_response(&protocol, written) {
+            Ok((response, warnings)) => {
+                protocol.responses.push(Response { span: Some(written.span), ..response });
+                report.extend(warnings);
+            }
+            Err(error) => report.push(error),
+        }
+    }
+    is_valid(report).then(|| report.extend(lint::declarations(&model, &protocol)))?;
+    Some(protocol)
+}
+
+/// Returns the hint `did you mean …?` if one of `names` resembles `name`.
+fn did_you_mean<'a>(name: &str, names: impl IntoIterator<Item = &'a str>) -> Option<String> {
+    /// The maximum number of names to compare, which keeps the time linear if there are many errors.
+    const MAX_COMPARED: usize = 2_000;
+    let names: Vec<_> = names.into_iter().take(MAX_COMPARED + 1).collect();
+    let near = (names.len() <= MAX_COMPARED && name.len() < 100).then(|| nearest(name, names))??;
+    Some(format!("did you mean `{near}`?"))
+}
+
+/// Returns the `Item`s of one variant.
+macro_rules! items {
+    ($model:expr, $variant:ident) => {
+        $model.items.iter().filter_map(|item| match item {
+            paramcheck_rewriting_syntax::ast::Item::$variant(inner) => Some(inner),
+            _ => None,
+        })
+    };
+}
+pub(crate) use items;

@@ -1,0 +1,316 @@
+//! Lowers sets. A variable is a Boolean array, and every operation is defined by membership.
+
+use itertools::Itertools;
+use paramcheck_rewriting_syntax::ast::data::{Expression, Kind};
+use paramcheck_text::comparison::Comparison;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::source::Span;
+
+use super::expression::{Lowering, Scope};
+use super::types::check_finite;
+use super::value::{Measure, Value};
+use crate::codes;
+use crate::model::notation::DataType;
+use crate::model::{Arithmetic, Domain, Expr, ExprKind, Local, NONE, Place, Quantifier, Statement, Type};
+
+/// A set-valued expression.
+#[derive(Clone, Debug)]
+pub(super) struct Set {
+    /// A type that includes all members; `None` if the set is evidently empty.
+    pub(super) member: Option<Box<DataType>>,
+    pub(super) form: Form,
+}
+
+/// The forms of a [`Set`].
+#[derive(Clone, Debug)]
+pub(super) enum Form {
+    /// A variable. The place lacks the indices that describe a member.
+    Stored(Place),
+    Listed(Vec<Value>),
+    Union(Box<[Set; 2]>),
+    Difference(Box<[Set; 2]>),
+    Intersection(Box<[Set; 2]>),
+    If(Expr, Box<[Set; 2]>),
+}
+
+/// The effect of `+=` or `-=` on a set.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Change {
+    Insert,
+    Remove,
+}
+
+impl Set {
+    /// Returns the set with one member.
+    pub(super) fn singleton(member: Value) -> Set {
+        Set { member: Some(Box::new(member.ty())), form: Form::Listed(vec![member]) }
+    }
+
+    pub(super) fn ty(&self) -> DataType {
+        DataType::Set(self.member.clone())
+    }
+
+    pub(super) fn measure(&self) -> Measure {
+        match &self.form {
+            Form::Stored(place) => Measure::above(place.operands().map(Measure::of)),
+            Form::Listed(members) => Measure::above(members.iter().map(Value::measure)),
+            Form::Union(both) | Form::Difference(both) | Form::Intersection(both) => {
+                Measure::above(both.iter().map(Set::measure))
+            }
+            Form::If(condition, both) => {
+                Measure::above(both.iter().map(Set::measure).chain([Measure::of(condition)]))
+            }
+        }
+    }
+}
+
+/// Nests `body` in one loop for each of `locals`.
+fn loops(locals: Vec<Local>, body: Statement) -> Statement {
+    locals.into_iter().rfold(body, |body, local| Statement::For(local, vec![body]))
+}
+
+impl<'a> Scope<'a> {
+    /// Lowers an expression that must be a set.
+    pub(super) fn set(&mut self, expression: &Expression) -> Lowering<Box<Set>> {
+        match self.operand(expression)? {
+            Value::Set(set) => Ok(set),
+            other => {
+                let message =
+                    format!("expected a set, found `{}`", self.protocol.data_type_name(&other.ty()));
+                let help = "a set is written `{a, b}`, or declared as in `var votes: set of Node = {};`";
+                Err(Diagnostic::new(&codes::WRONG_TYPE, message, expression.span, "").help(help))
+            }
+        }
+    }
+
+    /// Lowers `{a, b}`, whose members must be compatible with each other and with the `expected` type.
+    pub(super) fn set_literal(
+        &mut self,
+        written: &[Expression],
+        expected: Option<&DataType>,
+    ) -> Lowering<Value> {
+        let mut members = Vec::new();
+        let mut common: Option<Box<DataType>> = None;
+        for expression in written {
+            let member = match expected {
+                Some(ty) => self.typed(expression, ty)?,
+                None => self.operand(expression)?,
+            };
+            let ty = member.ty();
+            if ty.scalars().len() < ty.leaves().len() {
+                let error = Diagnostic::new(
+                    &codes::NO_SUCH_OPERATION,
+                    "a set cannot contain sets",
+                    expression.span,
+                    "",
+                );
+                return Err(error.help("write `a + b` for the union of two sets"));
+            }
+            common = Some(Box::new(self.joined(common.as_deref().unwrap_or(&ty), &ty, expression.span)?));
+            members.push(member);
+        }
+        Ok(Set { member: common, form: Form::Listed(members) }.into())
+    }
+
+    /// Lowers the union (`+`), the difference (`-`) or the intersection (`*`) of two sets.
+    pub(super) fn set_operation(
+        &mut self,
+        operator: Arithmetic,
+        left: Set,
+        written: &Expression,
+    ) -> Lowering<Value> {
+        let right = *self.set(written)?;
+        let DataType::Set(joined) = self.joined(&left.ty(), &right.ty(), written.span)? else {
+            unreachable!("both operands are sets")
+        };
+        let member =
+            if operator == Arithmetic::Add || left.member.is_none() { joined } else { left.member.clone() };
+        let both = Box::new([left, right]);
+        let form = match operator {
+            Arithmetic::Add => Form::Union(both),
+            Arithmetic::Subtract => Form::Difference(both),
+            Arithmetic::Multiply => Form::Intersection(both),
+            Arithmetic::Modulo => {
+                let error = Diagnostic::new(
+                    &codes::NO_SUCH_OPERATION,
+                    "`%` does not apply to sets",
+                    written.span,
+                    "",
+                );
+                return Err(error
+                    .help("write `+` for the union, `-` for the difference and `*` for the intersection"));
+            }
+        };
+        Ok(Set { member, form }.into())
+    }
+
+    /// Lowers `subject in set`. The side that is not a literal determines the type.
+    pub(super) fn membership(&mut self, [subject, set]: &[Expression; 2], span: Span) -> Lowering<Expr> {
+        if let Kind::Set(members) = &set.kind {
+            let subject = self.operand(subject)?;
+            let members: Vec<_> =
+                members.iter().map(|member| self.typed(member, &subject.ty())).try_collect()?;
+            return self.is_listed(&subject, &members, span);
+        }
+        let set = self.set(set)?;
+        let subject = match &set.member {
+            Some(ty) => self.typed(subject, ty)?,
+            None => self.operand(subject)?,
+        };
+        self.contains(&set, &subject, span)
+    }
+
+    fn is_listed(&mut self, subject: &Value, members: &[Value], span: Span) -> Lowering<Expr> {
+        let equalities = members.iter().map(|member| self.equal(subject, member, span)).try_collect()?;
+        Ok(Expr::any(equalities, span))
+    }
+
+    /// Returns the condition that `subject` is a member. It is false of a value outside the type of the members.
+    pub(super) fn contains(&mut self, set: &Set, subject: &Value, span: Span) -> Lowering<Expr> {
+        // A literal that has only `none` is compatible with references of any type, so each operand is checked.
+        if let Some(member) = &set.member {
+            self.joined(member, &subject.ty(), span)?;
+        }
+        let mut is_in = |operand: &Set| self.nested(2, span, |scope| scope.contains(operand, subject, span));
+        let kind = match &set.form {
+            Form::Union(both) => ExprKind::Or(vec![is_in(&both[0])?, is_in(&both[1])?]),
+            Form::Intersection(both) => ExprKind::And(vec![is_in(&both[0])?, is_in(&both[1])?]),
+            Form::Difference(both) => ExprKind::And(vec![is_in(&both[0])?, is_in(&both[1])?.negated()]),
+            Form::If(condition, both) => {
+                let then = is_in(&both[0])?;
+                let otherwise = is_in(&both[1])?;
+                ExprKind::If(Box::new([self.copy(condition, span)?, then, otherwise]))
+            }
+            Form::Listed(members) => return self.is_listed(subject, members, span),
+            Form::Stored(set) => {
+                let place = self.element(set, subject)?;
+                let mut conjuncts = self.type_tests(&place)?;
+                conjuncts.push(Expr::condition(ExprKind::Read(place), span));
+                return Ok(Expr::all(conjuncts, span));
+            }
+        };
+        Ok(Expr::condition(kind, span))
+    }
+
+    /// Returns the declared type of the members of a variable.
+    pub(super) fn member_type(&self, set: &Place) -> &'a DataType {
+        let member = self.protocol.names.notation.parts[&set.variable].member.as_ref();
+        member.unwrap_or_else(|| unreachable!("the variable is a set"))
+    }
+
+    /// Returns the array element that stores whether `member` is in `set`.
+    fn element(&mut self, set: &Place, member: &Value) -> Lowering<Place> {
+        let mut place = set.clone();
+        for leaf in member.leaves(self.member_type(set)) {
+            place.indices.push(self.scalar(leaf.clone(), set.span)?);
+        }
+        self.charge_copy(Measure::above(place.operands().map(Measure::of)), set.span)?;
+        Ok(place)
+    }
+
+    /// Returns the conditions that the fields of a member are in their types, except where that is certain.
+    fn type_tests(&mut self, element: &Place) -> Lowering<Vec<Expr>> {
+        let protocol = self.protocol;
+        let fields = element.indices.iter().zip(&protocol.variables[element.variable].indices);
+        let mut tests = Vec::new();
+        for (field, ty) in
+            fields.skip(protocol.dimensions(element.variable)).filter(|(field, ty)| !ty.includes(&field.ty))
+        {
+            let span = field.span;
+            let mut test = |comparison, value, ty: &Type| {
+                self.copy(field, span).map(|field| {
+                    Expr::compare(field, comparison, Expr::constant(value, ty.clone(), span), span)
+                })
+            };
+            match &ty.domain {
+                Domain::Range { low, high } => {
+                    tests.extend([test(Comparison::AtLeast, *low, ty)?, test(Comparison::AtMost, *high, ty)?])
+                }
+                Domain::Enumeration(values) => {
+                    let equalities =
+                        values.iter().map(|value| test(Comparison::Equal, *value, ty)).try_collect()?;
+                    tests.push(Expr::any(equalities, span));
+                }
+                _ => tests.push(test(Comparison::NotEqual, NONE, &Domain::Empty.into())?),
+            }
+        }
+        Ok(tests)
+    }
+
+    /// Returns a value that ranges over all possible members of a set, and its local names.
+    pub(super) fn candidate(&mut self, member: &DataType, span: Span) -> Lowering<(Value, Vec<Local>)> {
+        check_finite(self.protocol, member, "the members of this set", span)?;
+        Ok(self.symbolic("member", member, span))
+    }
+
+    /// Returns the conjuncts of the condition that `left` is a subset of `right`.
+    pub(super) fn inclusion(&mut self, left: &Set, right: &Set, span: Span) -> Lowering<Vec<Expr>> {
+        let Some(member) = &left.member else { return Ok(Vec::new()) };
+        if let Form::Listed(members) = &left.form {
+            return members.iter().map(|member| self.contains(right, member, span)).collect();
+        }
+        let (candidate, locals) = self.candidate(member, span)?;
+        let disjuncts = self.nested(locals.len() + 2, span, |scope| {
+            Ok(vec![
+                scope.contains(left, &candidate, span)?.negated(),
+                scope.contains(right, &candidate, span)?,
+            ])
+        })?;
+        let forall = |body, local| Expr::quantified(Quantifier::Forall, local, body, span);
+        Ok(vec![locals.into_iter().rfold(Expr::any(disjuncts, span), forall)])
+    }
+
+    /// Returns the statements that insert all members of `source` into `target`, or remove them.
+    pub(super) fn change(
+        &mut self,
+        target: &Place,
+        change: Change,
+        source: &Set,
+    ) -> Lowering<Vec<Statement>> {
+        let Some(member) = &source.member else { return Ok(Vec::new()) };
+        match &source.form {
+            Form::Listed(members) => {
+                members.iter().map(|member| self.change_one(target, change, member)).collect()
+            }
+            Form::Union(both) => {
+                both.iter().map(|operand| self.change(target, change, operand)).flatten_ok().collect()
+            }
+            _ => {
+                let (candidate, locals) = self.candidate(member, target.span)?;
+                let is_member = self.contains(source, &candidate, target.span)?;
+                let assignment = self.change_one(target, change, &candidate)?;
+                Ok(vec![loops(locals, Statement::If(is_member, vec![assignment], Vec::new()))])
+            }
+        }
+    }
+
+    /// Inserting a value outside the type of the members is a fault, but removing one has no effect.
+    fn change_one(&mut self, target: &Place, change: Change, member: &Value) -> Lowering<Statement> {
+        let place = self.element(target, member)?;
+        for (index, ty) in place.indices.iter().zip(&self.protocol.variables[place.variable].indices) {
+            self.check_storable(index, ty)?;
+        }
+        let tests = if change == Change::Remove { self.type_tests(&place)? } else { Vec::new() };
+        let value = Expr::constant((change == Change::Insert).into(), Type::BOOL, target.span);
+        let assignment = Statement::Assign { place, value: Some(value) };
+        Ok(if tests.is_empty() {
+            assignment
+        } else {
+            Statement::If(Expr::all(tests, target.span), vec![assignment], Vec::new())
+        })
+    }
+
+    /// Returns the statement that assigns `value`, or else `any`, to every element of the array that stores `target`.
+    pub(super) fn fill(&mut self, target: &Place, value: Option<Expr>) -> Lowering<Statement> {
+        let (candidate, locals) = self.candidate(self.member_type(target), target.span)?;
+        Ok(loops(locals, Statement::Assign { place: self.element(target, &candidate)?, value }))
+    }
+
+    /// Returns the statements for `target := source`.
+    pub(super) fn store_set(&mut self, target: &Place, source: &Set) -> Lowering<Vec<Statement>> {
+        // The insertions read the state before the step, and override the clearing.
+        let mut statements = vec![self.fill(target, Some(Expr::constant(0, Type::BOOL, target.span)))?];
+        statements.extend(self.change(target, Change::Insert, source)?);
+        Ok(statements)
+    }
+}

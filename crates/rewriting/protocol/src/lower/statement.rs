@@ -1,0 +1,388 @@
+//! Lowers blocks, and rejects those whose meaning would depend on the order of statements or of rounds.
+
+use itertools::Itertools;
+use paramcheck_rewriting_syntax::ast::data::{Binder, Block, Expression, Kind, StatementKind};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::index::Idx;
+use paramcheck_text::reading::Ident;
+use paramcheck_text::source::Span;
+
+use super::expression::{Lowering, Scope, too_large};
+use super::places::Target;
+use super::sets::{Change, Set};
+use super::value::{Value, field_values};
+use crate::codes;
+use crate::model::notation::DataType;
+use crate::model::{Arithmetic, Expr, ExprKind, Local, LocalId, Place, Statement};
+
+/// The maximum number of assignments on one path through a block.
+const MAX_ASSIGNMENTS: usize = 2_000;
+
+const PORT_HELP: &str =
+    "the block of a port runs first; move its assignment to the end of the action's block";
+
+impl<'a> Scope<'a> {
+    pub(super) fn block(&mut self, block: &Block) -> Lowering<Vec<Statement>> {
+        let count = self.bindings.len();
+        let mut statements = Vec::new();
+        let last_assertion = block.statements.iter().rposition(|statement| has_assertion(&statement.kind));
+        for (position, statement) in block.statements.iter().enumerate() {
+            statements.extend(match &statement.kind {
+                StatementKind::Assign(sides) => self.assignment(None, sides),
+                StatementKind::Update(operator, sides) => self.assignment(Some(*operator), sides),
+                StatementKind::Assert(condition) => self.assertion(condition, statement.span),
+                StatementKind::Let(name, value) => {
+                    self.let_statement(name, value, Some(position) < last_assertion)
+                }
+                StatementKind::If(branches, otherwise) => {
+                    self.conditional(branches, otherwise.as_ref()).map(|only| vec![only])
+                }
+                StatementKind::For(binder, body) => self.for_statement(binder, body),
+            }?);
+        }
+        self.bindings.truncate(count);
+        Ok(statements)
+    }
+
+    fn assertion(&mut self, written: &Expression, span: Span) -> Lowering<Vec<Statement>> {
+        let condition = self.condition(written)?;
+        self.check_asserted(&condition, written.span)?;
+        Ok(vec![Statement::If(condition, Vec::new(), vec![Statement::Fail(span)])])
+    }
+
+    /// Checks an expression that an `assert` may depend on. It must not read any element of a variable that the block has
+    /// assigned: after `p.inside := true`, a count of `j.inside` would miss `p`, and the assertion would be proved for a
+    /// state that the user did not mean.
+    fn check_asserted(&self, expression: &Expr, span: Span) -> Lowering<()> {
+        let mut variables = Vec::new();
+        expression.visit(&mut |part| variables.extend(part.kind.variable()));
+        variables.into_iter().try_for_each(|variable| {
+            let whole = Place { variable, owner: None, indices: Vec::new(), span };
+            let help = "`assert` tests the state before the step; move it above the assignment, or declare an `invariant`";
+            self.check_read(&whole, &self.written_by_ports, || PORT_HELP.to_owned())?;
+            self.check_read(&whole, &self.written, || help.to_owned())
+        })
+    }
+
+    /// Binds each scalar leaf of a value. A set is evaluated where it is used, which reads the same state.
+    fn let_statement(
+        &mut self,
+        name: &Ident,
+        written: &Expression,
+        precedes_assertion: bool,
+    ) -> Lowering<Vec<Statement>> {
+        let value = self.operand(written)?;
+        let ty = value.ty();
+        let mut statements = Vec::new();
+        let mut leaves = Vec::new();
+        for (leaf, (path, _)) in value.leaves(&ty).into_iter().zip(ty.leaves()) {
+            match leaf.clone() {
+                Value::Scalar(expression) => {
+                    if precedes_assertion {
+                        self.check_asserted(&expression, written.span)?;
+                    }
+                    let local = self.fresh(format!("{}{path}", name.text), expression.ty.clone());
+                    leaves.push(Expr::local(&local, name.span).into());
+                    statements.push(Statement::Let(local, *expression));
+                }
+                set => leaves.push(set),
+            }
+        }
+        self.bind_value(name, Value::assembled(&ty, leaves))?;
+        Ok(statements)
+    }
+
+    fn for_statement(&mut self, binder: &Binder, body: &Block) -> Lowering<Vec<Statement>> {
+        let count = self.bindings.len();
+        let bound = self.binder(binder, "a loop")?;
+        if block_has_assertion(body) {
+            for is_included in bound.iter().filter_map(|(_, is_included)| is_included.as_ref()) {
+                self.check_asserted(is_included, is_included.span)?;
+            }
+        }
+        let mut body = self.block(body)?;
+        self.bindings.truncate(count);
+        for (local, is_included) in bound.into_iter().rev() {
+            check_rounds(&local, &body)?;
+            if let Some(is_included) = is_included {
+                body = vec![Statement::If(is_included, body, Vec::new())];
+            }
+            body = vec![Statement::For(local, body)];
+        }
+        Ok(body)
+    }
+
+    fn conditional(
+        &mut self,
+        branches: &[(Expression, Block)],
+        otherwise: Option<&Block>,
+    ) -> Lowering<Statement> {
+        let [(tested, then), rest @ ..] = branches else { unreachable!("an `if` has a condition") };
+        let condition = self.condition(tested)?;
+        if guards_assertion(branches, otherwise) {
+            self.check_asserted(&condition, tested.span)?;
+        }
+        let count = self.written.len();
+        let then = self.block(then)?;
+        // One branch does not see the assignments of the other.
+        let written = self.written.split_off(count);
+        let otherwise = match (rest, otherwise) {
+            ([], None) => Vec::new(),
+            ([], Some(block)) => self.block(block)?,
+            _ => vec![self.conditional(rest, otherwise)?],
+        };
+        self.written.extend(written);
+        Ok(Statement::If(condition, then, otherwise))
+    }
+
+    /// Lowers `target := value`, or `+=` or `-=` with their `operator`.
+    fn assignment(
+        &mut self,
+        operator: Option<Arithmetic>,
+        sides: &[Expression; 2],
+    ) -> Lowering<Vec<Statement>> {
+        let target = self.target(&sides[0])?;
+        self.check_assignable(&target.first)?;
+        let statements = match operator {
+            None => self.assign(&target, &sides[1])?,
+            Some(operator) => self.update(&target, operator, sides)?,
+        };
+        if self.written.len() >= MAX_ASSIGNMENTS {
+            return Err(too_large(
+                format!("the block has more than {MAX_ASSIGNMENTS} assignments"),
+                target.first.span,
+            ));
+        }
+        self.written.extend(target.leaves().into_iter().map(|leaf| leaf.first));
+        Ok(statements)
+    }
+
+    fn check_assignable(&self, place: &Place) -> Lowering<()> {
+        let error = |message: &str| Diagnostic::new(&codes::NOT_ASSIGNABLE, message, place.span, "");
+        let is_own =
+            self.owner.is_some() && place.owner.as_ref().is_some_and(|owner| owner.is_local(LocalId::new(0)));
+        if is_own && self.protocol.is_state(place.variable) {
+            let help = "the arrow sets the state; write one transition for each target";
+            return Err(error("a transition cannot assign its own `state`").help(help));
+        }
+        if self.protocol.parameters.variables.contains(&place.variable) {
+            let help = "for a number that changes, declare a `var` whose range has a `const` as its bound";
+            return Err(error("a parameter cannot be assigned").help(help));
+        }
+        Ok(())
+    }
+
+    /// Lowers `target := value`. A record is assigned field by field, so each field can be `any`.
+    fn assign(&mut self, target: &Target<'a>, value: &Expression) -> Lowering<Vec<Statement>> {
+        let mut statements = Vec::new();
+        if let (Some(fields), Kind::Record(written)) = (target.fields(), &value.kind) {
+            for ((_, field), value) in fields.iter().zip(field_values(&fields, written, value.span)?) {
+                statements.extend(self.assign(field, value)?);
+            }
+        } else if value.is_word("any") {
+            for Target { first: place, ty } in target.leaves() {
+                statements.push(match ty {
+                    DataType::Set(_) => self.fill(&place, None)?,
+                    _ => Statement::Assign { place, value: None },
+                });
+            }
+        } else {
+            let value = self.typed(value, target.ty)?;
+            for (leaf, value) in target.leaves().into_iter().zip(value.leaves(target.ty)) {
+                statements.extend(self.store(leaf.first, value.clone())?);
+            }
+        }
+        Ok(statements)
+    }
+
+    /// Assigns a compatible scalar or set.
+    fn store(&mut self, place: Place, value: Value) -> Lowering<Vec<Statement>> {
+        if let Value::Set(set) = &value {
+            return self.store_set(&place, set);
+        }
+        let value = self.scalar(value, place.span)?;
+        self.check_storable(&value, &self.protocol.variables[place.variable].ty)?;
+        Ok(vec![Statement::Assign { place, value: Some(value) }])
+    }
+
+    /// Lowers `+=` or `-=`. The operand for a set is a member or another set.
+    fn update(
+        &mut self,
+        target: &Target<'a>,
+        operator: Arithmetic,
+        sides: &[Expression; 2],
+    ) -> Lowering<Vec<Statement>> {
+        let written = &sides[1];
+        let DataType::Set(Some(member)) = target.ty else {
+            let value = self.computation(operator, sides, sides[0].span.to(written.span))?;
+            return self.store(target.first.clone(), value);
+        };
+        let operand = match written.kind {
+            Kind::Record(_) => self.typed(written, member)?,
+            Kind::Set(_) => self.typed(written, target.ty)?,
+            _ => self.operand(written)?,
+        };
+        let source = match operand {
+            Value::Set(set) => self.joined(target.ty, &set.ty(), written.span).map(|_| *set)?,
+            single => self.joined(member, &single.ty(), written.span).map(|_| Set::singleton(single))?,
+        };
+        self.change(
+            &target.first,
+            if operator == Arithmetic::Add { Change::Insert } else { Change::Remove },
+            &source,
+        )
+    }
+
+    /// Records the assignments in the `block` of a transition that `participant` may take before an action's block.
+    pub(super) fn add_port_assignments(&mut self, participant: &Local, block: &[Statement]) {
+        Statement::visit(block, &mut |statement| {
+            let Statement::Assign { place, .. } = statement else { return };
+            if self.protocol.is_state(place.variable) {
+                return;
+            }
+
+            // Only a constant index is spelled alike in the action. Any other stands for all elements.
+            let mut place = place.clone();
+            let constants =
+                place.indices.iter().take_while(|index| matches!(index.kind, ExprKind::Constant(_))).count();
+            place.indices.truncate(constants);
+            place.owner = Some(Box::new(Expr::local(participant, place.span)));
+            self.written_by_ports.push(place);
+        });
+    }
+
+    /// Rejects an action whose block both reads and assigns a place that a port assigns, which would lose the port's
+    /// update. A read alone transfers the old value, as a connector does in BIP.
+    pub(super) fn check_transfers(&self) -> Lowering<()> {
+        for read in &self.transfers {
+            let by_ports = self.written_by_ports.iter().filter(|by_port| is_same_place(by_port, read));
+            if by_ports
+                .cartesian_product(&self.written)
+                .any(|(by_port, written)| is_same_place(by_port, written))
+            {
+                self.check_read(read, &self.written_by_ports, || PORT_HELP.to_owned())?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Rejects a read of `place` if the block has already assigned it, and records it if a port may have.
+    pub(super) fn check_unwritten(&mut self, place: &Place) -> Lowering<()> {
+        if self.written_by_ports.iter().any(|written| is_same_place(written, place)) {
+            self.transfers.push(place.clone());
+        }
+
+        let name = &self.protocol.variables[place.variable].name;
+        let help = || {
+            format!(
+                "a step reads only the state before it; name the old or the new value above the assignment, as in \
+             `let {}' = …;`",
+                name.replace('.', "_")
+            )
+        };
+        self.check_read(place, &self.written, help)
+    }
+
+    /// Rejects a read of `place` if it is one of the `assigned` places.
+    fn check_read(&self, place: &Place, assigned: &[Place], help: impl FnOnce() -> String) -> Lowering<()> {
+        let Some(written) = assigned.iter().find(|written| is_same_place(written, place)) else {
+            return Ok(());
+        };
+
+        let message =
+            format!("`{}` is read after it is assigned", self.protocol.variables[place.variable].name);
+        let error = Diagnostic::new(&codes::READ_AFTER_WRITE, message, place.span, "read here");
+        Err(error.label(written.span, "assigned here").help(help()))
+    }
+}
+
+fn has_assertion(statement: &StatementKind) -> bool {
+    match statement {
+        StatementKind::Assert(_) => true,
+        StatementKind::If(branches, otherwise) => guards_assertion(branches, otherwise.as_ref()),
+        StatementKind::For(_, body) => block_has_assertion(body),
+        StatementKind::Assign(_) | StatementKind::Update(..) | StatementKind::Let(..) => false,
+    }
+}
+
+fn block_has_assertion(block: &Block) -> bool {
+    block.statements.iter().any(|statement| has_assertion(&statement.kind))
+}
+
+fn guards_assertion(branches: &[(Expression, Block)], otherwise: Option<&Block>) -> bool {
+    branches.iter().map(|(_, block)| block).chain(otherwise).any(block_has_assertion)
+}
+
+/// Whether two places are written in the same way, as far as both have operands.
+fn is_same_place(left: &Place, right: &Place) -> bool {
+    left.variable == right.variable
+        && left.operands().zip(right.operands()).all(|(left, right)| is_same(left, right, &[]))
+}
+
+/// Whether two expressions are written in the same way. `bound` pairs the names that they bind.
+fn is_same(left: &Expr, right: &Expr, bound: &[(LocalId, LocalId)]) -> bool {
+    let has_same_operator = match (&left.kind, &right.kind) {
+        (ExprKind::Constant(left), ExprKind::Constant(right)) => left == right,
+        (ExprKind::Local(left), ExprKind::Local(right)) => left == right || bound.contains(&(*left, *right)),
+        (ExprKind::Read(left), ExprKind::Read(right)) => left.variable == right.variable,
+        (ExprKind::Size(left), ExprKind::Size(right)) => left == right,
+        (ExprKind::Arithmetic(left, _), ExprKind::Arithmetic(right, _)) => left == right,
+        (ExprKind::Compare(left, _), ExprKind::Compare(right, _)) => left == right,
+        (ExprKind::Related(left, _), ExprKind::Related(right, _)) => left == right,
+        (ExprKind::Quantified(left, ..), ExprKind::Quantified(right, ..)) => left == right,
+        (left, right) => std::mem::discriminant(left) == std::mem::discriminant(right),
+    };
+
+    let mut bound = bound.to_vec();
+    if let (Some(left), Some(right)) = (left.kind.bound_name(), right.kind.bound_name()) {
+        bound.push((left.id, right.id));
+    }
+    let left = left.operands();
+    let right = right.operands();
+    has_same_operator
+        && left.len() == right.len()
+        && left.iter().zip(right).all(|(left, right)| is_same(left, right, &bound))
+}
+
+/// Checks that different rounds of the loop over `local` assign different places.
+fn check_rounds(local: &Local, body: &[Statement]) -> Lowering<()> {
+    // A place is known by its variable and by the local names among its owner and its indices.
+    let mut assigned: Vec<(_, Vec<Option<LocalId>>)> = Vec::new();
+    let mut shared = None;
+    Statement::visit(body, &mut |statement| {
+        let Statement::Assign { place, .. } = statement else { return };
+        let name = |operand: &Expr| if let ExprKind::Local(id) = operand.kind { Some(id) } else { None };
+        let own = (place.variable, place.operands().map(name).collect());
+        if !assigned.contains(&own) {
+            assigned.push(own.clone());
+            let mut same = assigned.iter().filter(|(variable, _)| *variable == place.variable);
+            if !same.all(|(_, other)| meet_in_one_round(local.id, &own.1, other)) {
+                shared = shared.or(Some(place.span));
+            }
+        }
+    });
+    shared.map_or(Ok(()), |span| Err(shared_by_rounds(local, span)))
+}
+
+/// Whether two places are equal only for the same value of `round`. This is so if both have `round` at one position,
+/// or if both match it with the same name that is declared outside the loop, as in `x[j]` and `j.x[self]`.
+fn meet_in_one_round(round: LocalId, left: &[Option<LocalId>], right: &[Option<LocalId>]) -> bool {
+    let matched = |own: &[Option<LocalId>], other: &[Option<LocalId>]| {
+        let pairs = own.iter().zip(other).filter(|(own, _)| **own == Some(round));
+        pairs.filter_map(|(_, other)| *other).collect::<Vec<_>>()
+    };
+    let others = matched(right, left);
+    matched(left, right).iter().any(|name| *name <= round && others.contains(name))
+}
+
+fn shared_by_rounds(local: &Local, span: Span) -> Diagnostic {
+    let (name, allowed) = match local.name.split_once('.') {
+        Some((record, _)) => {
+            (record, format!("use all fields of `{record}` in the target, as in `s += {record}`"))
+        }
+        None => (local.name.as_str(), format!("assign only `{0}.x` or `x[{0}]` in the loop", local.name)),
+    };
+    let message = format!("several rounds of the loop over `{name}` could assign this variable");
+    let help = format!("{allowed}; to combine values use `exists`, and to pick one use a parameter");
+    Diagnostic::new(&codes::SHARED_BY_ROUNDS, message, span, "").help(help)
+}

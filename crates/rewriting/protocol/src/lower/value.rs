@@ -1,0 +1,291 @@
+//! Values during lowering, which can be records and sets. Every operation on them is reduced to scalar expressions.
+//!
+//! A record has one expression for each field. Records are compatible if they have the same fields, in any order.
+
+use itertools::Itertools;
+use paramcheck_rewriting_syntax::ast::data::{Expression, Kind, NamedValue};
+use paramcheck_text::comparison::Comparison;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::reading::Ident;
+use paramcheck_text::source::Span;
+
+use super::did_you_mean;
+use super::expression::{Lowering, Scope};
+use super::sets::{Form, Set};
+use super::types::{MAX_FIELDS, check_fields, too_many_fields};
+use crate::codes;
+use crate::model::notation::{DataType, field_named};
+use crate::model::{Expr, ExprKind, Local};
+
+/// A lowered expression of any type.
+#[derive(Clone, Debug)]
+pub(super) enum Value {
+    Scalar(Box<Expr>),
+    Record(Vec<(String, Value)>),
+    Set(Box<Set>),
+}
+
+impl From<Expr> for Value {
+    fn from(expression: Expr) -> Self {
+        Value::Scalar(Box::new(expression))
+    }
+}
+
+impl From<Set> for Value {
+    fn from(set: Set) -> Self {
+        Value::Set(Box::new(set))
+    }
+}
+
+/// The number of nodes and the height of a tree.
+#[derive(Clone, Copy)]
+pub(super) struct Measure {
+    pub(super) size: usize,
+    pub(super) height: usize,
+}
+
+impl Measure {
+    /// Measures a node with these children.
+    pub(super) fn above(children: impl IntoIterator<Item = Measure>) -> Measure {
+        children.into_iter().fold(Measure { size: 1, height: 1 }, |parent, child| Measure {
+            size: parent.size + child.size,
+            height: parent.height.max(child.height + 1),
+        })
+    }
+
+    pub(super) fn of(expression: &Expr) -> Measure {
+        Measure::above(expression.operands().into_iter().map(Measure::of))
+    }
+}
+
+impl Value {
+    pub(super) fn ty(&self) -> DataType {
+        match self {
+            Value::Scalar(expression) => DataType::Scalar(expression.ty.clone()),
+            Value::Record(fields) => {
+                DataType::Record(fields.iter().map(|(name, field)| (name.clone(), field.ty())).collect())
+            }
+            Value::Set(set) => set.ty(),
+        }
+    }
+
+    pub(super) fn measure(&self) -> Measure {
+        match self {
+            Value::Scalar(expression) => Measure::of(expression),
+            Value::Record(fields) => Measure::above(fields.iter().map(|(_, field)| field.measure())),
+            Value::Set(set) => set.measure(),
+        }
+    }
+
+    /// Returns the parts that are not records, in the order of the compatible type `ty`.
+    pub(super) fn leaves(&self, ty: &DataType) -> Vec<&Value> {
+        let (Value::Record(fields), DataType::Record(types)) = (self, ty) else { return vec![self] };
+        let field =
+            |name| field_named(fields, name).unwrap_or_else(|| unreachable!("the types are compatible"));
+        types.iter().flat_map(|(name, ty)| field(name).leaves(ty)).collect()
+    }
+
+    /// The inverse of [`Value::leaves`].
+    pub(super) fn assembled(ty: &DataType, leaves: Vec<Value>) -> Value {
+        fn take(ty: &DataType, leaves: &mut std::vec::IntoIter<Value>) -> Value {
+            match ty {
+                DataType::Record(types) => {
+                    Value::Record(types.iter().map(|(name, ty)| (name.clone(), take(ty, leaves))).collect())
+                }
+                _ => leaves.next().unwrap_or_else(|| unreachable!("every leaf has a value")),
+            }
+        }
+        take(ty, &mut leaves.into_iter())
+    }
+
+    /// Returns the value with a type that includes the compatible type `declared`.
+    pub(super) fn widened(&self, declared: &DataType) -> Value {
+        let ty = declared.join(&self.ty()).unwrap_or_else(|| unreachable!("the types are compatible"));
+        let leaves = self.leaves(&ty).into_iter().zip(ty.leaves()).map(|(leaf, (_, ty))| {
+            match (leaf.clone(), ty.clone()) {
+                (Value::Scalar(expression), DataType::Scalar(ty)) => Expr { ty, ..*expression }.into(),
+                (Value::Set(set), DataType::Set(member)) => Set { member, ..*set }.into(),
+                _ => unreachable!("the types are compatible"),
+            }
+        });
+        Value::assembled(&ty, leaves.collect())
+    }
+}
+
+/// Looks up a field, which must exist.
+pub(super) fn record_field<'a, T>(fields: &'a [(String, T)], name: &Ident) -> Lowering<&'a T> {
+    field_named(fields, &name.text).ok_or_else(|| {
+        let mut names = fields.iter().map(|(name, _)| name.as_str());
+        let help = did_you_mean(&name.text, names.clone())
+            .unwrap_or_else(|| format!("its fields are `{}`", names.join("`, `")));
+        let message = format!("the record has no field `{}`", name.text);
+        Diagnostic::new(&codes::UNKNOWN_NAME, message, name.span, "unknown field").help(help)
+    })
+}
+
+/// Returns the expression that the record at `span` gives for each of `fields`. It must give no others.
+pub(super) fn field_values<'e, T>(
+    fields: &[(String, T)],
+    written: &'e [NamedValue],
+    span: Span,
+) -> Lowering<Vec<&'e Expression>> {
+    check_fields(&written.iter().map(|field| &field.name).collect_vec())?;
+    for field in written {
+        record_field(fields, &field.name)?;
+    }
+    let value = |(name, _): &(String, T)| {
+        written.iter().find(|field| field.name.text == *name).map(|field| &field.value).ok_or_else(|| {
+            let error =
+                Diagnostic::new(&codes::WRONG_TYPE, format!("the field `{name}` is missing"), span, "");
+            error.help(format!("a record lists all its fields; add `{name}: …`"))
+        })
+    };
+    fields.iter().map(value).collect()
+}
+
+impl Scope<'_> {
+    /// Returns the expression of a value that must be neither a record nor a set.
+    pub(super) fn scalar(&self, value: Value, span: Span) -> Lowering<Expr> {
+        let (found, help) = match value {
+            Value::Scalar(expression) => return Ok(*expression),
+            Value::Record(fields) => ("a record", format!("select a field, such as `.{}`", fields[0].0)),
+            Value::Set(_) => (
+                "a set",
+                "write `x in s` for membership, `s == {}` for emptiness and `#s` for the size".to_owned(),
+            ),
+        };
+        Err(Diagnostic::new(&codes::WRONG_TYPE, format!("expected a single value, found {found}"), span, "")
+            .help(help))
+    }
+
+    /// Returns the least type that includes `expected` and the type that was `found` at `span`.
+    pub(super) fn joined(&self, expected: &DataType, found: &DataType, span: Span) -> Lowering<DataType> {
+        expected.join(found).ok_or_else(|| {
+            let help = match (expected, found) {
+                (DataType::Set(_), DataType::Set(_)) => "the members of both sets must have compatible types",
+                (DataType::Set(_), _) => "a set is written `{}` or `{a, b}`",
+                (DataType::Record(_), _) => "a record lists all its fields, as in `{src: n, kind: ack}`",
+                (DataType::Scalar(_), _) => "use a value of the expected type",
+            };
+            let message = format!(
+                "expected `{}`, found `{}`",
+                self.protocol.data_type_name(expected),
+                self.protocol.data_type_name(found)
+            );
+            Diagnostic::new(&codes::WRONG_TYPE, message, span, "").help(help)
+        })
+    }
+
+    /// Lowers an expression that is compatible with `ty`. The parts of a literal are checked one by one.
+    pub(super) fn typed(&mut self, expression: &Expression, ty: &DataType) -> Lowering<Value> {
+        let span = expression.span;
+        match (&expression.kind, ty) {
+            (_, DataType::Scalar(ty)) => self.compatible(expression, ty).map(Value::from),
+            (Kind::Record(written), DataType::Record(types)) => self.nested(1, span, |scope| {
+                let mut fields = Vec::new();
+                for ((name, ty), value) in types.iter().zip(field_values(types, written, span)?) {
+                    fields.push((name.clone(), scope.typed(value, ty)?));
+                }
+                Ok(Value::Record(fields))
+            }),
+            (Kind::Set(members), DataType::Set(member)) => {
+                self.nested(1, span, |scope| scope.set_literal(members, member.as_deref()))
+            }
+            _ => {
+                let value = self.operand(expression)?;
+                self.joined(ty, &value.ty(), span)?;
+                Ok(value)
+            }
+        }
+    }
+
+    /// Lowers a record whose type is not known from its context.
+    pub(super) fn record_literal(&mut self, written: &[NamedValue], span: Span) -> Lowering<Value> {
+        check_fields(&written.iter().map(|field| &field.name).collect_vec())?;
+        let mut fields = Vec::new();
+        for NamedValue { name, value } in written {
+            fields.push((name.text.clone(), self.operand(value)?));
+        }
+        let record = Value::Record(fields);
+        if record.ty().size() > MAX_FIELDS + 1 { Err(too_many_fields(span)) } else { Ok(record) }
+    }
+
+    /// Returns a value that consists of new local names, and these names. A set is empty, which suffices for checking
+    /// the types in a definition.
+    pub(super) fn symbolic(&mut self, name: &str, ty: &DataType, span: Span) -> (Value, Vec<Local>) {
+        let mut locals = Vec::new();
+        let mut leaves = Vec::new();
+        for (path, leaf) in ty.leaves() {
+            match leaf.clone() {
+                DataType::Scalar(ty) => {
+                    let local = self.fresh(format!("{name}{path}"), ty);
+                    leaves.push(Expr::local(&local, span).into());
+                    locals.push(local);
+                }
+                DataType::Set(member) => leaves.push(Set { member, form: Form::Listed(Vec::new()) }.into()),
+                DataType::Record(_) => unreachable!("a leaf is not a record"),
+            }
+        }
+        (Value::assembled(ty, leaves), locals)
+    }
+
+    /// Returns the condition that two compatible values are equal.
+    pub(super) fn equal(&mut self, left: &Value, right: &Value, span: Span) -> Lowering<Expr> {
+        let ty = left.ty();
+        let mut conjuncts = Vec::new();
+        for pair in left.leaves(&ty).into_iter().zip(right.leaves(&ty)) {
+            match pair {
+                (Value::Scalar(left), Value::Scalar(right)) => {
+                    conjuncts.push(Expr::compare(
+                        self.copy(left, span)?,
+                        Comparison::Equal,
+                        self.copy(right, span)?,
+                        span,
+                    ));
+                }
+                (Value::Set(left), Value::Set(right)) => {
+                    conjuncts.extend(self.inclusion(left, right, span)?);
+                    conjuncts.extend(self.inclusion(right, left, span)?);
+                }
+                _ => unreachable!("the types are compatible"),
+            }
+        }
+        Ok(Expr::all(conjuncts, span))
+    }
+
+    /// Lowers `if … then … else …`.
+    pub(super) fn choice(&mut self, parts: &[Expression; 3], span: Span) -> Lowering<Value> {
+        let condition = self.condition(&parts[0])?;
+        let then = self.operand(&parts[1])?;
+        let otherwise = self.operand(&parts[2])?;
+        if let (Value::Scalar(then), Value::Scalar(otherwise)) = (&then, &otherwise) {
+            then.ty.join(&otherwise.ty).ok_or_else(|| self.mismatch(otherwise, &then.ty))?;
+        }
+        let ty = self.joined(&then.ty(), &otherwise.ty(), parts[2].span)?;
+        self.choose_leaves(&condition, [&then, &otherwise], &ty, span)
+    }
+
+    fn choose_leaves(
+        &mut self,
+        condition: &Expr,
+        [then, otherwise]: [&Value; 2],
+        ty: &DataType,
+        span: Span,
+    ) -> Lowering<Value> {
+        let mut leaves = Vec::new();
+        for (then, otherwise, (_, ty)) in itertools::izip!(then.leaves(ty), otherwise.leaves(ty), ty.leaves())
+        {
+            let condition = if leaves.is_empty() { condition.clone() } else { self.copy(condition, span)? };
+            leaves.push(match (then.clone(), otherwise.clone(), ty.clone()) {
+                (Value::Scalar(then), Value::Scalar(otherwise), DataType::Scalar(ty)) => {
+                    Expr { kind: ExprKind::If(Box::new([condition, *then, *otherwise])), ty, span }.into()
+                }
+                (Value::Set(then), Value::Set(otherwise), DataType::Set(member)) => {
+                    Set { member, form: Form::If(condition, Box::new([*then, *otherwise])) }.into()
+                }
+                _ => unreachable!("the types are compatible"),
+            });
+        }
+        Ok(Value::assembled(ty, leaves))
+    }
+}

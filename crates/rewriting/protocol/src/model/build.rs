@@ -1,0 +1,210 @@
+//! The constructors of expressions.
+//!
+//! Those of [`Expr`] simplify nothing, so they preserve faults. Lowering uses only these. The free functions are for
+//! translations. They fold constants, which can remove a fault, but preserves the value of an expression that has none.
+
+use paramcheck_text::comparison::Comparison;
+use paramcheck_text::source::Span;
+
+use crate::model::{Domain, Expr, ExprKind, Local, NONE, Place, Protocol, Quantifier, Type, VariableId};
+
+impl Expr {
+    /// Creates a Boolean expression.
+    pub fn condition(kind: ExprKind, span: Span) -> Expr {
+        Expr { kind, ty: Type::BOOL, span }
+    }
+
+    /// Returns the negation of a Boolean expression.
+    #[must_use]
+    pub fn negated(self) -> Expr {
+        let span = self.span;
+        Expr::condition(ExprKind::Not(Box::new(self)), span)
+    }
+
+    /// Creates a value of a type.
+    pub fn constant(value: i64, ty: Type, span: Span) -> Expr {
+        Expr { kind: ExprKind::Constant(value), ty, span }
+    }
+
+    /// Creates a use of a local name.
+    pub fn local(name: &Local, span: Span) -> Expr {
+        Expr { kind: ExprKind::Local(name.id), ty: name.ty.clone(), span }
+    }
+
+    /// Creates a read of a place whose variable has the type `ty`.
+    pub fn read(place: Place, ty: Type) -> Expr {
+        Expr { span: place.span, kind: ExprKind::Read(place), ty }
+    }
+
+    /// Creates a comparison.
+    pub fn compare(left: Expr, comparison: Comparison, right: Expr, span: Span) -> Expr {
+        Expr::condition(ExprKind::Compare(comparison, Box::new([left, right])), span)
+    }
+
+    /// Creates a conjunction, unless there is exactly one operand.
+    pub fn all(mut operands: Vec<Expr>, span: Span) -> Expr {
+        if operands.len() == 1 { operands.remove(0) } else { Expr::condition(ExprKind::And(operands), span) }
+    }
+
+    /// Creates a disjunction.
+    pub fn any(operands: Vec<Expr>, span: Span) -> Expr {
+        Expr::condition(ExprKind::Or(operands), span)
+    }
+
+    /// Creates a quantification.
+    pub fn quantified(quantifier: Quantifier, name: Local, body: Expr, span: Span) -> Expr {
+        Expr::condition(ExprKind::Quantified(quantifier, name, Box::new(body)), span)
+    }
+}
+
+/// Returns a Boolean expression of exactly this form.
+pub fn condition(kind: ExprKind) -> Expr {
+    Expr::condition(kind, Span::default())
+}
+
+/// Returns a value of a type.
+pub fn constant(value: i64, ty: &Type) -> Expr {
+    Expr::constant(value, ty.clone(), Span::default())
+}
+
+/// Returns `true` or `false`.
+pub fn truth(value: bool) -> Expr {
+    constant(value.into(), &Type::BOOL)
+}
+
+/// Returns `none`.
+pub fn none() -> Expr {
+    constant(NONE, &Domain::Empty.into())
+}
+
+/// Whether a condition is literally this constant.
+pub fn is(condition: &Expr, value: bool) -> bool {
+    matches!(condition.kind, ExprKind::Constant(literal) if literal == i64::from(value))
+}
+
+/// Returns the value of a local name.
+pub fn value(name: &Local) -> Expr {
+    Expr::local(name, Span::default())
+}
+
+/// Returns the values of local names.
+pub fn values(names: &[Local]) -> Vec<Expr> {
+    names.iter().map(value).collect()
+}
+
+/// Returns the place of a variable with these [operands](Place::operands).
+pub fn place(protocol: &Protocol, variable: VariableId, mut operands: Vec<Expr>) -> Place {
+    let owner = protocol.variables[variable].owner.map(|_| Box::new(operands.remove(0)));
+    Place { variable, owner, indices: operands, span: Span::default() }
+}
+
+/// Returns the value of a variable with these [operands](Place::operands).
+pub fn read(protocol: &Protocol, variable: VariableId, operands: Vec<Expr>) -> Expr {
+    Expr::read(place(protocol, variable, operands), protocol.variables[variable].ty.clone())
+}
+
+/// Returns a negation.
+pub fn not(operand: Expr) -> Expr {
+    match operand.kind {
+        ExprKind::Constant(value) => truth(value == 0),
+        ExprKind::Not(inner) => *inner,
+        _ => operand.negated(),
+    }
+}
+
+/// Returns the claim that `condition` has this value.
+pub fn having(value: bool, condition: Expr) -> Expr {
+    if value { condition } else { not(condition) }
+}
+
+/// Returns a conjunction.
+pub fn all(operands: impl IntoIterator<Item = Expr>) -> Expr {
+    junction(true, operands)
+}
+
+/// Returns a disjunction.
+pub fn any(operands: impl IntoIterator<Item = Expr>) -> Expr {
+    junction(false, operands)
+}
+
+/// Returns the conjunction of `operands` if `is_all`, and otherwise their disjunction.
+pub fn junction(is_all: bool, operands: impl IntoIterator<Item = Expr>) -> Expr {
+    let mut flat = Vec::new();
+    for operand in operands {
+        match operand.kind {
+            _ if is(&operand, !is_all) => return operand,
+            ExprKind::Constant(_) => {}
+            ExprKind::And(inner) if is_all => flat.extend(inner),
+            ExprKind::Or(inner) if !is_all => flat.extend(inner),
+            _ => flat.push(operand),
+        }
+    }
+    match flat.len() {
+        0 => truth(is_all),
+        1 => flat.remove(0),
+        _ if is_all => condition(ExprKind::And(flat)),
+        _ => condition(ExprKind::Or(flat)),
+    }
+}
+
+/// Returns an existential quantification.
+pub fn exists(names: &[Local], body: Expr) -> Expr {
+    quantified(Quantifier::Exists, names, body)
+}
+
+/// Returns a universal quantification.
+pub fn forall(names: &[Local], body: Expr) -> Expr {
+    quantified(Quantifier::Forall, names, body)
+}
+
+fn quantified(quantifier: Quantifier, names: &[Local], body: Expr) -> Expr {
+    // With the other constant, the result depends on whether the instance has a component of the type.
+    if is(&body, quantifier == Quantifier::Forall) {
+        return body;
+    }
+    names.iter().rfold(body, |body, name| Expr::quantified(quantifier, name.clone(), body, Span::default()))
+}
+
+/// Returns the result of comparing two known values.
+pub fn decided<T: Ord>(left: T, comparison: Comparison, right: T) -> Expr {
+    truth(comparison.holds((left.cmp(&right) as i8 + 1) as u64, 1))
+}
+
+/// Returns a comparison.
+pub fn compare(left: Expr, comparison: Comparison, right: Expr) -> Expr {
+    match (&left.kind, &right.kind) {
+        (ExprKind::Constant(left), ExprKind::Constant(right)) => decided(left, comparison, right),
+        (ExprKind::Local(left), ExprKind::Local(right)) if left == right => decided(left, comparison, right),
+        _ => Expr::compare(left, comparison, right, Span::default()),
+    }
+}
+
+/// Returns an equation.
+pub fn equal(left: Expr, right: Expr) -> Expr {
+    compare(left, Comparison::Equal, right)
+}
+
+/// Returns a conditional expression, whose value must be in `ty`.
+pub fn choice(test: Expr, then: Expr, otherwise: Expr, ty: &Type) -> Expr {
+    match test.kind {
+        ExprKind::Constant(0) => otherwise,
+        ExprKind::Constant(_) => then,
+        _ => Expr {
+            kind: ExprKind::If(Box::new([test, then, otherwise])),
+            ty: ty.clone(),
+            span: Span::default(),
+        },
+    }
+}
+
+/// Returns the condition that `value` is in `ty`, with which its type is compatible.
+pub fn fits(value: &Expr, ty: &Type) -> Expr {
+    let is = |comparison, other| compare(value.clone(), comparison, constant(other, ty));
+    match &ty.domain {
+        _ if ty.includes(&value.ty) => truth(true),
+        Domain::Range { low, high } => all([is(Comparison::AtLeast, *low), is(Comparison::AtMost, *high)]),
+        Domain::Enumeration(symbols) => any(symbols.iter().map(|symbol| is(Comparison::Equal, *symbol))),
+        Domain::Component(_) | Domain::Sort(_) => compare(value.clone(), Comparison::NotEqual, none()),
+        Domain::Bool | Domain::Empty => unreachable!("such a type includes all compatible ones"),
+    }
+}

@@ -1,0 +1,372 @@
+//! The properties of a model: the built-in ones, those in its text, and those that the user defines later.
+//!
+//! [`Definitions`] maps names and texts to [`Goal`]s. The engines and both certificate checkers take the meaning of every
+//! property from here.
+
+use paramcheck_rewriting_instance::marking::Marking;
+use paramcheck_rewriting_model::error::print::print_formula;
+use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
+use paramcheck_rewriting_model::live::NamedLiveness;
+use paramcheck_rewriting_model::lower::{self, Constants, lower_live};
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_syntax::ast::{ErrorDefinition, Item};
+use paramcheck_rewriting_syntax::{ast, parser, print};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::input::UNSUPPORTED;
+use paramcheck_text::source::Span;
+use rustc_hash::FxHashMap;
+
+use crate::goal;
+use crate::goal::LiveGoal;
+use crate::lower::{FAULT, lower_ltl, lower_response, lower_safety};
+use crate::model::plain;
+use crate::model::{Expr, Protocol, Safety, SafetyKind};
+use crate::temporal::{Ltl, Response};
+
+/// The name of the built-in property that no deadlock is reachable.
+pub const DEADLOCK: &str = "deadlock";
+
+/// A named property.
+#[derive(Clone, Debug)]
+pub struct Definition {
+    /// The name.
+    pub name: String,
+    /// The keyword.
+    pub kind: Kind,
+    /// The formula on one line.
+    pub formula: String,
+    /// The position in the model, if it is declared there.
+    pub span: Option<Span>,
+    /// The meaning.
+    pub goal: Goal,
+}
+
+/// The keyword of a property.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Kind {
+    /// `error`
+    Error,
+    /// `invariant`
+    Invariant,
+    /// `live`
+    Liveness,
+    /// `ltl`
+    Ltl,
+}
+
+/// The meaning of a property.
+#[derive(Clone, Debug)]
+pub enum Goal {
+    /// No reachable state is a violation.
+    Safety(Violation),
+    /// A property of runs.
+    Temporal(Temporal),
+    /// A single error state of one instance, in a model without variables.
+    Marking(Marking),
+}
+
+/// The states that violate a safety property.
+#[derive(Clone, Debug)]
+pub enum Violation {
+    /// The states in which some step has a fault.
+    Fault,
+    /// The states in which an error condition holds or has a fault.
+    Condition(Expr),
+}
+
+/// A temporal property.
+#[derive(Clone, Debug)]
+pub enum Temporal {
+    /// A liveness property over states.
+    Liveness(NamedLiveness),
+    /// A liveness property over conditions.
+    Response(Box<Response>),
+    /// An LTL property.
+    Ltl(Ltl),
+}
+
+impl Goal {
+    /// Returns the conditions on states in the property.
+    pub fn conditions(&self) -> Vec<&Expr> {
+        match self {
+            Goal::Safety(Violation::Condition(error)) => vec![error],
+            Goal::Temporal(Temporal::Ltl(ltl)) => ltl.conditions(),
+            Goal::Temporal(Temporal::Response(response)) => {
+                response.from.iter().chain([&response.to]).collect()
+            }
+            Goal::Safety(Violation::Fault) | Goal::Temporal(Temporal::Liveness(_)) | Goal::Marking(_) => {
+                Vec::new()
+            }
+        }
+    }
+}
+
+impl Violation {
+    /// Returns the property for the engines for all sizes.
+    pub fn goal(&self) -> goal::Goal<'_> {
+        self.condition().map_or(goal::Goal::Fault, goal::Goal::Condition)
+    }
+
+    /// Returns the error condition, if there is one.
+    pub fn condition(&self) -> Option<&Expr> {
+        if let Violation::Condition(error) = self { Some(error) } else { None }
+    }
+
+    /// Returns the error condition as a formula over nets. Every property of a model without variables has one.
+    pub fn formula(&self) -> Option<ErrorFormula> {
+        self.condition().and_then(plain::formula)
+    }
+}
+
+impl Temporal {
+    /// Returns the property as the goal of a product, unless it is an LTL property.
+    pub fn goal(&self) -> Option<LiveGoal<'_>> {
+        match self {
+            Temporal::Liveness(live) => Some(LiveGoal::States(&live.form)),
+            Temporal::Response(response) => Some(LiveGoal::Response(response)),
+            Temporal::Ltl(_) => None,
+        }
+    }
+
+    /// Returns the formula on one line.
+    pub fn text(&self) -> &str {
+        match self {
+            Temporal::Liveness(live) => &live.text,
+            Temporal::Response(response) => &response.text,
+            Temporal::Ltl(ltl) => &ltl.text,
+        }
+    }
+}
+
+/// A property with its warnings, or the errors in it.
+pub type Lowering = Result<(Definition, Vec<Diagnostic>), Vec<Diagnostic>>;
+
+/// The context in which properties get their meaning.
+#[derive(Clone, Copy)]
+pub struct Definitions<'a> {
+    /// The lowered model.
+    pub protocol: &'a Protocol,
+    /// Whether the model has no variables, so that its properties must be about nets.
+    pub is_plain: bool,
+    /// The values of its constants.
+    pub constants: &'a Constants,
+}
+
+impl Definitions<'_> {
+    /// Returns the built-in properties, and then those in `syntax`, which is the model's syntax tree.
+    pub fn declared(&self, syntax: &ast::Model) -> Vec<Definition> {
+        let protocol = self.protocol;
+        let system = &protocol.architecture;
+
+        let mut all = vec![Definition::built_in(DEADLOCK, Violation::Condition(protocol.deadlock()))];
+        if self.is_plain {
+            all.extend(system.errors.iter().map(|error| Definition::of_error(system, error)));
+            locate(&mut all, syntax);
+        } else {
+            all.push(Definition::built_in(FAULT, Violation::Fault));
+        }
+        all.extend(protocol.properties.iter().cloned().map(Definition::from));
+
+        let spans = syntax.items.iter().filter(|item| matches!(item, Item::Liveness(_))).map(Item::span);
+        for (live, span) in system.lives.iter().zip(spans) {
+            all.push(Definition { span: Some(span), ..live.clone().into() });
+        }
+        all.extend(protocol.responses.iter().cloned().map(Definition::from));
+        all
+    }
+
+    /// Lowers a declaration that is given separately from the model. Without a keyword or a `kind`, it has the first
+    /// kind whose syntax matches.
+    ///
+    /// # Errors
+    /// The declaration is invalid. If no syntax matches, the errors are those of the parser that got furthest.
+    pub fn define(&self, text: &str, kind: Option<Kind>) -> Lowering {
+        // Models have no LTL declarations, so the parser does not know the keyword.
+        let keyword = keyword(text);
+        let text = if keyword == Some(Kind::Ltl) { text.replacen("ltl", "   ", 1) } else { text.to_owned() };
+
+        // Liveness comes first, because `terminates` also parses as the name of an error condition.
+        let kinds = keyword.or(kind).map_or(vec![Kind::Liveness, Kind::Error, Kind::Ltl], |kind| vec![kind]);
+        let mut failures = Vec::new();
+        for kind in kinds {
+            match self.lower_as(&text, kind) {
+                Ok(lowering) => return lowering,
+                Err(errors) => failures.push((kind, errors)),
+            }
+        }
+
+        let position = |errors: &[Diagnostic]| Some(errors.first()?.labels.first()?.span.start);
+        let furthest =
+            failures.into_iter().max_by_key(|(kind, errors)| (position(errors), *kind == Kind::Error));
+        Err(furthest.map(|(_, errors)| errors).unwrap_or_default())
+    }
+
+    /// Lowers a declaration of a known kind. The outer error holds its syntax errors.
+    fn lower_as(&self, text: &str, kind: Kind) -> Result<Lowering, Vec<Diagnostic>> {
+        match kind {
+            Kind::Error => self.safety(text, SafetyKind::Error),
+            Kind::Invariant => self.safety(text, SafetyKind::Invariant),
+            Kind::Liveness => Ok(self.liveness(&well_formed(parser::parse_live_definition(text))?)),
+            Kind::Ltl => Ok(defined(lower_ltl(self.protocol, &well_formed(parser::parse_property(text))?))),
+        }
+    }
+
+    fn safety(&self, text: &str, kind: SafetyKind) -> Result<Lowering, Vec<Diagnostic>> {
+        if !self.is_plain {
+            return Ok(defined(lower_safety(self.protocol, &well_formed(parser::parse_safety(text, kind))?)));
+        }
+
+        let system = &self.protocol.architecture;
+        Ok(lower::lower_error(system, &self.parse_error(text, kind)?).map(|(error, warnings)| {
+            let mut definition = Definition::of_error(system, &error);
+            if kind == SafetyKind::Invariant
+                && let (Some(invariant), _) = parser::parse_safety(text, kind)
+            {
+                definition.present_as(&invariant);
+            }
+            (definition, warnings)
+        }))
+    }
+
+    /// Parses an invariant or an error condition, and reduces it to an error condition that nets can express.
+    fn parse_error(&self, text: &str, kind: SafetyKind) -> Result<ErrorDefinition, Vec<Diagnostic>> {
+        if kind == SafetyKind::Error
+            && *self.constants == Constants::default()
+            && !parser::exceeds_counts(text)
+        {
+            return well_formed(parser::parse_error_definition(text));
+        }
+
+        let safety = well_formed(parser::parse_safety(text, kind))?;
+        lower::plain_error(&safety, self.constants).ok_or_else(|| {
+            let message = "in a model without variables, this condition must be declared in the file";
+            let error = Diagnostic::new(&UNSUPPORTED, message, safety.body.span, "");
+            vec![error.help("add it to the model, or use counts such as `#busy >= 2`")]
+        })
+    }
+
+    fn liveness(&self, item: &Item) -> Lowering {
+        let live = match item {
+            Item::Liveness(live) => live,
+            Item::Response(_) if self.is_plain => {
+                let message =
+                    "in a model without variables, a property with conditions must be declared in the file";
+                let error = Diagnostic::new(&UNSUPPORTED, message, item.span(), "");
+                return Err(vec![error.help("add it to the model, or use states, as in `waits ~> holds`")]);
+            }
+            Item::Response(response) => return defined(lower_response(self.protocol, response)),
+            _ => unreachable!("the item is a liveness property"),
+        };
+
+        // A bare name is a state, or else a condition.
+        let errors = match lower_live(&self.protocol.architecture, live) {
+            Ok((live, warnings)) => return Ok((live.into(), warnings)),
+            Err(errors) => errors,
+        };
+        let Some(response) = live.as_response(|_| true).filter(|_| !self.is_plain) else {
+            return Err(errors);
+        };
+        let has_state = errors.len() <= 1;
+        defined(lower_response(self.protocol, &response))
+            .map_err(|others| if has_state { errors } else { others })
+    }
+}
+
+impl Definition {
+    fn built_in(name: &str, violation: Violation) -> Self {
+        let goal = Goal::Safety(violation);
+        Definition { name: name.to_owned(), kind: Kind::Error, formula: name.to_owned(), span: None, goal }
+    }
+
+    fn of_error(system: &System, error: &NamedError) -> Self {
+        let formula = print_formula(system, &error.formula);
+        let goal = Goal::Safety(Violation::Condition(plain::expression(&error.formula)));
+        Definition { name: error.name.clone(), kind: Kind::Error, formula, span: None, goal }
+    }
+
+    fn temporal(name: String, kind: Kind, span: Option<Span>, temporal: Temporal) -> Self {
+        Definition { name, kind, formula: temporal.text().to_owned(), span, goal: Goal::Temporal(temporal) }
+    }
+
+    /// Presents the negation of an error condition as the `invariant` that the user wrote.
+    fn present_as(&mut self, invariant: &ast::data::Safety) {
+        self.kind = Kind::Invariant;
+        self.formula = print::one_line(&invariant.body);
+    }
+}
+
+impl From<Safety> for Definition {
+    fn from(Safety { name, kind, text, error, span }: Safety) -> Self {
+        let kind = if kind == SafetyKind::Invariant { Kind::Invariant } else { Kind::Error };
+        Definition { name, kind, formula: text, span, goal: Goal::Safety(Violation::Condition(error)) }
+    }
+}
+
+impl From<NamedLiveness> for Definition {
+    fn from(live: NamedLiveness) -> Self {
+        Definition::temporal(live.name.clone(), Kind::Liveness, None, Temporal::Liveness(live))
+    }
+}
+
+impl From<Response> for Definition {
+    fn from(response: Response) -> Self {
+        Definition::temporal(
+            response.name.clone(),
+            Kind::Liveness,
+            response.span,
+            Temporal::Response(response.into()),
+        )
+    }
+}
+
+impl From<Ltl> for Definition {
+    fn from(ltl: Ltl) -> Self {
+        Definition::temporal(ltl.name.clone(), Kind::Ltl, None, Temporal::Ltl(ltl))
+    }
+}
+
+fn defined(lowered: Result<(impl Into<Definition>, Vec<Diagnostic>), Diagnostic>) -> Lowering {
+    let (property, warnings) = lowered.map_err(|error| vec![error])?;
+    Ok((property.into(), warnings))
+}
+
+/// Sets the position of each error condition of a model without variables, and the kind and text of each invariant.
+fn locate(definitions: &mut [Definition], syntax: &ast::Model) {
+    let mut items = FxHashMap::default();
+    for item in &syntax.items {
+        let name = match item {
+            Item::Error(error) => error.name.text.as_str(),
+            Item::Safety(safety) => safety.name.text.as_str(),
+            Item::Critical(_) => "critical",
+            _ => continue,
+        };
+        items.entry(name).or_insert(item);
+    }
+
+    for definition in definitions {
+        let Some(item) = items.get(definition.name.as_str()) else { continue };
+        definition.span = Some(item.span());
+        if let Item::Safety(safety) = item
+            && safety.kind == SafetyKind::Invariant
+        {
+            definition.present_as(safety);
+        }
+    }
+}
+
+/// Returns the keyword at the start of a declaration, if it has one.
+fn keyword(text: &str) -> Option<Kind> {
+    let mut words = text.split_whitespace();
+    match words.next().filter(|_| words.next().is_some_and(|name| !name.starts_with('=')))? {
+        "error" => Some(Kind::Error),
+        "invariant" => Some(Kind::Invariant),
+        "live" => Some(Kind::Liveness),
+        "ltl" => Some(Kind::Ltl),
+        _ => None,
+    }
+}
+
+/// Returns the parsed construct, or its syntax errors.
+fn well_formed<T>((parsed, diagnostics): (Option<T>, Vec<Diagnostic>)) -> Result<T, Vec<Diagnostic>> {
+    parsed.filter(|_| diagnostics.is_empty()).ok_or(diagnostics)
+}

@@ -1,0 +1,98 @@
+//! The search for further potential counterexamples, when the first is not reached.
+//!
+//! The *kind* of a potential counterexample is the set of local states that occur in it. To find other kinds,
+//! the engine is queried once per local state, with an extra constraint that flips whether the state occurs.
+//! The resulting marking also satisfies the invariants, and may be reachable even if the first is not.
+
+use std::collections::BTreeSet;
+
+use paramcheck_rewriting_direct::direct::{Direct, Outcome};
+use paramcheck_rewriting_direct::strategy::InvariantChoice;
+use paramcheck_rewriting_model::component::{StateId, TypeId};
+use paramcheck_rewriting_model::error::{Comparison, Count, ErrorFormula, NamedError};
+use paramcheck_rewriting_model::system::System;
+
+use crate::bounded_exploration::Explorer;
+use crate::rewriting::Query;
+use crate::{PotentialCounterexample, Reach, Unresolved};
+
+/// The maximum number of potential counterexamples in addition to the first.
+const MAX_FURTHER: usize = 4;
+/// The maximum number of queries.
+const MAX_QUERIES: usize = 12;
+/// The maximum number of joins per query.
+const EFFORT: u64 = 100_000;
+
+/// The local states that occur in a marking.
+type Kind = BTreeSet<(TypeId, StateId)>;
+
+impl Query<'_, '_> {
+    /// Potential counterexamples of other kinds than `first`, under the invariants that `unknown` has tried. Each is
+    /// explored. The search ends when one is reachable, or with the budget.
+    pub(crate) fn further_potential_counterexamples(
+        &self,
+        first: &PotentialCounterexample,
+        unknown: &Unresolved,
+        explorer: &mut Explorer<'_>,
+    ) -> Vec<PotentialCounterexample> {
+        let Query { system, error, options, .. } = *self;
+        let budget = &options.budget;
+        let max_states = options.sweep_states();
+        let Ok(engine) = Direct::within(system, budget) else { return Vec::new() };
+        let engine = engine.with_effort(EFFORT);
+        let mut invariants = InvariantChoice::only(unknown.tried.iter().copied());
+        invariants.dead_interactions = !unknown.dropped.is_empty();
+        let mut seen = BTreeSet::from([kind(first)]);
+        let mut found = Vec::new();
+        for place in differences(system, first).take(MAX_QUERIES) {
+            if found.len() == MAX_FURTHER || explorer.reached.is_some() || budget.check().is_err() {
+                break;
+            }
+            let other =
+                NamedError { name: error.name.clone(), formula: with(&error.formula, place, &kind(first)) };
+            let outcome = engine.decide(&other, &invariants, explorer, budget);
+            let Outcome::PotentialCounterexample { tree, marking, .. } = outcome else { continue };
+            let Ok(Some(mut potential_counterexample)) = explorer.potential_counterexample(tree, &marking)
+            else {
+                continue;
+            };
+            if seen.insert(kind(&potential_counterexample)) {
+                // If the budget runs out, reachability stays undecided and the loop ends.
+                potential_counterexample.reach = explorer
+                    .reach(&potential_counterexample.tree, &potential_counterexample.marking, max_states)
+                    .unwrap_or(Reach::Undecided);
+                found.push(potential_counterexample);
+            }
+        }
+        found
+    }
+}
+
+fn kind(potential_counterexample: &PotentialCounterexample) -> Kind {
+    let components = potential_counterexample.net.components().iter();
+    components
+        .zip(&potential_counterexample.marking)
+        .map(|(component, &state)| (component.component_type, state))
+        .collect()
+}
+
+/// The local states to flip: those that occur in `first`, then the others.
+fn differences<'a>(
+    system: &'a System,
+    first: &PotentialCounterexample,
+) -> impl Iterator<Item = (TypeId, StateId)> + 'a {
+    let occurring = kind(first);
+    let all = system.types.enumerate().flat_map(|(id, component)| {
+        component.states.indices().map(move |state| (id, state)).collect::<Vec<_>>()
+    });
+    let (there, missing): (Vec<_>, Vec<_>) = all.partition(|place| occurring.contains(place));
+    there.into_iter().chain(missing)
+}
+
+/// Conjoins `formula` with the constraint that the state occurs if and only if it is absent from `kind`.
+fn with(formula: &ErrorFormula, (component, state): (TypeId, StateId), kind: &Kind) -> ErrorFormula {
+    let is_there = kind.contains(&(component, state));
+    let (comparison, bound) = if is_there { (Comparison::Equal, 0) } else { (Comparison::AtLeast, 1) };
+    let count = Count { weights: vec![(component, state, 1)], comparison, bound };
+    ErrorFormula::And(vec![formula.clone(), ErrorFormula::Count(count)])
+}

@@ -1,0 +1,66 @@
+//! Finds one initial state of an instance, even if there are too many combinations of initial values to enumerate.
+
+use paramcheck_emulation::expression::terms::is;
+use paramcheck_emulation::expression::{Expression, Reference, VariableId};
+use paramcheck_rewriting_engine::ground::{self, Effect, Values, all, any, not};
+use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
+use paramcheck_rewriting_protocol::model::NONE;
+use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter, UNIT};
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::{Budget, Stop};
+
+/// Returns an initial state, or `None` if the instance has none.
+///
+/// # Errors
+/// The instance is too large, or the search is inconclusive within the budget.
+pub fn initial_state(instance: &Instance<'_>, budget: &Budget) -> Result<Option<State>, NotBuilt> {
+    if instance.protocol.numbers.are_approximated() {
+        return Ok(Some(with_numbers(instance, budget)?));
+    }
+
+    // The choices of the initial command are numbered after the slots, which it does not read.
+    let command = ground::initial(instance, budget)?;
+    let mut ranges = vec![0..=0; instance.slots.len()];
+    let mut conjuncts = command.guard;
+    conjuncts.push(not(command.fault));
+    for choice in &command.choices {
+        let id = VariableId::new(ranges.len());
+        ranges.push(match &choice.values {
+            Values::Range(low, high) => *low..=*high,
+            Values::Sort { is_optional, .. } => -i64::from(*is_optional)..=command.choices.len() as i64,
+            Values::Listed(values) => {
+                let Some((least, greatest)) = values.iter().min().zip(values.iter().max()) else {
+                    return Ok(None);
+                };
+                conjuncts.push(any(values.iter().map(|value| is(id, *value))));
+                *least..=*greatest
+            }
+        });
+    }
+    let Some(solution) = paramcheck_symbolic::solve(&ranges, all(conjuncts), budget)? else {
+        return Ok(None);
+    };
+
+    let mut state = State::new();
+    for effect in &command.effects {
+        let (slot, value) = match effect {
+            Effect::Set(slot, Expression::Constant(value)) => (*slot, *value),
+            Effect::Set(slot, Expression::Atom(Reference::Variable(id))) => (*slot, solution[id.index()]),
+            _ => unreachable!("an initial value is a constant or a choice"),
+        };
+        let is_rank = instance.slot_type(slot).sort().is_some() && value != NONE;
+        assert_eq!(state.push(if is_rank { (value + 1) * UNIT } else { value }), slot);
+    }
+    Ok(Some(state))
+}
+
+/// Searches for an initial state among the numbers near the constants, so a failure is inconclusive.
+fn with_numbers(instance: &Instance<'_>, budget: &Budget) -> Result<State, Stop> {
+    let interpreter = Interpreter::new(instance, budget).with_numbers();
+    let mut first = None;
+    let searched = interpreter.initial_states(&interpreter.partial(), &mut |state| {
+        first = Some(state);
+        false
+    });
+    if let Err(Halt::Stopped(stop)) = searched { Err(stop) } else { first.ok_or(Stop::Work) }
+}

@@ -1,0 +1,168 @@
+//! The parameters of the engines for all sizes, derived from the user's [`Options`].
+
+use paramcheck_interface::{Choice, Failure, Options};
+use paramcheck_rewriting_direct::kind::InvariantKind;
+use paramcheck_rewriting_direct::strategy::InvariantChoice;
+use paramcheck_text::limits::Budget;
+use paramcheck_text::nearest::nearest;
+
+/// The default of [`Tuning::max_states`]. It is below that of an exhaustive search, because the instance of a
+/// potential counterexample is only explored in passing.
+const MAX_STATES: usize = 1_000_000;
+
+/// By default, bounded exploration visits this fraction of [`Tuning::max_states`].
+const SWEEP_FRACTION: usize = 10;
+
+/// The words of `--invariants`.
+pub const INVARIANTS: &[Choice] = &[
+    Choice { name: "trap", help: "At least one of a set of local states is occupied" },
+    Choice { name: "mutex", help: "Exactly one state of a set is occupied" },
+    Choice { name: "siphon", help: "No state of a set is occupied" },
+    Choice { name: "at-most-one", help: "At most one state of a set is occupied" },
+    Choice { name: "parity", help: "The number of occupied states of a set stays even or stays odd" },
+    Choice { name: "at-least:C", help: "At least C states of a set are occupied" },
+    Choice { name: "exactly:C", help: "Exactly C states of a set are occupied" },
+    Choice { name: "at-most:C", help: "At most C states of a set are occupied" },
+    Choice { name: "all:C", help: "All of the above, with bounds up to C (default 2)" },
+    Choice { name: "linear:B", help: "A weighted sum never grows; partial sums are tracked up to B" },
+    Choice { name: "modulo:M", help: "A weighted sum is constant modulo M" },
+    Choice { name: "clauses", help: "A few components are never in certain states together" },
+    Choice { name: "network", help: "Finitely many automata describe the behavior of all subtrees" },
+    Choice { name: "dead", help: "Drop interactions that provably never fire" },
+];
+
+/// The process in which MONA runs.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MonaSetup {
+    /// The program to start.
+    pub worker: paramcheck_rewriting_wsks::mona::Worker,
+    /// Its memory limit, in bytes.
+    pub memory: Option<u64>,
+}
+
+/// The engine that searches for a proof.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum EngineChoice {
+    /// The direct engine.
+    #[default]
+    Direct,
+    /// The paper's formulas, decided by the linked MONA.
+    Mona(MonaSetup),
+    /// The same formulas, decided by the standalone program.
+    MonaProgram(super::MonaProgram),
+}
+
+/// The engine for all sizes, and the bounds of the exploration that accompanies it.
+#[derive(Clone, Debug)]
+pub struct Tuning {
+    /// The engine.
+    pub engine: EngineChoice,
+    /// The invariants that it may use.
+    pub invariants: InvariantChoice,
+    /// Whether a network invariant is sought if the sets leave a safety property open.
+    pub network: bool,
+    /// Whether the default limits on the work of proofs apply.
+    pub is_bounded: bool,
+    /// The maximum number of states visited in the instance of a potential counterexample.
+    pub max_states: usize,
+    /// The maximum number of states visited in the smallest instances, and for each further potential
+    /// counterexample; by default a tenth of `max_states`.
+    pub sweep_states: Option<usize>,
+    /// The size up to which the smallest instances are explored; by default, until `sweep_states` is reached.
+    pub max_size: Option<usize>,
+    /// The maximum number of threads. Verdicts do not depend on it.
+    pub threads: usize,
+    /// The time limit, interruption and progress.
+    pub budget: Budget,
+}
+
+impl Tuning {
+    /// The direct engine under the user's options, without a time limit.
+    ///
+    /// # Errors
+    /// The list of invariants is invalid.
+    pub fn new(options: &Options<'_>) -> Result<Self, Failure> {
+        Ok(Tuning {
+            invariants: options.invariants.map(parse_invariants).transpose()?.unwrap_or_default(),
+            network: options.invariants.is_none_or(names_network),
+            is_bounded: options.invariants.is_none(),
+            max_states: options.max_states.unwrap_or(MAX_STATES),
+            threads: options.threads,
+            ..Tuning::default()
+        })
+    }
+
+    /// Returns the work limit of a proof, given its default.
+    pub fn work(&self, default: u64) -> u64 {
+        if self.is_bounded { default } else { u64::MAX }
+    }
+
+    pub(crate) fn sweep_states(&self) -> usize {
+        self.sweep_states.unwrap_or(self.max_states / SWEEP_FRACTION)
+    }
+}
+
+impl Default for Tuning {
+    fn default() -> Self {
+        Tuning {
+            engine: EngineChoice::default(),
+            invariants: InvariantChoice::default(),
+            network: false,
+            is_bounded: false,
+            max_states: MAX_STATES,
+            sweep_states: None,
+            max_size: None,
+            threads: 1,
+            budget: Budget::unlimited(),
+        }
+    }
+}
+
+/// Parses the value of `--invariants`.
+///
+/// # Errors
+/// It is not a list of kinds of invariants.
+pub fn parse_invariants(text: &str) -> Result<InvariantChoice, Failure> {
+    let invalid =
+        |reason: String| Failure::invalid(format!("invalid value `{text}` for --invariants"), reason);
+    let mut kinds = Vec::new();
+    let mut dead_interactions = false;
+    let mut clauses = false;
+    for name in text.split(',').map(str::trim) {
+        match name.split_once(':') {
+            None if name.is_empty() => return Err(invalid("a name is missing in the list".to_owned())),
+            None if name == "dead" => dead_interactions = true,
+            None if name == "clauses" => clauses = true,
+            None if name == "network" => {}
+            None if name == "all" => kinds.extend(InvariantKind::all_up_to(2)),
+            Some(("all", bound)) => match bound.parse() {
+                Ok(bound @ 1..=InvariantKind::MAX_BOUND) => kinds.extend(InvariantKind::all_up_to(bound)),
+                _ => {
+                    return Err(invalid(format!(
+                        "`{name}`: give a number from 1 to {}",
+                        InvariantKind::MAX_BOUND
+                    )));
+                }
+            },
+            _ => kinds.push(name.parse().map_err(|reason| invalid(with_suggestion(name, reason)))?),
+        }
+    }
+    if kinds.is_empty() && !clauses && !names_network(text) {
+        return Err(invalid("`dead` needs another kind, as in trap,mutex,dead".to_owned()));
+    }
+    Ok(InvariantChoice { dead_interactions, clauses, ..InvariantChoice::only(kinds) })
+}
+
+fn names_network(invariants: &str) -> bool {
+    invariants.split(',').any(|name| name.trim() == "network")
+}
+
+fn with_suggestion(text: &str, reason: String) -> String {
+    let name = text.split(':').next().unwrap_or(text);
+    let names = INVARIANTS.iter().filter_map(|choice| choice.name.split(':').next());
+    match nearest(name, names.clone()).filter(|_| !names.clone().any(|known| known == name)) {
+        Some(near) => format!("{reason}; did you mean `{near}`?"),
+        None => reason,
+    }
+}

@@ -1,0 +1,484 @@
+//! Parses expressions and types, by precedence climbing.
+//!
+//! The shared operator parser does not fit here: `!` binds less tightly than a comparison, and `if` has three
+//! operands. Every function takes the depth of its node, which bounds both the recursion and the tree.
+
+use nom::Parser;
+use nom::combinator::cut;
+use paramcheck_text::source::Span;
+
+use super::error::{is_temporal, is_word_not, temporal, wrong_connective};
+use super::input::{Input, ParseResult, name, names, symbol};
+use super::item::{begins_item, qualified};
+use super::{hints, structure, wsks};
+use crate::ast::data::{Arithmetic, Binder, Expression, Kind, NamedValue, Operator, Quantifier, Type};
+use crate::ast::quantified_interaction::Side;
+use crate::ast::structure::Relation;
+use crate::ast::{Comparison, CountTerm, ErrorExpression};
+use crate::codes;
+use crate::vocabulary::{Keyword, Symbol, TokenKind};
+
+/// The maximum depth of an expression or a block.
+pub(super) const MAX_DEPTH: usize = 100;
+
+/// The maximum number of tokens in the first argument of `next+(x, y)`, which keeps parsing linear.
+const MAX_LOOKAHEAD: usize = 100;
+
+/// The precedence levels, from loose to tight.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Level {
+    Arrow,
+    Or,
+    And,
+    Comparison,
+    Sum,
+    Product,
+    Sign,
+}
+
+/// An infix operator.
+enum Infix {
+    And,
+    Or,
+    In,
+    Binary(Operator),
+}
+
+/// Parses an expression that is not nested in another.
+pub(super) fn expression(input: Input<'_>) -> ParseResult<'_, Expression> {
+    climb(input, Level::Arrow, 0)
+}
+
+/// Parses the target of an assignment, which has no infix operator.
+pub(super) fn target(input: Input<'_>) -> ParseResult<'_, Expression> {
+    climb(input, Level::Sign, 0)
+}
+
+/// Fails if `depth` exceeds the nesting limit.
+pub(super) fn within_limit(input: Input<'_>, depth: usize) -> ParseResult<'_, ()> {
+    if depth <= MAX_DEPTH {
+        return Ok((input, ()));
+    }
+    input.fail(
+        input.too_deep(&codes::NESTED_TOO_DEEP, MAX_DEPTH).help("name a part of it with `def` or `let`"),
+    )
+}
+
+fn height(expression: &Expression) -> usize {
+    1 + expression.operands().into_iter().map(height).max().unwrap_or(0)
+}
+
+/// Builds the node that began at `start` and ends before `input`.
+fn node(input: Input<'_>, start: Span, kind: Kind) -> ParseResult<'_, Expression> {
+    Ok((input, Expression { kind, span: input.span_from(start) }))
+}
+
+/// Parses an operand, and the operators after it whose level is at least `least`.
+fn climb(input: Input<'_>, least: Level, depth: usize) -> ParseResult<'_, Expression> {
+    within_limit(input, depth)?;
+    let start = input.peek().span;
+    let (mut input, mut left) = prefixed(input, depth + 1)?;
+    while let Some((level, operator, rest)) = infix(input).filter(|(level, ..)| *level >= least) {
+        within_limit(input, depth + height(&left))?;
+        check_operator(input, &left, level)?;
+        let (rest, kind) = match operator {
+            Infix::And => junction(left, input, level, depth).map(|(rest, all)| (rest, Kind::And(all)))?,
+            Infix::Or => junction(left, input, level, depth).map(|(rest, all)| (rest, Kind::Or(all)))?,
+            Infix::In => {
+                let (rest, set) = climb(rest, Level::Sum, depth + 1)?;
+                (rest, Kind::In(Box::new([left, set])))
+            }
+            Infix::Binary(operator) => {
+                let (rest, right) = climb(rest, right_level(level), depth + 1)?;
+                if level == Level::Arrow {
+                    check_arrows(input, &operator, &right)?;
+                }
+                (rest, Kind::Binary(operator, Box::new([left, right])))
+            }
+        };
+        (input, left) = node(rest, start, kind)?;
+    }
+    Ok((input, left))
+}
+
+/// Returns the level of an operator's right operand. Only the arrows associate to the right.
+fn right_level(level: Level) -> Level {
+    match level {
+        Level::Arrow => Level::Arrow,
+        Level::Or => Level::And,
+        Level::And => Level::Comparison,
+        Level::Comparison => Level::Sum,
+        Level::Sum => Level::Product,
+        Level::Product | Level::Sign => Level::Sign,
+    }
+}
+
+/// Parses the further operands of `&` or `|`. The input is at the first operator.
+fn junction(
+    first: Expression,
+    mut input: Input<'_>,
+    level: Level,
+    depth: usize,
+) -> ParseResult<'_, Vec<Expression>> {
+    let mut all = vec![first];
+    let spelling = if level == Level::And { "&" } else { "|" };
+    while infix(input).is_some_and(|(found, ..)| found == level) {
+        if input.word() != spelling {
+            input.report(wrong_connective(input, spelling));
+        }
+        let (rest, next) = climb(input.advance(), right_level(level), depth + 1)?;
+        all.push(next);
+        input = rest;
+    }
+    Ok((input, all))
+}
+
+/// Recognizes the next infix operator. Returns its level, and the input after it.
+fn infix(input: Input<'_>) -> Option<(Level, Infix, Input<'_>)> {
+    let rest = input.advance();
+    let compare = |comparison| (Level::Comparison, Infix::Binary(Operator::Compare(comparison)), rest);
+    let related = |relation, rest| (Level::Comparison, Infix::Binary(Operator::Related(relation)), rest);
+    let arithmetic = |level, operator| (level, Infix::Binary(Operator::Arithmetic(operator)), rest);
+    let word = if let TokenKind::Symbol(symbol) = input.kind() { symbol.spelling() } else { input.word() };
+    Some(match word {
+        "=>" => (Level::Arrow, Infix::Binary(Operator::Implies), rest),
+        "->" if !rest.is_at_end() => (Level::Arrow, Infix::Binary(Operator::Implies), rest),
+        "<=>" => (Level::Arrow, Infix::Binary(Operator::Iff), rest),
+        "|" | "||" | "or" => (Level::Or, Infix::Or, rest),
+        "&" | "&&" | "and" => (Level::And, Infix::And, rest),
+        "==" | "=" => compare(Comparison::Equal),
+        "!=" => compare(Comparison::NotEqual),
+        "<" => compare(Comparison::Less),
+        "<=" => compare(Comparison::AtMost),
+        ">" => compare(Comparison::Greater),
+        ">=" => compare(Comparison::AtLeast),
+        "in" if rest.at(Symbol::LeftBrace) || begins_operand(rest) => (Level::Comparison, Infix::In, rest),
+        "left" if rest.at_word("of") => related(Relation::Side(Side::Left), rest.advance()),
+        "right" if rest.at_word("of") => related(Relation::Side(Side::Right), rest.advance()),
+        "above" => related(Relation::Above, rest),
+        "below" => related(Relation::Below, rest),
+        "within" if rest.kind() == TokenKind::Name => related(Relation::Within(rest.ident()), rest.advance()),
+        "+" => arithmetic(Level::Sum, Arithmetic::Add),
+        "-" => arithmetic(Level::Sum, Arithmetic::Subtract),
+        "*" if !input.is_ahead(1, Symbol::RightArrow) => arithmetic(Level::Product, Arithmetic::Multiply),
+        "%" => arithmetic(Level::Product, Arithmetic::Modulo),
+        _ => return None,
+    })
+}
+
+/// Reports a misspelled operator, and rejects chained comparisons. The input is at the operator.
+fn check_operator<'a>(input: Input<'a>, left: &Expression, level: Level) -> ParseResult<'a, ()> {
+    if input.at(Symbol::Equal) {
+        input.report(
+            input.misspelled(&codes::WRONG_EQUALS, "==").help("compare with `==`, and assign with `:=`"),
+        );
+    } else if input.at(Symbol::RightArrow) {
+        input.report(wrong_connective(input, "=>"));
+    }
+    let is_comparison =
+        matches!(left.kind, Kind::In(..) | Kind::Binary(Operator::Compare(_) | Operator::Related(_), _));
+    if level == Level::Comparison && is_comparison {
+        let diagnostic = input.diagnose(&codes::WRONG_COMPARISON, "comparisons cannot be chained", "");
+        return input.fail(diagnostic.help("write `a < b & b < c`"));
+    }
+    Ok((input, ()))
+}
+
+/// Rejects `<=>` next to another arrow, and `=>` in place of `>=`. The input is at the first arrow.
+fn check_arrows<'a>(input: Input<'a>, operator: &Operator, right: &Expression) -> ParseResult<'a, ()> {
+    match (operator, &right.kind) {
+        (Operator::Iff, Kind::Binary(Operator::Implies | Operator::Iff, _))
+        | (_, Kind::Binary(Operator::Iff, _)) => {
+            let diagnostic =
+                input.diagnose(&codes::MIXED_ARROWS, "`<=>` next to another arrow is ambiguous", "");
+            input.fail(diagnostic.help("add parentheses"))
+        }
+        (Operator::Implies, Kind::Number(_)) => {
+            let diagnostic =
+                input.diagnose(&codes::WRONG_COMPARISON, "`=>` is not a comparison operator", "");
+            input.fail(diagnostic.help("write `>=`"))
+        }
+        _ => Ok((input, ())),
+    }
+}
+
+/// Whether an operand can start here. Words such as `if` are keywords only before an operand.
+fn begins_operand(input: Input<'_>) -> bool {
+    let signs = [Symbol::LeftParen, Symbol::Not, Symbol::Hash, Symbol::Dash];
+    matches!(input.kind(), TokenKind::Name | TokenKind::Number)
+        || signs.into_iter().any(|sign| input.at(sign))
+}
+
+/// Whether `forall x in` or `exists x,` comes next.
+pub(super) fn begins_quantifier(input: Input<'_>) -> bool {
+    let after = input.advance().advance();
+    (input.at_word("forall") || input.at_word("exists"))
+        && input.peek_at(1).kind == TokenKind::Name
+        && (after.at_word("in") || after.at(Symbol::Comma))
+}
+
+/// Skips the names of a list except for the last, but no more than [`MAX_LOOKAHEAD`].
+fn last_name(mut input: Input<'_>) -> Input<'_> {
+    for _ in 0..MAX_LOOKAHEAD {
+        if input.kind() != TokenKind::Name || !input.is_ahead(1, Symbol::Comma) {
+            break;
+        }
+        input = input.advance().advance();
+    }
+    input
+}
+
+/// Whether `count(x in` or `count(x, y in` comes next.
+pub(super) fn begins_count(input: Input<'_>) -> bool {
+    input.at_word("count")
+        && input.is_ahead(1, Symbol::LeftParen)
+        && last_name(input.advance().advance()).advance().at_word("in")
+}
+
+/// Whether `{x:` or `{x, y:` comes next.
+pub(super) fn begins_record(input: Input<'_>) -> bool {
+    input.at(Symbol::LeftBrace) && last_name(input.advance()).is_ahead(1, Symbol::Colon)
+}
+
+/// Parses an operand with its prefix operators.
+fn prefixed(input: Input<'_>, depth: usize) -> ParseResult<'_, Expression> {
+    let start = input.peek().span;
+    let rest = input.advance();
+    let (rest, kind) = match input.word() {
+        "!" | "~" | "not" if input.word() != "not" || is_word_not(input) => {
+            if input.word() == "not" {
+                input.report(wrong_connective(input, "!"));
+            }
+            let (rest, inner) = climb(rest, Level::Comparison, depth)?;
+            (rest, Kind::Not(Box::new(inner)))
+        }
+        "-" => {
+            climb(rest, Level::Sign, depth).map(|(rest, inner)| (rest, Kind::Negative(Box::new(inner))))?
+        }
+        word @ ("forall" | "exists") if rest.kind() == TokenKind::Name && infix(rest).is_none() => {
+            let quantifier = if word == "forall" { Quantifier::Forall } else { Quantifier::Exists };
+            let colon = symbol(Symbol::Colon, "`:` before the body of the quantifier");
+            let (rest, (binder, _)) = (|input| binder(input, depth), colon)
+                .parse(rest)
+                .map_err(|error| hints::add(error, Some(hints::QUANTIFIER)))?;
+            let (rest, body) = climb(rest, Level::Arrow, depth + binder.names.len())?;
+            (rest, Kind::Quantified(quantifier, Box::new(binder), Box::new(body)))
+        }
+        "if" if begins_operand(rest) || rest.at(Symbol::LeftBrace) => {
+            let (rest, condition) = climb(rest, Level::Arrow, depth)?;
+            let hinted = |error| hints::add(error, Some(hints::CONDITIONAL));
+            let (rest, ()) = after_word(rest, "then", "`then`").map_err(hinted)?;
+            let (rest, then) = climb(rest, Level::Arrow, depth)?;
+            let (rest, ()) = after_word(rest, "else", "`else`").map_err(hinted)?;
+            let (rest, otherwise) = climb(rest, Level::Arrow, depth)?;
+            (rest, Kind::If(Box::new([condition, then, otherwise])))
+        }
+        _ => return postfixed(input, depth),
+    };
+    node(rest, start, kind)
+}
+
+fn after_word<'a>(input: Input<'a>, word: &str, what: &'static str) -> ParseResult<'a, ()> {
+    if input.at_word(word) { Ok((input.advance(), ())) } else { input.expected(what) }
+}
+
+/// Parses an operand with its fields and indices.
+fn postfixed(input: Input<'_>, mut depth: usize) -> ParseResult<'_, Expression> {
+    let start = input.peek().span;
+    let (rest, kind) = primary(input, depth)?;
+    let (mut input, mut operand) = node(rest, start, kind)?;
+    while input.at(Symbol::Dot) || input.at(Symbol::LeftBracket) {
+        within_limit(input, depth + height(&operand))?;
+        let (rest, kind) = if input.at(Symbol::Dot) {
+            let (rest, field) = cut(name("a variable")).parse(input.advance())?;
+            (rest, Kind::Field(Box::new(operand), field))
+        } else {
+            let (rest, indices) = bracketed(input, Symbol::RightBracket, depth + 1)?;
+            (rest, Kind::Index(Box::new(operand), indices))
+        };
+        (input, operand) = node(rest, start, kind)?;
+        depth += 1;
+    }
+    Ok((input, operand))
+}
+
+fn primary(input: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
+    let start = input.peek().span;
+    let rest = input.advance();
+    match input.kind() {
+        TokenKind::Number => {
+            let (rest, number) = input.integer(&codes::NUMBER_TOO_LARGE);
+            Ok((rest, Kind::Number(number)))
+        }
+        TokenKind::Symbol(Symbol::LeftParen) => {
+            let (rest, inner) = climb(rest, Level::Arrow, depth)?;
+            Ok((rest.close(start, Symbol::RightParen)?.0, Kind::Parenthesized(Box::new(inner))))
+        }
+        TokenKind::Symbol(Symbol::Hash) => size(input, depth),
+        TokenKind::Symbol(Symbol::LeftBrace) => braced(input, depth + 1),
+        TokenKind::Name if begins_count(input) => {
+            count(rest, depth).map_err(|error| hints::add(error, Some(hints::COUNT)))
+        }
+        TokenKind::Name if wsks::begins(input) => {
+            let (rest, formula) = wsks::block(input);
+            Ok((rest, Kind::Formula(Box::new(ErrorExpression::Wsks(formula)))))
+        }
+        TokenKind::Name if structure::begins_arrangement(input) => {
+            let (rest, arrangement) = structure::arrangement(input)?;
+            Ok((rest, Kind::Formula(Box::new(ErrorExpression::Arrangement(arrangement)))))
+        }
+        TokenKind::Name if matches!(input.word(), "always" | "eventually") && is_temporal(input) => {
+            input.fail(temporal(input))
+        }
+        TokenKind::Name if rest.at(Symbol::LeftParen) && rest.is_ahead(1, Symbol::RightParen) => {
+            Ok((rest.advance().advance(), Kind::Call(input.ident(), Vec::new())))
+        }
+        TokenKind::Name if rest.at(Symbol::LeftParen) => {
+            let (rest, arguments) = bracketed(rest, Symbol::RightParen, depth)?;
+            Ok((rest, Kind::Call(input.ident(), arguments)))
+        }
+        TokenKind::Name if rest.at(Symbol::Plus) && has_several_arguments(rest.advance()) => {
+            let (rest, arguments) = bracketed(rest.advance(), Symbol::RightParen, depth)?;
+            Ok((rest, Kind::Closure(input.ident(), arguments)))
+        }
+        TokenKind::Name => Ok((rest, Kind::Name(input.ident()))),
+        TokenKind::Keyword(Keyword::Critical) if !begins_item(input) => Ok((rest, Kind::Name(input.ident()))),
+        _ => input.expected("an expression"),
+    }
+}
+
+/// Parses `#` and its operand.
+fn size(input: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
+    let operand = input.advance();
+    if !operand.at(Symbol::LeftParen) && !operand.at(Symbol::LeftBrace) {
+        let (rest, (component, state)) = qualified("a state").parse(operand)?;
+        if !matches!(rest.word(), "." | "[" | "(") {
+            return Ok((
+                rest,
+                Kind::Count(CountTerm { component, state, span: rest.span_from(input.peek().span) }),
+            ));
+        }
+    }
+    let (rest, set) = postfixed(operand, depth + 1)?;
+    Ok((rest, Kind::Size(Box::new(set))))
+}
+
+/// Parses `(j in Proc: e)`, after `count`.
+fn count(open: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
+    let (rest, binder) = binder(open.advance(), depth)?;
+    let (rest, _) = symbol(Symbol::Colon, "`:` before the condition").parse(rest)?;
+    let (rest, body) = climb(rest, Level::Arrow, depth + binder.names.len())?;
+    let (rest, ()) = rest.close(open.peek().span, Symbol::RightParen)?;
+    Ok((rest, Kind::Cardinality(Box::new(binder), Box::new(body))))
+}
+
+/// Parses a set or a record. The input is at the opening brace.
+fn braced(open: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
+    let inside = open.advance();
+    if inside.at(Symbol::RightBrace) {
+        return Ok((inside.advance(), Kind::Set(Vec::new())));
+    }
+    let (rest, kind) = if begins_record(open) {
+        let (rest, fields) = inside.list(Symbol::Comma, |input| field_value(input, depth))?;
+        (rest, Kind::Record(fields))
+    } else {
+        let (rest, members) = inside.list(Symbol::Comma, |input| climb(input, Level::Arrow, depth))?;
+        (rest, Kind::Set(members))
+    };
+    if rest.at(Symbol::Colon) {
+        let error = rest.diagnose(&codes::UNEXPECTED, "a set can only list its members", "");
+        return rest.fail(error.help("use `count(j in T: …)`, or a loop: `for j in T { if … { s += j; } }`"));
+    }
+    Ok((rest.close(open.peek().span, Symbol::RightBrace)?.0, kind))
+}
+
+fn field_value(input: Input<'_>, depth: usize) -> ParseResult<'_, NamedValue> {
+    let (rest, name) = name("a field").parse(input)?;
+    let (rest, _) = symbol(Symbol::Colon, "`:` and the value of the field").parse(rest)?;
+    let (rest, value) = climb(rest, Level::Arrow, depth)?;
+    Ok((rest, NamedValue { name, value }))
+}
+
+/// Whether a parenthesis opens here that directly contains a comma. This distinguishes `next+(x, y)` from the
+/// sum `n+(x)`.
+fn has_several_arguments(mut input: Input<'_>) -> bool {
+    let mut open = 0;
+    if !input.at(Symbol::LeftParen) {
+        return false;
+    }
+    for _ in 0..MAX_LOOKAHEAD {
+        match input.word() {
+            "(" | "[" | "{" => open += 1,
+            ")" | "]" | "}" => open -= 1,
+            "," if open == 1 => return true,
+            _ => {}
+        }
+        input = input.advance();
+        if open == 0 || input.is_at_end() || input.at(Symbol::Semicolon) || begins_quantifier(input) {
+            break;
+        }
+    }
+    false
+}
+
+/// Parses a nonempty list of expressions. The input is at the opening bracket.
+fn bracketed(input: Input<'_>, closing: Symbol, depth: usize) -> ParseResult<'_, Vec<Expression>> {
+    let (rest, all) = input.advance().list(Symbol::Comma, |input| climb(input, Level::Arrow, depth))?;
+    Ok((rest.close(input.peek().span, closing)?.0, all))
+}
+
+/// Parses `i, j in other Proc`.
+pub(super) fn binder(input: Input<'_>, depth: usize) -> ParseResult<'_, Binder> {
+    let (input, names) = input.list(Symbol::Comma, |input| name("a name").parse(input))?;
+    let (input, ()) = after_word(input, "in", "`in` and a type, as in `i in Proc`")?;
+    let is_other =
+        input.at_word("other") && matches!(input.peek_at(1).kind, TokenKind::Name | TokenKind::Number);
+    let (input, domain) = domain(if is_other { input.advance() } else { input }, depth)?;
+    Ok((input, Binder { names, is_other, domain }))
+}
+
+/// Parses the type or the set after the `in` of a binder. Braces enclose a set, and declare no enumeration.
+fn domain(input: Input<'_>, depth: usize) -> ParseResult<'_, Type> {
+    let is_expression = matches!(input.advance().word(), "." | "(" | "[" | "+" | "-" | "*");
+    if !(input.kind() == TokenKind::Name && is_expression || matches!(input.word(), "(" | "{")) {
+        return type_of(input, depth);
+    }
+    let (rest, first) = climb(input, Level::Sum, depth + 1)?;
+    if rest.at(Symbol::DoubleDot) {
+        range(first, rest, depth)
+    } else {
+        Ok((rest, Type::Members(Box::new(first))))
+    }
+}
+
+/// Parses a type.
+pub(super) fn type_of(input: Input<'_>, depth: usize) -> ParseResult<'_, Type> {
+    if input.at_word("set") && input.advance().at_word("of") {
+        within_limit(input, depth)?;
+        let (rest, element) = type_of(input.advance().advance(), depth + 1)?;
+        return Ok((rest, Type::Set(Box::new(element))));
+    }
+    if begins_record(input) {
+        let error = input.diagnose(&codes::UNEXPECTED, "a record type needs a name", "");
+        return input.fail(error.help("declare it, as in `type Message = {src, dst: Node};`"));
+    }
+    if input.at(Symbol::LeftBrace) {
+        let (rest, values) = cut(names("a value")).parse(input.advance())?;
+        return Ok((rest.close(input.peek().span, Symbol::RightBrace)?.0, Type::Enumeration(values)));
+    }
+    if input.kind() == TokenKind::Name && !matches!(input.advance().word(), ".." | "+" | "-" | "*" | "%") {
+        return Ok((input.advance(), Type::Named(input.ident())));
+    }
+    if !begins_operand(input) {
+        return input.expected("a type");
+    }
+    let (rest, low) = climb(input, Level::Sum, depth + 1)?;
+    range(low, rest, depth)
+}
+
+/// Parses the rest of a range, after its lower bound.
+fn range(low: Expression, input: Input<'_>, depth: usize) -> ParseResult<'_, Type> {
+    let (rest, _) = symbol(Symbol::DoubleDot, "`..` and an upper bound").parse(input)?;
+    let (rest, high) = climb(rest, Level::Sum, depth + 1)?;
+    Ok((rest, Type::Range(Box::new([low, high]))))
+}

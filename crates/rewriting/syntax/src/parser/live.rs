@@ -1,0 +1,358 @@
+//! Parses liveness properties and fairness declarations.
+//!
+//! Their keywords are contextual. A word such as `eventually` is a keyword only if a name follows, which is
+//! unambiguous because a name never follows a state.
+
+use nom::Parser;
+use nom::combinator::cut;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::reading::{Ident, shortened};
+use paramcheck_text::source::Span;
+use rustc_hash::FxHashSet;
+
+use super::Conditions;
+use super::expression::{begins_quantifier, binder, expression};
+use super::input::{Input, ParseResult, list, name, semicolon, symbol};
+use super::item::{equals, qualified};
+use crate::ast::Item;
+use crate::ast::live::{
+    FairItem, FairnessDeclaration, Form, LivenessDefinition, ResponseDefinition, States, Strength,
+    Transitions,
+};
+use crate::codes;
+use crate::vocabulary::{Symbol, TokenKind};
+
+const FORMS: &str = "the supported forms are `s ~> [some] t`, `CONDITION ~> CONDITION`, `always eventually [some] t`, \
+    `eventually some t`, `eventually CONDITION`, `possible [some] t` and `terminates`";
+
+/// Whether the item that starts here is a liveness property or a fairness declaration, rather than a rule.
+pub(super) fn is_item(input: Input<'_>) -> bool {
+    matches!(input.word(), "live" | "fair" | "unfair")
+        && !input.is_ahead(1, Symbol::LeftParen)
+        && !input.is_ahead(1, Symbol::LeftArrow)
+}
+
+/// Whether the next tokens can only be the start of such an item, in any context.
+pub(super) fn begins_item(input: Input<'_>) -> bool {
+    let is_named = input.peek_at(1).kind == TokenKind::Name;
+    let is_before = |sign| input.is_ahead(2, sign);
+    match input.word() {
+        "live" => is_named && is_before(Symbol::Equal),
+        "fair" => matches!(input.advance().word(), "weak" | "strong"),
+        "unfair" => is_named && [Symbol::Semicolon, Symbol::Comma, Symbol::Dot].into_iter().any(is_before),
+        _ => false,
+    }
+}
+
+/// Parses `live …;`, `fair …;` or `unfair …;`.
+pub(super) fn item(input: Input<'_>, grammar: Conditions) -> ParseResult<'_, Item> {
+    let (input, item) = if input.word() == "live" {
+        cut(|rest| named_form(input.peek().span, rest, grammar)).parse(input.advance())?
+    } else {
+        cut(fairness).map(Item::Fairness).parse(input)?
+    };
+    let (input, ()) = semicolon(input)?;
+    Ok((input, item))
+}
+
+/// Parses `NAME = …` as the entire input. The `live` and the `;` are optional.
+pub(super) fn single_definition(input: Input<'_>) -> ParseResult<'_, Item> {
+    let start = input.peek().span;
+    let has_word = input.word() == "live" && input.peek_at(1).kind == TokenKind::Name;
+    let (input, definition) =
+        named_form(start, if has_word { input.advance() } else { input }, Conditions::Expressions)?;
+    let input = input.skip(Symbol::Semicolon);
+    if input.is_at_end() { Ok((input, definition)) } else { input.expected("the end of the definition") }
+}
+
+/// Parses `NAME = …`, which gives an [`Item::Liveness`] or an [`Item::Response`].
+fn named_form(start: Span, input: Input<'_>, grammar: Conditions) -> ParseResult<'_, Item> {
+    let is_state =
+        [Symbol::Dot, Symbol::Comma, Symbol::LeadsTo].into_iter().any(|sign| input.is_ahead(1, sign));
+    if is_state || prefix(input).is_some() || (is_terminates(input) && !input.is_ahead(1, Symbol::Equal)) {
+        let message = "the liveness property has no name";
+        let span = input.peek().span;
+        let diagnostic = Diagnostic::new(&codes::UNEXPECTED, message, span, "expected a name and `=`");
+        return input.fail(diagnostic.help("add a name, as in `served = waits ~> holds`"));
+    }
+    let (input, name) = name("a name for the liveness property").parse(input)?;
+    let (input, ()) = equals("a liveness property").parse(input)?;
+    if let Some(diagnostic) = nested_arrow(input) {
+        return input.fail(diagnostic);
+    } else if has_conditions(input) || is_eventuality(input, grammar) {
+        return response(start, name, input);
+    } else if begins_quantifier(input) {
+        let help = "a quantifier needs `~>` or `eventually`; for `always eventually`, write `forall c in T: true ~> CONDITION`";
+        return input.fail(no_form(input, help));
+    }
+    let (input, (from, form)) = match prefix(input) {
+        Some((rest, form)) => (rest, (Vec::new(), form)),
+        None if is_terminates(input) => (input.advance(), (Vec::new(), Form::Terminates)),
+        None => match left_side(input)? {
+            (rest, from) if rest.word() == "some" && rest.peek_at(1).kind == TokenKind::Name => {
+                (rest.advance(), (from, Form::ResponseBySome))
+            }
+            (rest, from) => (rest, (from, Form::Response)),
+        },
+    };
+    let (input, to) = if form == Form::Terminates { (input, Vec::new()) } else { list(input, states)? };
+    if input.at(Symbol::LeadsTo) {
+        return input
+            .fail(no_form(input, "forms cannot be combined; write a separate `live` item for each part"));
+    }
+    Ok((input, Item::Liveness(LivenessDefinition { name, form, from, to, span: input.span_from(start) })))
+}
+
+/// Turns each `a ~> b` between shared variables or definitions into a property about conditions. Only the declarations
+/// distinguish it from one about states.
+pub(super) fn resolve_bare_conditions(items: &mut [Item]) {
+    let declared = items.iter().flat_map(|item| match item {
+        Item::Variables(variables) => variables.declared.iter().map(|variable| &variable.name).collect(),
+        Item::Definition(definition) => vec![&definition.name],
+        _ => Vec::new(),
+    });
+    let declared: FxHashSet<String> = declared.map(|name| name.text.clone()).collect();
+    for item in items {
+        if let Item::Liveness(live) = item
+            && let Some(response) = live.as_response(|name| declared.contains(name))
+        {
+            *item = Item::Response(response);
+        }
+    }
+}
+
+/// Returns the error for a `~>` inside parentheses in the property that starts here, if there is one.
+fn nested_arrow(mut input: Input<'_>) -> Option<Diagnostic> {
+    let mut depth = 0;
+    while !input.is_at_end() && !input.at(Symbol::Semicolon) && !begins_item(input) {
+        depth += i64::from(input.at(Symbol::LeftParen)) - i64::from(input.at(Symbol::RightParen));
+        if depth > 0 && input.at(Symbol::LeadsTo) {
+            let help = "`~>` cannot be nested; remove the parentheses, as in `forall c in T: A ~> B`";
+            return Some(no_form(input, help));
+        }
+        input = input.advance();
+    }
+    None
+}
+
+/// Whether the property that starts here has a `~>`, and an operator that only a condition can have.
+fn has_conditions(mut input: Input<'_>) -> bool {
+    if prefix(input).is_some() || misplaced(input).is_some() && input.kind() == TokenKind::Name {
+        return false;
+    }
+    let mut has_arrow = false;
+    let mut has_operator = false;
+    while !input.is_at_end() && !input.at(Symbol::Semicolon) && !begins_item(input) {
+        has_arrow |= input.at(Symbol::LeadsTo);
+        has_operator |= begins_quantifier(input)
+            || matches!(
+                input.word(),
+                "#" | "!" | "(" | "[" | "==" | "!=" | "<" | "<=" | ">" | ">=" | "&" | "{"
+            );
+        input = input.advance();
+    }
+    has_arrow && has_operator
+}
+
+/// Whether `eventually CONDITION` comes next, possibly after a `forall`.
+fn is_eventuality(input: Input<'_>, grammar: Conditions) -> bool {
+    if input.at_word("forall") && begins_quantifier(input) {
+        let colon = input.skip_to(|input| matches!(input.word(), ":" | ";") || begins_item(input));
+        return begins_eventually(colon.advance());
+    }
+    // In a text that declares no names, only a state can stand alone.
+    let is_state = grammar == Conditions::Counts
+        && input.peek_at(1).kind == TokenKind::Name
+        && matches!(input.advance().advance().word(), "" | ";" | "," | ".");
+    begins_eventually(input) && !is_state
+}
+
+/// Whether `eventually` comes next, and is followed by a condition.
+fn begins_eventually(input: Input<'_>) -> bool {
+    let operand = input.advance();
+    let is_operand = matches!(operand.kind(), TokenKind::Name | TokenKind::Number)
+        || matches!(operand.word(), "#" | "(" | "!" | "{");
+    input.at_word("eventually")
+        && is_operand
+        && !matches!(operand.word(), "some" | "always" | "all" | "every" | "each")
+}
+
+/// Parses `forall c in T: A ~> B` or `forall c in T: eventually B`. Without parentheses, the quantifier extends over
+/// both sides.
+fn response(start: Span, name: Ident, mut input: Input<'_>) -> ParseResult<'_, Item> {
+    let mut bound = None;
+    if input.at_word("forall") && begins_quantifier(input) {
+        let colon = symbol(Symbol::Colon, "`:` before the body of the quantifier");
+        let (rest, (own, _)) = (|input| binder(input, 0), colon).parse(input.advance())?;
+        (input, bound) = (rest, Some(own));
+    }
+    if begins_quantifier(input) {
+        let message = "it is unclear whether this quantifier extends over `~>`";
+        let diagnostic = Diagnostic::new(&codes::UNEXPECTED, message, input.peek().span, "");
+        return input.fail(diagnostic.help("put the left side in parentheses; only one `forall`, such as `forall p, q in T:`, can apply to both sides"));
+    }
+    let (input, from) = match begins_eventually(input) {
+        true => (input.advance(), None),
+        false => (expression, symbol(Symbol::LeadsTo, "`~>`")).map(|(from, _)| Some(from)).parse(input)?,
+    };
+    if input.word() == "some" && input.peek_at(1).kind == TokenKind::Name {
+        return input.fail(no_form(input, "after a condition, write `exists c in T: …` or `#t >= 1`"));
+    }
+    let (input, to) = expression(input)?;
+    Ok((
+        input,
+        Item::Response(ResponseDefinition { name, binder: bound, from, to, span: input.span_from(start) }),
+    ))
+}
+
+fn is_terminates(input: Input<'_>) -> bool {
+    input.word() == Form::Terminates.words()
+        && ![Symbol::Dot, Symbol::Comma, Symbol::LeadsTo].into_iter().any(|sign| input.is_ahead(1, sign))
+}
+
+/// Parses the keywords of a prefixed form, if they come next. Returns the remaining input and the form.
+fn prefix(input: Input<'_>) -> Option<(Input<'_>, Form)> {
+    Form::PREFIXED.into_iter().find_map(|form| {
+        let mut words = form.words().split(' ');
+        let rest = words.try_fold(input, |rest, word| (rest.word() == word).then(|| rest.advance()))?;
+        (rest.kind() == TokenKind::Name || rest.at(Symbol::Hash)).then_some((rest, form))
+    })
+}
+
+/// Parses `s, t ~>`.
+fn left_side(input: Input<'_>) -> ParseResult<'_, Vec<States>> {
+    let (rest, from) = list(input, states)?;
+    if rest.at(Symbol::RightArrow) || rest.at(Symbol::FatArrow) {
+        rest.report(super::error::wrong_connective(rest, "~>"));
+    } else if !rest.at(Symbol::LeadsTo) {
+        let message = format!("expected `~>`, found {}", rest.found());
+        let diagnostic = rest.diagnose(&codes::MALFORMED_LIVE, message, "");
+        return rest.fail(diagnostic.help(if rest.at(Symbol::Equal) {
+            "to compare, write `==`"
+        } else {
+            FORMS
+        }));
+    }
+    Ok((rest.advance(), from))
+}
+
+fn no_form(input: Input<'_>, help: &str) -> Diagnostic {
+    let message = format!("unexpected {} in a liveness property", input.found());
+    input.diagnose(&codes::MALFORMED_LIVE, message, "not supported here").help(help)
+}
+
+/// Returns a help text if an operator of another logic, or a keyword of another form, appears in place of a
+/// state.
+fn misplaced(input: Input<'_>) -> Option<&'static str> {
+    let next = input.advance();
+    let has_operand = (next.kind() == TokenKind::Name && !next.peek().starts_line)
+        || [Symbol::Hash, Symbol::LeftParen, Symbol::Not].into_iter().any(|sign| next.at(sign));
+    Some(match input.word() {
+        "#" => {
+            "this form takes states, not counts; write `some t` instead of `#t >= 1`, or use `CONDITION ~> CONDITION`"
+        }
+        "!" | "~" => {
+            "to negate a state, list the other states, separated by commas; to negate a condition in `CONDITION ~> CONDITION`, write `!`"
+        }
+        "*" => "for all states of a type, write `Type.*`",
+        "(" | "[" | "<" => FORMS,
+        _ if !has_operand => return None,
+        "some" => {
+            "`some` belongs on the right of `~>`; on the left, a state already means any component that is in it"
+        }
+        "eventually" if next.word() == "always" => {
+            "write `always eventually some t` if that suffices; otherwise check an LTL property for selected \
+             sizes: `--property 'p = F G #t >= 1' --size 3`"
+        }
+        "eventually" | "F" | "AF" => {
+            "write `eventually some t` if some component must reach `t`, or `s ~> t` if \
+             each component in `s` must"
+        }
+        "all" | "every" | "each" => "remove this word: without `some`, a property applies to each component",
+        "always" | "never" | "possible" | "possibly" | "G" | "AG" | "EF" | "GF" | "not" => FORMS,
+        _ => return None,
+    })
+}
+
+/// Parses `s`, `Type.s` or `Type.*`.
+fn states(input: Input<'_>) -> ParseResult<'_, States> {
+    if let Some(help) = misplaced(input) {
+        return input.fail(no_form(input, help));
+    }
+    let (rest, states) = if input.is_ahead(1, Symbol::Dot) && input.is_ahead(2, Symbol::Star) {
+        let (rest, component) = name("a component type").parse(input)?;
+        (rest.advance().advance(), States::All(component))
+    } else {
+        qualified("a state").map(|(component, state)| States::Named(component, state)).parse(input)?
+    };
+    if matches!(rest.word(), "|" | "||" | "&" | "&&") {
+        return rest.fail(no_form(rest, "separate alternative states with commas: `s ~> t, u`"));
+    }
+    Ok((rest, states))
+}
+
+fn fairness(start: Input<'_>) -> ParseResult<'_, FairnessDeclaration> {
+    let input = start.advance();
+    let (input, strength) = match (start.word(), input.word()) {
+        ("unfair", _) => (input, Strength::Unfair),
+        (_, "weak") => (input.advance(), Strength::Weak),
+        (_, "strong") => (input.advance(), Strength::Strong),
+        _ => {
+            let message = format!("expected `weak` or `strong`, found {}", input.found());
+            let help = "with `fair weak p;`, `p` fires if it stays enabled; with `fair strong p;`, it \
+                fires if it is enabled infinitely often";
+            return input.fail(malformed_fairness(message, input.peek().span).help(help));
+        }
+    };
+    let (input, items) = list(input, fair_item)?;
+    Ok((input, FairnessDeclaration { strength, items, span: input.span_from(start.peek().span) }))
+}
+
+fn malformed_fairness(message: impl Into<String>, span: Span) -> Diagnostic {
+    Diagnostic::new(&codes::MALFORMED_FAIRNESS, message, span, "")
+}
+
+/// Parses `p`, `each p` or `p | q`.
+fn fair_item(start: Input<'_>) -> ParseResult<'_, FairItem> {
+    let has_operand = start.peek_at(1).kind == TokenKind::Name || start.is_ahead(1, Symbol::Star);
+    let each = (start.word() == "each" && has_operand).then(|| start.peek().span);
+    let (mut input, first) = transitions(if each.is_some() { start.advance() } else { start })?;
+    let mut members = vec![first];
+    while input.word() == "|" {
+        let (rest, next) = transitions(input.advance())?;
+        members.push(next);
+        input = rest;
+    }
+    Ok((input, FairItem { each, members }))
+}
+
+/// Parses `*`, `Type.port`, `Type ->` or `Type.from -> to`.
+fn transitions(start: Input<'_>) -> ParseResult<'_, Transitions> {
+    if start.at(Symbol::Star) {
+        return Ok((start.advance(), Transitions::Others(start.peek().span)));
+    }
+    if start.is_ahead(1, Symbol::Dot) && start.is_ahead(2, Symbol::Star) {
+        let help = format!(
+            "list the ports of the type, and write `{} ->` for its internal transitions",
+            shortened(start.word())
+        );
+        return start.fail(
+            malformed_fairness("`*` cannot be qualified with a type here", start.peek_at(2).span).help(help),
+        );
+    }
+    let (input, (component, first)) = qualified("a port, an internal transition or `*`").parse(start)?;
+    if input.at(Symbol::Dash) || input.at(Symbol::LeftParen) {
+        let diagnostic = malformed_fairness(format!("unexpected {}", input.found()), input.peek().span);
+        return input
+            .fail(diagnostic.help("refer to a port or an action by its name alone: `fair weak out;`"));
+    }
+    if !input.at(Symbol::RightArrow) {
+        return Ok((input, Transitions::Port(component, first)));
+    }
+    let input = input.advance();
+    if component.is_none() && (input.kind() != TokenKind::Name || super::item::begins_item(input)) {
+        return Ok((input, Transitions::AllInternal(first)));
+    }
+    let (input, to) = name("the target state").parse(input)?;
+    Ok((input, Transitions::Internal(component, first, to)))
+}

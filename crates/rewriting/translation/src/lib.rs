@@ -1,0 +1,15 @@
+//! Translations from protocols to the inputs of the provers for all sizes. They are part of the trusted base.
+//!
+//! - [`theory`]: a protocol as a transition system in first-order logic;
+//! - [`product`]: a protocol as a system without variables;
+//! - [`monitor`]: a protocol with ghost variables that observe a liveness property;
+//! - [`plain`]: a system without variables as a protocol.
+//!
+//! Each represents a construct exactly, over-approximates it, or declines. [`validation`] compares them with the
+//! reference semantics on small instances.
+
+pub mod monitor;
+pub mod plain;
+pub mod product;
+pub mod theory;
+pub mod validation;

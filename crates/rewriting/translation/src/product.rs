@@ -1,0 +1,142 @@
+//! The product of a protocol: an equivalent plain [`System`], whose local states are the valuations of each
+//! component's variables. The engines for all sizes work on it, so it is part of the trusted base of their proofs.
+//!
+//! 1. `cone` selects the variables, and `layout` assigns each to a component type. One hidden component holds the
+//!    shared ones.
+//! 2. `cases` splits a step or an error condition into *cases*, in each of which the participants move
+//!    independently. It does so by running the evaluator of `evaluate` once for each sequence of choices.
+//! 3. `rules` turns each case of a step into ports and interactions.
+//! 4. `errors` turns the cases of an error condition into counts and patterns.
+//! 5. `live` does the same for a liveness property, and carries the fairness assumptions over. If that fails,
+//!    `projection` lets it omit variables.
+//!
+//! `docs/internals/product.md` describes the construction and the finite fragment, for which it exists.
+
+mod cases;
+mod cone;
+mod encoding;
+mod errors;
+mod evaluate;
+mod layout;
+mod live;
+mod projection;
+mod rules;
+
+use cases::Splitter;
+use cone::Cone;
+pub(crate) use encoding::{Encoding, View};
+use layout::Layout;
+pub use live::LiveProduct;
+use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_model::tree::{RewritingTree, TreeNode};
+use paramcheck_text::limits::{Budget, Stop};
+use rules::Builder;
+
+use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::model::{Expr, Protocol};
+
+/// The variables that a product keeps.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Variables {
+    /// All variables.
+    All,
+    /// The cone of influence: those on which a guard, a fault, an `init` condition or a goal depends.
+    Cone,
+}
+
+/// The reason why a protocol has no product.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum NoProduct {
+    /// The protocol is not in the finite fragment. The text is a clause that names the construct.
+    #[error("{0}")]
+    Unsupported(String),
+    /// The product exceeds a size limit. The text is a noun phrase.
+    #[error("the product of the variables has {0}")]
+    TooLarge(String),
+    /// The budget is exhausted.
+    #[error("{0}")]
+    Stopped(Stop),
+}
+
+impl From<Stop> for NoProduct {
+    fn from(stop: Stop) -> Self {
+        NoProduct::Stopped(stop)
+    }
+}
+
+/// The product of a protocol.
+#[derive(Clone, Debug)]
+pub struct Product {
+    /// The system, with one error condition per goal. Each instance has the hidden component in addition to those of
+    /// the protocol. The protocol's types, predicates and rules keep their ids.
+    pub system: System,
+    /// Whether an instance reaches an error condition only if the protocol's instance reaches its goal. The converse
+    /// always holds.
+    pub is_exact: bool,
+    /// The condition for a state to be one of the protocol's. The other states precede the step that establishes
+    /// the `init` conditions and the initial references.
+    pub started: ErrorFormula,
+    pub(crate) encoding: Encoding,
+}
+
+impl Product {
+    /// Builds the product for these goals, each with its name. The result depends on nothing else, so a certificate
+    /// can be checked against a product that is built again.
+    ///
+    /// # Errors
+    /// The protocol or a goal is not in the finite fragment, the product is too large, or the budget is exhausted.
+    pub fn new(
+        protocol: &Protocol,
+        goals: &[(&str, Goal<'_>)],
+        variables: Variables,
+        budget: &Budget,
+    ) -> Result<Product, NoProduct> {
+        let conditions: Vec<&Expr> = (goals.iter())
+            .filter_map(
+                |(_, goal)| if let Goal::Condition(condition) = goal { Some(*condition) } else { None },
+            )
+            .collect();
+        let cone = Cone::new(protocol, &conditions, (variables, &[]), budget)?;
+        let layout = Layout::new(&cone, &conditions)?;
+        let mut splitter = Splitter::new(&layout, budget)?;
+        let behavior = splitter.behavior()?;
+        let mut builder = Builder::new(splitter, &behavior)?;
+        for &(name, goal) in goals {
+            let formula = builder.error(goal, &behavior)?;
+            builder.system.errors.push(NamedError { name: name.to_owned(), formula });
+        }
+        Ok(Product {
+            encoding: Encoding::new(&builder.splitter),
+            started: builder.started(&behavior),
+            is_exact: builder.is_exact,
+            system: builder.system,
+        })
+    }
+
+    /// Returns the instance of the protocol's architecture that corresponds to an instance of the product.
+    pub fn project(protocol: &Protocol, tree: &RewritingTree) -> RewritingTree {
+        let nodes =
+            tree.nodes[1..].iter().map(|node| first_start(&protocol.architecture, node, |child| child - 1));
+        RewritingTree { nodes: nodes.collect() }
+    }
+
+    /// Returns the instance of the product `system` that corresponds to an instance of the protocol's architecture. Each
+    /// component starts in the first of its initial states.
+    pub fn lift(system: &System, tree: &RewritingTree) -> RewritingTree {
+        let rule = system.predicates[system.root].rules[0];
+        let root =
+            first_start(system, &TreeNode { rule, initial: Vec::new(), children: vec![1] }, |child| child);
+        let nodes = tree.nodes.iter().map(|node| first_start(system, node, |child| child + 1));
+        RewritingTree { nodes: [root].into_iter().chain(nodes).collect() }
+    }
+}
+
+/// Returns a node of `system` with the rule of `node`, with renumbered children and the first initial states.
+fn first_start(system: &System, node: &TreeNode, renumber: fn(usize) -> usize) -> TreeNode {
+    TreeNode {
+        rule: node.rule,
+        initial: system.rules[node.rule].instance_atoms().map(|atom| atom.initial[0]).collect(),
+        children: node.children.iter().copied().map(renumber).collect(),
+    }
+}

@@ -1,0 +1,302 @@
+//! Translates counts, sizes and parameters. They form linear terms, and a comparison of these becomes a threshold
+//! variable. The comparison of one count with a small number becomes a formula with quantifiers instead.
+
+use std::cmp::Ordering;
+
+use itertools::Itertools;
+use paramcheck_rewriting_logic::cube::element;
+use paramcheck_rewriting_logic::formula::{Atom, Formula, Name, TRUE};
+use paramcheck_rewriting_logic::theory::{MAX_ARITY, SortId};
+use paramcheck_rewriting_logic::threshold::{Count, MAX_COUNTS, MAX_WEIGHT, Threshold};
+use paramcheck_text::index::Idx;
+use paramcheck_text::source::Span;
+
+use super::conditions::weight;
+use super::expression::{Cases, Condition, Term, only, when};
+use super::{MAX_ITEMS, NoTheory, Translated, Translation, component_sort, intervals};
+use paramcheck_rewriting_protocol::model::{Arithmetic, Domain, Expr, ExprKind, Local, LocalId};
+
+/// The greatest number of components that quantifiers count.
+pub(super) const MAX_QUANTIFIED: i64 = 3;
+/// The greatest absolute value of a number in a linear term. No operation on two of them overflows.
+const MAX_NUMBER: i64 = 1 << 30;
+
+/// A multiple of the number of components that satisfy a condition.
+#[derive(Clone, Debug)]
+struct Counted {
+    factor: i64,
+    /// The name of the component in the condition.
+    name: Name,
+    sort: SortId,
+    /// The other free names of the condition.
+    anchors: Vec<(Name, SortId)>,
+    condition: Formula,
+}
+
+/// A linear combination of counts, parameters and sizes.
+#[derive(Clone, Debug)]
+pub(super) struct Linear {
+    counts: Vec<Counted>,
+    /// The factor of each parameter, and then of each size.
+    coefficients: Vec<i64>,
+    constant: i64,
+    /// The position of the first count, parameter or size.
+    span: Option<Span>,
+}
+
+impl Linear {
+    /// Reports an unsupported use of the term. `problem` is a predicate.
+    pub(super) fn declined<T>(&self, problem: &'static str) -> Translated<T> {
+        Err(NoTheory::Count { span: self.span, problem })
+    }
+
+    fn numbers(&mut self) -> impl Iterator<Item = &mut i64> {
+        let factors = self.counts.iter_mut().map(|count| &mut count.factor);
+        factors.chain(&mut self.coefficients).chain([&mut self.constant])
+    }
+
+    fn checked(mut self) -> Translated<Linear> {
+        if self.numbers().any(|number| !(-MAX_NUMBER..=MAX_NUMBER).contains(number)) {
+            return self.declined("is combined with a number that is too large");
+        }
+        Ok(self)
+    }
+
+    fn times(mut self, factor: i64) -> Linear {
+        self.numbers().for_each(|number| *number *= factor);
+        self.counts.retain(|count| count.factor != 0);
+        self
+    }
+
+    fn plus(mut self, other: Linear) -> Linear {
+        self.counts.extend(other.counts);
+        self.coefficients.iter_mut().zip(other.coefficients).for_each(|(sum, term)| *sum += term);
+        self.constant += other.constant;
+        self.span = self.span.or(other.span);
+        self
+    }
+}
+
+/// Returns the uses of the local names that `sum` does not bind, one for each name.
+fn free_locals(sum: &Expr) -> Vec<(LocalId, &Expr)> {
+    let mut bound = Vec::new();
+    let mut free = Vec::new();
+    sum.visit(&mut |part| {
+        bound.extend(part.kind.bound_name().map(|local| local.id));
+        if let ExprKind::Local(id) = part.kind
+            && !bound.contains(&id)
+        {
+            free.push((id, part));
+        }
+    });
+    free.into_iter().unique_by(|(id, _)| *id).collect()
+}
+
+fn gcd(left: i64, right: i64) -> i64 {
+    if right == 0 { left.abs() } else { gcd(right, left % right) }
+}
+
+impl Translation<'_> {
+    fn constant_term(&self, constant: i64) -> Linear {
+        Linear { counts: Vec::new(), coefficients: vec![0; self.theory.unknowns()], constant, span: None }
+    }
+
+    /// Returns the parameter or the size at this position among the unknowns.
+    pub(super) fn unknown(&self, position: usize, span: Span) -> Cases {
+        let mut linear = Linear { span: Some(span), ..self.constant_term(0) };
+        linear.coefficients[position] = 1;
+        only(Term::Linear(linear))
+    }
+
+    /// Translates `sum`, which adds up `body` for all values of `local`.
+    pub(super) fn sum(&mut self, sum: &Expr, local: &Local, body: &Expr) -> Translated<Cases> {
+        if local.ty.component().is_none() {
+            let (_, summands) = self.for_each(local, |translation| translation.term(body))?;
+            return summands.into_iter().try_fold(only(Term::Constant(0)), |total, summand| {
+                self.then(total, |translation, total| {
+                    translation.then(summand.clone(), |translation, summand| {
+                        translation.arithmetic(Arithmetic::Add, &total, &summand)
+                    })
+                })
+            });
+        } else if body.ty.domain != Domain::Bool {
+            return Err(NoTheory::Count { span: Some(sum.span), problem: "ranges over several names" });
+        }
+        self.with_anchors(&free_locals(sum), Vec::new(), &|translation, anchors| {
+            let (binder, mut conditions) =
+                translation.for_each(local, |translation| translation.condition(body))?;
+            let (name, sort) = binder.unwrap_or_else(|| unreachable!("a component has a name"));
+            let Condition { holds, fault } = conditions.remove(0);
+            let fault = Formula::exists(name, sort, fault);
+            let counts = vec![Counted { factor: 1, name, sort, anchors, condition: holds }];
+            let linear = Linear { counts, span: Some(sum.span), ..translation.constant_term(0) };
+            Ok(when([(fault.negated(), Some(Term::Linear(linear))), (fault, None)]))
+        })
+    }
+
+    /// Distinguishes cases until none of `locals` reads a field, and calls `next` with the elements among them.
+    fn with_anchors(
+        &mut self,
+        locals: &[(LocalId, &Expr)],
+        anchors: Vec<(Name, SortId)>,
+        next: &impl Fn(&mut Self, Vec<(Name, SortId)>) -> Translated<Cases>,
+    ) -> Translated<Cases> {
+        let Some((&(id, usage), rest)) = locals.split_first() else { return next(self, anchors) };
+        let original = self.locals[&id].clone();
+        let resolved = self.then(original.clone(), |translation, term| Ok(translation.resolved(term)))?;
+        let cases = self.then(resolved, |translation, term| {
+            let mut anchors = anchors.clone();
+            match (&term, translation.sort(&usage.ty)) {
+                (Term::Element(name), Some(sort)) => anchors.push((*name, sort)),
+                (Term::Linear(linear), _) => return linear.declined("is used inside another count"),
+                _ => {}
+            }
+            translation.locals.insert(id, only(term));
+            translation.with_anchors(rest, anchors, next)
+        });
+        self.locals.insert(id, original);
+        cases
+    }
+
+    fn linear(&mut self, term: &Term) -> Translated<Linear> {
+        match term {
+            Term::Linear(linear) => Ok(linear.clone()),
+            Term::Constant(value) => self.constant_term(*value).checked(),
+            Term::Count(weights, offset) => {
+                let mut linear = self.constant_term(*offset);
+                // The states of one type that have the same weight share a count.
+                for (ty, factor) in
+                    weights.iter().map(|&(ty, state, _)| (ty, weight(weights, ty, state))).unique()
+                {
+                    let name = self.fresh();
+                    linear.counts.push(Counted {
+                        factor: i64::try_from(factor).unwrap_or(i64::MAX),
+                        name,
+                        sort: component_sort(ty),
+                        anchors: Vec::new(),
+                        condition: self.state_in((name, ty), |state| weight(weights, ty, state) == factor),
+                    });
+                }
+                linear.checked()
+            }
+            _ => Err(NoTheory::Count {
+                span: None,
+                problem: "is combined with a variable that has many values",
+            }),
+        }
+    }
+
+    /// Applies an operator to terms that are not tables.
+    pub(super) fn linear_arithmetic(
+        &mut self,
+        operator: Arithmetic,
+        left: &Term,
+        right: &Term,
+    ) -> Translated<Linear> {
+        let first = self.linear(left)?;
+        let second = self.linear(right)?;
+        match (operator, left, right) {
+            (Arithmetic::Add, ..) => first.plus(second).checked(),
+            (Arithmetic::Subtract, ..) => first.plus(second.times(-1)).checked(),
+            (Arithmetic::Multiply, Term::Constant(factor), _) => second.times(*factor).checked(),
+            (Arithmetic::Multiply, _, Term::Constant(factor)) => first.times(*factor).checked(),
+            _ => first.declined("is in an expression that is not linear"),
+        }
+    }
+
+    /// Returns the formula that the comparison of two terms has a result that satisfies `is_wanted`.
+    pub(super) fn compare_linear(
+        &mut self,
+        left: &Term,
+        right: &Term,
+        is_wanted: impl Fn(Ordering) -> bool,
+    ) -> Translated<Formula> {
+        let mut difference = self.linear_arithmetic(Arithmetic::Subtract, left, right)?;
+        let mut wanted = [Ordering::Less, Ordering::Equal, Ordering::Greater].map(is_wanted);
+        // A comparison and its mirror image share one threshold variable.
+        if difference.numbers().find(|number| **number != 0).is_some_and(|first| *first < 0) {
+            difference = difference.times(-1);
+            wanted.reverse();
+        }
+        let mut reaches = |least| self.reaches(&difference, least);
+        Ok(match wanted {
+            [less, equal, greater] if equal == greater => reaches(0)?.negated_if(less),
+            [less, equal, _] if less == equal => reaches(1)?.negated_if(less),
+            [less, ..] => Formula::all([reaches(0)?, reaches(1)?.negated()]).negated_if(less),
+        })
+    }
+
+    /// Returns the formula that a term, whose first factor is positive, is at least `least`, which is 0 or 1.
+    fn reaches(&mut self, linear: &Linear, least: i64) -> Translated<Formula> {
+        let constant = linear.constant - least;
+
+        // A constant needs no threshold variable. Nor does one count with a small bound.
+        if linear.coefficients.iter().all(|coefficient| *coefficient == 0) {
+            match &linear.counts[..] {
+                [] => return Ok(Formula::constant(constant >= 0)),
+                [count] if count.factor * MAX_QUANTIFIED + constant >= 0 => {
+                    return Ok(self.several(count, -constant.div_euclid(count.factor), &[]));
+                }
+                _ => {}
+            }
+        }
+
+        // The free names of the counts become the arguments of the variable.
+        let (anchors, sorts): (Vec<_>, Vec<_>) =
+            linear.counts.iter().flat_map(|count| count.anchors.iter().copied()).unique().unzip();
+        let scale = linear.counts.iter().map(|count| count.factor).fold(0, gcd).max(1);
+        self.check_threshold(linear, anchors.len(), scale)?;
+
+        let counts = linear.counts.iter().map(|count| {
+            let names = [&anchors[..], &[count.name]].concat();
+            let rename = |name| names.iter().position(|other| *other == name).map_or(name, element);
+            // Renaming sorts the literals, so that equal conditions get the same normal form.
+            let condition = count.condition.renamed(&rename);
+            let free = (0..names.len()).map(element).collect_vec();
+            Count { weight: count.factor / scale, condition: self.theory.normalized(&condition, &free) }
+        });
+        let threshold = Threshold {
+            sort: linear.counts.first().map_or(SortId::new(0), |count| count.sort),
+            counts: counts.collect(),
+            scale,
+            coefficients: linear.coefficients.clone(),
+            constant,
+        };
+
+        let field = self.theory.define_threshold(&sorts, threshold);
+        self.is_strict.entry(field).or_insert(least == 1);
+        Ok(Atom::new(field, anchors).within(TRUE))
+    }
+
+    /// Declines a term that no threshold variable with this arity can compare. `scale` divides the factors of its counts.
+    fn check_threshold(&self, linear: &Linear, arity: usize, scale: i64) -> Translated<()> {
+        let conditions = || linear.counts.iter().map(|count| &count.condition);
+        if arity > MAX_ARITY {
+            return linear.declined("depends on more than four components or values");
+        } else if !linear.counts.iter().map(|count| count.sort).all_equal() {
+            return linear.declined("is compared with a count of another type");
+        } else if linear.counts.len() > MAX_COUNTS
+            || linear.counts.iter().any(|count| count.factor.abs() > MAX_WEIGHT * scale)
+            || self.theory.fields.len() >= MAX_ITEMS
+        {
+            return linear.declined("is in a comparison that is too large");
+        } else if conditions().any(|condition| self.theory.has_threshold(condition)) {
+            return linear.declined("contains another count");
+        } else if conditions().any(intervals::is_inexact) {
+            return linear.declined("depends on a variable that has many values");
+        }
+        Ok(())
+    }
+
+    /// Returns the formula that at least `needed` components other than `used` satisfy the condition of a count.
+    fn several(&mut self, count: &Counted, needed: i64, used: &[Name]) -> Formula {
+        if needed <= 0 {
+            return Formula::constant(true);
+        }
+        let name = self.fresh();
+        let distinct = used.iter().map(|other| Formula::same(*other, name, false));
+        let condition = count.condition.renamed(&|other| if other == count.name { name } else { other });
+        let rest = self.several(count, needed - 1, &[used, &[name]].concat());
+        Formula::exists(name, count.sort, Formula::all(distinct.chain([condition, rest])))
+    }
+}

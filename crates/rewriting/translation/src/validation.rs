@@ -1,0 +1,346 @@
+//! Translation validation (Pnueli, Siegel and Singerman, TACAS 1998): compares the translations that proofs trust
+//! with the reference semantics, state by state, on small instances.
+//!
+//! An engine and its checker share these translations, so no certificate can reveal a fault in them. The comparison
+//! can, even if the property holds in the instance:
+//!
+//! - every initial state and every step has an image;
+//! - a state that violates a property has an image that violates it;
+//! - where the image owes fairness to an action, the protocol owes it too.
+//!
+//! `sample` chooses the instances and their states. Each other module checks one translation.
+//! No proof depends on this module.
+
+mod embedding;
+mod exact;
+mod liveness;
+mod monitor;
+mod product;
+mod sample;
+mod theory;
+
+use std::collections::BTreeSet;
+
+use itertools::Itertools;
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::term::print_term;
+use paramcheck_rewriting_instance::unfold::{NotUnfolded, try_unfold};
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::live::Strength;
+use paramcheck_rewriting_model::live::fairness::Fairness;
+use paramcheck_rewriting_model::rule::RuleId;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_text::limits::{Budget, Stop};
+
+use self::sample::Samples;
+pub use self::sample::{initial_state, trees};
+use crate::monitor::Monitor;
+use crate::plain::{Exact, embed};
+use crate::product::{LiveProduct, Product, Variables};
+use crate::theory::Translation;
+use paramcheck_rewriting_protocol::goal::{Goal, LiveGoal};
+use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, signature};
+use paramcheck_rewriting_protocol::model::{Expr, Protocol};
+
+/// The maximum number of transitions of an instance.
+const MAX_TRANSITIONS: usize = 20_000;
+
+/// The work for comparing one translation with one instance, in budget checks per sampled state.
+const WORK_PER_STATE: u64 = 50;
+
+/// A state in which a translation disagrees with the reference semantics. It is a bug in paramcheck.
+#[derive(Clone, Debug, thiserror::Error)]
+#[error("{translation} {problem}, in the instance {instance} and the state {state}")]
+pub struct Mismatch {
+    /// The translation, as a noun phrase.
+    pub translation: String,
+    /// The disagreement, as a predicate such as `lacks an initial state`.
+    pub problem: String,
+    /// The rewriting tree, as a term.
+    pub instance: String,
+    /// The values of the variables.
+    pub state: String,
+}
+
+/// The reason why a validation did not succeed.
+#[derive(Clone, Debug, thiserror::Error)]
+pub enum NotValidated {
+    /// A translation is wrong.
+    #[error("{0}")]
+    Mismatch(Mismatch),
+    /// The budget is exhausted.
+    #[error("{0}")]
+    Stopped(Stop),
+}
+
+/// The reason why the comparison with one instance ends early.
+enum Exit {
+    Mismatch {
+        problem: String,
+        state: String,
+    },
+    /// [`Stop::Work`] means that the instance is too large.
+    Stopped(Stop),
+}
+
+type Compared<T = ()> = Result<T, Exit>;
+
+impl From<Stop> for Exit {
+    fn from(stop: Stop) -> Self {
+        Exit::Stopped(stop)
+    }
+}
+
+impl From<NotBuilt> for Exit {
+    fn from(reason: NotBuilt) -> Self {
+        match reason {
+            NotBuilt::TooLarge(_) => Stop::Work.into(),
+            NotBuilt::Stopped(stop) => stop.into(),
+        }
+    }
+}
+
+fn unfold(system: &System, tree: &RewritingTree, budget: &Budget) -> Compared<Net> {
+    try_unfold(system, tree, MAX_TRANSITIONS, budget).map_err(|reason| match reason {
+        NotUnfolded::TooLarge => Stop::Work.into(),
+        NotUnfolded::Stopped(stop) => stop.into(),
+    })
+}
+
+/// The properties of a protocol whose translations are validated.
+pub struct Properties<'a> {
+    /// The safety properties.
+    pub safety: Vec<Safety<'a>>,
+    /// The liveness properties that have products.
+    pub liveness: Vec<Projected<'a>>,
+    /// The liveness properties that have monitors.
+    pub monitored: Vec<Monitored<'a>>,
+    /// The fairness that is granted for the protocol. A proof may assume a lower level, so these are validated too.
+    pub fairness: &'a Fairness,
+}
+
+/// A safety property with its product.
+pub struct Safety<'a> {
+    name: &'a str,
+    goal: Goal<'a>,
+    product: Option<Product>,
+}
+
+impl<'a> Safety<'a> {
+    /// Builds the product on which the property would be proved, if there is one within `budget`.
+    pub fn new(protocol: &Protocol, name: &'a str, goal: Goal<'a>, budget: &Budget) -> Self {
+        Safety { name, goal, product: Product::new(protocol, &[(name, goal)], Variables::Cone, budget).ok() }
+    }
+}
+
+/// A liveness property with its product.
+pub struct Projected<'a> {
+    /// The name of the property.
+    pub name: &'a str,
+    /// The property.
+    pub goal: LiveGoal<'a>,
+    /// The product, which may omit variables.
+    pub product: LiveProduct,
+}
+
+/// A liveness property with its monitors.
+pub struct Monitored<'a> {
+    /// The name of the property.
+    pub name: &'a str,
+    /// The property.
+    pub goal: LiveGoal<'a>,
+    /// The monitors.
+    pub monitors: Vec<Monitor>,
+}
+
+impl<'a> Monitored<'a> {
+    /// Builds the monitors of a property, if it has any.
+    pub fn new(protocol: &Protocol, name: &'a str, goal: LiveGoal<'a>) -> Option<Self> {
+        Some(Monitored { name, goal, monitors: Monitor::all(protocol, goal).ok()? })
+    }
+}
+
+/// The extent of a validation. It counts only the comparisons that were completed.
+#[derive(Clone, Debug, Default)]
+pub struct Coverage {
+    /// The translations, as noun phrases.
+    pub translations: BTreeSet<String>,
+    /// The instances, each as its rules in preorder.
+    pub instances: BTreeSet<Vec<RuleId>>,
+    /// The number of comparisons of a translation with an instance that were too large to complete.
+    pub skipped: usize,
+}
+
+/// The validation of the translations of one model.
+pub struct Validator<'a> {
+    budget: &'a Budget,
+    states: usize,
+    /// The comparisons so far.
+    pub coverage: Coverage,
+}
+
+impl<'a> Validator<'a> {
+    /// Creates a validator that samples up to `states` states of each instance. Its choices are deterministic.
+    pub fn new(states: usize, budget: &'a Budget) -> Self {
+        Validator { budget, states, coverage: Coverage::default() }
+    }
+
+    /// Validates that `exact` gives the instances of a system without variables the meaning that their nets have.
+    ///
+    /// # Errors
+    /// The translation is wrong, or the budget is exhausted.
+    pub fn exact(
+        &mut self,
+        system: &System,
+        errors: &[NamedError],
+        exact: &Exact,
+    ) -> Result<(), NotValidated> {
+        let states = self.states;
+        for tree in &sample::trees(system, self.budget).map_err(NotValidated::Stopped)? {
+            self.record("the semantics of instances", system, tree, &|budget| {
+                exact::compare(system, errors, exact, tree, states, budget)
+            })?;
+        }
+        Ok(())
+    }
+
+    /// Validates the translations of a system without variables: the exact one, and for each error condition the
+    /// embedding and its theory.
+    ///
+    /// # Errors
+    /// A translation is wrong, or the budget is exhausted.
+    pub fn system(&mut self, system: &System, errors: &[NamedError]) -> Result<(), NotValidated> {
+        self.exact(system, errors, &Exact::new(system))?;
+        let trees = sample::trees(system, self.budget).map_err(NotValidated::Stopped)?;
+        let states = self.states;
+        for error in errors {
+            let Some(embedding) = embed(system, &[&error.formula]) else { continue };
+            let name = format!("the embedding for `{}`", error.name);
+            for tree in &trees {
+                self.record(&name, system, tree, &|budget| {
+                    embedding::compare(system, &error.formula, &embedding, tree, states, budget)
+                })?;
+            }
+            let safety = embedding.errors.iter().flatten().map(|embedded| Safety {
+                name: &error.name,
+                goal: Goal::Condition(embedded),
+                product: None,
+            });
+            let properties = Properties {
+                safety: safety.collect(),
+                liveness: Vec::new(),
+                monitored: Vec::new(),
+                fairness: &system.fairness,
+            };
+            self.protocol(&embedding.protocol, &properties)?;
+        }
+        Ok(())
+    }
+
+    /// Validates the theory and the products of a protocol. No proof uses a translation that declines, so it is skipped.
+    ///
+    /// # Errors
+    /// A translation is wrong, or the budget is exhausted.
+    pub fn protocol(&mut self, protocol: &Protocol, properties: &Properties<'_>) -> Result<(), NotValidated> {
+        let system = &*protocol.architecture;
+        let mut translation = Translation::new(protocol, self.budget).ok();
+        let goals = properties.safety.iter().filter_map(|&Safety { name, goal: source, .. }| {
+            Some(theory::Property { name, source, image: translation.as_mut()?.goal(source).ok()? })
+        });
+        let goals = goals.collect_vec();
+        let levels = [Strength::Weak, Strength::Strong].map(|most| properties.fairness.at_most(most));
+        let signature = signature(protocol, properties.conditions());
+        for tree in &sample::trees(system, self.budget).map_err(NotValidated::Stopped)? {
+            let Some(net) = self.unless_too_large(unfold(system, tree, self.budget))? else { continue };
+            let instance = Instance::new(protocol, &net, &signature, self.budget).map_err(Exit::from);
+            let Some(instance) = self.unless_too_large(instance)? else { continue };
+            let Some(samples) = &self.unless_too_large(Samples::new(&instance, self.states, self.budget))?
+            else {
+                continue;
+            };
+            if let Some(translation) = &translation {
+                self.record("the theory", system, tree, &|budget| {
+                    theory::compare(translation, &goals, samples, budget)
+                })?;
+            }
+            for Safety { name, goal, product } in &properties.safety {
+                let Some(product) = product else { continue };
+                self.record(&format!("the product for `{name}`"), system, tree, &|budget| {
+                    product::compare(product, *goal, samples, budget)
+                })?;
+            }
+            for monitored in &properties.monitored {
+                self.record(&format!("the monitor for `{}`", monitored.name), system, tree, &|budget| {
+                    monitor::compare(monitored, properties.fairness, samples, &signature, budget)
+                })?;
+            }
+            for projected in &properties.liveness {
+                let name = format!("the product for `{}`", projected.name);
+                self.record(&name, system, tree, &|budget| {
+                    levels
+                        .iter()
+                        .dedup()
+                        .try_for_each(|level| liveness::compare(projected, level, samples, budget))
+                })?;
+            }
+        }
+        // The lemmas of a ranking are proved in the theory of its monitor.
+        let monitors = properties.monitored.iter().flat_map(|monitored| &monitored.monitors);
+        let none =
+            Properties { safety: Vec::new(), liveness: Vec::new(), monitored: Vec::new(), ..*properties };
+        for monitor in monitors.filter(|monitor| monitor.history.is_some()) {
+            self.protocol(&monitor.protocol, &none)?;
+        }
+        self.budget.check().map_err(NotValidated::Stopped)
+    }
+
+    /// Runs the comparison of a translation with the instance of `tree`, and records its outcome.
+    fn record(
+        &mut self,
+        translation: &str,
+        system: &System,
+        tree: &RewritingTree,
+        compare: &dyn Fn(&Budget) -> Compared,
+    ) -> Result<(), NotValidated> {
+        let translation = translation.to_owned();
+        let outcome = compare(&self.budget.with_work(WORK_PER_STATE * self.states as u64));
+        if let Err(Exit::Mismatch { problem, state }) = outcome {
+            return Err(NotValidated::Mismatch(Mismatch {
+                translation,
+                problem,
+                instance: print_term(system, tree),
+                state,
+            }));
+        }
+        if self.unless_too_large(outcome)?.is_some() {
+            self.coverage.translations.insert(translation);
+            self.coverage.instances.insert(tree.nodes.iter().map(|node| node.rule).collect());
+        }
+        Ok(())
+    }
+
+    fn unless_too_large<T>(&mut self, outcome: Compared<T>) -> Result<Option<T>, NotValidated> {
+        match outcome {
+            Ok(value) => Ok(Some(value)),
+            Err(Exit::Stopped(Stop::Work)) => {
+                self.coverage.skipped += 1;
+                Ok(None)
+            }
+            Err(Exit::Stopped(stop)) => Err(NotValidated::Stopped(stop)),
+            Err(Exit::Mismatch { .. }) => unreachable!("only a comparison finds a mismatch"),
+        }
+    }
+}
+
+impl<'a> Properties<'a> {
+    fn conditions(&self) -> impl Iterator<Item = &'a Expr> {
+        let safety = self.safety.iter().filter_map(|safety| match &safety.goal {
+            Goal::Condition(error) => Some(*error),
+            Goal::Fault => None,
+        });
+        let projected = self.liveness.iter().map(|projected| projected.goal);
+        let monitored = self.monitored.iter().map(|monitored| monitored.goal);
+        safety.chain(projected.chain(monitored).flat_map(LiveGoal::conditions))
+    }
+}
