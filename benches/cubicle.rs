@@ -1,26 +1,26 @@
 //! Cubicle's examples, for all sizes: `cargo bench -p paramcheck-bench --bench cubicle`, after `cargo build --release`.
 //!
 //! Our times are the minimum CPU time of the whole process over several runs, including the check of the certificate.
-//! Cubicle's are those recorded in `tests/cases/rewriting/cubicle/expected.json`, on another day: the best of the options tried.
+//! Cubicle's are those recorded in `tests/cases/rewriting/cubicle/expected.toml`, on another day: the best of the options tried.
 
 #![allow(clippy::expect_used, clippy::print_stdout, reason = "a benchmark is a standalone program")]
 
 use std::fs;
 use std::process::Command;
 
-use paramcheck_bench::measure::{measured, program, root};
-use serde_json::{Map, Value};
+use paramcheck_bench::measure::{cases, measured, program, root};
+use paramcheck_expected::Case;
+use serde_json::Value;
 
 fn main() {
     let folder = std::env::temp_dir().join(format!("paramcheck-cubicle-{}", std::process::id()));
     fs::create_dir_all(&folder).expect("a folder for temporary files");
-    let cases = root().join("tests/cases/rewriting/cubicle");
-    let text = fs::read_to_string(cases.join("expected.json")).expect("the expected results");
-    let models: Map<String, Value> = serde_json::from_str(&text).expect("they are JSON");
+    let models = root().join("tests/cases/rewriting/cubicle");
     println!("| File | Verdict | Seconds | MiB | Cubicle: seconds |\n| --- | --- | --: | --: | --: |");
-    for (file, expected) in models.iter().filter(|(_, expected)| expected["verdict"] != "open") {
+    for Case { file, configuration, results, .. } in &cases(&models) {
+        let Some(expected) = results.first() else { continue };
         let mut command = Command::new(program());
-        command.arg(cases.join(file)).args(["--json", "--threads", "1", "--time-limit", "60"]);
+        command.arg(models.join(file)).args(["--json", "--threads", "1", "--time-limit", "60"]);
         let (run, output) = measured(&folder, &mut command);
         let output: Value = serde_json::from_str(&output).expect("the output is JSON");
         let results = output["results"].as_array().expect("a list of results");
@@ -29,11 +29,11 @@ fn main() {
         let has =
             |verdict: &&str| results.iter().filter(is_unsafe).any(|result| result["verdict"] == *verdict);
         let verdict = ["violated", "unknown", "proved"].into_iter().find(has).expect("a verdict");
-        assert!(verdict == "unknown" || expected["verdict"] == verdict, "{file}");
-        let recorded = expected["cubicle_seconds"].as_object().into_iter().flatten();
+        assert!(verdict == "unknown" || expected.outcome.verdict.name() == verdict, "{file}");
+        let recorded = configuration.notes["cubicle-seconds"].as_object().into_iter().flatten();
         let best = recorded.filter_map(|(_, seconds)| seconds.as_f64()).min_by(f64::total_cmp);
         let best = best
-            .filter(|_| expected["note"].is_null())
+            .filter(|_| configuration.notes["note"].is_null())
             .map_or("no verdict".to_owned(), |seconds| format!("{seconds:.2}"));
         let seconds = run.time.as_secs_f64();
         let memory = run.peak_kib / 1024;

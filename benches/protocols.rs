@@ -17,8 +17,9 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use paramcheck_bench::measure::{Run, measured, program, root};
-use serde_json::{Map, Value};
+use paramcheck_bench::measure::{Run, cases, measured, program, root};
+use paramcheck_expected::Case;
+use serde_json::Value;
 
 const CASES: &str = "tests/cases/rewriting/variables";
 
@@ -83,19 +84,18 @@ fn compare(folder: &Path, name: &str, size: usize, properties: &str) {
 
 /// Prints a row for each model that violates some property. The traces must be shortest ones.
 fn violations(folder: &Path) {
-    let text = fs::read_to_string(root().join(CASES).join("expected.json")).expect("the expected results");
-    let models: Map<String, Value> = serde_json::from_str(&text).expect("they are JSON");
-    for (file, expected) in &models {
-        let properties = expected.as_object().into_iter().flatten();
-        let violated = properties.filter(|(_, result)| result["verdict"] == "violated");
-        let selection: Vec<_> = violated.map(|(name, _)| format!("-p {name}")).collect();
+    for Case { file, results: expected, .. } in &cases(&root().join(CASES)) {
+        let violated: Vec<_> = expected.iter().filter(|result| result.outcome.steps.is_some()).collect();
+        let selection: Vec<_> = violated.iter().map(|result| format!("-p {}", result.property)).collect();
         if selection.is_empty() {
             continue;
         }
         let (selected, results) = check(folder, file, &selection.join(" "));
         for result in results {
             let steps = result["trace"]["steps"].as_array().expect("a trace").len();
-            assert_eq!(expected[result["property"].as_str().expect("a name")]["steps"], steps, "{file}");
+            let expected =
+                violated.iter().find(|it| result["property"] == it.property).expect("a selected property");
+            assert_eq!(expected.outcome.steps, Some(steps), "{file}");
         }
         let (all, _) = check(folder, file, "");
         println!("| {file} | {:.2} | {:.2} |", selected.time.as_secs_f64(), all.time.as_secs_f64());
@@ -116,17 +116,12 @@ fn unused_declarations(folder: &Path, model: &str) {
 
 /// Prints a row for each required property of the protocols with counts.
 fn quorums(folder: &Path) {
-    let text = fs::read_to_string(root().join(CASES).join("../quorums/expected.json"))
-        .expect("the expected results");
-    let models: Map<String, Value> = serde_json::from_str(&text).expect("they are JSON");
-    for (file, properties) in &models {
-        for (name, expected) in properties.as_object().into_iter().flatten() {
-            if expected["required"] != true {
-                continue;
-            }
+    for Case { file, results, .. } in &cases(&root().join(CASES).join("../quorums")) {
+        for expected in results.iter().filter(|result| result.outcome.or.is_none()) {
+            let name = &expected.property;
             let (run, results) = check(folder, &format!("../quorums/{file}"), &format!("-p {name}"));
             let verdict = results[0]["verdict"].as_str().expect("a verdict");
-            assert_eq!(expected["truth"], verdict, "{file}");
+            assert_eq!(expected.outcome.verdict.name(), verdict, "{file}");
             let target = match (verdict, file.as_str()) {
                 ("violated", _) => 2.0,
                 (_, "paxos.rws") => 5.0,

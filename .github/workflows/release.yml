@@ -22,6 +22,10 @@ jobs:
           python-version: "3.12"
       - run: rustup update stable
       - run: packaging/build archive wheel
+      - run: |
+          mkdir target/unpacked
+          tar -xzf target/packages/paramcheck-*.tar.gz -C target/unpacked --strip-components 1
+          packaging/smoke target/unpacked/bin/paramcheck
       - if: runner.os == 'Linux'
         run: packaging/build extension && packaging/test
       - uses: actions/upload-artifact@v4

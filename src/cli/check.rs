@@ -189,7 +189,12 @@ impl Arguments {
         cluster: Option<&dyn Cluster>,
         trace_path: &mut Option<&Path>,
     ) -> Result<(), Error> {
-        let options = Options { cluster, ..self.random.added_to(self.search.options(Some(&self.engines))) };
+        let uses_all_time = self.limits.time_limit.is_some();
+        let options = Options {
+            cluster,
+            uses_all_time,
+            ..self.random.added_to(self.search.options(Some(&self.engines)))
+        };
         // A cluster uses no time slices, because each process would end a slice at a different point of the
         // search.
         let later_inputs = if cluster.is_some() { 0 } else { session.later_inputs() };

@@ -80,7 +80,8 @@ impl Arguments {
         let mut subject = Subject::load(session, input)?;
         let properties = subject.select(session, &self.properties)?;
         let family = subject.family("`crosscheck`")?;
-        let options = self.search.options(Some(&self.engines));
+        let mut options = self.search.options(Some(&self.engines));
+        options.uses_all_time = self.limits.time_limit.is_some();
         let engines = Engines::new(&self.engines.engine, &*subject.model, &options)?;
         session.header(&subject)?;
 

@@ -279,6 +279,9 @@ pub(super) struct EngineOptions {
     /// Use exactly these kinds of invariants, as in trap,mutex. By default, cheap kinds are tried first
     #[arg(long, value_name = "LIST", help_heading = ENGINE)]
     pub invariants: Option<String>,
+    /// Give these methods for all sizes no turn, to measure what they are worth
+    #[arg(long, value_name = "LIST", hide = true)]
+    skip: Option<String>,
 }
 
 /// The options for state-space exploration.
@@ -313,6 +316,7 @@ impl SearchOptions {
             threads: self.threads.unwrap_or_else(processors),
             memory: if names_engine { supervisor::memory_limit() } else { supervisor::memory_left() },
             invariants: engines.and_then(|engines| engines.invariants.as_deref()),
+            skip: engines.and_then(|engines| engines.skip.as_deref()),
             reduction: self.reduction.as_deref(),
             host: Some(&Machine),
             ..Options::default()

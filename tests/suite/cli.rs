@@ -46,8 +46,10 @@ mod signals;
 #[cfg(target_os = "linux")]
 mod supervisor;
 mod symbolic;
+#[cfg(unix)]
 mod terminal;
 mod text;
+#[cfg(unix)]
 mod transcripts;
 mod watch;
 mod why;

@@ -135,6 +135,13 @@ groups! {
     deep_counterexamples: "tests/cases/rewriting/", ["deep-counterexamples"];
     induction: "tests/cases/rewriting/", ["induction"];
     translations: "tests/cases/rewriting/", ["translations"];
+    variables: "tests/cases/rewriting/", ["variables"];
+    quorums: "tests/cases/rewriting/", ["quorums"];
+    strategy: "tests/cases/rewriting/", ["strategy", "searches"];
+    cubicle: "tests/cases/rewriting/", ["cubicle", "cubicle-numbers"];
+    lemmas: "tests/cases/rewriting/", ["lemmas", "invariants"];
+    rankings: "tests/cases/rewriting/", ["rankings"];
+    caveats: "tests/cases/rewriting/", ["caveats", "premises", "commands", "syntax"];
     processes: "tests/cases/ccs/", ["models"];
     labs_examples: "tests/cases/labs", ["", "/examples"];
     labs_points: "tests/cases/labs/", ["points"];

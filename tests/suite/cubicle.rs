@@ -1,6 +1,7 @@
-//! Cubicle's examples through the command line, compared with their independent results in `expected.json`.
+//! Cubicle's examples through the command line. The conformance suite checks their results for all sizes.
 
 use itertools::Itertools;
+use paramcheck_interface::Verdict;
 use paramcheck_test_support::{corpus, scale};
 use serde_json::Value;
 
@@ -8,13 +9,15 @@ use super::cli::{file, folder, run};
 
 const FOLDER: &str = "tests/cases/rewriting/cubicle";
 
-/// Returns the path of each example with its expected verdict.
-fn examples() -> Vec<(String, String)> {
-    let expected: Value =
-        serde_json::from_str(&corpus::read(&format!("{FOLDER}/expected.json")).text).unwrap();
-    let example =
-        |name: String| (format!("{FOLDER}/{name}"), expected[&name]["verdict"].as_str().unwrap().to_owned());
-    let all = corpus::models(FOLDER).into_iter().map(example).collect_vec();
+/// Returns the path of each example with its expected verdict, unless that is open.
+fn examples() -> Vec<(String, Option<Verdict>)> {
+    let mut all = Vec::new();
+    for entry in corpus::entries(FOLDER) {
+        all.push((
+            entry.source.name.clone(),
+            entry.case.results.first().map(|result| result.outcome.verdict),
+        ));
+    }
     assert_eq!(all.len(), 44);
     all
 }
@@ -60,7 +63,7 @@ fn printed_models_have_the_same_state_spaces() {
 fn safe_examples_have_no_counterexample() {
     let limit = scale::count(2_000, 200_000).to_string();
     let mut proved = 0;
-    for (path, _) in examples().into_iter().filter(|(_, verdict)| verdict == "proved") {
+    for (path, _) in examples().into_iter().filter(|(_, verdict)| *verdict == Some(Verdict::Proved)) {
         let verdicts = verdicts(&[&path, "--size", "1..3", "--max-states", &limit]);
         assert!(verdicts.iter().all(|verdict| verdict != "violated"), "{path}");
         proved += usize::from(verdicts.iter().all(|verdict| verdict == "proved"));
@@ -83,7 +86,10 @@ fn unsafe_examples_have_a_counterexample() {
         ("futurebus.cub", "unsafe1", "2", ""),
         ("hierarchical_snoop_cygc.cub", "unsafe7", "2", &uniform),
     ];
-    let expected = examples().into_iter().filter(|(_, verdict)| verdict == "violated").map(|(path, _)| path);
+    let expected = examples()
+        .into_iter()
+        .filter(|(_, verdict)| *verdict == Some(Verdict::Violated))
+        .map(|(path, _)| path);
     assert_eq!(expected.collect_vec(), cases.map(|(name, ..)| format!("{FOLDER}/{name}")));
     let folder = folder("cubicle-unsafe");
     for (name, property, size, restriction) in cases {
@@ -92,24 +98,6 @@ fn unsafe_examples_have_a_counterexample() {
         text.insert_str(init + text[init..].find('{').unwrap() + 1, restriction);
         let path = file(&folder, name, text);
         assert_eq!(verdicts(&[&path, "--property", property, "--size", size]), ["violated"], "{name}");
-    }
-}
-
-/// The files that take seconds, which only the nightly run checks.
-const SLOW: [&str; 5] = ["chandra_toueg", "hierarchical_snoop", "hirr", "flash.cub", "flash_abstr"];
-
-#[test]
-fn the_examples_are_decided_for_all_sizes_without_options() {
-    let is_checked = |path: &str| scale::is_long() || !SLOW.iter().any(|name| path.contains(name));
-    for (path, expected) in
-        examples().into_iter().filter(|(path, verdict)| verdict != "open" && is_checked(path))
-    {
-        let verdicts = verdicts(&[&path]);
-        let is_safe = verdicts.iter().all(|verdict| verdict == "proved");
-        assert!(
-            if expected == "proved" { is_safe } else { verdicts.contains(&expected) },
-            "{path}: {verdicts:?}"
-        );
     }
 }
 
@@ -212,5 +200,29 @@ fn initial_states_with_a_value_that_is_no_process_are_kept_or_declined() {
     for init in ["Next[z] <> z && H <> K", "Next[z] = H && H = K"] {
         let printed = run(&["emit", &model(init), "--as", "rws"]);
         assert!(printed.output.contains("var H: Proc = any;"), "{init}: {}", printed.errors);
+    }
+}
+
+/// In the cases with a restriction, a further value of type `proc` would enable `t`.
+#[test]
+fn a_proof_states_its_restriction_on_values_that_are_no_process() {
+    let folder = folder("cubicle-restriction");
+    for (init, guard, count) in [
+        ("X <> z && Y <> X", "forall_other j. j <> Y", Some("at most one")),
+        ("X <> z", "Y <> X && away(Y)", Some("at most one")),
+        ("Y <> X", "not (exists j. j = Y)", Some("no")),
+        ("X = z", "Y <> X", Some("no")),
+        ("X <> z && Y <> X", "Y = X", None),
+    ] {
+        let text = format!(
+            "var X : proc  var Y : proc  var F : bool  predicate away (p) {{ forall j. j <> p }}
+             init (z) {{ F = False && {init} }}  unsafe () {{ F = True }}
+             transition t () requires {{ {guard} }} {{ F := True }}"
+        );
+        let result = listed(&[&file(&folder, "restricted.cub", text), "--size", "1..2"], "results").remove(0);
+        assert_eq!(result["verdict"], "proved", "{init}");
+
+        let expected = count.map(|count| format!("{count} `proc` value outside the instance"));
+        assert_eq!(result["scope"]["symbolic"]["assumptions"][0].as_str(), expected.as_deref(), "{init}");
     }
 }

@@ -111,14 +111,17 @@ fn slow_results_are_as_recorded() {
     compare(SLOW_RECORD);
 }
 
-/// Exempt are the models that must be rejected, and those that no `expected.toml` lists.
+/// Exempt are the models that must be rejected, and those whose `expected.toml` lists only some results.
 #[test]
 fn every_model_is_recorded() {
     let records = [RECORD, SLOW_RECORD].map(|path| corpus::read(path).text).concat();
     let recorded: BTreeSet<(&str, &str)> =
         calls(&records).map(|call| arguments(call).next_tuple().unwrap()).collect();
     let folders = [corpus::folders("examples"), corpus::folders("tests/cases")].concat();
-    for entry in folders.iter().flat_map(|folder| corpus::entries(folder)).filter(|it| !it.is_rejected()) {
+    for entry in folders.iter().flat_map(|folder| corpus::entries(folder)) {
+        if entry.is_rejected() || entry.case.configuration.is_partial {
+            continue;
+        }
         for subcommand in ["explore", "check"] {
             let model = entry.source.name.as_str();
             assert!(

@@ -170,3 +170,13 @@ fn abc_agrees_on_circuits() {
         assert_eq!(usize::try_from(code).ok(), expected, "{model:?}: {output}");
     }
 }
+
+/// Up to its 12 permutations, the instance fits into the first turn.
+#[test]
+#[ignore = "it explores over 100,000 large states"]
+fn slow_paxos_commit_is_decided_by_explicit_search_with_symmetry() {
+    let model = "tests/cases/rewriting/searches/paxos-commit.rws";
+    let result = &json(&[model, "-p", "consistent", "--size", "RM=2,Acc=3"])["results"][0];
+    assert_eq!(result["verdict"], "proved");
+    assert!(result.to_string().contains("symmetr"), "{result}");
+}

@@ -6,6 +6,7 @@ use std::fmt::Display;
 
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::live::{Fairness, Strength};
+use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
@@ -123,12 +124,6 @@ impl Subject<'_> {
         budget: &Budget,
     ) -> Result<(), Rejection> {
         let protocol = self.protocol;
-        let system = &protocol.architecture;
-        let net_error = || {
-            let formula = violation.formula().ok_or_else(|| wrong_kind(name))?;
-            Ok::<_, Rejection>(NamedError { name: name.to_owned(), formula })
-        };
-
         match proof {
             AnyProof::Types => match violation {
                 Violation::Fault if protocol.can_fault() => {
@@ -138,22 +133,30 @@ impl Subject<'_> {
                 Violation::Condition(_) => Err(wrong_kind(name)),
             },
 
-            AnyProof::Sets(sets) if self.is_plain => check::check(system, &net_error()?, sets, budget),
-            AnyProof::Sets(sets) => {
-                let product = Product::new(protocol, &[(name, violation.goal())], Variables::Cone, budget);
-                let product = product.map_err(no_product)?.system;
-                check::check(&product, &product.errors.as_slice()[0], sets, budget)
+            _ if self.is_plain => {
+                let formula = violation.formula().ok_or_else(|| wrong_kind(name))?;
+                check_system(
+                    &protocol.architecture,
+                    &NamedError { name: name.to_owned(), formula },
+                    proof,
+                    budget,
+                )
             }
 
-            AnyProof::Clauses(clauses) if self.is_plain => {
-                clauses::check_system(system, &net_error()?, clauses, budget)
+            AnyProof::Product { is_coarse, proof } => {
+                let variables = if *is_coarse { Variables::Control } else { Variables::Cone };
+                let product = Product::new(protocol, &[(name, violation.goal())], variables, budget);
+                let product = product.map_err(no_product)?.system;
+                check_system(&product, &product.errors.as_slice()[0], proof, budget)
             }
+
             AnyProof::Clauses(clauses) => {
                 let mut translation = Translation::new(protocol, budget).map_err(no_theory)?;
                 let goal = translation.goal(violation.goal()).map_err(no_theory)?;
                 clauses::check(&translation.theory, name, &goal, clauses, budget)
             }
 
+            AnyProof::Sets(_) => Err(inapplicable("it is about a model without variables")),
             AnyProof::Liveness(_) | AnyProof::Ranking(_) => Err(wrong_kind(name)),
         }
     }
@@ -188,8 +191,25 @@ impl Subject<'_> {
                 };
                 live::check_claim(&claim, limits, budget)
             }
-            AnyProof::Types | AnyProof::Sets(_) | AnyProof::Clauses(_) => Err(wrong_kind(name)),
+            AnyProof::Types | AnyProof::Sets(_) | AnyProof::Clauses(_) | AnyProof::Product { .. } => {
+                Err(wrong_kind(name))
+            }
         }
+    }
+}
+
+/// Checks the proof that a system without variables does not reach `error`.
+fn check_system(
+    system: &System,
+    error: &NamedError,
+    proof: &AnyProof,
+    budget: &Budget,
+) -> Result<(), Rejection> {
+    match proof {
+        AnyProof::Sets(sets) => check::check(system, error, sets, budget),
+        AnyProof::Clauses(clauses) => clauses::check_system(system, error, clauses, budget),
+        AnyProof::Product { .. } => Err(inapplicable("it is about a model with variables")),
+        AnyProof::Types | AnyProof::Liveness(_) | AnyProof::Ranking(_) => Err(wrong_kind(&error.name)),
     }
 }
 

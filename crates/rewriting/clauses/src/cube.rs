@@ -6,7 +6,7 @@
 use itertools::Itertools;
 use paramcheck_rewriting_logic::cube as logic;
 use paramcheck_rewriting_logic::formula::{Atom, FALSE, Mask, NONE, TRUE, Values};
-use paramcheck_rewriting_logic::theory::{FieldId, Meaning, SortId, Theory};
+use paramcheck_rewriting_logic::theory::{FieldId, MAX_ARITY, Meaning, SortId, Theory};
 use paramcheck_text::index::Idx;
 use smallvec::SmallVec;
 
@@ -31,10 +31,13 @@ pub(crate) const OTHER: Mask = 1 << 63;
 
 /// A field at some elements. From the highest bits down: the field, two flags, and one nibble per argument.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(crate) struct Place(u32);
+pub(crate) struct Place(u64);
 
-const IS_REFERENCE: u32 = 1 << 17;
-const IS_ORDER: u32 = 1 << 16;
+const FIELD_SHIFT: u32 = 34;
+const IS_REFERENCE: u64 = 1 << 33;
+const IS_ORDER: u64 = 1 << 32;
+const ARGUMENTS: u64 = 0xffff_ffff;
+const _: () = assert!(4 * MAX_ARITY as u32 <= ARGUMENTS.count_ones() && logic::MAX_ELEMENTS < 16);
 
 /// The claim that the value of a place is in a mask.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -102,21 +105,30 @@ impl Place {
         let own = &theory.fields[field];
         let flags = if own.range.sort().is_some() { IS_REFERENCE } else { 0 }
             | if own.is_order() { IS_ORDER } else { 0 };
-        Place((field.index() as u32) << 18 | flags).at(arguments)
+        Place((field.index() as u64) << FIELD_SHIFT | flags).at(arguments)
     }
 
     fn at(self, arguments: impl IntoIterator<Item = Element>) -> Place {
-        let nibbles =
-            arguments.into_iter().zip([12, 8, 4, 0]).map(|(element, shift)| u32::from(element + 1) << shift);
-        Place(self.0 & !0xffff | nibbles.sum::<u32>())
+        let mut packed = self.0 & !ARGUMENTS;
+        let mut shift = ARGUMENTS.count_ones();
+        for element in arguments {
+            shift -= 4;
+            packed |= u64::from(element + 1) << shift;
+        }
+        Place(packed)
     }
 
     pub(crate) fn field(self) -> FieldId {
-        FieldId::new((self.0 >> 18) as usize)
+        FieldId::new((self.0 >> FIELD_SHIFT) as usize)
     }
 
     pub(crate) fn arguments(self) -> impl Iterator<Item = Element> + Clone {
-        [12, 8, 4, 0].into_iter().map_while(move |shift| ((self.0 >> shift & 15) as Element).checked_sub(1))
+        let mut rest = self.0 as u32;
+        std::iter::from_fn(move || {
+            let nibble = (rest >> 28) as Element;
+            rest <<= 4;
+            nibble.checked_sub(1)
+        })
     }
 
     pub(crate) fn is_reference(self) -> bool {
@@ -151,13 +163,13 @@ impl Literal {
 
     /// Puts the arguments of an order in ascending order, which negates it.
     fn ascending(self) -> Literal {
-        let first = self.place.0 >> 12 & 15;
-        let second = self.place.0 >> 8 & 15;
+        let first = self.place.0 >> 28 & 15;
+        let second = self.place.0 >> 24 & 15;
         if !self.place.is_order() || first < second {
             return self;
         }
         let mask = (self.mask & FALSE) << 1 | (self.mask & TRUE) >> 1;
-        Literal { place: Place(self.place.0 & !0xffff | second << 12 | first << 8), mask }
+        Literal { place: Place(self.place.0 & !ARGUMENTS | second << 28 | first << 24), mask }
     }
 
     pub(crate) fn negated(self) -> Literal {

@@ -1,29 +1,84 @@
 //! Counts the work of the search, so that its limits are the same on every machine.
+//!
+//! There are two kinds of limits. At the end of an *allowance*, an operation fails with [`Stop::Work`], and its work
+//! is lost. At a *pause*, nothing is lost: the methods ask for it between two obligations, and go on later. The work
+//! limit of the caller's budget only causes a pause, so the results do not depend on how the caller divides the work.
 
 use std::cell::Cell;
 
 use paramcheck_text::limits::{Budget, Stop};
 
-/// The number of units between two checks of the budget.
-const UNITS_PER_CHECK: u64 = 1 << 14;
+/// The number of units that count as one check of a budget.
+pub(crate) const UNITS_PER_CHECK: u64 = 1 << 14;
 
 /// A counter of work. One unit is about the test of one literal.
 pub(crate) struct Effort {
+    /// The budget of the current turn, without its work limit.
     pub(crate) budget: Budget,
+    /// The same with its work limit.
+    turn: Budget,
     spent: Cell<u64>,
-    /// The values of `spent` at the last check of the budget, and at which the current attempt ends.
+    /// The part of `spent` that turns have paid for.
+    paid: Cell<u64>,
+    /// The values of `spent` at the last check of the budget, at the end of the allowance, and at the next pause.
     checked: Cell<u64>,
     limit: Cell<u64>,
+    pause: u64,
 }
 
 impl Effort {
     pub(crate) fn new(budget: &Budget) -> Effort {
         Effort {
-            budget: budget.clone(),
+            budget: budget.with_work(u64::MAX),
+            turn: budget.clone(),
             spent: Cell::new(0),
+            paid: Cell::new(0),
             checked: Cell::new(0),
             limit: Cell::new(u64::MAX),
+            pause: 0,
         }
+    }
+
+    /// Goes on with another budget, which also pays for the work by which the last one was exceeded.
+    pub(crate) fn begin_turn(&mut self, budget: &Budget) {
+        self.budget = budget.with_work(u64::MAX);
+        self.turn = budget.clone();
+    }
+
+    /// Charges the work so far to the budget of the turn.
+    ///
+    /// # Errors
+    /// The turn is over.
+    pub(crate) fn pay(&self) -> Result<(), Stop> {
+        while self.paid.get() <= self.spent.get() {
+            self.turn.check()?;
+            self.paid.set(self.paid.get() + UNITS_PER_CHECK);
+        }
+        Ok(())
+    }
+
+    /// Schedules a pause after this much more work.
+    pub(crate) fn pause_after(&mut self, units: u64) {
+        self.pause = self.spent.get().saturating_add(units);
+    }
+
+    /// Whether the scheduled pause has been reached.
+    pub(crate) fn is_pause_due(&self) -> bool {
+        self.spent.get() >= self.pause
+    }
+
+    /// Whether a method must return to its caller, because a pause is due or the turn is over.
+    pub(crate) fn must_pause(&self) -> bool {
+        self.is_pause_due() || self.pay().is_err()
+    }
+
+    /// Runs code of another crate, and counts each of its budget checks as this many units.
+    pub(crate) fn metered<T>(&self, units: u64, task: impl FnOnce(&Budget) -> T) -> T {
+        let budget = self.budget.with_work(u64::MAX);
+        let result = task(&budget);
+        let checks = u64::MAX - budget.work.left();
+        self.spent.set(self.spent.get() + units * checks);
+        result
     }
 
     /// Allows this much more work.
@@ -68,6 +123,7 @@ impl Effort {
         self.count(units);
         if self.spent.get() - self.checked.get() >= UNITS_PER_CHECK {
             self.checked.set(self.spent.get());
+            crate::SPENT.set(self.spent.get()); // TEMP
             self.budget.check()?;
         }
         if self.spent.get() > self.limit.get() { Err(Stop::Work) } else { Ok(()) }

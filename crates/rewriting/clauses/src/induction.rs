@@ -8,28 +8,30 @@
 //! This file does the bookkeeping. `written` works on the obligations without guesses, and `infer` with them.
 //! `counterexample` explains a failure.
 
+mod atoms;
 mod counterexample;
-mod counts;
 mod finite;
 mod infer;
 mod instances;
+mod least;
 mod topology;
 mod views;
 mod written;
 
-pub use counterexample::{Counterexample, Diagnosis};
+pub use counterexample::{Counterexample, Diagnosis, Impasse, Moment};
 use finite::Finite;
-pub(crate) use infer::infer;
+pub(crate) use infer::Inferrer;
 use itertools::Itertools;
 use paramcheck_rewriting_logic::formula::Formula;
 use paramcheck_rewriting_logic::obligation::Obligation;
 use paramcheck_rewriting_logic::proof::{Induction, Inference, Lemma, Proof, Provenance, Refutation};
-use paramcheck_rewriting_logic::theory::{FieldId, Meaning, StepId};
+use paramcheck_rewriting_logic::theory::{FieldId, Meaning, StepId, Theory};
 use paramcheck_rewriting_logic::threshold::Time;
 use paramcheck_text::graph::reachable;
 use paramcheck_text::limits::Stop;
 use rustc_hash::FxHashSet;
-pub(crate) use written::as_written;
+pub(crate) use topology::shape_relations;
+pub(crate) use written::Written;
 
 use crate::cover::ClauseId;
 use crate::cube::{Cube, Pattern};
@@ -42,6 +44,8 @@ use crate::search::{Ending, Search};
 const ENCODING_WORK: u64 = 5_000_000;
 /// The generation of the elements that most refutations stay within.
 const GENERATION: usize = 2;
+/// The least price of a law. All other premises are cheaper.
+const LAW_PRICE: usize = 5;
 
 /// The result of each property so far.
 type Endings = [Option<Ending>];
@@ -105,12 +109,13 @@ struct Claims {
     /// The initial condition, and the part of it that no step changes.
     start: Formula,
     axiom: Formula,
-    laws: Vec<Formula>,
+    /// The laws, and the common instances of the least-element law.
+    laws: Vec<Premise>,
     arithmetic: Arithmetic,
 }
 
 /// An obligation without a refutation.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 struct Task {
     claim: usize,
     duty: usize,
@@ -127,6 +132,27 @@ impl Search<'_> {
     fn setting(&self, instance: usize) -> Setting<'_> {
         Setting { theory: &self.theory, instance: &self.samples.instances[instance], effort: &self.effort }
     }
+}
+
+/// Returns the premises that hold in every state. Those that name more components cost more.
+fn laws(theory: &Theory) -> Vec<Premise> {
+    let mut premises = Vec::new();
+    for (position, formula) in theory.laws().into_iter().enumerate() {
+        let named = formula.subformulas().filter(|part| matches!(part, Formula::Exists(..))).count();
+        premises.push(Premise {
+            inference: Inference::Law(position),
+            formula,
+            price: LAW_PRICE + named.saturating_sub(1),
+        });
+    }
+    for least in least::common(theory) {
+        premises.push(Premise {
+            formula: least.law(theory),
+            inference: Inference::Least(least.into()),
+            price: LAW_PRICE,
+        });
+    }
+    premises
 }
 
 fn lemmas_of(refutation: &Refutation) -> impl Iterator<Item = usize> {
@@ -160,7 +186,7 @@ impl Claims {
             clauses: Vec::new(),
             start: theory.start(),
             axiom: theory.axiom(),
-            laws: theory.laws(),
+            laws: laws(theory),
             arithmetic: Arithmetic::default(),
         };
         claims.import_clauses(search);
@@ -292,16 +318,16 @@ impl Claims {
         }
         let formulas = premises.iter().map(|premise| &premise.formula).chain([obligation]);
         let fields: FxHashSet<_> = formulas.flat_map(Formula::atoms).map(|atom| atom.field).collect();
-        let has_counts = search.theory.fields.iter().any(|field| field.is_threshold());
-        for (position, law) in self.laws.iter().enumerate() {
+        let has_counts = search.has_counts();
+        for law in &self.laws {
             let is_relevant = |field| {
                 fields.contains(&field)
                     || search.relations.contains(&field)
                     || closure_order(search) == Some(field)
                     || has_counts && field != search.theory.left
             };
-            if law.atoms().all(|atom| is_relevant(atom.field)) {
-                premises.push(premise(Inference::Law(position), law, 5));
+            if law.formula.atoms().all(|atom| is_relevant(atom.field)) {
+                premises.push(law.clone());
             }
         }
         premises.sort_by_key(|premise| premise.price);

@@ -8,17 +8,19 @@
 //! Properties that are inductive as written, that alternate quantifiers or that depend on counts are proved by
 //! [`induction`], which uses a SAT solver on the same samples.
 //!
-//! [`prove`] takes the first-order theory of a protocol, and returns proofs and runs. Nothing here is trusted: the
+//! A [`Prover`] takes the first-order theory of a protocol, and returns proofs and runs. Nothing here is trusted: the
 //! crate `certificate` checks the proofs, and the reference semantics replays the runs. `docs/internals/clauses.md`
 //! describes the method.
 //!
 //! Each module uses only those before it: `effort`, `cube`, `preimage`, `cover`, `samples`, `witnesses`, `search`,
-//! `sat`, `refute`, [`induction`], `strategy`. [`print`](mod@print) and [`smt`] present the results.
+//! `defined`, `journal`, `sat`, `refute`, [`induction`], `strategy`. [`print`](mod@print) and [`smt`] present the results.
 
 mod cover;
 mod cube;
+mod defined;
 mod effort;
 pub mod induction;
+mod journal;
 mod preimage;
 pub mod print;
 mod refute;
@@ -27,22 +29,20 @@ mod sat;
 mod search;
 pub mod smt;
 mod strategy;
+#[cfg(test)]
+mod tests;
 mod witnesses;
 
-use effort::Effort;
+pub use journal::{ATTEMPTS, Progress, Record};
 use paramcheck_explicit::system::{Action, Packed};
 use paramcheck_rewriting_logic::cube::Cube;
 use paramcheck_rewriting_logic::proof::Proof;
 use paramcheck_rewriting_logic::theory::{Goal, StepId, Theory};
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::goal;
-use paramcheck_rewriting_protocol::instance::signature;
 use paramcheck_rewriting_protocol::model::ActionId;
-use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_text::limits::{Budget, Stop};
-use samples::Samples;
-use search::{Ending, Search};
-use strategy::Strategy;
+pub use strategy::Prover;
 
 /// A safety property.
 #[derive(Clone, Debug)]
@@ -74,10 +74,8 @@ pub enum Depth {
     Quick,
     /// These, and proofs by induction. It suits conjectures, which may be false or needlessly hard.
     Broad,
-    /// All attempts of the backward search.
+    /// All attempts, with ever higher limits.
     Full,
-    /// These, and proofs by induction. A property that stays open gets a counterexample to induction.
-    Thorough,
 }
 
 /// Decides claims about the initial states of all instances.
@@ -86,7 +84,7 @@ pub trait DirectEngine {
     ///
     /// # Errors
     /// The budget is exhausted.
-    fn decide(&mut self, theory: &Theory, cube: &Cube) -> Result<Start, Stop>;
+    fn decide(&mut self, theory: &Theory, cube: &Cube, budget: &Budget) -> Result<Start, Stop>;
 }
 
 /// The result of [`DirectEngine::decide`].
@@ -131,7 +129,7 @@ pub enum Outcome {
     Unknown(Obstacle, Option<induction::Diagnosis>),
 }
 
-/// The results of [`prove`].
+/// The results of a [`Prover`].
 #[derive(Clone, Debug)]
 pub struct Outcomes {
     /// The theory, with the witness variables that the results refer to.
@@ -144,41 +142,58 @@ pub struct Outcomes {
     pub size: usize,
     /// The number of reachable samples.
     pub samples: usize,
+    /// The attempts, in the order in which they began.
+    pub attempts: Vec<Record>,
 }
 
-/// Tries to prove `properties` for all instances. Each serves as a lemma for the others. If the budget runs out, the
-/// results so far are returned.
-pub fn prove(
-    translation: &Translation<'_>,
-    properties: &[Property<'_>],
-    direct_engine: &mut dyn DirectEngine,
-    depth: Depth,
-    budget: &Budget,
-) -> Outcomes {
-    let conditions = properties
-        .iter()
-        .filter_map(|it| if let goal::Goal::Condition(error) = it.source { Some(error) } else { None });
-    let samples = Samples::new(translation, signature(translation.protocol, conditions));
-    let mut strategy =
-        Strategy::new(Search::new(samples, properties, direct_engine, Effort::new(budget)), depth);
-    // The caller learns from the budget that it is exhausted.
-    let _ = strategy.run();
-    let Strategy { search, endings, diagnoses, .. } = strategy;
-    let samples = &search.samples;
-    let outcome = |(ending, diagnosis)| match ending {
-        Some(Ending::Proved(proof)) => Outcome::Proved(proof),
-        Some(Ending::Violated(hit)) => {
-            let instance = &samples.instances[hit.instance];
-            Outcome::Violated { tree: instance.net.tree().clone(), run: instance.run(hit.sample) }
+/// The settings of a [`Prover`].
+#[derive(Clone, Debug)]
+pub struct Options {
+    /// The attempts to make. The default is all of them.
+    pub depth: Depth,
+    /// The seed of the random walks.
+    pub seed: u64,
+    /// The [`ATTEMPTS`] to leave out, in order to measure what they contribute. Other names are ignored.
+    pub skipped: Vec<String>,
+}
+
+impl Default for Options {
+    fn default() -> Self {
+        Options { depth: Depth::Full, seed: 0, skipped: Vec::new() }
+    }
+}
+
+/// Returns the name of the method that has found a proof.
+pub fn method(proof: &Proof) -> &'static str {
+    if proof.induction.is_some() { "induction" } else { "backward search" }
+}
+
+// TEMP
+pub(crate) fn knob(name: &str, usual: u64) -> u64 {
+    std::env::var(format!("K_{name}")).ok().and_then(|it| it.parse().ok()).unwrap_or(usual)
+}
+macro_rules! trace {
+    ($level:expr, $($all:tt)*) => { if $crate::knob("T", 0) >= $level { eprintln!("{} {}", std::fs::read_to_string("/proc/self/stat").unwrap().split(' ').nth(13).unwrap(), format!($($all)*)) } };
+}
+pub(crate) use trace;
+
+thread_local! { pub(crate) static SPENT: std::cell::Cell<u64> = const { std::cell::Cell::new(0) }; }
+pub(crate) struct Timer(&'static str, u64, u64);
+fn cpu() -> u64 {
+    if knob("T", 0) < 2 {
+        return 0;
+    }
+    std::fs::read_to_string("/proc/self/stat").unwrap().split(' ').nth(13).unwrap().parse().unwrap()
+}
+impl Timer {
+    pub(crate) fn new(name: &'static str, _: &effort::Effort) -> Timer {
+        Timer(name, SPENT.get(), cpu())
+    }
+}
+impl Drop for Timer {
+    fn drop(&mut self) {
+        if knob("T", 0) >= 2 {
+            eprintln!("T {} {} {}", self.0, SPENT.get().saturating_sub(self.1), cpu() - self.2);
         }
-        Some(Ending::Failed(obstacle)) => Outcome::Unknown(obstacle, diagnosis),
-        None => Outcome::Unknown(Obstacle::Effort, diagnosis),
-    };
-    Outcomes {
-        outcomes: endings.into_iter().zip(diagnoses).map(outcome).collect(),
-        enabled: samples.instances.iter().flat_map(|instance| instance.enabled_actions()).collect(),
-        size: samples.size,
-        samples: samples.instances.iter().map(|instance| instance.count()).sum(),
-        theory: search.theory,
     }
 }

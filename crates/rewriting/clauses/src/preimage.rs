@@ -223,6 +223,7 @@ impl Expander<'_> {
         open.reverse();
         while let Some(mut region) = open.pop() {
             let Region { cube, universals, eligible } = &mut region;
+            self.effort.count(2 * universals.len());
             let next = universals.iter_mut().find_map(|universal| {
                 let Formula::Forall(name, sort, body) = &universal.formula else {
                     unreachable!("it is universal")

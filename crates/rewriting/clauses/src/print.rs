@@ -4,6 +4,7 @@
 
 mod comparisons;
 mod counts;
+mod state;
 
 use std::ops::RangeFrom;
 
@@ -145,16 +146,21 @@ impl Printer<'_> {
     fn is_expressible(&self, cube: &Cube) -> bool {
         cube.literals.iter().all(|(atom, _)| match &self.theory.fields[atom.field].meaning {
             Meaning::Witness(cubes) => cubes.iter().all(|cube| self.is_expressible(cube)),
-            Meaning::Threshold(_) => {
-                atom.arguments.iter().map(|name| position(*name)).all(|anchor| {
+            Meaning::Threshold(threshold) => {
+                let mut anchors = atom.arguments.iter().map(|name| position(*name));
+                let mut inner = threshold.counts.iter().flat_map(|count| count.condition.atoms());
+                anchors.all(|anchor| {
                     self.theory.is_component(cube.sorts[anchor]) || holder(cube, anchor).is_some()
-                })
+                }) && inner.all(|atom| self.has_name(atom.field))
             }
-            Meaning::Bound(_) | Meaning::CreatedBy(_) => {
-                self.translation.relations.values().contains(&atom.field)
-            }
-            _ => true,
+            _ => self.has_name(atom.field),
         })
+    }
+
+    /// Whether the model has a name for a field that is not derived.
+    fn has_name(&self, field: FieldId) -> bool {
+        !matches!(self.theory.fields[field].meaning, Meaning::Bound(_) | Meaning::CreatedBy(_))
+            || self.translation.relations.values().contains(&field)
     }
 
     /// Returns the names of the elements. The first ones have `given` names, and `used` components have a name already.

@@ -4,26 +4,30 @@
 //! refuter adds the instances that the structure violates. If there are none, it names one more element: the witness of
 //! an existential quantifier, or the component of a split (`pigeonhole`). A limit on the *generation* of these elements
 //! makes the search end. The unsatisfiable core becomes the refutation.
+//!
+//! That is fast for short proofs. For long ones, `directed` names only the elements that the obligation forces to exist.
 
+mod directed;
 mod ground;
 mod pigeonhole;
 mod structure;
 
 use std::ops::Range;
 
+pub(crate) use directed::Directed;
 use ground::{Declaration, Ground};
 use itertools::Itertools;
 use paramcheck_rewriting_logic::formula::Formula;
 use paramcheck_rewriting_logic::obligation::{Obligation, constant};
 use paramcheck_rewriting_logic::proof::{Inference, Refutation};
 use paramcheck_rewriting_logic::theory::Theory;
-use paramcheck_rewriting_logic::threshold::{Bound, Pigeonhole, Subject, Weight};
+use paramcheck_rewriting_logic::threshold::{Bound, MAX_BOUNDS, Pigeonhole, Subject, Weight};
 use paramcheck_text::graph::reachable;
 use paramcheck_text::limits::Stop;
 pub(crate) use pigeonhole::Arithmetic;
 use rustc_hash::{FxHashMap, FxHashSet};
-pub(crate) use structure::Structure;
 use structure::{Constant, Key, Value};
+pub(crate) use structure::{Sketch, Structure};
 
 use crate::effort::Effort;
 use crate::preimage::Scope;
@@ -37,6 +41,7 @@ const MAX_CONFLICTS: usize = 20_000;
 const LAW_DELAY: usize = 2;
 
 /// A formula that a refutation may assume.
+#[derive(Clone)]
 pub(crate) struct Premise {
     /// The inference that assumes it.
     pub(crate) inference: Inference,
@@ -103,6 +108,7 @@ impl<'a> Refuter<'a> {
             sort,
             is_present,
             generation: 0,
+            is_confined: false,
         }));
         if ground.constants.len() > MAX_CONSTANTS {
             return Err(Stop::Work);
@@ -117,6 +123,7 @@ impl<'a> Refuter<'a> {
             ground,
             facts: Vec::new(),
             quantifiers: Vec::new(),
+
             splits: FxHashSet::default(),
             weights: FxHashMap::default(),
         };
@@ -161,14 +168,25 @@ impl<'a> Refuter<'a> {
         youngest + LAW_DELAY <= max_generation
     }
 
-    /// Makes the cheapest inferences that exclude `structure`. Returns whether there are any.
-    fn refine(&mut self, structure: &Structure<'_>, max_generation: usize) -> Result<bool, Stop> {
-        let before = self.facts.len();
+    /// Assumes a further premise, as if it were a part of the obligation.
+    pub(crate) fn assume_at_once(&mut self, premise: &Premise) {
+        let age = Age { generation: 0, delay: 1 };
+        self.add_fact(premise.inference.clone(), &[], &premise.formula, &Scope::default(), age);
+    }
+
+    /// Returns the quantifiers that the last model claims to hold.
+    fn active(&self) -> Vec<usize> {
         let is_active = |quantifier: &Quantifier| {
             self.ground.sat.holds(quantifier.holds)
                 && quantifier.scope.elements().all(|constant| self.ground.is_present(constant))
         };
-        let mut active = self.quantifiers.iter().positions(is_active).collect_vec();
+        self.quantifiers.iter().positions(is_active).collect()
+    }
+
+    /// Makes the cheapest inferences that exclude `structure`. Returns whether there are any.
+    fn refine(&mut self, structure: &Structure<'_>, max_generation: usize) -> Result<bool, Stop> {
+        let before = self.facts.len();
+        let mut active = self.active();
         active.iter().for_each(|number| self.instantiate(structure, *number));
         if self.facts.len() > before {
             return Ok(true);
@@ -187,7 +205,7 @@ impl<'a> Refuter<'a> {
                     return Ok(true);
                 }
                 bounds = self.needed_bounds(structure);
-            } else if let Some(split) = self.violated_split(structure, &bounds, generation)? {
+            } else if let Some(split) = self.violated_split(structure, &bounds, generation, 1..=MAX_BOUNDS)? {
                 self.add_split(split, generation);
                 return Ok(true);
             } else if generation == LAW_DELAY && self.assume(structure, LAW_DELAY) {
@@ -201,10 +219,11 @@ impl<'a> Refuter<'a> {
     fn assume(&mut self, structure: &Structure<'_>, delay: usize) -> bool {
         let mut paid = None;
         for (position, premise) in self.premises.iter().enumerate() {
-            let is_due = matches!(premise.inference, Inference::Law(_)) == (delay == LAW_DELAY)
+            let is_due = matches!(premise.inference, Inference::Law(_) | Inference::Least(_))
+                == (delay == LAW_DELAY)
                 && !self.is_assumed[position]
                 && paid.is_none_or(|price| price == premise.price);
-            let is_extreme = self.names_an_extreme(&premise.inference, &premise.formula);
+            let is_extreme = self.names_an_extreme(&premise.inference);
             if is_due && (is_extreme || !structure.holds(&premise.formula, &mut Scope::default())) {
                 self.is_assumed[position] = true;
                 paid = Some(premise.price);
@@ -223,24 +242,30 @@ impl<'a> Refuter<'a> {
         let formula = self.quantifiers[number].formula.clone();
         let (Formula::Forall(name, _, body) | Formula::Target(name, _, body)) = &formula else { return };
         for &element in structure.range(&formula, &self.quantifiers[number].scope) {
-            let Quantifier { holds, scope, age, instances, .. } = &mut self.quantifiers[number];
-            if instances.contains(&element)
-                || scope.within(*name, element, |scope| structure.holds(body, scope))
+            let Quantifier { scope, instances, .. } = &mut self.quantifiers[number];
+            if !instances.contains(&element)
+                && !scope.within(*name, element, |scope| structure.holds(body, scope))
             {
-                continue;
+                self.add_instance(number, element).for_each(|inner| self.instantiate(structure, inner));
             }
-            instances.push(element);
-            let scope = scope.with(*name, element);
-            let delay = if matches!(formula, Formula::Forall(..)) { age.delay } else { 0 };
-            let age = Age {
-                generation: age.generation.max(self.ground.constant(element).generation + delay),
-                ..*age
-            };
-            let conditions = [*holds, self.ranges_over(number, element)];
-            let inference = Inference::Instance { quantifier: number, constant: element.into() };
-            let new = self.add_fact(inference, &conditions, body, &scope, age);
-            new.for_each(|inner| self.instantiate(structure, inner));
         }
+    }
+
+    /// Applies a universal quantifier or a target to a constant. Returns the numbers of the quantifiers in its body.
+    fn add_instance(&mut self, number: usize, element: Constant) -> Range<usize> {
+        let Quantifier { holds, formula, scope, age, instances, .. } = &mut self.quantifiers[number];
+        let (Formula::Forall(name, _, body) | Formula::Target(name, _, body)) = formula.clone() else {
+            unreachable!("only these have instances")
+        };
+        instances.push(element);
+
+        let scope = scope.with(name, element);
+        let delay = if matches!(formula, Formula::Forall(..)) { age.delay } else { 0 };
+        let age =
+            Age { generation: age.generation.max(self.ground.constant(element).generation + delay), ..*age };
+        let conditions = [*holds, self.ranges_over(number, element)];
+        let inference = Inference::Instance { quantifier: number, constant: element.into() };
+        self.add_fact(inference, &conditions, &body, &scope, age)
     }
 
     /// Returns the claim that a quantifier ranges over a constant.
@@ -253,15 +278,12 @@ impl<'a> Refuter<'a> {
         }
     }
 
-    /// Whether a formula from `source` says that some components have a first or a last one. Every finite
+    /// Whether `source` says that the components that pass some test have a least one. Every finite
     /// structure satisfies such a law, but only a constant for that component keeps a chain of witnesses from growing.
-    fn names_an_extreme(&self, source: &Inference, formula: &Formula) -> bool {
-        let has_atom =
-            |is_order| formula.atoms().any(|atom| self.theory().fields[atom.field].is_order() == is_order);
-        matches!(source, Inference::Law(_))
-            && self.obligation.step.is_none()
-            && has_atom(true)
-            && has_atom(false)
+    fn names_an_extreme(&self, source: &Inference) -> bool {
+        let Inference::Least(least) = source else { return false };
+        let mut atoms = least.set.atoms().chain(least.order.atoms());
+        self.obligation.step.is_none() && atoms.any(|atom| !self.theory().fields[atom.field].is_order())
     }
 
     fn lacks_witness(&self, structure: &Structure<'_>, number: usize) -> bool {
@@ -271,7 +293,7 @@ impl<'a> Refuter<'a> {
             Formula::Target(_, atom, _) => structure.value(atom, scope) == Value::Unnamed,
             Formula::Exists(..) => {
                 !structure.holds(formula, &mut scope.clone())
-                    || fact.is_some_and(|fact| self.names_an_extreme(&self.facts[fact].inference, formula))
+                    || fact.is_some_and(|fact| self.names_an_extreme(&self.facts[fact].inference))
             }
             _ => false,
         }
@@ -293,7 +315,12 @@ impl<'a> Refuter<'a> {
         };
         let scope = quantifier.scope.with(name, witness);
         let is_present = self.ground.sat.fresh(false);
-        self.ground.constants.push(Declaration { sort, is_present, generation: age.generation });
+        self.ground.constants.push(Declaration {
+            sort,
+            is_present,
+            generation: age.generation,
+            is_confined: false,
+        });
         let fact = self.facts.len();
         self.origins.push(Some(fact));
         self.add_fact(Inference::Witness(number), &[holds], &body, &scope, age);
@@ -398,7 +425,11 @@ impl<'a> Refuter<'a> {
             Inference::Split(ref split) => {
                 split.arguments().map(|name| self.origins[usize::from(Scope::default().get(name))]).collect()
             }
-            Inference::Axiom | Inference::Law(_) | Inference::Clause(_) | Inference::Lemma(_) => Vec::new(),
+            Inference::Axiom
+            | Inference::Law(_)
+            | Inference::Clause(_)
+            | Inference::Lemma(_)
+            | Inference::Least(_) => Vec::new(),
         };
         parents.into_iter().flatten().collect()
     }

@@ -39,6 +39,7 @@ const MAX_INSTANCES: usize = 80;
 const CHUNK: usize = 128;
 
 /// The samples of all open instances.
+#[derive(Clone)]
 pub(crate) struct Samples<'a> {
     pub(crate) translation: &'a Translation<'a>,
     /// The instances, in the order in which they were opened.
@@ -63,7 +64,7 @@ pub(crate) struct Hit {
 
 impl<'a> Samples<'a> {
     /// Creates an empty collection. `signature` has the relations that the properties test.
-    pub(crate) fn new(translation: &'a Translation<'a>, mut signature: Signature) -> Self {
+    pub(crate) fn new(translation: &'a Translation<'a>, mut signature: Signature, seed: u64) -> Self {
         signature.relations.extend([Relation::Left, Relation::Above]);
         signature
             .relations
@@ -73,7 +74,7 @@ impl<'a> Samples<'a> {
         Samples {
             translation,
             instances: Vec::new(),
-            random: Random::new(1),
+            random: Random::new(seed.wrapping_add(1)),
             signature: Rc::new(signature),
             size,
             steps,
@@ -104,12 +105,17 @@ impl<'a> Samples<'a> {
         if tree.size() > MAX_ELEMENTS || self.instances.iter().any(|known| known.net.tree() == tree) {
             return Ok(false);
         }
+        let _t = crate::Timer::new("open", effort);
         let Some(mut instance) = Sampled::new(self.translation, tree, &self.signature, effort)? else {
             return Ok(false);
         };
         instance.explore(self.translation, 300 + self.steps * tree.size(), &mut self.random, effort)?;
         self.instances.push(instance);
         Ok(true)
+    }
+
+    pub(crate) fn forget_ghosts(&mut self) {
+        self.instances.iter_mut().for_each(Sampled::forget_ghosts);
     }
 
     /// Walks on in every instance, for the number of steps that `steps` computes from those that it has had.

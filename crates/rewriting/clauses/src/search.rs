@@ -12,9 +12,11 @@ use std::cmp::Reverse;
 use std::collections::{BTreeSet, BinaryHeap};
 
 use itertools::Itertools;
+use paramcheck_explicit::system::{Action, Packed};
 use paramcheck_rewriting_logic::formula::{FALSE, Formula, Name};
 use paramcheck_rewriting_logic::proof::{Cases, Proof, Split};
 use paramcheck_rewriting_logic::theory::{FieldId, SortId, StepId, Theory};
+use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_text::define_index;
 use paramcheck_text::graph::reachable;
 use paramcheck_text::index::IndexVec;
@@ -34,8 +36,11 @@ const MAX_STEPS: usize = 50_000;
 /// The maximum number of steps that each instance gets after a wrong guess.
 const MAX_EXTRA_STEPS: usize = 150;
 
-/// The work that is allowed between two attempts.
-const MIN_WORK: u64 = 100_000_000;
+/// The work for one duty. It bounds the time until the search can pause.
+const DUTY_WORK: u64 = 100_000_000;
+
+/// The work for writing the proofs of an attempt.
+const PROOF_WORK: u64 = 1_000_000_000;
 
 define_index! {
     struct DutyId;
@@ -58,12 +63,26 @@ pub(crate) struct Attempt {
 #[derive(Clone, Debug)]
 pub(crate) enum Ending {
     Proved(Proof),
-    /// A reachable sample violates the property.
-    Violated(Hit),
+    /// The property is violated. There is no run if the caller has found that out.
+    Violated(Option<Run>),
     Failed(Obstacle),
 }
 
+/// A run from an initial state.
+#[derive(Clone, Debug)]
+pub(crate) struct Run {
+    pub(crate) tree: RewritingTree,
+    /// The states, each but the first with the command that leads to it.
+    pub(crate) states: Vec<(Option<Action>, Packed)>,
+}
+
 impl Ending {
+    /// Returns the result for a property that a reachable sample violates.
+    pub(crate) fn violated(samples: &Samples<'_>, hit: &Hit) -> Ending {
+        let instance = &samples.instances[hit.instance];
+        Ending::Violated(Some(Run { tree: instance.net.tree().clone(), states: instance.run(hit.sample) }))
+    }
+
     /// Whether a property with this result is undecided.
     pub(crate) fn is_open(ending: Option<&Ending>) -> bool {
         matches!(ending, None | Some(Ending::Failed(_)))
@@ -146,8 +165,8 @@ pub(crate) struct Search<'a> {
     pub(crate) samples: Samples<'a>,
     /// The relations with which an uncovered cube is completed.
     pub(crate) relations: Vec<FieldId>,
-    pub(crate) properties: &'a [Property<'a>],
-    direct_engine: &'a mut dyn DirectEngine,
+    pub(crate) properties: Vec<Property<'a>>,
+    direct_engine: Box<dyn DirectEngine + 'a>,
     clauses: IndexVec<ClauseId, Clause>,
     duties: IndexVec<DutyId, Duty>,
     /// The invariants and the axioms that covers may use.
@@ -159,8 +178,11 @@ pub(crate) struct Search<'a> {
     roots: Vec<ClauseId>,
     /// The open duties, by their numbers of components, elements and literals.
     queue: BinaryHeap<Reverse<([usize; 3], DutyId)>>,
+    /// Whether the queue must be rebuilt.
+    is_stale: bool,
+    /// The current attempt, with the work that it has left.
     attempt: Attempt,
-    guesses: usize,
+    pub(crate) guesses: usize,
     /// The step whose guard was ignored, for each ghost of the attempt that comes from a reachable sample.
     pub(crate) forced: Vec<StepId>,
 }
@@ -168,8 +190,8 @@ pub(crate) struct Search<'a> {
 impl<'a> Search<'a> {
     pub(crate) fn new(
         samples: Samples<'a>,
-        properties: &'a [Property<'a>],
-        direct_engine: &'a mut dyn DirectEngine,
+        properties: Vec<Property<'a>>,
+        direct_engine: Box<dyn DirectEngine + 'a>,
         effort: Effort,
     ) -> Self {
         Search {
@@ -186,6 +208,7 @@ impl<'a> Search<'a> {
             splits: Vec::new(),
             roots: Vec::new(),
             queue: BinaryHeap::new(),
+            is_stale: false,
             attempt: Attempt::default(),
             guesses: 0,
             forced: Vec::new(),
@@ -194,6 +217,17 @@ impl<'a> Search<'a> {
 
     pub(crate) fn expander(&self) -> Expander<'_> {
         Expander { theory: &self.theory, effort: &self.effort }
+    }
+
+    /// Whether the model or a property has a count that needs a threshold variable.
+    pub(crate) fn has_counts(&self) -> bool {
+        self.samples.translation.theory.fields.iter().any(|field| field.is_threshold())
+    }
+
+    /// Returns the positions of the wanted properties that are undecided.
+    pub(crate) fn wanted(&self, endings: &[Option<Ending>]) -> Vec<usize> {
+        let all = self.properties.iter().zip(endings);
+        all.positions(|(property, ending)| property.is_wanted && Ending::is_open(ending.as_ref())).collect()
     }
 
     /// Returns the cubes of the proved clauses.
@@ -271,51 +305,15 @@ impl<'a> Search<'a> {
         Cover::new(&self.theory, &self.effort, cube, ordered.map(|(id, clause)| (id, &clause.pattern)))
     }
 
-    /// Searches for proofs of the properties at these positions. Keeps what earlier attempts have proved.
-    ///
-    /// # Errors
-    /// The budget is exhausted.
-    pub(crate) fn attempt(
-        &mut self,
-        positions: &[usize],
-        attempt: Attempt,
-    ) -> Result<Vec<(usize, Ending)>, Stop> {
-        self.begin(attempt);
-        self.roots =
-            positions.iter().map(|position| self.add(Role::Property(*position), Cube::default())).collect();
-        let roots = self.roots.clone();
-        let mut endings = Vec::new();
-        match self.run(&mut endings) {
-            Ok(()) => {}
-            Err(Stop::Work) => self.effort.budget.check()?,
-            Err(stop) => return Err(stop),
-        }
-        // The proofs and the preparation of the next attempt get a new allowance.
-        self.effort.allow(self.attempt.max_work.max(MIN_WORK));
-        for root in self.roots.clone() {
-            let support = self.support(root);
-            let is_closed = |id: &ClauseId| {
-                self.clauses[*id]
-                    .duties
-                    .as_ref()
-                    .is_some_and(|all| all.iter().all(|it| self.duties[*it].used.is_some()))
-            };
-            if support.iter().all(is_closed) {
-                support.iter().for_each(|id| self.clauses[*id].is_proved = true);
-                endings.push((root, Ending::Proved(self.proof(&support)?)));
-            } else {
-                endings.push((root, Ending::Failed(Obstacle::Effort)));
-            }
-        }
-        let position =
-            |root| roots.iter().zip(positions).find(|(own, _)| **own == root).map(|(_, position)| *position);
-        Ok(endings.into_iter().filter_map(|(root, ending)| Some((position(root)?, ending))).collect())
-    }
-
-    /// Forgets the guesses and the ghosts of the last attempt.
-    fn begin(&mut self, mut attempt: Attempt) {
-        self.samples.instances.iter_mut().for_each(|instance| instance.forget_ghosts());
+    /// Begins an attempt for the properties at these positions. It keeps the clauses that earlier attempts have proved, and
+    /// forgets their guesses and ghosts.
+    pub(crate) fn begin(&mut self, positions: &[usize], mut attempt: Attempt) {
+        self.samples.forget_ghosts();
+        self.splits.clear();
+        self.forced.clear();
         self.live.retain(|id| self.clauses[*id].is_proved && self.clauses[*id].role == Role::Invariant);
+
+        // The witness variables of the proved clauses need their axioms too.
         let known = self
             .live
             .iter()
@@ -329,43 +327,109 @@ impl<'a> Search<'a> {
                 self.live.push(id);
             }
         }
-        self.splits.clear();
-        self.forced.clear();
-        self.effort.allow(attempt.max_work);
-        (self.attempt, self.guesses) = (attempt, 0);
+
+        self.roots =
+            positions.iter().map(|position| self.add(Role::Property(*position), Cube::default())).collect();
+        self.attempt = attempt;
+        self.guesses = 0;
+        self.is_stale = true;
     }
 
-    fn run(&mut self, endings: &mut Vec<(ClauseId, Ending)>) -> Result<(), Stop> {
-        self.schedule()?;
-        while let Some(Reverse((_, id))) = self.queue.pop() {
-            let mut is_stale = true;
-            match self.discharge(id) {
-                Ok(used) => {
-                    self.duties[id].used = Some(used.clone());
-                    is_stale = self.purge();
-                    if !is_stale {
-                        self.need(used)?;
-                    }
-                }
-                Err(Interrupt::Refuted) => {
-                    self.samples.explore(|steps| (steps / 50).min(MAX_EXTRA_STEPS), &self.effort)?;
-                    self.purge();
-                }
-                Err(Interrupt::Ends(ending)) if self.has_second_thoughts(id, &ending)? => {}
-                Err(Interrupt::Ends(ending)) => {
-                    let is_hit = |root: &mut ClauseId| self.support(*root).contains(&self.duties[id].owner);
-                    let mut roots = self.roots.clone();
-                    endings.extend(roots.extract_if(.., is_hit).map(|root| (root, Ending::clone(&ending))));
-                    self.roots = roots;
-                    self.purge();
-                }
-                Err(Interrupt::Stopped(stop)) => return Err(stop),
-            }
-            if is_stale {
-                self.schedule()?;
+    /// Whether the attempt has not ended for all its properties.
+    pub(crate) fn is_running(&self) -> bool {
+        !self.roots.is_empty()
+    }
+
+    fn property_of(&self, root: ClauseId) -> usize {
+        let Role::Property(position) = self.clauses[root].role else { unreachable!("a root is a property") };
+        position
+    }
+
+    /// Goes on with the attempt until it ends or must pause. Returns the properties for which it has ended. It leaves out
+    /// those that are decided according to `known`.
+    ///
+    /// # Errors
+    /// A limit of the budget other than work is reached.
+    pub(crate) fn resume(&mut self, known: &[Option<Ending>]) -> Result<Vec<(usize, Ending)>, Stop> {
+        let mut roots = self.roots.clone();
+        roots.retain(|root| Ending::is_open(known[self.property_of(*root)].as_ref()));
+        self.is_stale |= roots != self.roots;
+        self.roots = roots;
+
+        let mut endings = Vec::new();
+        let mut has_ended = false;
+        while !has_ended && !self.effort.must_pause() {
+            let before = self.effort.spent();
+            self.effort.allow(self.attempt.max_work.min(DUTY_WORK));
+            let taken = self.take_duty(&mut endings);
+            has_ended = self.effort.unless_spent(taken)? != Some(true);
+            self.attempt.max_work = self.attempt.max_work.saturating_sub(self.effort.spent() - before);
+        }
+
+        // An easy property need not wait for the others. The end of a turn must leave no trace, though.
+        if has_ended || self.effort.is_pause_due() {
+            self.effort.allow(PROOF_WORK);
+            self.conclude(has_ended, &mut endings)?;
+        }
+        Ok(endings)
+    }
+
+    /// Ends the properties whose duties are all covered, and the others too if the attempt `has_ended`.
+    fn conclude(&mut self, has_ended: bool, endings: &mut Vec<(usize, Ending)>) -> Result<(), Stop> {
+        for root in std::mem::take(&mut self.roots) {
+            let support = self.support(root);
+            if support.iter().all(|id| self.is_closed(*id)) {
+                support.iter().for_each(|id| self.clauses[*id].is_proved = true);
+                endings.push((self.property_of(root), Ending::Proved(self.proof(&support)?)));
+            } else if has_ended {
+                endings.push((self.property_of(root), Ending::Failed(Obstacle::Effort)));
+            } else {
+                self.roots.push(root);
             }
         }
         Ok(())
+    }
+
+    /// Whether all duties of a clause are covered.
+    fn is_closed(&self, id: ClauseId) -> bool {
+        let Some(duties) = &self.clauses[id].duties else { return false };
+        duties.iter().all(|duty| self.duties[*duty].used.is_some())
+    }
+
+    /// Works on the smallest open duty, and appends the properties that fail by it. Returns whether there is one.
+    fn take_duty(&mut self, endings: &mut Vec<(usize, Ending)>) -> Result<bool, Stop> {
+        if self.is_stale {
+            self.schedule()?;
+        }
+        let Some(Reverse((_, id))) = self.queue.pop() else { return Ok(false) };
+
+        self.is_stale = true;
+        match self.discharge(id) {
+            Ok(used) => {
+                self.duties[id].used = Some(used.clone());
+                self.is_stale = self.purge();
+                if !self.is_stale {
+                    self.need(used)?;
+                }
+            }
+            Err(Interrupt::Refuted) => {
+                self.samples.explore(|steps| (steps / 50).min(MAX_EXTRA_STEPS), &self.effort)?;
+                self.purge();
+            }
+            Err(Interrupt::Ends(ending)) if self.has_second_thoughts(id, &ending)? => {}
+            Err(Interrupt::Ends(ending)) => {
+                for root in std::mem::take(&mut self.roots) {
+                    if self.support(root).contains(&self.duties[id].owner) {
+                        endings.push((self.property_of(root), Ending::clone(&ending)));
+                    } else {
+                        self.roots.push(root);
+                    }
+                }
+                self.purge();
+            }
+            Err(Interrupt::Stopped(stop)) => return Err(stop),
+        }
+        Ok(true)
     }
 
     /// If clauses have grown, walks some more, because a wrong guess may be the cause. Returns whether that has refuted a

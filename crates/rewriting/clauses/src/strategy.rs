@@ -1,477 +1,294 @@
-//! The order of the attempts. Each has limits on guesses and on counted work, never on time.
+//! Divides the work between the methods. All limits count work, never time.
+//!
+//! The invariants are first tried as they are written. Then the backward search ([`backward`]) and inference
+//! ([`Inferrer`]) alternate, in slices of growing length. Each goes on where it has paused, and inference may assume the
+//! clauses that the backward search has proved. Their shares depend only on the [`Prospect`] of the former: not on the
+//! number of properties, their order, or which of them are wanted.
 
-use itertools::Itertools;
-use paramcheck_rewriting_logic::formula::{Formula, TRUE, Update};
-use paramcheck_rewriting_logic::theory::{FieldId, Meaning, StepId};
-use paramcheck_rewriting_model::error::structure::Relation;
-use paramcheck_rewriting_protocol::model::Domain;
+mod backward;
+mod relations;
+
+use backward::{Backward, Prospect};
+use paramcheck_rewriting_protocol::goal::Goal;
+use paramcheck_rewriting_protocol::instance::signature;
 use paramcheck_rewriting_translation::theory::Translation;
-use paramcheck_text::limits::Stop;
+use paramcheck_text::limits::{Budget, Stop};
 
-use crate::cube::{Cube, Literal};
-use crate::induction::{self, Diagnosis};
-use crate::search::{Attempt, Ending, Search};
-use crate::{Depth, Obstacle, Property, witnesses};
+use crate::effort::Effort;
+use crate::induction::{Diagnosis, Inferrer, Written};
+use crate::journal::{AS_WRITTEN, INFERENCE, Journal, SAMPLING};
+use crate::samples::Samples;
+use crate::search::{Ending, Run, Search};
+use crate::{Depth, DirectEngine, Obstacle, Options, Outcome, Outcomes, Property};
 
-/// The work of one attempt.
-const WORK: u64 = 300_000_000;
+/// The work for the first samples.
+const SAMPLING_WORK: u64 = 300_000_000;
+/// The work of the backward search before inference begins. Most of its proofs need less.
+const HEAD_START: u64 = 10_000_000;
+/// The work after which the backward search is no longer favored. It suffices for the hardest of Cubicle's examples.
+const LONG_SEARCH: u64 = 330_000_000;
+/// The ratio of the work of the favored method to that of the other one.
+const ADVANTAGE: u64 = 16;
+/// The least work of a slice.
+const MIN_SLICE: u64 = 1_000_000;
+/// A slice adds at least this fraction to the work of its method.
+const GROWTH: u64 = 4;
+/// The work of inference at [`Depth::Broad`].
+const BROAD_WORK: u64 = 100_000_000;
+/// The work of both methods after which the invariants are tried as written for the second and last time.
+const SECOND_PASS: u64 = 60_000_000;
 
-/// The work of an attempt with one more witness variable, or of one at a deadlock.
-const SHORT_WORK: u64 = 10_000_000;
-/// The work of a proof by induction. It gets a fifth of that if the backward search was the more promising method.
-const INDUCTION_WORK: u64 = 100_000_000;
-
-/// The number of steps of the long walks, in all instances together.
-const LONG_WALK: usize = 200_000;
-
-/// The size of the largest instances that the long walks open.
-const LONG_WALK_SIZE: usize = 5;
-
-/// The number of ignored guards after which an attempt ends, because it probably lacks a witness variable.
-const MAX_GHOSTS: usize = 12;
-
-/// The number of properties that get an attempt of their own.
-const MAX_SEPARATE: usize = 20;
-
-/// The width that clauses may always have.
-const WIDTH: usize = 4;
-
-/// The greatest width that a counter may cause.
-const COUNTER_WIDTH: usize = 8;
-
-/// Whether a property is an invariant that says that some element exists.
-fn is_existential(property: &Property<'_>) -> bool {
-    property.is_invariant()
-        && property.goal.condition.subformulas().any(|part| matches!(part, Formula::Forall(..)))
+/// One of the two methods that alternate.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Method {
+    Backward,
+    Inference,
 }
 
-/// The attempts for all properties.
-pub(crate) struct Strategy<'a> {
-    pub(crate) search: Search<'a>,
-    /// The result of each property so far. A failure is the most informative one.
-    pub(crate) endings: Vec<Option<Ending>>,
-    /// The diagnosis of each property that has stayed open.
-    pub(crate) diagnoses: Vec<Option<Diagnosis>>,
-    /// The steps whose guards have been ignored to produce a ghost that mattered.
-    blocked: Vec<StepId>,
-    /// Whether to try the properties that are not wanted themselves.
-    needs_lemmas: bool,
-    /// The number of undecided invariants when induction was last tried, or ruled out.
-    inferred: Option<usize>,
+/// A search for proofs of some properties for all instances. Each property serves as a lemma for the others.
+pub struct Prover<'a> {
+    search: Search<'a>,
     depth: Depth,
+    /// The result of each property so far. A failure is the first one, which is the most informative.
+    endings: Vec<Option<Ending>>,
+    diagnoses: Vec<Option<Diagnosis>>,
+    journal: Journal,
+    has_begun: bool,
+    /// The state of the proofs as written, once they have begun.
+    written: Option<Written>,
+    needs_second_pass: bool,
+    backward: Backward,
+    /// The state of inference, once it has begun.
+    inferrer: Option<Inferrer<'a>>,
+    /// The method whose slice it is.
+    current: Method,
+    backward_work: u64,
+    inference_work: u64,
 }
 
-impl<'a> Strategy<'a> {
-    pub(crate) fn new(search: Search<'a>, depth: Depth) -> Self {
-        Strategy {
-            endings: vec![None; search.properties.len()],
-            diagnoses: vec![None; search.properties.len()],
-            search,
-            blocked: Vec::new(),
-            needs_lemmas: false,
-            inferred: None,
-            depth,
-        }
-    }
-
-    /// Makes all attempts, until every property is decided.
-    pub(crate) fn run(&mut self) -> Result<(), Stop> {
-        self.search.effort.allow(WORK);
-        let prepared = self.prepare();
-        let has_samples = self.search.effort.unless_spent(prepared)?.is_some();
-        if matches!(self.depth, Depth::Written | Depth::Broad | Depth::Thorough) {
-            induction::as_written(&mut self.search, &mut self.endings, self.depth)?;
-        }
-        if self.depth == Depth::Written {
-            return Ok(());
-        }
-        // A threshold variable has no pre-image.
-        let theory = &self.search.theory;
-        let has_counts = theory
-            .steps
-            .iter()
-            .flat_map(|step| step.formulas().chain([&step.enabled]))
-            .chain([&theory.initial])
-            .any(|formula| theory.has_threshold(formula));
-        if has_samples && !has_counts {
-            self.search_backward()?;
-        }
-        self.infer()
-    }
-
-    fn open_invariants(&self) -> usize {
-        let all = self.search.properties.iter().zip(&self.endings);
-        all.filter(|(property, ending)| property.is_invariant() && Ending::is_open(ending.as_ref())).count()
-    }
-
-    /// Tries to prove the open properties by induction, unless nothing has changed since the last time.
-    fn infer(&mut self) -> Result<(), Stop> {
-        let mut all = self.search.properties.iter().zip(&self.endings);
-        let is_new = self.inferred != Some(self.open_invariants());
-        if matches!(self.depth, Depth::Broad | Depth::Thorough)
-            && is_new
-            && all.any(|(property, ending)| property.is_wanted && Ending::is_open(ending.as_ref()))
-        {
-            let has_counts = self.search.theory.fields.iter().any(|field| field.is_threshold());
-            let is_promising = has_counts || self.has_existential_lemma() || self.open_invariants() > 1;
-            let work = if is_promising { INDUCTION_WORK } else { INDUCTION_WORK / 5 };
-            let diagnoses = induction::infer(&mut self.search, &mut self.endings, work);
-            if let Some(diagnoses) = self.search.effort.unless_spent(diagnoses)? {
-                self.diagnoses = diagnoses;
-            }
-            self.inferred = Some(self.open_invariants());
-        }
-        self.search.effort.allow(WORK);
-        Ok(())
-    }
-
-    fn has_existential_lemma(&self) -> bool {
-        self.search.properties.iter().any(is_existential)
-    }
-
-    fn search_backward(&mut self) -> Result<(), Stop> {
-        self.phase(Self::invariants)?;
-        self.phase(Self::deadlocks)?;
-        // The invariants that are only lemmas have not been tried yet if only deadlocks are wanted.
-        if !self.open(true).is_empty() && self.endings.iter().any(Option::is_none) {
-            self.needs_lemmas = true;
-            self.phase(Self::invariants)?;
-            self.phase(Self::deadlocks)?;
-        }
-        Ok(())
-    }
-
-    /// Runs some attempts. Running out of work between them ends only this phase.
-    fn phase(&mut self, attempts: fn(&mut Self) -> Result<(), Stop>) -> Result<(), Stop> {
-        self.search.effort.allow(WORK);
-        match attempts(self) {
-            Err(Stop::Work) => self.search.effort.budget.check(),
-            other => other,
-        }
-    }
-
-    /// Opens the first instances, and chooses the relations that clauses may use.
-    fn prepare(&mut self) -> Result<(), Stop> {
-        let Search { theory, samples, effort, properties, relations, .. } = &mut self.search;
-        let conditions = theory.steps.iter().flat_map(|step| step.formulas()).chain([&theory.initial]);
-        let thresholds = theory.fields.indices().filter(|field| theory.fields[*field].is_threshold());
-        let counted =
-            thresholds.flat_map(|field| &theory.threshold(field).counts).map(|count| &count.condition);
-        let tested = conditions
-            .chain(counted)
-            .chain(properties.iter().map(|it| &it.goal.condition))
-            .flat_map(|formula| formula.atoms());
-        let is_relation = |field: &FieldId| theory.fields[*field].is_topological();
-        *relations = tested.map(|atom| atom.field).filter(is_relation).sorted().dedup().collect();
-        if self.depth == Depth::Written && relations.is_empty() {
-            return Ok(());
-        }
-        let is_link = |field: &FieldId| {
-            matches!(theory.fields[*field].meaning, Meaning::Bound(_))
-                && theory.fields[*field].arguments.len() > 1
-        };
-        let has_links = relations.iter().any(is_link);
-        let smallest = samples.size + 1;
-        let size = |count: usize| {
-            if !has_links {
-                (smallest + 1).max(3)
-            } else if count <= 5 {
-                (smallest + 3).max(6)
-            } else {
-                5
-            }
-        };
-        while samples.size < size(samples.instances.len()) && samples.grow(effort)? {}
-        if samples.instances.iter().all(|instance| instance.count() == 0) {
-            return Err(Stop::Work);
-        }
-        // Of the transitive relations, add those that tell more than the earlier ones in the open instances.
-        let theory = &*theory;
-        let samples = &*samples;
-        let extension = |field: FieldId| {
-            let pairs = samples.instances.iter().enumerate().flat_map(|(position, own)| {
-                let holds = move |pair: &Vec<u8>| {
-                    Literal::new(theory, field, pair, TRUE)
-                        .is_ok_and(|it| own.relation(theory, it) == Some(true))
-                };
-                (0..own.net.components().len() as u8)
-                    .permutations(2)
-                    .filter(holds)
-                    .map(move |pair| (position, pair))
-            });
-            pairs.collect_vec()
-        };
-        let left = extension(theory.left);
-        let closures = theory.fields.enumerate().filter_map(|(id, field)| match field.meaning {
-            Meaning::Tree(Relation::Above) => Some(id),
-            Meaning::Closure(link) if relations.contains(&link) => Some(id),
-            _ => None,
+impl<'a> Prover<'a> {
+    /// Creates a prover. It does no work yet.
+    pub fn new(
+        translation: &'a Translation<'a>,
+        properties: Vec<Property<'a>>,
+        direct_engine: Box<dyn DirectEngine + 'a>,
+        options: Options,
+    ) -> Self {
+        let conditions = properties.iter().filter_map(|property| match property.source {
+            Goal::Condition(error) => Some(error),
+            Goal::Fault => None,
         });
-        let is_partial =
-            |field: &FieldId| has_links && (1..left.len() * 9 / 10).contains(&extension(*field).len());
-        let links = relations.iter().copied().filter(is_link).map(extension).collect_vec();
-        let partial = closures
-            .filter(is_partial)
-            .filter(|it| !links.contains(&extension(*it)))
-            .unique_by(|it| extension(*it))
-            .collect_vec();
-        relations.extend(if partial.is_empty() && has_links { vec![theory.left] } else { partial });
-        *relations = relations.iter().copied().unique().collect();
-        Ok(())
-    }
-
-    /// Returns the undecided deadlocks, or the other undecided properties, unless none of them is wanted.
-    fn open(&self, is_deadlock: bool) -> Vec<usize> {
-        let is_open = |(position, ending): &(usize, &Option<Ending>)| {
-            let goal = &self.search.properties[*position].goal;
-            Ending::is_open(ending.as_ref())
-                && goal.is_deadlock == is_deadlock
-                && !self.search.theory.has_threshold(&goal.condition)
-        };
-        let open =
-            self.endings.iter().enumerate().filter(is_open).map(|(position, _)| position).collect_vec();
-        let is_wanted =
-            self.needs_lemmas || open.iter().any(|position| self.search.properties[*position].is_wanted);
-        if is_wanted { open } else { Vec::new() }
-    }
-
-    /// Makes one attempt for the open properties, and returns their obstacles.
-    fn attempt(&mut self, is_deadlock: bool, attempt: &Attempt) -> Result<Vec<Obstacle>, Stop> {
-        self.attempt_for(&self.open(is_deadlock), attempt)
-    }
-
-    fn attempt_for(&mut self, open: &[usize], attempt: &Attempt) -> Result<Vec<Obstacle>, Stop> {
-        let mut obstacles = Vec::new();
-        if open.is_empty() {
-            return Ok(obstacles);
+        let samples = Samples::new(
+            translation,
+            signature(translation.protocol, conditions),
+            options.seed + crate::knob("SEED", 0),
+        );
+        Prover {
+            endings: vec![None; properties.len()],
+            diagnoses: vec![None; properties.len()],
+            search: Search::new(samples, properties, direct_engine, Effort::new(&Budget::unlimited())),
+            depth: options.depth,
+            journal: Journal::new(options.skipped),
+            has_begun: false,
+            written: None,
+            needs_second_pass: false,
+            backward: Backward::default(),
+            inferrer: None,
+            current: Method::Backward,
+            backward_work: 0,
+            inference_work: 0,
         }
-        for (position, ending) in self.search.attempt(open, attempt.clone())? {
-            let Ending::Failed(obstacle) = &ending else {
-                self.endings[position] = Some(ending);
-                continue;
-            };
-            obstacles.push(obstacle.clone());
-            self.blocked.extend(if let Obstacle::Blocked(steps) = obstacle { &steps[..] } else { &[] });
-            self.endings[position].get_or_insert(ending);
-        }
-        Ok(obstacles)
     }
 
-    /// Returns the width at which clauses count as growing without end.
-    fn max_width(&self) -> Result<usize, Stop> {
-        let Search { theory, properties, samples, .. } = &self.search;
-        let Translation { protocol, sources, .. } = samples.translation;
-        let counters = theory.steps.iter().flat_map(|step| &step.updates).filter(|(field, update)| {
-            theory.fields[**field].arguments.is_empty()
-                && matches!(protocol.variables[sources[*field].variable].ty.domain, Domain::Range { .. })
-                && update.parts().any(|it| matches!(it, Update::Table(atom, _) if atom.field == **field))
-        });
-        let mut width = counters
-            .map(|(field, _)| theory.fields[*field].range.all().count_ones() as usize)
-            .fold(WIDTH, usize::max)
-            .min(COUNTER_WIDTH);
-        for property in *properties {
-            let regions = self.search.expander().satisfying(&Cube::default(), &property.goal.condition)?;
-            width = regions.iter().map(|region| region.cube.width(theory) + 1).fold(width, usize::max);
+    /// Notes that the property at `position` is no longer wanted. If it `holds`, it can still serve as a lemma, though
+    /// never without a proof by this prover.
+    pub fn withdraw(&mut self, position: usize, holds: bool) {
+        self.search.properties[position].is_wanted = false;
+        if !holds && Ending::is_open(self.endings[position].as_ref()) {
+            self.endings[position] = Some(Ending::Violated(None));
         }
-        Ok(width)
     }
 
-    /// Returns the witness variables for the universal formulas of some steps, and of the open properties.
-    fn blockers(&mut self, steps: &[StepId]) -> Result<Vec<FieldId>, Stop> {
-        let open = self.open(false);
-        let Search { theory, effort, properties, relations, .. } = &mut self.search;
-        let guards = steps
-            .iter()
-            .map(|step| (theory.steps[*step].enabled.clone(), theory.steps[*step].parameters.clone()));
-        let goals = open.iter().map(|position| (properties[*position].goal.condition.clone(), Vec::new()));
-        let mut all = Vec::new();
-        for (formula, scope) in goals.chain(guards).collect_vec() {
-            all.extend(
-                witnesses::blockers(theory, effort, &formula, &scope)?
-                    .into_iter()
-                    .map(|blocker| blocker.witness),
-            );
-        }
-        let is_transitive = |field: &&FieldId| {
-            matches!(theory.fields[**field].meaning, Meaning::Tree(Relation::Above) | Meaning::Closure(_))
-        };
-        let is_link = |field: &&FieldId| {
-            matches!(theory.fields[**field].meaning, Meaning::Bound(_))
-                && theory.fields[**field].arguments.len() == 2
-        };
-        let pairs =
-            relations.iter().filter(is_link).cartesian_product(relations.iter().filter(is_transitive));
-        for (link, above) in pairs.filter(|_| !all.is_empty() || !steps.is_empty()).collect_vec() {
-            all.extend(witnesses::ways(theory, effort, *link, *above)?);
-        }
-        Ok(all.into_iter().unique().collect())
+    /// Whether more work would change nothing: all wanted properties are decided, or all attempts have ended.
+    pub fn is_exhausted(&self) -> bool {
+        let can_go_on = !self.has_begun || self.needs_second_pass || self.can_search();
+        !can_go_on || self.search.wanted(&self.endings).is_empty()
     }
 
-    /// Repeats an attempt while ghosts suggest further witness variables. Returns the last obstacles.
-    fn with_blockers(&mut self, attempt: &mut Attempt) -> Result<Vec<Obstacle>, Stop> {
-        attempt.max_ghosts = Some(MAX_GHOSTS);
+    /// Goes on until the prover [is exhausted](Self::is_exhausted). At [`Depth::Full`], that may never happen.
+    ///
+    /// # Errors
+    /// The budget has ended the turn. Its work limit may be exceeded by the work on one obligation, or by the attempt
+    /// at the invariants as written. The next turn pays for that.
+    pub fn advance(&mut self, budget: &Budget) -> Result<(), Stop> {
+        self.search.effort.begin_turn(budget);
         loop {
-            let obstacles = self.attempt(false, attempt)?;
-            if obstacles.is_empty() {
-                return Ok(obstacles);
-            }
-            let is_haunted = self.search.is_haunted();
-            // The last of these is the step whose guard was ignored most often.
-            let counts = self.search.forced.iter().copied().sorted().dedup_with_count();
-            let mut suspects = counts.filter(|_| is_haunted).sorted().map(|(_, step)| step).collect_vec();
-            let is_known =
-                |blockers: &[FieldId]| blockers.iter().all(|witness| attempt.witnesses.contains(witness));
-            let mut blockers = self.blockers(&self.blocked.clone())?;
-            while let Some(step) = suspects.pop().filter(|_| is_known(&blockers)) {
-                self.blocked.push(step);
-                blockers = self.blockers(&self.blocked.clone())?;
-            }
-            match is_known(&blockers) {
-                true if is_haunted => attempt.max_ghosts = None,
-                true => return Ok(obstacles),
-                false => attempt.witnesses = blockers,
-            }
-        }
-    }
-
-    fn walk(&mut self) -> Result<(), Stop> {
-        let Search { samples, effort, .. } = &mut self.search;
-        while samples.size < LONG_WALK_SIZE && samples.grow(effort)? {}
-        let steps = LONG_WALK / samples.instances.len();
-        effort.allow(2 * WORK);
-        samples.explore(|_| steps, effort)
-    }
-
-    /// Tries to prove the properties other than deadlocks.
-    fn invariants(&mut self) -> Result<(), Stop> {
-        if self.open(false).is_empty() {
-            return Ok(());
-        }
-        let witnesses = self.blockers(&[])?;
-        let max_width = self.max_width()?;
-        let first = Attempt { witnesses, max_guesses: 700, max_work: WORK, max_width, ..Attempt::default() };
-        if matches!(self.depth, Depth::Quick | Depth::Broad) {
-            self.with_blockers(&mut Attempt { max_work: 2 * SHORT_WORK, ..first.clone() })?;
-            return self
-                .attempt(false, &Attempt { max_width: 2, is_bounded: true, max_work: SHORT_WORK, ..first })
-                .map(drop);
-        }
-        if self.depth == Depth::Thorough && self.has_existential_lemma() {
-            // The witness variables of such lemmas make the search slow, so induction comes before a long one.
-            let mut universal = self.open(false);
-            universal.retain(|position| !is_existential(&self.search.properties[*position]));
-            self.attempt_for(
-                &universal,
-                &Attempt { witnesses: Vec::new(), max_work: SHORT_WORK, ..first.clone() },
-            )?;
-            self.with_blockers(&mut Attempt { max_work: SHORT_WORK / 4, ..first.clone() })?;
-            if !self.open(false).is_empty() {
-                self.infer()?;
-            }
-        }
-        let mut second = first.clone();
-        let obstacles = self.with_blockers(&mut second)?;
-        let is_hard = obstacles.iter().any(|obstacle| matches!(obstacle, Obstacle::Effort));
-        // The later attempts rarely help with this, and take long.
-        if obstacles.iter().any(|obstacle| matches!(obstacle, Obstacle::Start)) {
-            self.infer()?;
-            if self.open(false).is_empty() {
+            let paid = self.search.effort.pay();
+            if self.is_exhausted() {
                 return Ok(());
             }
-        }
-        // A model with a bug is about to change, so its other properties are not worth a long search.
-        if is_hard && self.endings.iter().any(|ending| matches!(ending, Some(Ending::Violated(_)))) {
-            self.inferred = Some(self.open_invariants());
-            return Ok(());
-        } else if is_hard {
-            self.walk()?;
-            second = Attempt { max_guesses: 3_000, max_work: 4 * WORK, ..second };
-            self.with_blockers(&mut second)?;
-        }
-        // A hard property must not take the effort that an easy one needs.
-        let open = self.open(false);
-        for &position in open.iter().take(MAX_SEPARATE).filter(|_| open.len() > 1) {
-            self.attempt_for(
-                &[position],
-                &Attempt { witnesses: Vec::new(), max_work: SHORT_WORK, ..first.clone() },
-            )?;
-        }
-        for max_width in [2, 3] {
-            self.attempt(
-                false,
-                &Attempt { max_width, is_bounded: true, max_work: WORK / 4, ..first.clone() },
-            )?;
-        }
-        let theory = &self.search.theory;
-        let is_order = |field: &FieldId| {
-            matches!(theory.fields[*field].meaning, Meaning::Tree(Relation::Left | Relation::Above))
-        };
-        let orders =
-            [None].into_iter().chain(self.search.relations.iter().copied().filter(is_order).map(Some));
-        let templates = witnesses::templates(self.search.samples.translation)
-            .into_iter()
-            .cartesian_product(orders.collect_vec());
-        let end = self.search.effort.spent() + WORK / 3;
-        for (base, (template, order)) in
-            [first.witnesses, second.witnesses].into_iter().dedup().cartesian_product(templates)
-        {
-            if self.open(false).is_empty() || self.search.effort.spent() > end {
-                break;
+            paid?;
+
+            if !self.has_begun {
+                self.begin()?;
+            } else if self.needs_second_pass
+                && (self.backward_work + self.inference_work >= SECOND_PASS || !self.can_search())
+            {
+                self.second_pass()?;
+            } else if self.search.effort.is_pause_due() || !self.can_run(self.current) {
+                self.plan_slice();
+            } else {
+                self.run_slice()?;
             }
-            for own in template.witnesses(&mut self.search.theory, &self.search.effort, order)? {
-                let witnesses = [&base[..], &own].concat();
-                self.attempt(
-                    false,
-                    &Attempt {
-                        witnesses,
-                        max_guesses: 150,
-                        max_work: SHORT_WORK,
-                        max_width,
-                        ..Attempt::default()
-                    },
-                )?;
+        }
+    }
+
+    /// Opens the first instances, and tries the invariants as they are written.
+    fn begin(&mut self) -> Result<(), Stop> {
+        let Prover { search, endings, journal, .. } = self;
+
+        journal.begin(search, endings);
+        search.effort.allow(SAMPLING_WORK);
+        let prepared = relations::prepare(search, self.depth);
+        let has_samples = search.effort.unless_spent(prepared)? == Some(true);
+        journal.record(SAMPLING, true, search, endings);
+
+        if self.depth != Depth::Quick && !journal.skips(AS_WRITTEN) {
+            self.needs_second_pass = self.depth != Depth::Written;
+            let written = self.written.insert(Written::new(search, endings));
+            written.prove(search, endings, self.depth, !self.needs_second_pass)?;
+            journal.record(AS_WRITTEN, true, search, endings);
+        }
+
+        if has_samples {
+            self.backward = Backward::new(&search.theory, self.depth);
+        }
+        self.has_begun = true;
+        Ok(())
+    }
+
+    /// Proves what follows from the invariants as written and the clauses so far, even if some invariants fail.
+    fn second_pass(&mut self) -> Result<(), Stop> {
+        let Prover { search, endings, journal, written: Some(written), .. } = self else {
+            unreachable!("there has been a first pass")
+        };
+        journal.begin(search, endings);
+        written.prove(search, endings, self.depth, true)?;
+        journal.record(AS_WRITTEN, true, search, endings);
+        self.needs_second_pass = false;
+        Ok(())
+    }
+
+    fn can_search(&self) -> bool {
+        self.can_run(Method::Backward) || self.can_run(Method::Inference)
+    }
+
+    fn can_run(&self, method: Method) -> bool {
+        if method == Method::Backward {
+            return !self.backward.is_finished();
+        }
+        let has_work = match self.depth {
+            Depth::Written | Depth::Quick => false,
+            Depth::Broad => self.inference_work < BROAD_WORK,
+            Depth::Full => true,
+        };
+        let is_finished = self.inferrer.as_ref().is_some_and(|inferrer| inferrer.is_finished(&self.endings));
+        has_work && !is_finished && !self.journal.skips(INFERENCE)
+    }
+
+    /// Gives the next slice to the method that is behind its share.
+    fn plan_slice(&mut self) {
+        let spent = self.backward_work;
+        let share = match self.backward.prospect() {
+            Prospect::Good => {
+                spent.saturating_sub(HEAD_START) / ADVANTAGE + spent.saturating_sub(LONG_SEARCH)
+            }
+            Prospect::Uncertain => spent.saturating_sub(HEAD_START),
+            Prospect::Poor => spent * crate::knob("POOR", ADVANTAGE),
+        };
+        let is_behind = self.inference_work + MIN_SLICE <= share || !self.can_run(Method::Backward);
+
+        let work = if is_behind && self.can_run(Method::Inference) {
+            self.current = Method::Inference;
+            self.inference_work
+        } else {
+            self.current = Method::Backward;
+            self.backward_work
+        };
+        self.search.effort.pause_after(MIN_SLICE.max(work / GROWTH));
+    }
+
+    /// Runs the current method until it pauses, or ends an attempt.
+    fn run_slice(&mut self) -> Result<(), Stop> {
+        let Prover { search, endings, journal, .. } = self;
+        let before = search.effort.spent();
+        journal.begin(search, endings);
+
+        match self.current {
+            Method::Backward => {
+                self.backward.resume(search, endings, journal)?;
+                self.backward_work += search.effort.spent() - before;
+            }
+            Method::Inference => {
+                let inferrer = self.inferrer.get_or_insert_with(|| Inferrer::new(search, endings));
+                inferrer.resume(search, endings, journal)?;
+                self.inference_work += search.effort.spent() - before;
             }
         }
         Ok(())
     }
 
-    /// Tries to prove that there is no deadlock, with more and more witness variables.
-    fn deadlocks(&mut self) -> Result<(), Stop> {
-        if self.has_existential_lemma() && self.open_invariants() > 0 && !self.open(true).is_empty() {
-            self.infer()?;
+    /// Looks for a counterexample to induction for each open property that is wanted. This has a small allowance of its
+    /// own, and ignores the work limit of `budget`.
+    ///
+    /// # Errors
+    /// Another limit of the budget is reached.
+    pub fn diagnose(&mut self, budget: &Budget) -> Result<(), Stop> {
+        self.search.effort.begin_turn(budget);
+        if !self.has_begun {
+            self.begin()?;
         }
-        if self.open(true).is_empty() {
-            return Ok(());
+        if self.needs_second_pass {
+            self.second_pass()?;
         }
-        let blockers = self.blockers(&self.search.theory.steps.indices().collect_vec())?;
-        let max_width = self.max_width()?;
-        let Search { theory, effort, relations, .. } = &mut self.search;
-        let links = relations
-            .iter()
-            .copied()
-            .filter(|it| matches!(theory.fields[*it].meaning, Meaning::Bound(_)))
-            .collect_vec();
-        let structural =
-            [witnesses::landmarks(theory, effort)?, witnesses::neighbors(theory, effort, &links)?].concat();
-        let candidates = witnesses::candidates(theory, effort)?;
-        for more in [Vec::new(), structural.clone(), candidates.clone(), [structural, candidates].concat()]
-            .into_iter()
-            .unique()
-            .take(if matches!(self.depth, Depth::Quick | Depth::Broad) { 2 } else { usize::MAX })
+
+        let Prover { search, endings, .. } = self;
+        if !search.wanted(endings).is_empty() {
+            let inferrer = self.inferrer.get_or_insert_with(|| Inferrer::new(search, endings));
+            self.diagnoses = inferrer.diagnose(search, endings)?;
+        }
+        for (position, diagnosis) in
+            self.diagnoses.iter_mut().enumerate().filter(|(_, found)| found.is_none())
         {
-            let witnesses = [&blockers[..], &more].concat();
-            self.attempt(
-                true,
-                &Attempt {
-                    witnesses,
-                    max_guesses: 500,
-                    max_work: 5 * SHORT_WORK,
-                    max_width,
-                    ..Attempt::default()
-                },
-            )?;
+            let impasse = self.written.as_ref().and_then(|written| written.impasse(position));
+            *diagnosis = impasse.cloned().map(Diagnosis::GaveUp);
         }
         Ok(())
+    }
+
+    /// Returns the results so far.
+    pub fn outcomes(&self) -> Outcomes {
+        let mut outcomes = Vec::new();
+        for (ending, diagnosis) in self.endings.iter().zip(&self.diagnoses) {
+            outcomes.push(match ending.clone() {
+                Some(Ending::Proved(proof)) => Outcome::Proved(proof),
+                Some(Ending::Violated(Some(Run { tree, states }))) => Outcome::Violated { tree, run: states },
+                Some(Ending::Failed(obstacle)) => Outcome::Unknown(obstacle, diagnosis.clone()),
+                Some(Ending::Violated(None)) | None => Outcome::Unknown(Obstacle::Effort, diagnosis.clone()),
+            });
+        }
+
+        // Each method has samples of its own, and they overlap.
+        let mut enabled = Vec::new();
+        let mut size = 0;
+        let mut count = 0;
+        for samples in self.inferrer.iter().map(Inferrer::samples).chain([&self.search.samples]) {
+            enabled.extend(samples.instances.iter().flat_map(|instance| instance.enabled_actions()));
+            size = size.max(samples.size);
+            count = count.max(samples.instances.iter().map(|instance| instance.count()).sum());
+        }
+
+        let theory = self.search.theory.clone();
+        Outcomes { theory, outcomes, enabled, size, samples: count, attempts: self.journal.records() }
     }
 }

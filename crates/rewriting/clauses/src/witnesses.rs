@@ -19,8 +19,6 @@ use crate::preimage::{Expander, Scope};
 
 /// The maximum number of cubes in a definition.
 const MAX_CUBES: usize = 64;
-/// The number of witness variables at which [`holders`] stops.
-const MAX_HOLDERS: usize = 40;
 
 /// The maximum number of fields, including the witness variables.
 const MAX_FIELDS: usize = 10_000;
@@ -194,28 +192,6 @@ pub(crate) fn landmarks(theory: &mut Theory, effort: &Effort) -> Proposed {
         .collect()
 }
 
-/// Returns "some component has this value", and "some component refers to x", alone and with each such value.
-pub(crate) fn holders(translation: &Translation<'_>, theory: &mut Theory, effort: &Effort) -> Proposed {
-    let mut all = neighbors(theory, effort, &[])?;
-    for (field, owner, mask) in templates(translation).into_iter().flat_map(|template| template.0) {
-        let has_value = Atom::new(field, [element(1)]).within(mask);
-        all.extend(define(theory, effort, &[], &Formula::exists(element(1), owner, has_value.clone()))?);
-        for (id, reference) in
-            translation.theory.fields.enumerate().filter(|(_, other)| other.arguments == [Some(owner)])
-        {
-            if let Some(sort) = reference.range.sort().filter(|sort| theory.is_component(*sort)) {
-                let body =
-                    Formula::all([has_value.clone(), Atom::new(id, [element(1)]).points_to(element(0))]);
-                all.extend(define(theory, effort, &[sort], &Formula::exists(element(1), owner, body))?);
-            }
-        }
-        if all.len() >= MAX_HOLDERS {
-            break;
-        }
-    }
-    Ok(all.into_iter().unique().collect())
-}
-
 /// Returns the witness variables for facts about these relations of the architecture.
 pub(crate) fn topological(theory: &mut Theory, effort: &Effort, relations: &[FieldId]) -> Proposed {
     let (links, others): (Vec<FieldId>, Vec<_>) =
@@ -259,7 +235,7 @@ pub(crate) fn candidates(theory: &mut Theory, effort: &Effort) -> Proposed {
 
 /// Some values that a component may have in a variable, for each of some types.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub(crate) struct Template(Vec<(FieldId, SortId, Mask)>);
+pub(crate) struct Template(pub(crate) Vec<(FieldId, SortId, Mask)>);
 
 /// Returns the templates: first those for the [`hidden_flag`]s, and then one for each value of each finite variable of a
 /// component. Variables with few values come first.

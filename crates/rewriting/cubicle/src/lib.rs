@@ -59,6 +59,8 @@ pub struct Abstraction {
     names: BTreeSet<String>,
     /// Whether an ordered type replaces `int`. It always has a further value between two others.
     pub has_dense_integers: bool,
+    /// The restriction on arbitrary values of type `proc`, if a proof may depend on it. It is part of the scope.
+    pub restriction: Option<String>,
 }
 
 impl Abstraction {

@@ -98,6 +98,10 @@ struct Translator<'a> {
     initial_values: FxHashMap<&'a str, Option<&'a Term>>,
     /// The variable that `init` lets differ from every process. Its value is then `none`.
     outsider: Option<&'a Ident>,
+    /// Whether some variable gets an arbitrary value of type `proc`.
+    chooses_processes: bool,
+    /// Whether a quantifier or `init` may keep a further, idle process out of a run.
+    may_exclude_idle_process: bool,
     /// A comparison of processes by order.
     order: Option<Span>,
     /// An array index that may be the value of a variable, and hence the outsider.
@@ -386,6 +390,7 @@ impl<'a> Translator<'a> {
             }
         }
         self.define_numbers(&first_uses, init);
+        self.abstraction.restriction = self.restriction();
         let span =
             if arrays.is_empty() { init } else { Span::covering(arrays.iter().map(|array| array.span)) };
         let start = Span::new(span.start, span.start);
@@ -439,6 +444,7 @@ impl<'a> Translator<'a> {
         if sort == Sort::INT {
             self.integers.are_arbitrary = true;
         }
+        self.chooses_processes |= sort == Sort::PROC;
         build::name("any", span)
     }
 

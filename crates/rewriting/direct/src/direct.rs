@@ -70,7 +70,7 @@ use summaries::Summaries;
 use crate::firing::InteractionFiring;
 use crate::kind::InvariantKind;
 use crate::outcome::{self, BoundedExplorer, Halt};
-use crate::strategy::{InvariantChoice, Prover, QueryResult, SHALLOW_STATES, Subject, THOROUGH_STATES, run};
+use crate::strategy::{Attempt, Findings, InvariantChoice, Prover, QueryResult, Subject, run};
 use crate::summary::Plan;
 
 /// The number of joins after which an inconclusive attempt triggers [`Learner::restart`].
@@ -90,34 +90,7 @@ impl Direct<'_> {
         bounded_exploration: &mut dyn BoundedExplorer,
         budget: &Budget,
     ) -> Outcome {
-        let mut session = match Session::new(self, &error.formula, budget) {
-            Ok(session) => session,
-            Err(error::Unsupported(what)) => return unsupported(what, bounded_exploration),
-        };
-        budget.progress.enter(Phase::Proving);
-        let attempts = invariants.attempts(
-            self.system
-                .rules
-                .iter()
-                .flat_map(|rule| rule.interactions.iter())
-                .any(|interaction| interaction.is_quantified()),
-        );
-        let (proved, findings) = run(&mut session, self.system, &attempts, bounded_exploration);
-        let failure = session.open.iter().find_map(|case| case.query.frame.extension.failure());
-        if let Some(limit) = failure.filter(|failure| proved.is_err() && failure.stop().is_none()) {
-            return unsupported(limit.to_string(), bounded_exploration);
-        }
-        match proved {
-            Ok(Some((_, proof))) => {
-                let evidence = session.certificate(error, proof);
-                let kinds =
-                    evidence.proofs().flat_map(|proof| &proof.sets).filter_map(|set| set.kind.parse().ok());
-                let invariants = InvariantKind::sorted(kinds);
-                Outcome::Proved { invariants, dropped: evidence.dropped.len(), evidence }
-            }
-            Ok(None) => findings.without_proof(firings(session.dropped)),
-            Err(stop) => findings.unfinished(stop.into(), firings(session.dropped)),
-        }
+        Search::new(self, error, invariants).advance(bounded_exploration, budget)
     }
 
     /// Proves that no instance reaches `error`, using only invariants of these kinds and at most `effort`
@@ -161,6 +134,57 @@ impl Direct<'_> {
     }
 }
 
+/// The search for a proof of one error condition. After a limit on work, it resumes with all that it has learned.
+pub struct Search<'e, 'a> {
+    error: &'e NamedError,
+    attempts: Vec<Attempt>,
+    findings: Findings,
+    session: Result<Session<'e, 'a>, error::Unsupported>,
+}
+
+impl<'e, 'a> Search<'e, 'a> {
+    /// Prepares the attempts of [`Direct::decide`].
+    pub fn new(engine: &'e Direct<'a>, error: &'e NamedError, invariants: &InvariantChoice) -> Self {
+        let session = Session::new(engine, &error.formula, &Budget::unlimited());
+        Search { error, attempts: invariants.attempts(), findings: Findings::default(), session }
+    }
+
+    /// Continues within `budget`. It may be called again only after [`Outcome::Stopped`].
+    pub fn advance(&mut self, bounded_exploration: &mut dyn BoundedExplorer, budget: &Budget) -> Outcome {
+        let session = match &mut self.session {
+            Ok(session) => session,
+            Err(error::Unsupported(what)) => return Outcome::Unsupported(what.clone()),
+        };
+
+        // The automata of structural formulas hold the budget that they were built with.
+        session.learner.budget = budget.clone();
+        for case in &mut session.open {
+            case.is_stale |= case.query.frame.extension.structure.is_some();
+        }
+
+        budget.progress.enter(Phase::Proving);
+        let system = session.learner.engine.system;
+        let proved = run(session, system, &self.attempts, &mut self.findings, bounded_exploration);
+        let failure = session.open.iter().find_map(|case| case.query.frame.extension.failure());
+        if let Some(limit) = failure.filter(|failure| proved.is_err() && failure.stop().is_none()) {
+            return Outcome::Unsupported(limit.to_string());
+        }
+
+        let dropped = session.dropped.iter().map(|(firing, _)| firing.clone()).collect();
+        match proved {
+            Ok(Some((_, proof))) => {
+                let evidence = session.certificate(self.error, proof);
+                let kinds =
+                    evidence.proofs().flat_map(|proof| &proof.sets).filter_map(|set| set.kind.parse().ok());
+                let invariants = InvariantKind::sorted(kinds);
+                Outcome::Proved { invariants, dropped: evidence.dropped.len(), evidence }
+            }
+            Ok(None) => self.findings.clone().without_proof(dropped),
+            Err(stop) => self.findings.clone().unfinished(stop.into(), dropped),
+        }
+    }
+}
+
 /// The state shared by all queries about one error condition.
 struct Session<'e, 'a> {
     learner: Learner<'e, 'a>,
@@ -175,11 +199,11 @@ impl<'e, 'a> Session<'e, 'a> {
     fn new(
         engine: &'e Direct<'a>,
         error: &ErrorFormula,
-        budget: &'e Budget,
+        budget: &Budget,
     ) -> Result<Self, error::Unsupported> {
         let learner = Learner {
             engine,
-            budget,
+            budget: budget.clone(),
             interned: Interned::default(),
             learned: vec![],
             dead: DeadInteractions::default(),
@@ -195,10 +219,10 @@ impl<'e, 'a> Session<'e, 'a> {
     }
 
     /// Builds the certificate from the `proof` that [`Prover::check_subject`] returned for the error.
-    fn certificate(self, error: &NamedError, proof: Proof) -> Box<Certificate> {
+    fn certificate(&mut self, error: &NamedError, proof: Proof) -> Box<Certificate> {
         let mut certificate = certify::certificate(self.learner.engine.system, error, &self.dropped, proof);
         certificate.cases =
-            self.proved.into_iter().sorted_by_key(|(position, _)| *position).map(|(_, case)| case).collect();
+            self.proved.drain(..).sorted_by_key(|(position, _)| *position).map(|(_, case)| case).collect();
         Box::new(certificate)
     }
 }
@@ -275,7 +299,7 @@ type Learned = (SymbolId, SetState);
 /// The invariants learned so far, and the interactions that later queries may ignore.
 struct Learner<'e, 'a> {
     engine: &'e Direct<'a>,
-    budget: &'e Budget,
+    budget: Budget,
     interned: Interned<'e>,
     learned: Vec<Learned>,
     dead: DeadInteractions,
@@ -291,7 +315,7 @@ impl<'e> Learner<'e, '_> {
     where
         'e: 'q,
     {
-        let structure = Structure::new(self.engine, error.structures(), self.budget);
+        let structure = Structure::new(self.engine, error.structures(), &self.budget);
         // Planning quantified interactions may exhaust the budget, so it is left to `settle`.
         let extensions = Extensions { readiness: None, structure };
         let frame = Frame::new(self.engine, self.dead.clone(), firing, error, extensions);
@@ -313,10 +337,27 @@ impl<'e> Learner<'e, '_> {
         self.budget.check()?;
         let Frame { extension, error, suspect, dead, .. } = &mut query.frame;
         if extension.readiness.is_none() {
-            extension.readiness = Readiness::new(self.engine, error, *suspect, dead, self.budget)?;
+            extension.readiness = Readiness::new(self.engine, error, *suspect, dead, &self.budget)?;
         }
         let mut sets = self.sets(kinds)?;
         let mut left = effort;
+        let result = self.refine(query, &mut sets, kinds, &mut left);
+
+        // The learned states refer to these tables, also after a stop.
+        self.interned = sets.into_interned();
+        self.spent += effort - left;
+        result
+    }
+
+    /// Alternates fixpoints and learning, with at most `left` joins.
+    fn refine(
+        &mut self,
+        query: &mut Query<'_>,
+        sets: &mut Sets<'_>,
+        kinds: &[InvariantKind],
+        left: &mut u64,
+    ) -> Result<QueryResult<Proof>, Stop> {
+        let effort = *left;
         let result = loop {
             let is_first = sets.is_empty();
             let checked;
@@ -324,7 +365,7 @@ impl<'e> Learner<'e, '_> {
                 WithoutSets::Failing(known) if is_first => known,
                 WithoutSets::Beyond(tried) if is_first && effort <= *tried => break QueryResult::Exhausted,
                 _ => {
-                    let found = match self.check(&mut query.frame, &sets, &mut left) {
+                    let found = match self.check(&mut query.frame, sets, left) {
                         Ok(Ok(proof)) => break QueryResult::Proved(proof),
                         Ok(Err(failing)) => failing,
                         Err(Halt::Effort) => {
@@ -343,13 +384,11 @@ impl<'e> Learner<'e, '_> {
                     &checked
                 }
             };
-            let potential_counterexample = self.learn(&mut sets, kinds, failing)?;
+            let potential_counterexample = self.learn(sets, kinds, failing)?;
             if let Some(Derivation { tree, marking, .. }) = potential_counterexample {
                 break QueryResult::PotentialCounterexample(tree, marking);
             }
         };
-        self.interned = sets.into_interned();
-        self.spent += effort - left;
         Ok(result)
     }
 
@@ -382,11 +421,11 @@ impl<'e> Learner<'e, '_> {
         for derivation in failing {
             self.budget.check()?;
             // A set learned from another marking may refute this one too.
-            if derivation.is_refuted(system, sets, self.budget)? {
+            if derivation.is_refuted(system, sets, &self.budget)? {
                 last = Some(derivation);
                 continue;
             }
-            let instance = match self.engine.memory.instance(system, &derivation.tree, self.budget) {
+            let instance = match self.engine.memory.instance(system, &derivation.tree, &self.budget) {
                 Ok(instance) => instance,
                 Err(NotUnfolded::Stopped(stop)) => return Err(stop),
                 // Cannot happen, because the instance size is not limited here.
@@ -402,7 +441,7 @@ impl<'e> Learner<'e, '_> {
                 [Some(Uniform::ByType), Some(Uniform::ByAtom)].into_iter().filter(|_| self.prefers_uniform);
             for (uniform, &kind) in uniform.chain([None]).cartesian_product(kinds) {
                 let dead = &self.dead;
-                let budget = self.budget;
+                let budget = &self.budget;
                 let found = match uniform {
                     Some(uniform) => {
                         refute::find_uniform(&derivation.tree, net, uniform, dead, kind, &marked, budget)?
@@ -413,7 +452,7 @@ impl<'e> Learner<'e, '_> {
                     None => instance.refute(&joins, dead, kind, &marked, budget)?,
                 };
                 let Some(set) = found else { continue };
-                refuted = derivation.states(system, sets, kind, net, &set, self.budget)?;
+                refuted = derivation.states(system, sets, kind, net, &set, &self.budget)?;
                 if refuted.is_some() {
                     break;
                 }
@@ -424,8 +463,11 @@ impl<'e> Learner<'e, '_> {
                 }
                 continue;
             };
+            // A stop after which the search resumes must not leave a set half learned.
+            self.budget.spend(states.len() as u64)?;
+            let unlimited = self.budget.with_work(u64::MAX);
             for (symbol, state) in states {
-                self.budget.check()?;
+                unlimited.check()?;
                 if sets.learn(symbol, state.clone()) {
                     self.learned.push((symbol, state));
                 }
@@ -447,15 +489,15 @@ impl<'e> Learner<'e, '_> {
         effort: &mut u64,
     ) -> Result<Result<Proof, Vec<Derivation>>, Halt> {
         let mut fixpoint = Fixpoint::new(frame, sets, self.engine.scale.batch);
-        let failing = fixpoint.run(self.budget, effort)?;
+        let failing = fixpoint.run(&self.budget, effort)?;
         fixpoint.frame.extension.check_complete()?;
         if failing.is_empty() {
-            let needed = fixpoint.needed(self.budget)?;
+            let needed = fixpoint.needed(&self.budget)?;
             fixpoint.frame.extension.check_complete()?;
-            return Ok(Ok(certify::proof(self.engine.system, &fixpoint, &needed, self.budget)?));
+            return Ok(Ok(certify::proof(self.engine.system, &fixpoint, &needed, &self.budget)?));
         }
         let origin = |symbol, id| fixpoint.configuration(symbol, id).origin;
-        let derivation = |root| Derivation::new(self.engine, origin, root, self.budget);
+        let derivation = |root| Derivation::new(self.engine, origin, root, &self.budget);
         Ok(Err(failing.into_iter().map(derivation).collect::<Result<_, _>>()?))
     }
 
@@ -494,29 +536,21 @@ impl<'e> Learner<'e, '_> {
     fn sets(&mut self, kinds: &[InvariantKind]) -> Result<Sets<'e>, Stop> {
         let Direct { system, grammar, .. } = self.engine;
         if self.interned.summaries.is_none() {
-            let plan = Plan::of_steps(system, self.dead.all(), self.budget)?;
+            let plan = Plan::of_steps(system, self.dead.all(), &self.budget)?;
             self.interned.summaries = plan.map(|plan| Summaries::new(grammar, plan));
         }
         let mut sets = Sets::new(system, grammar, self.dead.clone(), std::mem::take(&mut self.interned));
         for (symbol, state) in &self.learned {
-            self.budget.check()?;
+            if let Err(stop) = self.budget.check() {
+                self.interned = sets.into_interned();
+                return Err(stop);
+            }
             if kinds.contains(&state.kind) {
                 sets.learn(*symbol, state.clone());
             }
         }
         Ok(sets)
     }
-}
-
-/// Reports an unsupported error condition. Bounded exploration still runs, because it may find a
-/// counterexample.
-fn unsupported(why: String, bounded_exploration: &mut dyn BoundedExplorer) -> Outcome {
-    let _found = bounded_exploration.finds(SHALLOW_STATES) || bounded_exploration.finds(THOROUGH_STATES);
-    Outcome::Unsupported(why)
-}
-
-fn firings(dropped: Vec<(InteractionFiring, Proof)>) -> Vec<InteractionFiring> {
-    dropped.into_iter().map(|(firing, _)| firing).collect()
 }
 
 #[cfg(test)]

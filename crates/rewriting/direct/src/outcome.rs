@@ -1,7 +1,7 @@
 //! The results of an engine, and its interface to bounded exploration.
 //!
 //! An engine searches for an error marking that satisfies every invariant. If there is none, the property is
-//! proved. Otherwise a smallest such marking is a *potential counterexample*, and crate `check` checks
+//! proved. Otherwise a smallest such marking is a *potential counterexample*, and crate `strategy` checks
 //! whether it is reachable. Two engines share this module and the [strategy](crate::strategy):
 //!
 //! - [`direct`](crate::direct): tree automata over rewriting trees, with a certificate for every proof;
@@ -149,16 +149,6 @@ pub trait BoundedExplorer {
         false
     }
 
-    /// Whether some small instance reaches the error within `states` explored states.
-    fn finds(&mut self, _states: usize) -> bool {
-        false
-    }
-
-    /// Whether the clause engine proves the property, in which case the caller has a proof of its own.
-    fn proves_by_clauses(&mut self, _search: ClauseSearch) -> bool {
-        false
-    }
-
     /// Returns the interactions that were observed to fire.
     fn alive(&mut self) -> Alive {
         Alive::default()
@@ -169,12 +159,3 @@ pub trait BoundedExplorer {
 pub struct NoExplorer;
 
 impl BoundedExplorer for NoExplorer {}
-
-/// The extent of a search for clauses between two attempts of this engine.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ClauseSearch {
-    /// The first attempts, with little work.
-    Quick,
-    /// All attempts of the backward search.
-    Full,
-}

@@ -3,28 +3,17 @@
 //! An [`InvariantChoice`] yields a list of [`Attempt`]s. [`run`] executes this list for either engine, so an
 //! engine only has to decide single queries ([`Prover`]). The tests of this module print the tables.
 //!
-//! The order is based on three observations. A problem that is hard for one set of kinds is often easy for
-//! another, so all sets get a little effort before any gets much. The error may well be reachable in a small
-//! instance, so some instances are explored before a proof gets more effort. Dead interactions and weighted
-//! kinds are the most expensive and the least often needed, so they come last. With quantified interactions,
-//! clauses prove most of the properties that traps and mutexes leave open, so they are tried early.
+//! A problem that is hard for one set of kinds is often easy for another, so all sets get a little effort before any gets
+//! much. Dead interactions and weighted kinds are the most expensive and the least often needed, so they come last.
 
 mod run;
 
-use crate::outcome::ClauseSearch;
 pub use run::{Findings, Prover, QueryResult, Subject, run};
 
 use crate::kind::InvariantKind;
 
-/// The number of states to explore in small instances, or in the instance of a potential counterexample,
-/// before a proof gets more effort than [`MAX_TRY`].
+/// The number of states to explore in the instance of each potential counterexample.
 pub const SHALLOW_STATES: usize = 5_000;
-
-/// The number of states to explore before a proof gets unlimited effort.
-pub(crate) const THOROUGH_STATES: usize = 100_000;
-
-/// The maximum number of joins for a set of kinds before small instances are explored.
-const MAX_TRY: u64 = 60_000;
 
 /// The maximum number of joins for each set of kinds in the first and in the second round.
 const MAX_FIRST: u64 = 100_000;
@@ -93,32 +82,18 @@ impl InvariantChoice {
     }
 
     /// Returns the table for an engine that supports effort limits and all kinds.
-    pub(crate) fn attempts(&self, has_quantified_interactions: bool) -> Vec<Attempt> {
+    pub(crate) fn attempts(&self) -> Vec<Attempt> {
         let Some(all) = self.stages.last().cloned() else { return Vec::new() };
         let mut table = Vec::new();
-        let is_early = self.clauses && has_quantified_interactions;
-        for kinds in self.stages.iter().cloned() {
-            table.push(Attempt::Try { kinds: kinds.clone(), effort: MAX_TRY });
-            table.push(Attempt::Explore { states: SHALLOW_STATES });
-            table.push(Attempt::Prove { kinds: kinds.clone(), effort: MAX_FIRST });
-            let is_next = is_early && kinds == [InvariantKind::TRAP, InvariantKind::MUTEX];
-            table.extend(is_next.then_some(Attempt::Clauses(ClauseSearch::Quick)));
+        for effort in [MAX_FIRST, MAX_SECOND, u64::MAX] {
+            table.extend(self.stages.iter().cloned().map(|kinds| Attempt::Prove { kinds, effort }));
         }
-        table.extend(is_early.then_some(Attempt::Clauses(ClauseSearch::Full)));
-        for kinds in self.stages.iter().cloned() {
-            table.push(Attempt::Prove { kinds, effort: MAX_SECOND });
-        }
-        for kinds in self.stages.iter().cloned() {
-            table.push(Attempt::Explore { states: THOROUGH_STATES });
-            table.push(Attempt::Prove { kinds, effort: u64::MAX });
+
+        if self.dead_interactions {
+            table
+                .extend([MAX_FIRST, u64::MAX].map(|effort| Attempt::DropDead { kinds: all.clone(), effort }));
         }
         let with_weights = InvariantKind::sorted(all.iter().chain(&self.last_resort).copied());
-        if self.dead_interactions {
-            table.push(Attempt::Confirm { states: THOROUGH_STATES });
-            table.push(Attempt::DropDead { kinds: all.clone(), effort: MAX_FIRST });
-            table.push(Attempt::Explore { states: THOROUGH_STATES });
-            table.push(Attempt::DropDead { kinds: all.clone(), effort: u64::MAX });
-        }
         if !self.last_resort.is_empty() {
             table.push(Attempt::LastResort { kinds: with_weights, effort: MAX_LAST });
         }
@@ -146,32 +121,12 @@ pub enum Attempt {
     /// ignored.
     NoInvariant,
     /// Tries a proof with these kinds. The instance of a potential counterexample is explored up to
-    /// [`SHALLOW_STATES`]. Skipped if small instances have been explored (the next attempt has more effort), or
-    /// if the kinds have failed.
-    Try {
-        /// The kinds.
-        kinds: Vec<InvariantKind>,
-        /// The effort.
-        effort: u64,
-    },
-    /// Like `Try`, but skipped only if these kinds, or a superset, have failed by leaving a potential
-    /// counterexample.
+    /// [`SHALLOW_STATES`]. Skipped if these kinds, or a superset, have left a potential counterexample.
     Prove {
         /// The kinds.
         kinds: Vec<InvariantKind>,
         /// The effort.
         effort: u64,
-    },
-    /// Explores small instances. Skipped if the next row is skipped, or if this many states have already been
-    /// explored.
-    Explore {
-        /// The maximum number of states to visit.
-        states: usize,
-    },
-    /// Explores the instance of the last potential counterexample.
-    Confirm {
-        /// The maximum number of states to visit.
-        states: usize,
     },
     /// Drops provably dead interactions and retries the proof, until nothing changes. The effort limit
     /// applies to each query. Skipped if an earlier such attempt stayed within its limit.
@@ -189,8 +144,6 @@ pub enum Attempt {
         /// The effort.
         effort: u64,
     },
-    /// Lets the clause engine try to prove the property by itself.
-    Clauses(ClauseSearch),
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@
 //! finds the candidate commands 64 at a time. The action of a step is the number of its command.
 
 mod outcomes;
+mod pruning;
 pub mod symmetry;
 
 use std::ops::ControlFlow;
@@ -12,6 +13,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use itertools::Itertools;
 pub use outcomes::Scratch;
+pub use outcomes::draw::{Drawn, Draws};
 use paramcheck_emulation::expression::terms::FALSE;
 use paramcheck_emulation::expression::{Expression, Reference};
 use paramcheck_explicit::pack::{Condition, Cubes, FieldId, Layout, Value, ValueSet};
@@ -23,6 +25,7 @@ use paramcheck_rewriting_protocol::model::{NONE, SortId};
 use paramcheck_rewriting_protocol::semantics::UNIT;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
+use pruning::Pruning;
 
 use crate::ground::{
     Command, Effect, ErrorCondition, Values, {self},
@@ -87,6 +90,8 @@ struct SortSlots {
 struct Compiled {
     /// Entry `k` has the conjuncts that can be evaluated once `k` choices are made.
     checks: Vec<Vec<Expression>>,
+    /// For the initial command, the test of the conjuncts that also read later choices.
+    pruning: Option<Box<Pruning>>,
     /// Whether the command assigns an opaque or ordered value.
     renames: bool,
     /// The maximum number of values that the command tries in one state.
@@ -170,8 +175,9 @@ impl ProtocolSystem {
     fn initial_states(&self, command: &Command, max_states: usize) -> Result<Vec<Packed>, NoSystem> {
         let max_tries =
             max_states.saturating_mul(TRIES_PER_STATE).clamp(MIN_INITIAL_TRIES, MAX_INITIAL_TRIES);
+        let pruning = Some(Box::new(Pruning::new(command, self.layout.field_count())));
         let compiled =
-            Compiled { max_tries, ..Compiled::new(command, command.guard.clone(), &self.is_sorted) };
+            Compiled { max_tries, pruning, ..Compiled::new(command, command.guard.clone(), &self.is_sorted) };
         let mut states = Vec::new();
         let mut scratch = Scratch::unset(self.layout.field_count());
         let limit = max_states.min(MAX_INITIAL_WORDS / (self.layout.words() + 4));
@@ -352,6 +358,7 @@ impl Compiled {
         }
         Compiled {
             checks,
+            pruning: None,
             renames: renames(&command.effects, is_sorted),
             max_tries: MAX_TRIES,
             was_enabled: AtomicBool::new(false),

@@ -15,6 +15,7 @@
 
 pub mod cube;
 pub mod formula;
+pub mod least;
 pub mod obligation;
 pub mod proof;
 pub mod skeleton;

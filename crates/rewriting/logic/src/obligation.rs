@@ -16,6 +16,9 @@ use crate::threshold::{Bound, Count, Pigeonhole, Subject, Time, Weight};
 /// The name of the component that a [`Weight`] of an obligation is about.
 pub const WEIGHED: Name = Name::Witness(0);
 
+/// The greatest number of components that a law about the size of a type names.
+const MAX_DISTINCT: usize = 6;
+
 /// A formula that must be unsatisfiable, given the axioms and the invariants.
 pub struct Obligation<'a> {
     /// The theory.
@@ -126,14 +129,14 @@ fn at_least(counts: &[Count], needed: i64) -> Formula {
     Formula::any([with_first, at_least(&counts[1..], needed)])
 }
 
-/// Whether `name` occurs in a literal of `formula`.
-fn mentions(formula: &Formula, name: Name) -> bool {
-    formula.subformulas().any(|part| match part {
-        Formula::Test(atom, values) => atom.arguments.contains(&name) || values.names.contains(&name),
-        Formula::Target(_, atom, _) => atom.arguments.contains(&name),
-        Formula::Same(left, right, _) => [*left, *right].contains(&name),
-        Formula::And(_) | Formula::Or(_) | Formula::Exists(..) | Formula::Forall(..) => false,
-    })
+/// Returns the formula that a type has at least `count` distinct components.
+fn distinct(sort: SortId, count: usize) -> Formula {
+    let mut body = Formula::constant(true);
+    for last in (0..count).rev() {
+        let is_new = (0..last).map(|earlier| Formula::same(element(earlier), element(last), false));
+        body = Formula::exists(element(last), sort, Formula::all(is_new.chain([body])));
+    }
+    body
 }
 
 /// Replaces the parameters of `step` by the first constants.
@@ -189,6 +192,13 @@ impl Theory {
             Formula::Same(..) => formula.clone(),
             Formula::Exists(name, sort, body) => Formula::exists(*name, *sort, self.before(step, body)),
             Formula::Forall(name, sort, body) => Formula::forall(*name, *sort, self.before(step, body)),
+            Formula::Test(atom, values) if self.needs_new_target(step, atom, values) => {
+                let target = Name::Witness(1);
+                let is_none = Formula::all([atom.within(NONE), is_among(Assigned::Constant(NONE), values)]);
+                let is_other =
+                    Formula::target(target, atom.clone(), is_among(Assigned::Element(target), values));
+                self.before(step, &Formula::any([is_none, is_other]))
+            }
             Formula::Test(atom, values) => {
                 self.by_cases(self.update(step, atom), atom, &|assigned| is_among(assigned, values))
             }
@@ -206,6 +216,15 @@ impl Theory {
                 })
             }
         }
+    }
+
+    /// Whether a test says that a reference differs from some components, and `step` may assign `any` to it. No law says
+    /// that a primed reference has a target, so the precondition must.
+    fn needs_new_target(&self, step: &Step, atom: &Atom, values: &Values) -> bool {
+        values.is_complement
+            && !values.names.is_empty()
+            && self.fields[atom.field].range.sort().is_some_and(|sort| self.is_component(sort))
+            && self.update(step, atom).parts().contains(&Update::Any)
     }
 
     fn update<'a>(&self, step: &'a Step, atom: &Atom) -> &'a Update {
@@ -294,8 +313,8 @@ impl Theory {
         }
     }
 
-    /// Returns the *laws*, which hold in every state: a reference is `none` or has a target, and a type that every
-    /// instance has is not empty, and has a leftmost and a rightmost component. So do the candidates for a step.
+    /// Returns the *laws*, which hold in every state: a reference is `none` or has a target, and the size of each component
+    /// type is within the bounds that the rules and the assumptions give.
     pub fn laws(&self) -> Vec<Formula> {
         let mut laws = Vec::new();
         for field in self.fields.indices().filter(|field| self.fields[*field].range.sort().is_some()) {
@@ -304,87 +323,14 @@ impl Theory {
                 Formula::any([atom.within(NONE), Formula::Target(name, atom, Formula::constant(true).into())])
             }));
         }
-        for sort in self.sorts.indices().filter(|sort| self.is_component(*sort) && self.is_inhabited(*sort)) {
-            laws.push(Formula::exists(element(0), sort, Formula::constant(true)));
-            for pair in [[0, 1], [1, 0]] {
-                let is_not_beyond = Atom::new(self.left, pair.map(element)).within(FALSE);
-                laws.push(Formula::exists(
-                    element(0),
-                    sort,
-                    Formula::forall(element(1), sort, is_not_beyond),
-                ));
-            }
-        }
-        laws.extend(self.steps.iter().flat_map(|step| self.extreme_candidates(step)).unique());
-        laws
-    }
 
-    /// Returns the laws for a step that other components can block by their positions or their ordered values: among the
-    /// components that pass the tests of one parameter alone, one is the first in that order and one the last, unless there
-    /// are none. This holds because instances are finite, and replaces an induction along the order.
-    fn extreme_candidates(&self, step: &Step) -> Vec<Formula> {
-        let Formula::And(conjuncts) = &step.enabled else { return Vec::new() };
-        let is_universal = |formula: &Formula| matches!(formula, Formula::Forall(..));
-        let (blockers, tests): (Vec<_>, Vec<_>) =
-            conjuncts.iter().partition(|part| part.subformulas().any(is_universal));
-
-        let mut laws = Vec::new();
-        for &(name, sort) in step.parameters.iter().filter(|(_, sort)| self.is_component(*sort)) {
-            // The candidates pass the tests that mention this parameter and no other.
-            let others = step.parameters.iter().map(|(other, _)| *other).filter(|other| *other != name);
-            let is_about_it =
-                |test: &&&Formula| mentions(test, name) && !others.clone().any(|other| mentions(test, other));
-            let test = Formula::all(tests.iter().filter(is_about_it).map(|test| (*test).clone()));
-            if self.has_threshold(&test) {
-                continue;
-            }
-
-            // Each field by which a blocker compares the parameter suggests an order.
-            let atoms =
-                blockers.iter().flat_map(|part| part.atoms()).filter(|atom| atom.arguments.contains(&name));
-            for field in atoms.map(|atom| atom.field).unique() {
-                laws.extend(self.extremes(sort, &test, field));
-            }
+        for sort in self.sorts.indices().filter(|sort| self.is_component(*sort)) {
+            let least = (1..=MAX_DISTINCT).take_while(|count| self.has_at_least(sort, *count));
+            laws.extend(least.map(|count| distinct(sort, count)));
+            let most = (0..MAX_DISTINCT).rev().take_while(|count| self.has_at_most(sort, *count)).last();
+            laws.extend(most.map(|count| distinct(sort, count + 1).negated()));
         }
         laws
-    }
-
-    /// Returns the laws that the components that pass `test` have a last and a first one by `field`, unless there are none.
-    fn extremes(&self, sort: SortId, test: &Formula, field: FieldId) -> Vec<Formula> {
-        let [extreme, other] = [0, 1].map(Name::Witness);
-        let passes = |component| test.renamed(&|_| component);
-        let is_empty = Formula::forall(other, sort, passes(other).negated());
-
-        let mut laws = Vec::new();
-        for pair in [[extreme, other], [other, extreme]] {
-            let Some(is_beyond) = self.precedes(field, pair) else { continue };
-            let is_not_beyond = Formula::all([passes(other), is_beyond]).negated();
-            let is_extreme = Formula::all([passes(extreme), Formula::forall(other, sort, is_not_beyond)]);
-            let law = Formula::any([is_empty.clone(), Formula::exists(extreme, sort, is_extreme)]);
-            laws.push(self.normalized(&law, &[]));
-        }
-        laws
-    }
-
-    /// Compares two components in the strict order that `field` suggests, if any: by position for a relation, and by value
-    /// for a variable of an ordered type.
-    fn precedes(&self, field: FieldId, pair: [Name; 2]) -> Option<Formula> {
-        let declared = &self.fields[field];
-        if declared.is_topological() {
-            return Some(Atom::new(self.left, pair).within(TRUE));
-        }
-        let sort = declared
-            .range
-            .sort()
-            .filter(|sort| declared.arguments.len() == 1 && !self.is_component(*sort))?;
-        let [first, second] = pair.map(|component| Atom::new(field, [component]));
-        let [low, high] = [2, 3].map(Name::Witness);
-        let is_less = Atom::new(self.sorts[sort].order?, [low, high]).within(TRUE);
-        Some(Formula::target(
-            high,
-            second,
-            Formula::any([first.within(NONE), Formula::target(low, first, is_less)]),
-        ))
     }
 
     /// Returns the formula that the state is not in `cube`. It is in normal form, and has no witness variables.

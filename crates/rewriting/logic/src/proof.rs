@@ -2,6 +2,7 @@
 
 use crate::cube::Cube;
 use crate::formula::{Atom, Formula, Name};
+use crate::least::Least;
 use crate::theory::StepId;
 use crate::threshold::Pigeonhole;
 
@@ -77,6 +78,8 @@ pub enum Inference {
     Witness(usize),
     /// Assumes the claim of a split.
     Split(Pigeonhole),
+    /// Assumes an instance of the least-element law.
+    Least(Box<Least>),
 }
 
 impl Proof {
@@ -87,11 +90,15 @@ impl Proof {
 }
 
 impl Induction {
+    /// Returns the inferences of all refutations.
+    pub fn inferences(&self) -> impl Iterator<Item = &Inference> {
+        let refutations = self.lemmas.iter().flat_map(|lemma| lemma.steps.iter().chain([&lemma.start]));
+        refutations.chain(&self.error).flatten()
+    }
+
     /// Returns the splits of all refutations.
     pub fn splits(&self) -> impl Iterator<Item = &Pigeonhole> {
-        let refutations = self.lemmas.iter().flat_map(|lemma| lemma.steps.iter().chain([&lemma.start]));
-        let inferences = refutations.chain(&self.error).flatten();
-        inferences
+        self.inferences()
             .filter_map(|inference| if let Inference::Split(split) = inference { Some(split) } else { None })
     }
 }

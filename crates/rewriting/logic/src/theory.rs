@@ -30,7 +30,7 @@ define_index! {
 }
 
 /// The maximum number of arguments of a field.
-pub const MAX_ARITY: usize = 4;
+pub const MAX_ARITY: usize = 8;
 
 /// A transition system that simulates every instance of a model.
 #[derive(Clone, Debug)]

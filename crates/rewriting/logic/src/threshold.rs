@@ -179,9 +179,21 @@ impl Theory {
         self.parameters.len() + self.architecture.types.len()
     }
 
-    /// Whether the assumptions imply that there is a component of this type.
-    pub fn is_inhabited(&self, sort: SortId) -> bool {
-        self.justifies(&Pigeonhole { sort, bounds: Vec::new(), above: -1 })
+    /// Whether the assumptions imply that there are at least `count` components of this type.
+    pub fn has_at_least(&self, sort: SortId, count: usize) -> bool {
+        self.excludes_size(sort, -1, count as i128 - 1)
+    }
+
+    /// Whether the assumptions imply that there are at most `count` components of this type.
+    pub fn has_at_most(&self, sort: SortId, count: usize) -> bool {
+        self.excludes_size(sort, 1, -(count as i128 + 1))
+    }
+
+    /// Whether the assumptions contradict `factor * size + constant >= 0`, for the size of a component type.
+    fn excludes_size(&self, sort: SortId, factor: i128, constant: i128) -> bool {
+        let mut row = Inequality { coefficients: vec![0; self.unknowns()], constant };
+        row.coefficients[self.parameters.len() + sort.index()] = factor;
+        is_infeasible([&self.assumptions[..], &[row]].concat())
     }
 
     /// Returns inequalities that hold if the bounds of `split` do, although no combined weight exceeds `split.above`.

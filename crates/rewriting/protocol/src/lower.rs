@@ -23,6 +23,7 @@ mod sets;
 mod statement;
 mod steps;
 mod temporal;
+mod transfers;
 mod types;
 mod value;
 

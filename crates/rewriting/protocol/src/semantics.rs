@@ -304,20 +304,41 @@ impl<'a> Interpreter<'a> {
     /// # Errors
     /// There are too many steps, or the budget is exhausted.
     pub fn steps(&self, state: &State, known: &Known) -> Result<Vec<Step>, Stop> {
+        self.list_steps(state, known, None)
+    }
+
+    /// Like [`Interpreter::steps`], but where a step assigns `any`, it returns only the outcome that is most like `guide`. So
+    /// it also works if the outcomes are too many to list.
+    ///
+    /// # Errors
+    /// There are too many steps, or the budget is exhausted.
+    pub fn steps_toward(&self, state: &State, known: &Known, guide: &State) -> Result<Vec<Step>, Stop> {
+        self.list_steps(state, known, Some(guide))
+    }
+
+    /// Returns each enabled step with one of its outcomes. That suffices to find deadlocks and faults.
+    ///
+    /// # Errors
+    /// There are too many steps, or the budget is exhausted.
+    pub fn enabled_steps(&self, state: &State) -> Result<Vec<Step>, Stop> {
+        self.steps_toward(state, &self.known(state), state)
+    }
+
+    fn list_steps(&self, state: &State, known: &Known, guide: Option<&State>) -> Result<Vec<Step>, Stop> {
         let instance = self.instance;
         let mut steps = Vec::new();
         for id in instance.protocol.actions.indices() {
-            self.add_steps_of(id, state, known, &mut steps)?;
+            self.add_steps_of(id, state, known, guide, &mut steps)?;
         }
         for (id, interaction) in instance.interactions.enumerate() {
             let attempt =
-                Attempt { origin: Origin::Interaction(id), arguments: &[], body: None, state, known };
+                Attempt { origin: Origin::Interaction(id), arguments: &[], body: None, state, known, guide };
             self.attempt(&attempt, &interaction.participants, &mut steps)?;
         }
         Ok(steps)
     }
 
-    /// Appends the [steps](Interpreter::steps) of one action.
+    /// Appends the [steps](Interpreter::steps) of one action, or those [toward](Interpreter::steps_toward) a guide.
     ///
     /// # Errors
     /// There are too many steps, or the budget is exhausted.
@@ -326,6 +347,7 @@ impl<'a> Interpreter<'a> {
         id: ActionId,
         state: &State,
         known: &Known,
+        guide: Option<&State>,
         steps: &mut Vec<Step>,
     ) -> Result<(), Stop> {
         let protocol = self.instance.protocol;
@@ -350,6 +372,7 @@ impl<'a> Interpreter<'a> {
                 body: Some(&action.body),
                 state,
                 known,
+                guide,
             };
             self.attempt(&attempt, &participants, steps)
         })
@@ -362,7 +385,7 @@ impl<'a> Interpreter<'a> {
         participants: &[Participant],
         steps: &mut Vec<Step>,
     ) -> Result<(), Stop> {
-        let Attempt { origin, arguments, body, state, known } = *attempt;
+        let Attempt { origin, arguments, body, state, known, guide } = *attempt;
         let mut add = |moves: &[(Participant, PortTransitionId)], target| {
             steps.push(Step { origin, arguments: arguments.to_vec(), moves: moves.to_vec(), target });
             let is_too_large =
@@ -412,11 +435,48 @@ impl<'a> Interpreter<'a> {
                     None => open.insert(0, slot),
                 }
             }
+            if let Some(guide) = guide {
+                self.imitate(guide, &open, known, &mut target)?;
+                add(&moves, Ok(target))?;
+                continue;
+            }
             let types = open.iter().map(|slot| self.instance.slot_type(*slot)).collect_vec();
             self.choose(&types, known, &mut |values, _| {
                 open.iter().zip(values).for_each(|(slot, value)| target[*slot] = *value);
                 add(&moves, Ok(target.clone()))
             })?;
+        }
+        Ok(())
+    }
+
+    /// Gives the `open` slots of `target` their values in `guide`, which must be a state of the instance. An opaque or ordered
+    /// value is only chosen to compare with the others as it does there.
+    fn imitate(&self, guide: &State, open: &[SlotId], known: &Known, target: &mut State) -> Result<(), Stop> {
+        let mut known = Cow::Borrowed(known);
+        for (position, &slot) in open.iter().enumerate() {
+            let ty = self.instance.slot_type(slot);
+            target[slot] = guide[slot];
+            let Some(sort) = ty.sort().filter(|_| guide[slot] != NONE) else { continue };
+
+            let is_ordered = self.instance.protocol.sorts[sort].is_ordered;
+            let compare = |left: i64, right: i64| (left == right, is_ordered && left < right);
+            let mut settled =
+                target.indices().filter(|other| !open[position..].contains(other)).collect_vec();
+            settled.retain(|other| self.instance.slot_type(*other).sort() == Some(sort));
+
+            let mut least = (true, usize::MAX, true);
+            self.choose(&[ty], &known, &mut |values, _| {
+                let value = values[0];
+                let differs =
+                    |other: &&SlotId| compare(value, target[**other]) != compare(guide[slot], guide[**other]);
+                let distance = (value == NONE, settled.iter().filter(differs).count(), value != guide[slot]);
+                if distance < least {
+                    least = distance;
+                    target[slot] = value;
+                }
+                Ok(())
+            })?;
+            note(known.to_mut(), ty, target[slot]);
         }
         Ok(())
     }
@@ -498,6 +558,8 @@ struct Attempt<'a> {
     arguments: &'a [i64],
     /// The guard and the block of an action.
     body: Option<&'a Body>,
+    /// The state that selects the values for `any`. Without one, all are tried.
+    guide: Option<&'a State>,
     state: &'a State,
     known: &'a Known,
 }

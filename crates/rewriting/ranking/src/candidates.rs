@@ -309,6 +309,11 @@ impl<'a> Candidates<'a> {
             .collect()
     }
 
+    /// Returns the set of all choices of components for an action.
+    pub(crate) fn all_choices(&self, action: &FairAction) -> Set {
+        self.set(&action.enabled.names, ALL.to_owned())
+    }
+
     /// Returns the choices of components for an action in which some are waiters, and then the set of all choices.
     pub(crate) fn simple_choices(&self, action: &FairAction) -> Vec<Set> {
         let tuple = &action.enabled.names;

@@ -15,13 +15,18 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::random::Random;
 use rustc_hash::FxBuildHasher;
+use std::ops::Range;
 
-/// The number of sizes with initial states that are sampled, and the number of sizes that are tried.
+/// The number of sizes with initial states that are sampled, and of those that are tried from the first of them on.
 const SIZES: usize = 4;
 const MAX_SIZES: usize = 8;
 
-/// The number of instances of one size.
+/// The number of sizes that the assumptions may exclude before the first that is sampled.
+const MAX_EXCLUDED: usize = 32;
+
+/// The number of instances of one size that are sampled, and that are tried.
 const INSTANCES: usize = 4;
+const MAX_TREES: usize = 32;
 
 /// The number of initial states of an instance.
 const INITIAL_STATES: usize = 12;
@@ -31,6 +36,10 @@ const MAX_STEPS: usize = 3_000;
 
 /// The work for sampling one instance, in budget checks.
 const MAX_WORK: u64 = 500;
+
+/// The number of values in successors that count as one check of the budget. Each successor counts as `STEP_COST` more.
+const VALUES_PER_CHECK: usize = 2_000;
+const STEP_COST: usize = 40;
 
 /// The average length of a random walk.
 const WALK: u64 = 25;
@@ -57,7 +66,8 @@ impl Graph {
     fn walk(&mut self, interpreter: &Interpreter<'_>) -> Result<(), Stop> {
         let instance = interpreter.instance;
         let mut random = Random::new(0);
-        let mut open = (0..self.states.len()).collect_vec();
+        let starts = self.states.len();
+        let mut open = (0..starts).collect_vec();
         while self.steps.len() < MAX_STEPS
             && let Some(source) = open.pop()
         {
@@ -73,12 +83,17 @@ impl Graph {
                 });
             }
             open.extend(known..self.states.len());
-            // Go on from a new successor, or start again from any open state.
+
+            // Go on from a new successor. Otherwise, start again from an unused start, or from any open state.
             let new = self.states.len() - known;
-            let choices = if new == 0 || random.below(WALK) == 0 { open.len() } else { new };
-            if let Some(last) = open.len().checked_sub(1) {
-                open.swap(last, last - random.below(choices as u64) as usize);
-            }
+            let Some(last) = open.len().checked_sub(1) else { break };
+            let next = if new > 0 && random.below(WALK) > 0 {
+                last - random.below(new as u64) as usize
+            } else {
+                let unused = open.iter().take(starts).rposition(|state| *state < starts);
+                unused.unwrap_or_else(|| last - random.below(open.len() as u64) as usize)
+            };
+            open.swap(last, next);
         }
         Ok(())
     }
@@ -89,31 +104,46 @@ pub struct Samples<'a> {
     pub(crate) monitor: &'a Monitor,
     pub(crate) signature: Signature,
     pub(crate) instances: Vec<(Net, Graph)>,
+    /// The next size, and the end of the sizes that remain to be tried.
+    sizes: Range<usize>,
+    /// The number of sizes that have been sampled.
+    sampled: usize,
 }
 
 impl<'a> Samples<'a> {
-    /// Samples the smallest instances.
+    /// Creates an empty collection.
+    pub fn new(monitor: &'a Monitor) -> Self {
+        let signature = signature(&monitor.protocol, [&monitor.goes_on.body]);
+        let smallest = smallest_size(&monitor.protocol.architecture).min(u8::MAX.into()) as usize;
+        let sizes = smallest..(smallest + MAX_EXCLUDED).min(u8::MAX.into());
+        Samples { monitor, signature, instances: Vec::new(), sizes, sampled: 0 }
+    }
+
+    /// Samples the smallest instances that the assumptions allow, unless that has been done.
     ///
     /// # Errors
-    /// The budget is exhausted.
-    pub fn new(monitor: &'a Monitor, budget: &Budget) -> Result<Self, Stop> {
-        let system = &*monitor.protocol.architecture;
-        let signature = signature(&monitor.protocol, [&monitor.goes_on.body]);
-        let mut samples = Samples { monitor, signature, instances: Vec::new() };
-        let mut sizes = 0;
-        for size in (smallest_size(system)..u64::from(u8::MAX)).take(MAX_SIZES) {
-            let known = samples.instances.len();
-            for tree in trees_within(system, size as usize, budget)?.take(INSTANCES) {
-                samples.add(&tree, budget, |interpreter| {
-                    (0..INITIAL_STATES).filter_map(|number| initial_state(interpreter, number)).collect()
-                })?;
+    /// The budget is exhausted. Another call goes on with the size that was interrupted.
+    pub fn complete(&mut self, budget: &Budget) -> Result<(), Stop> {
+        while self.sampled < SIZES && !self.sizes.is_empty() {
+            let known = self.instances.len();
+            self.add_size(self.sizes.start, budget).inspect_err(|_| self.instances.truncate(known))?;
+            if self.instances.len() > known {
+                self.sampled += 1;
+                self.sizes.end = self.sizes.end.min(self.sizes.start + MAX_SIZES);
             }
-            sizes += usize::from(samples.instances.len() > known);
-            if sizes == SIZES {
-                break;
-            }
+            self.sizes.start += 1;
         }
-        Ok(samples)
+        Ok(())
+    }
+
+    fn add_size(&mut self, size: usize, budget: &Budget) -> Result<(), Stop> {
+        let end = self.instances.len() + INSTANCES;
+        let mut trees = trees_within(&self.monitor.protocol.architecture, size, budget)?;
+        for _ in 0..MAX_TREES {
+            let Some(tree) = trees.next_within(budget)?.filter(|_| self.instances.len() < end) else { break };
+            self.add(&tree, budget, initial_states)?;
+        }
+        Ok(())
     }
 
     /// Samples an instance from the reachable states that `starts` returns. An instance that is too large adds nothing.
@@ -137,7 +167,37 @@ impl<'a> Samples<'a> {
             let _ = graph.walk(&interpreter);
             Some((net, graph))
         });
+
+        // A walk that the caller's limit has cut short is not kept.
+        let graphs = sampled.iter().map(|(_, graph)| graph);
+        let values: usize = graphs
+            .flat_map(|it| it.states.first().map(|state| it.steps.len() * (state.len() + STEP_COST)))
+            .sum();
+        budget.spend((values / VALUES_PER_CHECK) as u64)?;
         self.instances.extend(sampled.filter(|(_, graph)| !graph.states.is_empty()));
-        budget.check()
+        Ok(())
     }
+}
+
+/// Returns random initial states, and variants of them in which the components agree. Many waits begin only in those.
+fn initial_states(interpreter: &Interpreter<'_>) -> Vec<State> {
+    let Some(first) = initial_state(interpreter, 0) else { return Vec::new() };
+    let others = (1..INITIAL_STATES).filter_map(|number| initial_state(interpreter, number));
+    let states = [first].into_iter().chain(others).unique();
+    states.flat_map(|state| [unanimous(interpreter, &state), state]).collect()
+}
+
+/// Gives all elements of each variable the value of its last one, as far as the state remains initial.
+fn unanimous(interpreter: &Interpreter<'_>, initial: &State) -> State {
+    let slots = &interpreter.instance.slots;
+    let mut state = initial.clone();
+    for variable in interpreter.instance.protocol.variables.indices() {
+        let own = slots.indices().filter(|slot| slots[*slot].variable == variable).collect_vec();
+        let mut changed = state.clone();
+        own.iter().for_each(|slot| changed[*slot] = state[own[own.len() - 1]]);
+        if changed != state && interpreter.is_initial(&changed) == Ok(true) {
+            state = changed;
+        }
+    }
+    state
 }

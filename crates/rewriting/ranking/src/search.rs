@@ -72,8 +72,11 @@ pub fn conjecture(
     // These instances have been built before, so only a limit can prevent it now.
     let instances: Vec<_> =
         instances.try_collect().map_err(|_| budget.check().err().unwrap_or(Stop::Work))?;
-    let waits =
-        &Waits::new(samples, instances.iter().map(|instance| Interpreter::new(instance, budget)).collect());
+    let waits = &Waits::new(
+        samples,
+        instances.iter().map(|instance| Interpreter::new(instance, budget)).collect(),
+        budget,
+    );
     let mut search = Search {
         waits,
         granted,
@@ -83,6 +86,7 @@ pub fn conjecture(
         enabled: monitor.actions.iter().map(|action| waits.table(action.enabled.clone(), 0)).collect(),
         sets: FxHashMap::default(),
         lemmas: Vec::new(),
+        deferred: Vec::new(),
         points: waits.points.clone(),
         moves: waits.moves.iter().collect(),
     };
@@ -127,6 +131,8 @@ struct Search<'a> {
     /// The sets that have been read; `None` for an invalid one.
     sets: FxHashMap<Set, Option<Rc<Sampled>>>,
     lemmas: Vec<Guess>,
+    /// The kinds of steps that must not be claimed to stop yet.
+    deferred: Vec<usize>,
     /// The late states.
     points: Vec<Point>,
     /// The late steps.
@@ -140,7 +146,16 @@ impl Search<'_> {
         let is_termination = self.waits.monitor.is_termination;
         let mut simple = candidates.simple_ranks();
         let mut compound = candidates.compound_ranks();
+
+        // If all steps stop, all fair actions are helpful. A step that no sampled wait has may still need a rank.
+        if self.hints.needs_all_actions {
+            self.deferred =
+                (0..self.waits.monitor.steps.len()).filter(|kind| !self.is_sampled(*kind)).collect();
+            while self.add_ranks(&mut simple, usize::MAX)? {}
+            self.deferred.clear();
+        }
         self.add_stops();
+
         while if is_termination { !self.all_steps_stop() } else { !self.points.is_empty() } {
             let helpful = self.helpful(|action| candidates.simple_choices(action))?;
             let suffices = self
@@ -174,6 +189,11 @@ impl Search<'_> {
     /// Returns the position of the lemma that a kind of steps stops.
     fn stop_of(&self, kind: usize) -> Option<usize> {
         self.lemmas.iter().position(|lemma| matches!(lemma, Claim::Stops(stopped) if *stopped == kind))
+    }
+
+    /// Whether some sampled wait has a step of this kind.
+    fn is_sampled(&self, kind: usize) -> bool {
+        self.waits.moves.iter().any(|step| step.kind == kind)
     }
 
     fn all_steps_stop(&self) -> bool {
@@ -249,7 +269,10 @@ impl Search<'_> {
 
     fn add_stops(&mut self) {
         for kind in 0..self.waits.monitor.steps.len() {
-            if self.stop_of(kind).is_none() && self.is_plausible(&Claim::Stops(kind)) {
+            if self.stop_of(kind).is_none()
+                && !self.deferred.contains(&kind)
+                && self.is_plausible(&Claim::Stops(kind))
+            {
                 self.lemmas.push(Claim::Stops(kind));
             }
         }
@@ -297,6 +320,17 @@ impl Search<'_> {
             if levels.is_empty() {
                 continue;
             }
+
+            // A larger instance may need an action that no sample enables.
+            let is_its_own =
+                |lemma: &&Guess| matches!(lemma, Claim::Disabled { action, .. } if *action == position);
+            let is_missing = !self.lemmas.iter().filter(is_its_own).any(is_general);
+            if self.hints.needs_all_actions && *levels[0] == Assumed::Progress && is_missing {
+                let set = self.sampled(&self.candidates.all_choices(action))?;
+                found.extend(set.map(|set| Claim::Disabled { action: position, set, by: Assumed::Progress }));
+                continue;
+            }
+
             let is_enabled = |point: &Point| self.waits.members(&self.enabled[position], *point) != 0;
             let points = self.points.iter().copied().filter(is_enabled).collect_vec();
             for set in choices(action).iter().filter(|_| !points.is_empty()) {
@@ -339,6 +373,16 @@ impl Search<'_> {
             premises.extend(cover(offenders.collect(), &earlier.collect_vec(), |premise, offender| {
                 self.excludes(&self.lemmas[premise.lemma], premise.is_after, offender)
             }));
+        }
+
+        // Without samples, any set that the step can change may be the reason why it stops.
+        if let Claim::Stops(step) = *lemma
+            && !self.is_sampled(step)
+        {
+            let is_changed =
+                |guess: &Guess| matches!(guess, Claim::Constant { set, .. } if set.table.is_affected[step]);
+            let ranks = self.lemmas[..position].iter().positions(is_changed);
+            premises.extend(ranks.map(|lemma| Premise { step, lemma, is_after: true }));
         }
         needed.extend(premises.iter().map(|premise| premise.lemma));
         premises

@@ -7,7 +7,7 @@ use paramcheck_rewriting_protocol::instance::State;
 use paramcheck_rewriting_protocol::model::Local;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_translation::monitor::{Condition, Monitor};
-use paramcheck_text::limits::Stop;
+use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::random::Random;
 use rustc_hash::FxHashMap;
 
@@ -15,6 +15,9 @@ use crate::samples::Samples;
 
 /// The maximum number of choices of subjects in one instance.
 const MAX_SUBJECTS: usize = 9;
+
+/// The number of operations on samples that count as one check of the budget.
+const OPERATIONS_PER_CHECK: u32 = 1_024;
 
 /// Some tuples of components, as bits. The tuples beyond the last bit are ignored.
 pub(crate) type Members = u64;
@@ -75,10 +78,17 @@ pub(crate) struct Waits<'a> {
     pub(crate) moves: Vec<Move<'a>>,
     /// The limit that has stopped an evaluation. All later ones are meaningless.
     stop: Cell<Option<Stop>>,
+    budget: &'a Budget,
+    /// The number of operations since the budget was checked.
+    operations: Cell<u32>,
 }
 
 impl<'a> Waits<'a> {
-    pub(crate) fn new(samples: &'a Samples<'a>, interpreters: Vec<Interpreter<'a>>) -> Self {
+    pub(crate) fn new(
+        samples: &'a Samples<'a>,
+        interpreters: Vec<Interpreter<'a>>,
+        budget: &'a Budget,
+    ) -> Self {
         let monitor = samples.monitor;
         let subjects =
             interpreters.iter().map(|interpreter| tuples(interpreter, monitor.subjects())).collect();
@@ -90,6 +100,8 @@ impl<'a> Waits<'a> {
             points: Vec::new(),
             moves: Vec::new(),
             stop: Cell::new(None),
+            budget,
+            operations: Cell::new(0),
         };
         for (instance, (_, graph)) in samples.instances.iter().enumerate() {
             let count = waits.subjects[instance].len();
@@ -119,7 +131,16 @@ impl<'a> Waits<'a> {
         self.stop.get().map_or(Ok(()), Err)
     }
 
+    /// Charges one operation to the budget.
+    fn tick(&self) {
+        self.operations.set((self.operations.get() + 1) % OPERATIONS_PER_CHECK);
+        if self.operations.get() == 0 {
+            self.stop.set(self.check().and_then(|()| self.budget.check()).err());
+        }
+    }
+
     fn holds(&self, condition: &Condition, arguments: &[i64], point: Point) -> bool {
+        self.tick();
         let state: &State = &self.samples.instances[point.instance].1.states[point.state];
         let value = self
             .check()
@@ -151,6 +172,7 @@ impl<'a> Waits<'a> {
     }
 
     pub(crate) fn members(&self, table: &Table, point: Point) -> Members {
+        self.tick();
         let key = if table.depends_on_subjects { point } else { Point { subjects: 0, ..point } };
         *table.members.borrow_mut().entry(key).or_insert_with(|| {
             let mut arguments = self.subjects[point.instance][point.subjects].clone();

@@ -9,6 +9,7 @@ pub mod cycle;
 pub mod foreign;
 pub mod initial;
 pub mod numbers;
+pub mod projected;
 pub mod ranking;
 pub mod temporal;
 pub mod walk;
@@ -231,9 +232,7 @@ pub fn symmetry_pays(instance: &Instance<'_>, system: &ProtocolSystem, violation
 /// The interpreter's budget is exhausted.
 pub fn violates(interpreter: &Interpreter<'_>, violation: &Violation, state: &State) -> Result<bool, Stop> {
     Ok(match violation {
-        Violation::Fault => {
-            interpreter.steps(state, &interpreter.known(state))?.iter().any(|step| step.target.is_err())
-        }
+        Violation::Fault => interpreter.enabled_steps(state)?.iter().any(|step| step.target.is_err()),
         Violation::Condition(error) => interpreter.holds(error, state)? != Ok(false),
     })
 }
@@ -281,7 +280,8 @@ pub fn lift(
         let Some(command) = action.map(|action| &system.commands[action as usize]) else { continue };
         let is_next =
             |target: &State| system.pack(&interpreter.canonical(target)).as_ref() == Some::<&Packed>(next);
-        let mut steps = interpreter.steps(&state, &interpreter.known(&state))?.into_iter();
+        let mut steps =
+            interpreter.steps_toward(&state, &interpreter.known(&state), &system.unpack(next))?.into_iter();
         let is_alike = |step: &Step| {
             Some(step.origin) == command.origin && step.components(interpreter.instance) == command.arguments
         };

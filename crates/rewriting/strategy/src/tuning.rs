@@ -10,8 +10,8 @@ use paramcheck_text::nearest::nearest;
 /// potential counterexample is only explored in passing.
 const MAX_STATES: usize = 1_000_000;
 
-/// By default, bounded exploration visits this fraction of [`Tuning::max_states`].
-const SWEEP_FRACTION: usize = 10;
+/// The default of [`Tuning::sweep_states`].
+const SWEEP_STATES: usize = 300_000;
 
 /// The words of `--invariants`.
 pub const INVARIANTS: &[Choice] = &[
@@ -62,15 +62,22 @@ pub struct Tuning {
     pub invariants: InvariantChoice,
     /// Whether a network invariant is sought if the sets leave a safety property open.
     pub network: bool,
-    /// Whether the default limits on the work of proofs apply.
-    pub is_bounded: bool,
+    /// Whether the user has chosen the kinds of invariants, so that no other kind of proof is wanted.
+    pub has_chosen_invariants: bool,
+    /// Whether the provers go on beyond their default allowances, until the deadline.
+    pub uses_all_time: bool,
+    /// The names of the methods that get no turn.
+    pub skipped: Vec<String>,
+    /// The seed for random choices.
+    pub seed: u64,
     /// The maximum number of states visited in the instance of a potential counterexample.
     pub max_states: usize,
-    /// The maximum number of states visited in the smallest instances, and for each further potential
-    /// counterexample; by default a tenth of `max_states`.
+    /// The maximum number of states in any other search, if the user has set a limit.
     pub sweep_states: Option<usize>,
-    /// The size up to which the smallest instances are explored; by default, until `sweep_states` is reached.
-    pub max_size: Option<usize>,
+    /// The reduction that the user has chosen for these searches.
+    pub reduction: Option<String>,
+    /// The memory limit for their tables, in bytes.
+    pub memory: Option<u64>,
     /// The maximum number of threads. Verdicts do not depend on it.
     pub threads: usize,
     /// The time limit, interruption and progress.
@@ -86,20 +93,36 @@ impl Tuning {
         Ok(Tuning {
             invariants: options.invariants.map(parse_invariants).transpose()?.unwrap_or_default(),
             network: options.invariants.is_none_or(names_network),
-            is_bounded: options.invariants.is_none(),
+            has_chosen_invariants: options.invariants.is_some(),
+            uses_all_time: options.uses_all_time,
+            skipped: options.skip.iter().flat_map(|list| list.split(',')).map(str::to_owned).collect(),
+            seed: options.seed,
+            sweep_states: options.max_states,
+            reduction: options.reduction.map(str::to_owned),
+            memory: options.memory,
             max_states: options.max_states.unwrap_or(MAX_STATES),
             threads: options.threads,
             ..Tuning::default()
         })
     }
 
-    /// Returns the work limit of a proof, given its default.
-    pub fn work(&self, default: u64) -> u64 {
-        if self.is_bounded { default } else { u64::MAX }
+    /// Whether the clause engine may be used.
+    pub fn uses_clauses(&self) -> bool {
+        self.engine == EngineChoice::Direct && self.invariants.clauses
+    }
+
+    /// Whether any kind of proof will do.
+    pub(crate) fn is_unrestricted(&self) -> bool {
+        self.engine == EngineChoice::Direct && !self.has_chosen_invariants
+    }
+
+    /// Whether the provers get further rounds. The search for chosen kinds of sets needs no deadline, since it terminates.
+    pub(crate) fn is_lifted(&self) -> bool {
+        self.uses_all_time || self.has_chosen_invariants && !self.invariants.clauses
     }
 
     pub(crate) fn sweep_states(&self) -> usize {
-        self.sweep_states.unwrap_or(self.max_states / SWEEP_FRACTION)
+        self.sweep_states.unwrap_or(SWEEP_STATES.min(self.max_states))
     }
 }
 
@@ -109,10 +132,14 @@ impl Default for Tuning {
             engine: EngineChoice::default(),
             invariants: InvariantChoice::default(),
             network: false,
-            is_bounded: false,
+            has_chosen_invariants: true,
+            uses_all_time: false,
+            skipped: Vec::new(),
+            seed: 0,
             max_states: MAX_STATES,
             sweep_states: None,
-            max_size: None,
+            reduction: None,
+            memory: None,
             threads: 1,
             budget: Budget::unlimited(),
         }

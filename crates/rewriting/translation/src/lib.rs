@@ -2,7 +2,7 @@
 //!
 //! - [`theory`]: a protocol as a transition system in first-order logic;
 //! - [`product`]: a protocol as a system without variables;
-//! - [`monitor`]: a protocol with ghost variables that observe a liveness property;
+//! - [`monitor`]: a protocol with history variables that observe a liveness property;
 //! - [`plain`]: a system without variables as a protocol.
 //!
 //! Each represents a construct exactly, over-approximates it, or declines. [`validation`] compares them with the

@@ -15,6 +15,7 @@ mod interactions;
 mod intervals;
 mod steps;
 mod tables;
+mod tuples;
 
 use std::sync::Arc;
 

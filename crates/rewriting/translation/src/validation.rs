@@ -120,17 +120,22 @@ pub struct Properties<'a> {
     pub fairness: &'a Fairness,
 }
 
-/// A safety property with its product.
+/// A safety property with its products.
 pub struct Safety<'a> {
     name: &'a str,
     goal: Goal<'a>,
-    product: Option<Product>,
+    products: Vec<Product>,
 }
 
 impl<'a> Safety<'a> {
-    /// Builds the product on which the property would be proved, if there is one within `budget`.
+    /// Builds the products on which the property could be proved, as far as they exist within `budget`.
     pub fn new(protocol: &Protocol, name: &'a str, goal: Goal<'a>, budget: &Budget) -> Self {
-        Safety { name, goal, product: Product::new(protocol, &[(name, goal)], Variables::Cone, budget).ok() }
+        let product = |variables| Product::new(protocol, &[(name, goal)], variables, budget).ok();
+        let mut products = Vec::from_iter(product(Variables::Control));
+        if products.iter().all(|control| control.is_coarse) {
+            products.extend(product(Variables::Cone));
+        }
+        Safety { name, goal, products }
     }
 }
 
@@ -212,6 +217,24 @@ impl<'a> Validator<'a> {
     /// A translation is wrong, or the budget is exhausted.
     pub fn system(&mut self, system: &System, errors: &[NamedError]) -> Result<(), NotValidated> {
         self.exact(system, errors, &Exact::new(system))?;
+        self.embeddings(system, errors)
+    }
+
+    /// Validates the embedding of each product for a safety property, and its theory.
+    ///
+    /// # Errors
+    /// A translation is wrong, or the budget is exhausted.
+    pub fn embedded_products(&mut self, properties: &Properties<'_>) -> Result<(), NotValidated> {
+        // The instances of a product are those of the protocol, which are counted already.
+        let instances = self.coverage.instances.clone();
+        for Product { system, .. } in properties.safety.iter().flat_map(|safety| &safety.products) {
+            self.embeddings(system, system.errors.as_slice())?;
+        }
+        self.coverage.instances = instances;
+        Ok(())
+    }
+
+    fn embeddings(&mut self, system: &System, errors: &[NamedError]) -> Result<(), NotValidated> {
         let trees = sample::trees(system, self.budget).map_err(NotValidated::Stopped)?;
         let states = self.states;
         for error in errors {
@@ -225,7 +248,7 @@ impl<'a> Validator<'a> {
             let safety = embedding.errors.iter().flatten().map(|embedded| Safety {
                 name: &error.name,
                 goal: Goal::Condition(embedded),
-                product: None,
+                products: Vec::new(),
             });
             let properties = Properties {
                 safety: safety.collect(),
@@ -264,11 +287,13 @@ impl<'a> Validator<'a> {
                     theory::compare(translation, &goals, samples, budget)
                 })?;
             }
-            for Safety { name, goal, product } in &properties.safety {
-                let Some(product) = product else { continue };
-                self.record(&format!("the product for `{name}`"), system, tree, &|budget| {
-                    product::compare(product, *goal, samples, budget)
-                })?;
+            for Safety { name, goal, products } in &properties.safety {
+                for product in products {
+                    let kind = if product.is_coarse { "control product" } else { "product" };
+                    self.record(&format!("the {kind} for `{name}`"), system, tree, &|budget| {
+                        product::compare(product, *goal, samples, budget)
+                    })?;
+                }
             }
             for monitored in &properties.monitored {
                 self.record(&format!("the monitor for `{}`", monitored.name), system, tree, &|budget| {

@@ -14,7 +14,7 @@ use paramcheck_rewriting_direct::firing::InteractionFiring;
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_direct::outcome::{BoundedExplorer, MonaFailure, Outcome, Unfinished};
 use paramcheck_rewriting_direct::record::{Automaton, Finding, QueryRecord};
-use paramcheck_rewriting_direct::strategy::{InvariantChoice, Prover, QueryResult, Subject, run};
+use paramcheck_rewriting_direct::strategy::{Findings, InvariantChoice, Prover, QueryResult, Subject, run};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::{Budget, Instant, Phase};
@@ -118,8 +118,9 @@ impl<'a> Wsks<'a> {
         self.solver.budget().progress.enter(Phase::Proving);
         let system = self.system;
         let mut session = Session { engine: self, error, dropped: Vec::new() };
-        let (proved, findings) =
-            run(&mut session, system, &invariants.attempts_by_formulas(), bounded_exploration);
+        let mut findings = Findings::default();
+        let proved =
+            run(&mut session, system, &invariants.attempts_by_formulas(), &mut findings, bounded_exploration);
         let dropped = session.dropped;
         Ok(match proved {
             Ok(Some((invariants, ()))) => {

@@ -191,3 +191,11 @@ fn the_checkpoints_of_several_inputs_are_kept_apart() {
         assert_eq!(result(&resumed), result(&run(&call)));
     }
 }
+
+#[test]
+fn a_cluster_keeps_the_default_symmetry_reduction() {
+    let model = "tests/cases/rewriting/searches/lamps.rws";
+    let call = ["check", model, "--size", "16", "-p", "deadlock", "--max-states", "20000"];
+    assert_eq!(run(&call).code, 0);
+    assert!(is_shared(&call));
+}

@@ -200,7 +200,12 @@ impl Engine<'_> {
         verifier: &Verifier<'_>,
         budget: &Budget,
     ) -> Result<Results, NoStart> {
-        let replies = self.model.translation(self.options.max_steps).run_verifier(verifier, goals, budget)?;
+        let replies = self.model.translation(self.options.max_steps).run_verifier(
+            verifier,
+            goals,
+            self.options.max_work,
+            budget,
+        )?;
         // The formula of an undecided property may still cause a runtime error.
         let is_open = |finding: &Finding<_>| matches!(finding.status, Ok(Status::Unknown(_)));
         let is_partial = replies.fault.is_proved() && replies.properties.iter().any(is_open);

@@ -28,6 +28,9 @@ use super::{DEADLOCK, FaultyRun, NoStart, ReplayedRun, Violation, within_bound};
 /// The maximum number of initial states that are listed to rule out a runtime error in an assumption.
 const MAX_TESTED: usize = 100_000;
 
+/// The least work of a turn that takes seconds.
+const LONG_TURN: u64 = 1 << 24;
+
 /// A system that is translated to programs.
 #[derive(Clone, Copy, Debug)]
 pub struct Translation<'a> {
@@ -82,12 +85,16 @@ impl Translation<'_> {
 
     /// Runs a verifier, first on runtime errors and then on each goal.
     ///
+    /// If `max_work` is that of a long turn of the default strategy, the goals come first. A verifier that can decide
+    /// none of them then leaves the runtime errors to the engine that does.
+    ///
     /// # Errors
     /// There is no initial state, so that a verifier would prove anything.
     pub fn run_verifier(
         &self,
         verifier: &Verifier<'_>,
         goals: &[super::Goal<'_>],
+        max_work: Option<u64>,
         budget: &Budget,
     ) -> Result<Replies, NoStart> {
         match initial_values(self.system, &self.rules, 1, budget) {
@@ -102,6 +109,21 @@ impl Translation<'_> {
             }
             Ok(_) | Err(NoSpace::TooMany) => {}
         }
+
+        let mut early = Vec::new();
+        if max_work >= Some(LONG_TURN) && !goals.is_empty() {
+            for (position, goal) in goals.iter().enumerate() {
+                early.push(self.run_goal(verifier, *goal, &share(budget, goals.len() - position)));
+            }
+            if early.iter().all(is_beyond_verifier) {
+                let unknown = Unknown::new(
+                    Reason::Inconclusive,
+                    "no runtime error was searched for; use `-p fault` alone",
+                );
+                return Ok(Replies { fault: Finding::unknown(unknown), properties: early });
+            }
+        }
+
         let mut fault = self.run(verifier, Goal::Fault, budget, |run| Ok(self.fault(run, budget)?));
         if fault.is_proved() && !self.has_safe_assumptions(budget)? {
             let text =
@@ -114,26 +136,39 @@ impl Translation<'_> {
         {
             fault = found.clone();
         }
-        let check = |(position, goal): (usize, &super::Goal<'_>)| {
+
+        let mut properties = Vec::new();
+        for (position, &goal) in goals.iter().enumerate() {
             let budget = &share(budget, goals.len() - position);
-            let (name, finding) = match *goal {
-                super::Goal::Property(property) if formulas[position].violation().is_some() => {
-                    (&*property.name, Finding::unknown(Unknown::runtime_error()))
-                }
-                super::Goal::Property(property) => {
-                    let confirm = |run| self.violation(property, run, budget);
-                    (&*property.name, self.run(verifier, Goal::Property(property), budget, confirm))
-                }
-                super::Goal::Deadlock => (
-                    DEADLOCK,
-                    self.run(verifier, Goal::Deadlock, budget, |run| self.deadlock(&run.run, budget)),
-                ),
+            let finding = match early.get(position) {
+                _ if formulas[position].violation().is_some() => Finding::unknown(Unknown::runtime_error()),
+                Some(finding) => finding.clone(),
+                None => self.run_goal(verifier, goal, budget),
             };
-            self.bounded(finding.unless_faulty(&fault).unless_faulty(&formulas[position]))
-                .recorded(name, budget)
-        };
-        let properties = goals.iter().enumerate().map(check).collect();
+            let name = match goal {
+                super::Goal::Property(property) => &*property.name,
+                super::Goal::Deadlock => DEADLOCK,
+            };
+            let finding = finding.unless_faulty(&fault).unless_faulty(&formulas[position]);
+            properties.push(self.bounded(finding).recorded(name, budget));
+        }
         Ok(Replies { fault: self.bounded(fault), properties })
+    }
+
+    /// Runs a verifier on one goal, regardless of runtime errors.
+    fn run_goal(
+        &self,
+        verifier: &Verifier<'_>,
+        goal: super::Goal<'_>,
+        budget: &Budget,
+    ) -> Finding<Violation> {
+        match goal {
+            super::Goal::Property(property) => self
+                .run(verifier, Goal::Property(property), budget, |run| self.violation(property, run, budget)),
+            super::Goal::Deadlock => {
+                self.run(verifier, Goal::Deadlock, budget, |run| self.deadlock(&run.run, budget))
+            }
+        }
     }
 
     /// Whether no assumption causes a runtime error. A program omits the initial values for which one does.
@@ -267,4 +302,12 @@ impl Translation<'_> {
             found => found,
         }
     }
+}
+
+/// Whether the verifier does not support the goal, or has reached its work limit.
+fn is_beyond_verifier(finding: &Finding<Violation>) -> bool {
+    matches!(
+        finding.status,
+        Ok(Status::Unknown(Unknown { reason: Reason::WorkLimit | Reason::Unsupported, .. }))
+    )
 }

@@ -62,6 +62,7 @@ impl Tool {
             .run_verifier(
                 &backend.verifier(),
                 &Vec::from_iter(properties.iter().map(Into::into)),
+                None,
                 &Budget::unlimited(),
             )
             .unwrap()

@@ -16,7 +16,7 @@ fn verdicts_on_labs_are_recorded() {
     let translation = labs::verifiers::Translation { source, system, rules, max_steps: None };
     assert_recorded(["P", "Q"], |verifier, budget| {
         translation
-            .run_verifier(verifier, &Vec::from_iter(system.properties.iter().map(Into::into)), budget)
+            .run_verifier(verifier, &Vec::from_iter(system.properties.iter().map(Into::into)), None, budget)
             .unwrap();
     });
 }

@@ -33,16 +33,24 @@ pub struct Document {
     pub proof: Option<AnyProof>,
 }
 
-/// A proof for all sizes. If the model has variables, those by sets and by limits are about its product.
+/// A proof for all sizes. If the model has variables, one by limits is about its product.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "kind", rename_all = "lowercase")]
 pub enum AnyProof {
     /// A proof of `fault`: the types leave no room for a runtime error.
     Types,
-    /// A safety proof by traps, mutexes and other sets of states.
+    /// A safety proof by traps, mutexes and other sets of states, for a system without variables.
     Sets(Box<Certificate>),
     /// A safety proof by clauses.
     Clauses(Box<ClauseCertificate>),
+    /// A safety proof about a product, which is a system without variables.
+    Product {
+        /// Whether that is the control product, rather than the one over the cone of influence.
+        #[serde(rename = "coarse")]
+        is_coarse: bool,
+        /// The proof, by sets or by clauses.
+        proof: Box<AnyProof>,
+    },
     /// A liveness proof by the limits of fair runs.
     Liveness(Box<LivenessCertificate>),
     /// A liveness proof by rankings.

@@ -101,6 +101,15 @@ pub enum Inference {
         /// The weight that is exceeded.
         above: i32,
     },
+    /// If a set of components is not empty, and a relation is irreflexive and transitive on it, it has a minimal member.
+    Least {
+        /// The type of the components.
+        over: String,
+        /// The condition that the name 0 is a member.
+        set: Formula,
+        /// The condition that the name 0 precedes the name 1.
+        order: Formula,
+    },
 }
 
 /// A lower bound on a total weight. The weights are negated if the Boolean is false.

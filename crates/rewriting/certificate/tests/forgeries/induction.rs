@@ -155,7 +155,68 @@ fn no_law_excludes_an_instance_without_some_type() {
     for law in 0..laws {
         assert_rejected(forge(&problem, without_lemma(), &[json!({ "law": law })]), "do not exclude");
     }
-    assert_eq!(laws, 9);
+    assert_eq!(laws, 6);
+}
+
+#[test]
+fn the_laws_about_sizes_are_exact() {
+    let at_most_one = "forall p, q in P: p == q";
+    let at_least_two = "exists p, q in P: p != q";
+    for (assumption, error, is_excluded) in [
+        ("#P >= 2", at_most_one, true),
+        ("#P >= 1", at_most_one, false),
+        ("#P <= 1", at_least_two, true),
+        ("#P <= 2", at_least_two, false),
+    ] {
+        let problem = Problem::new(&format!("assume {assumption};"), error);
+        let all = problem.theory.laws();
+        let mut laws = (0..all.len()).filter(|law| all[*law].atoms().next().is_none());
+        assert_eq!(
+            laws.any(|law| forge(&problem, without_lemma(), &[json!({ "law": law })]).is_ok()),
+            is_excluded,
+            "{assumption}"
+        );
+    }
+}
+
+/// Tries to exclude `error` by a least one of the components that have `a`.
+fn by_least(error: &str, over: &str, order: &Value) -> Result<(), String> {
+    let least = json!({ "least": { "over": over, "set": { "test": ["P.a(0)", "true"] }, "order": order } });
+    forge(&Problem::new("", error), json!({ "induction": { "lemmas": [], "error": [[least]] } }), &[])
+}
+
+#[test]
+fn a_least_element_needs_a_strict_order_on_a_finite_set_that_is_not_empty() {
+    let never = json!({ "or": [] });
+    let some = "exists p in P: p.a";
+    assert_rejected(by_least(some, "T", &never), "not a component type");
+    assert_rejected(by_least(some, "P", &json!({ "same": [0, 2, true] })), "free name");
+    assert_rejected(by_least("forall p in P: !p.a", "P", &never), "do not exclude");
+
+    // The full relation is transitive but reflexive, and inequality is irreflexive but not transitive.
+    let two = "exists p, q in P: p != q & p.a & q.a";
+    assert_rejected(by_least(some, "P", &json!({ "and": [] })), "do not exclude");
+    assert_rejected(by_least(two, "P", &json!({ "same": [0, 1, false] })), "do not exclude");
+}
+
+#[test]
+fn a_least_element_is_least_only_in_its_set() {
+    let attempt = |member: &str| {
+        let error =
+            format!("(exists p in P: p.a) & forall p in P: p.a => exists q in P: q left of p & {member}");
+        let left = json!({ "test": ["left of(0, 1)", "true"] });
+        let least = json!({ "least": { "over": "P", "set": { "test": ["P.a(0)", "true"] }, "order": left } });
+        let steps = [
+            least,
+            json!({ "witness": 0 }),
+            json!({ "witness": 3 }),
+            json!({ "instance": [1, 1] }),
+            json!({ "witness": 5 }),
+        ];
+        forge(&Problem::new("", &error), without_lemma(), &steps)
+    };
+    attempt("q.a").unwrap();
+    assert_rejected(attempt("q.b"), "do not exclude");
 }
 
 /// Returns the threshold variable `w`, which says `scale * count(p in P: p.a) >= 1`.

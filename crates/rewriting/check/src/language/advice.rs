@@ -2,22 +2,15 @@
 
 use itertools::Itertools;
 use paramcheck_interface::{Advice, CheckResult, Detail, Kind, Options, Reason};
-use paramcheck_rewriting_instance::enumerate::nearest_sizes;
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::plain::nearest::{Nearest, nearest};
+use paramcheck_rewriting_strategy::{PotentialCounterexample, Reach, Status, Tuning, Unresolved, Verdict};
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::certificate::{Evidence, SystemVerdict};
+use super::evidence::Evidence;
 use super::model::RewritingModel;
-use super::{sizes, words};
-use paramcheck_rewriting_strategy::live::LivenessUnknown;
-use paramcheck_rewriting_strategy::nearest::{Nearest, nearest};
-use paramcheck_rewriting_strategy::{
-    EngineChoice, PotentialCounterexample, Reach, Status, Tuning, Unresolved,
-};
-
-/// The maximum distance between the explored sizes and a suggested larger size.
-const MAX_GAP: usize = 64;
+use super::words;
 
 /// Adds advice to an unknown result for all sizes. The most useful advice comes first.
 pub(super) fn advise(
@@ -26,47 +19,48 @@ pub(super) fn advise(
     options: &Options<'_>,
     budget: &Budget,
 ) {
-    let core = &model.core;
-    let request = model.request(&result.property);
-    if let Some(size) = Evidence::of(result).and_then(|evidence| evidence.explored_up_to) {
-        let text = format!("check all instances with {}", sizes::up_to(&core.system, size + 1));
-        let command = ["check", "--size", &format!("1..{}", size + 1), "--property", &request];
-        result.advice.push(Advice { text, command: command.map(str::to_owned).to_vec() });
+    let Some(evidence) =
+        Evidence::of(result).filter(|_| result.verdict() == paramcheck_interface::Verdict::Unknown)
+    else {
+        return;
+    };
+    let system = &model.core.system;
+    let advisor = Advisor { system, kind: result.property.kind, request: &model.request(&result.property) };
+    let unresolved = match evidence.on_nets.as_deref() {
+        Some(Verdict { status: Status::Unknown(unresolved), .. }) => Some(unresolved),
+        _ => None,
+    };
+    let unexcluded = unresolved.and_then(|unresolved| unresolved.potential_counterexample.as_ref());
+    let beyond_invariants = unexcluded.filter(|_| unresolved.is_some_and(Unresolved::is_beyond_invariants));
+
+    // First the way to a verdict, and then a look at the potential counterexample.
+    let mut all = Vec::new();
+    let lacks_clauses = Tuning::new(options).is_ok_and(|tuning| !tuning.invariants.clauses);
+    if let Some(advice) = result.stop().and_then(after_limit) {
+        all.push(advice);
+    } else if let Some(advice) =
+        unresolved.and_then(|unresolved| advisor.other_engine(unresolved, evidence.is_by_mona))
+    {
+        all.push(advice);
+    } else if lacks_clauses && (beyond_invariants.is_some() || evidence.limit.is_some()) {
+        all.push(advisor.default_invariants());
+    } else if unexcluded.is_none_or(|state| state.reach == Reach::Unreached) {
+        all.extend(evidence.next_sizes.clone());
     }
-    let (Some(evidence), Ok(tuning)) = (SystemVerdict::of(result), Tuning::new(options)) else { return };
-    let advisor = Advisor { system: &core.system, kind: result.property.kind, request: &request, budget };
-    let mut all = Vec::from_iter(result.stop().and_then(after_limit));
-    let mut details = Vec::new();
-    match evidence {
-        SystemVerdict::Safety(verdict) => {
-            let Status::Unknown(unresolved) = &verdict.status else { return };
-            if all.is_empty() {
-                let is_by_mona =
-                    Evidence::of(result).is_some_and(|evidence| evidence.engine != EngineChoice::Direct);
-                all.extend(advisor.other_engine(unresolved, is_by_mona));
-            }
-            if let Some(potential_counterexample) = &unresolved.potential_counterexample {
-                if unresolved.is_beyond_invariants() {
-                    if let Some(nearest) = nearest(potential_counterexample, budget) {
-                        details.push(nearest_state(&core.system, potential_counterexample, &nearest));
-                    }
-                    if options.invariants.is_some() && !tuning.invariants.clauses {
-                        all.push(advisor.default_invariants());
-                    } else if potential_counterexample.reach == Reach::Unreached {
-                        all.extend(advisor.larger_instances(unresolved.explored.up_to_size));
-                    }
-                }
-                all.push(advisor.inspect(potential_counterexample));
-            }
-        }
-        SystemVerdict::Liveness(verdict) => match &verdict.status {
-            Status::Unknown(unresolved) if all.is_empty() => all = advisor.liveness(unresolved, options),
-            _ => {}
-        },
+    all.extend(unexcluded.map(|state| advisor.inspect(state)));
+    if evidence.limit.is_some() {
+        all.push(advisor.with_command(
+            "draw the potential counterexample",
+            "draw",
+            &["--what", "limit", "-o", "limit.svg"],
+        ));
     }
+
     // The nearest reachable state is printed directly below the potential counterexample.
+    let detail =
+        beyond_invariants.and_then(|state| Some(nearest_state(system, state, &nearest(state, budget)?)));
     let position = result.details.len().min(1);
-    result.details.splice(position..position, details);
+    result.details.splice(position..position, detail);
     result.advice.extend(all);
 }
 
@@ -107,7 +101,6 @@ struct Advisor<'a> {
     kind: Kind,
     /// The name or the definition of the property.
     request: &'a str,
-    budget: &'a Budget,
 }
 
 impl Advisor<'_> {
@@ -124,29 +117,6 @@ impl Advisor<'_> {
 
     fn default_invariants(&self) -> Advice {
         self.with_command("omit `--invariants`: the default tries more kinds", "check", &[])
-    }
-
-    /// Advice to check the smallest instances with more than `explored` components, if there are any.
-    fn larger_instances(&self, explored: usize) -> Option<Advice> {
-        let (_, larger) = nearest_sizes(self.system, explored, MAX_GAP, self.budget).ok()?;
-        let size = larger?;
-        let text = format!("check all instances with {}", sizes::up_to(self.system, size));
-        Some(self.with_command(text, "check", &["--max-size", &size.to_string()]))
-    }
-
-    fn liveness(&self, unresolved: &LivenessUnknown, options: &Options<'_>) -> Vec<Advice> {
-        if unresolved.limit.is_some() && options.invariants.is_some() {
-            return vec![self.default_invariants()];
-        }
-        let larger = self.larger_instances(unresolved.explored.up_to_size);
-        let draw = || {
-            self.with_command(
-                "draw the potential counterexample",
-                "draw",
-                &["--what", "limit", "-o", "limit.svg"],
-            )
-        };
-        larger.into_iter().chain(unresolved.limit.is_some().then(draw)).collect()
     }
 
     fn other_engine(&self, unresolved: &Unresolved, is_by_mona: bool) -> Option<Advice> {

@@ -1,38 +1,25 @@
-//! Proofs for all sizes by clause invariants: the results, their explanation, and their proof obligations.
-
-use std::sync::Arc;
+//! The obstacles to a clause invariant, and the proof obligations of one.
 
 use itertools::Itertools;
-use paramcheck_driver::text::{grouped, plural};
-use paramcheck_interface::{Bug, CheckResult, Decided, Detail, Failure, Needs, Output, Property};
-use paramcheck_rewriting_certificate::data::document::AnyProof;
-use paramcheck_rewriting_clauses::induction::Diagnosis;
-use paramcheck_rewriting_clauses::print::{Printer, unused_numbers};
-use paramcheck_rewriting_clauses::{Depth, Obstacle, Outcome, Outcomes, smt};
-use paramcheck_rewriting_engine::system::ProtocolSystem;
+use paramcheck_driver::text::plural;
+use paramcheck_interface::{CheckResult, Detail, Failure, Needs, Output, PropertyId};
+use paramcheck_rewriting_clauses::print::Printer;
+use paramcheck_rewriting_clauses::{Obstacle, Outcome, Outcomes};
 use paramcheck_rewriting_logic::cube::Cube;
 use paramcheck_rewriting_logic::formula::Formula;
 use paramcheck_rewriting_logic::theory::StepId;
-use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_strategy::Tuning;
+use paramcheck_rewriting_strategy::problem::{Problem, Storage, TheoryView};
+use paramcheck_rewriting_strategy::protocol::clauses::Claim;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
-use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
-use paramcheck_text::limits::{Budget, Phase};
+use paramcheck_rewriting_translation::theory::NoTheory;
+use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
 use paramcheck_text::reading::excerpt;
 
-use super::certificate::{Evidence, by_clauses};
-use super::emit::formula;
-use super::instance::Instance;
 use super::model::RewritingModel;
-use super::properties::Goal;
-use super::semantics::Reference;
-use super::sweep::{Attempt, Sweep, Task, Totals};
 use super::{induction, words};
-use paramcheck_rewriting_strategy::protocol::clauses::{
-    Claim, Searched, StatedLemmas, search, stated_lemmas,
-};
-use paramcheck_rewriting_strategy::protocol::walk::Walk;
-use paramcheck_rewriting_strategy::protocol::{Violation, walk};
 
 pub(super) const SMT: Output = Output {
     name: "smt",
@@ -41,153 +28,45 @@ pub(super) const SMT: Output = Output {
     needs: Needs::Nothing,
 };
 
-/// Translates the safety properties that `select` does not reject. It says whether each is wanted, or only a lemma.
-/// Returns the claims, and the wanted properties that have no translation.
-fn claims<'a>(
-    model: &'a RewritingModel,
-    translation: &mut Translation<'_>,
-    select: impl Fn(&str) -> Option<bool>,
-) -> (Vec<Claim<'a>>, Vec<(&'a str, NoTheory)>) {
-    let mut claims = Vec::new();
-    let mut failures = Vec::new();
-    for (property, goal) in model.properties.iter().zip(&model.goals) {
-        let (Goal::Safety(violation), Some(is_wanted)) = (goal, select(&property.name)) else { continue };
-        match translation.goal(violation.goal()) {
-            Ok(goal) if is_wanted || !goal.is_deadlock && violation.condition().is_some() => {
-                let own = paramcheck_rewriting_clauses::Property {
-                    source: violation.goal(),
-                    goal,
-                    is_wanted,
-                    is_obligation: false,
-                };
-                claims.push(Claim { property: own, name: &property.name });
-            }
-            Ok(_) => {}
-            Err(reason) => failures.push((property.name.as_str(), reason)),
+/// Returns the remark that the clause engine was not tried.
+pub(super) fn no_theory(model: &RewritingModel, reason: &NoTheory) -> String {
+    let reason = match reason {
+        NoTheory::Count { span: Some(span), problem } => {
+            format!("`{}` {problem}", excerpt(Rewriting, &model.core.source.text, *span))
         }
-    }
-    (claims, failures)
+        other => other.to_string(),
+    };
+    format!("clauses were not tried, because {reason}")
 }
 
-/// Tries to prove the tasks that `is_new`, and records the outcomes in them and in `totals`.
-pub(super) fn prove(
-    sweep: &Sweep<'_>,
-    tasks: &mut [Task<'_>],
-    is_new: &dyn Fn(&Task<'_>) -> bool,
-    totals: &mut Totals,
+/// Adds to `result` what has stopped the proof of the claim at `position`, and what the user can do.
+pub(super) fn add_obstacle(
+    model: &RewritingModel,
+    TheoryView { translation, claims, .. }: &TheoryView<'_>,
+    found: &Outcomes,
+    position: usize,
+    result: &mut CheckResult,
     budget: &Budget,
-) -> Result<(), Bug> {
-    let unsupported = |reason: &NoTheory| {
-        let reason = match reason {
-            NoTheory::Stopped(_) => None,
-            NoTheory::Count { span: Some(span), problem } => {
-                Some(format!("`{}` {problem}", excerpt(Rewriting, &sweep.model.core.source.text, *span)))
-            }
-            other => Some(other.to_string()),
-        };
-        let remarks = reason.map(|reason| format!("clauses were not tried, because {reason}"));
-        Some(Attempt::Failed { remarks: remarks.into_iter().collect(), details: Vec::new() })
+) {
+    let Outcome::Unknown(obstacle, diagnosis) = &found.outcomes[position] else {
+        unreachable!("the claim is open")
     };
-    budget.progress.enter(Phase::Proving);
-    let mut translation = match Translation::new(&sweep.model.protocol, budget) {
-        Ok(translation) => translation,
-        Err(reason) => {
-            tasks.iter_mut().filter(|task| is_new(task)).for_each(|task| task.attempt = unsupported(&reason));
-            return Ok(());
-        }
-    };
-    let select = |name: &str| match tasks.iter().find(|task| task.property.name == name) {
-        Some(task) if task.result.is_some() || matches!(task.attempt, Some(Attempt::Walk(..))) => None,
-        task => Some(task.is_some_and(is_new)),
-    };
-    let (claims, failures) = claims(sweep.model, &mut translation, select);
-    let Searched { outcomes: Outcomes { theory, outcomes, enabled, size, samples }, certificates } =
-        search(&translation, &claims, Depth::Thorough, budget)?;
-    enabled.into_iter().for_each(|action| totals.was_enabled[action] = true);
-    let printer = Printer { translation: &translation, theory: &theory };
-    let mut numbers = unused_numbers(sweep.model.properties.iter().map(|property| &*property.name));
-    let preface = sweep
-        .model
-        .dialect
-        .is_imported
-        .then_some("// in terms of the model that `paramcheck emit --as rws` writes");
-    for task in tasks.iter_mut().filter(|task| is_new(task)) {
-        let Some(position) = claims.iter().position(|claim| claim.name == task.property.name) else {
-            task.attempt = failures
-                .iter()
-                .find(|(name, _)| *name == task.property.name)
-                .and_then(|(_, reason)| unsupported(reason));
-            continue;
-        };
-        let failed = |remark: String, details| Attempt::Failed { remarks: vec![remark], details };
-        task.attempt = Some(match (&outcomes[position], &certificates[position]) {
-            (Outcome::Proved(proof), Some(Ok(certificate))) => {
-                let count = proof.clauses.len() + proof.lemmas().len();
-                let size = Detail::verbose("clauses", grouped(count)).with_value(count);
-                let evidence = Evidence {
-                    certificate: Some(AnyProof::Clauses(certificate.clone().into())),
-                    explanation: preface
-                        .map(str::to_owned)
-                        .into_iter()
-                        .chain(printer.proof(proof, &mut numbers))
-                        .chain(stated_lemmas(printer, proof, &claims).as_ref().map(lemma_comment))
-                        .collect(),
-                    ..Evidence::default()
-                };
-                let result = sweep.result(task, by_clauses(count).into());
-                Attempt::Proved(Box::new(CheckResult {
-                    details: vec![size],
-                    evidence: Some(Arc::new(evidence)),
-                    ..result
-                }))
-            }
-            (Outcome::Proved(_), _) => {
-                failed("a clause invariant was found, but a limit stopped its check".to_owned(), Vec::new())
-            }
-            (Outcome::Violated { tree, run }, _) => {
-                sweep.model.announce_violation(task.property, budget);
-                Attempt::Walk(tree.clone(), run.clone())
-            }
-            (Outcome::Unknown(obstacle, diagnosis), _) => {
-                let sampled =
-                    format!("{} with up to {}", plural(samples, "state"), plural(size, "component"));
-                let mut details = vec![Detail::verbose("samples", sampled)];
-                let mut remarks = false_lemmas(&claims, &outcomes);
-                match diagnosis {
-                    Some(Diagnosis::NotInductive(found)) => {
-                        details.extend(induction::detail(
-                            sweep.model,
-                            &claims[found.property],
-                            found,
-                            &budget.for_evidence(),
-                        ));
-                        task.advice = Some(induction::advice(found));
-                        if found.property != position {
-                            remarks.push(format!(
-                                "the proof relies on `{}`, which is not proved",
-                                claims[found.property].name
-                            ));
-                        }
-                    }
-                    Some(Diagnosis::NoCounterexample(size @ 1..)) => {
-                        remarks.push(induction::abstractions(&translation, *size));
-                        task.advice = induction::advice_on_counts(&translation);
-                    }
-                    _ => remarks.push(obstacle_text(printer, obstacle)),
-                }
-                Attempt::Failed { remarks, details }
-            }
-        });
-    }
-    Ok(())
-}
+    let printer = Printer { translation, theory: &found.theory };
+    let CheckResult { remarks, details, advice, .. } = result;
 
-/// Names the model's own invariants that a proof uses, as a comment.
-pub(super) fn lemma_comment(stated: &StatedLemmas) -> String {
-    let listed = words::listed(&stated.names.iter().map(|name| format!("`{name}`")).collect_vec());
-    match stated.are_inductive {
-        true => format!("// inductive as written: {listed}"),
-        false => format!("// together with {listed}"),
+    let sampled =
+        format!("{} with up to {}", plural(found.samples, "state"), plural(found.size, "component"));
+    details.push(Detail::verbose("samples", sampled));
+    remarks.extend(false_lemmas(claims, &found.outcomes));
+
+    match diagnosis {
+        Some(diagnosis) => {
+            let explained = induction::explain(model, translation, claims, position, diagnosis, budget);
+            remarks.extend(explained.remarks);
+            details.extend(explained.details);
+            advice.push(explained.advice);
+        }
+        _ => remarks.push(obstacle_text(printer, obstacle)),
     }
 }
 
@@ -235,39 +114,17 @@ fn obstacle_text(printer: Printer<'_>, obstacle: &Obstacle) -> String {
     }
 }
 
-/// Returns the result for a random walk that violates a property, or `None` if a limit prevents its replay.
-pub(super) fn violated(
-    model: &RewritingModel,
-    task: &Task<'_>,
-    violation: &Violation,
-    tree: RewritingTree,
-    run: Walk,
-    budget: &Budget,
-) -> Option<Decided> {
-    let budget = budget.for_evidence();
-    let unfolded = Instance::unfold(&model.core.system, tree, &budget).ok()?;
-    let instance = model.instance(&unfolded.net, &budget).ok()?;
-    let system = ProtocolSystem::without_initial_states(&instance, &budget).ok()?;
-    let interpreter = Interpreter::new(&instance, &budget);
-    Some(walk::counterexample(&interpreter, &system, run, violation).ok()?.and_then(|run| {
-        let mut result = Reference::new(model, interpreter).violated(task.property, violation, run)?;
-        if result.trace().is_some() {
-            result
-                .remarks
-                .push("a random walk found this counterexample, so there may be a smaller one".to_owned());
-        }
-        Ok(result)
-    }))
-}
-
 /// Writes the obligations of the proof of one property.
-pub(super) fn emit(model: &RewritingModel, property: &Property, budget: &Budget) -> Result<String, Failure> {
-    let failure = |reason: &dyn std::fmt::Display| formula::no_clauses(property, reason, budget);
-    let mut translation = Translation::new(&model.protocol, budget).map_err(|reason| failure(&reason))?;
-    let (claims, _) = claims(model, &mut translation, |name| Some(name == property.name));
-    let Outcomes { theory, outcomes, .. } = search(&translation, &claims, Depth::Thorough, budget)?.outcomes;
-    match claims.iter().zip(&outcomes).find(|(claim, _)| claim.property.is_wanted) {
-        Some((claim, Outcome::Proved(proof))) => Ok(smt::obligations(&theory, &claim.property.goal, proof)),
-        _ => Err(failure(&"none was found")),
-    }
+pub(super) fn emit(model: &RewritingModel, id: PropertyId, budget: &Budget) -> Result<String, Failure> {
+    let tuning = Tuning::default();
+    let storage = Storage::default();
+    let reason = match Problem::new(model.subject(), &tuning, &storage).obligations(id, budget)? {
+        Ok(script) => return Ok(script),
+        Err(reason) => reason.map_or("none was found".to_owned(), |reason| reason.to_string()),
+    };
+
+    budget.check()?;
+    let message =
+        format!("`{}` has no clause invariant, because {reason}", model.properties[id.index()].name);
+    Err(Failure::input(&NOT_WRITABLE, message, "check the property to see why"))
 }

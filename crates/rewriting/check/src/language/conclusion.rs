@@ -10,14 +10,16 @@ use paramcheck_interface::{
     Status, Unknown, Verdict,
 };
 use paramcheck_rewriting_certificate::data::document::AnyProof;
-use paramcheck_rewriting_certificate::premise::Start;
+use paramcheck_rewriting_certificate::premise::{Start, every_instance_starts};
 use paramcheck_rewriting_protocol::lower::FAULT;
+use paramcheck_rewriting_strategy::instances::starts::Starts;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::{Budget, Outcome};
 use rustc_hash::FxHashMap;
 
-use super::certificate::{Evidence, Premises};
+use super::evidence::{Evidence, Premises};
 use super::model::RewritingModel;
+use super::warnings::vacuous_proof;
 
 /// The claim of a proof that lacks one of `fault`.
 const UP_TO_FAULT: &str = "the property holds up to the first runtime error";
@@ -38,6 +40,27 @@ pub(super) struct Support {
     pub(super) may_exclude_instances: bool,
     /// Whether the proof also shows that no runtime error is reachable, as an exhaustive search can.
     pub(super) excludes_faults: bool,
+}
+
+/// The instances of a scope that have been recorded.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Coverage {
+    All,
+    Some,
+}
+
+impl Support {
+    /// Returns the facts about initial states that a proof can rely on.
+    pub(super) fn new(model: &RewritingModel, starts: &Starts, coverage: Coverage) -> Support {
+        let protocol = &model.protocol;
+        // An instance with an initial state may lack one for other values of the parameters, or with exact numbers.
+        let has_seen_all = coverage == Coverage::All
+            && model.free_parameters().next().is_none()
+            && !protocol.numbers.are_approximated();
+        let all_start = starts.vacuous.is_empty()
+            && (has_seen_all || *model.every_instance_starts.get_or_init(|| every_instance_starts(protocol)));
+        Support { start: starts.start(protocol), may_exclude_instances: !all_start, excludes_faults: false }
+    }
 }
 
 impl Provisional {
@@ -92,7 +115,7 @@ pub(super) fn conclude(
         if matches!(premise.checked_by, CheckedBy::None | CheckedBy::OtherVerifier) {
             proof.checked_by = premise.checked_by;
         }
-        fault_certificate = Evidence::of(fault).and_then(Evidence::proof);
+        fault_certificate = Evidence::of(fault).and_then(Evidence::certificate);
     }
 
     // The scope already has the `assume` declarations and the fairness.
@@ -256,7 +279,7 @@ impl Call<'_> {
             progress.record(&result.property.name, Outcome::Proved);
         }
         let warnings =
-            self.warnings.entry(id).or_insert_with(|| model.vacuity_warnings(id, &result, self.budget));
+            self.warnings.entry(id).or_insert_with(|| vacuous_proof(model, id, &result, self.budget));
         result.warnings.extend_from_slice(warnings);
         Ok(result)
     }

@@ -7,25 +7,27 @@ mod firing;
 use itertools::Itertools;
 use paramcheck_driver::text::{plural, qualified_verdict};
 use paramcheck_interface::{
-    CheckResult, Comparison, Crosscheck, Emulated, Extent, Failure, Options, Reason, SizeCount, Unknown,
-    Validation, Verdict,
+    CheckResult, Comparison, Crosscheck, Emulated, Extent, Options, Reason, SizeCount, Unknown, Validation,
+    Verdict,
 };
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_strategy::instances::encoded::search_limits;
+use paramcheck_rewriting_strategy::instances::sweep::{Query, Sweep, Totals, Unsearched};
+use paramcheck_rewriting_strategy::live::granted;
+use paramcheck_rewriting_strategy::subject::{Invalid, net_error};
 use paramcheck_rewriting_translation::product::LiveProduct;
 use paramcheck_rewriting_translation::validation::{Monitored, Projected, Properties, Safety};
 use paramcheck_text::limits::Budget;
 
 use self::firing::Unfired;
+use super::engines::MONA;
 use super::instance::Selected;
 use super::model::RewritingModel;
-use super::properties::{Goal, net_error};
-use super::prover::MONA;
-use super::search::search_limits;
-use super::sizes;
-use super::sweep::{Sweep, Task, Totals};
+use super::temporal::Refuted;
 use super::validation::{validate, validate_lowering};
-use paramcheck_rewriting_strategy::live::granted;
+use super::{counterexample, sizes};
 
 /// The default limit on the total number of states of all instances.
 const CROSSCHECK_STATES: usize = 1_000_000;
@@ -41,8 +43,8 @@ struct Seen {
 
 /// The results of exploration and emulation for one property.
 struct Row<'a> {
-    /// The task from which the exploration of each size starts.
-    task: Task<'a>,
+    /// The query from which the exploration of each size starts.
+    query: Query<'a>,
     by_size: Vec<Option<Verdict>>,
     emulations: Vec<Emulated>,
     seen: Seen,
@@ -77,15 +79,15 @@ pub(super) fn crosscheck(
     options: &Options<'_>,
     budget: &Budget,
 ) -> Crosscheck {
-    let tasks = results.iter().map(|result| task(model, result)).collect_vec();
-    let lowering = validate_lowering(model, &tasks, budget);
+    let queries = results.iter().map(|result| query(model, result)).collect_vec();
+    let lowering = validate_lowering(model, &queries, budget);
     let validation = validation(model, results, budget);
 
     let max_states = options.max_states.unwrap_or(CROSSCHECK_STATES);
     let mut table = Table {
         model,
         options: Options { reduction: Some("none"), ..*options },
-        rows: tasks.into_iter().map(|task| Row::new(task, engines)).collect(),
+        rows: queries.into_iter().map(|query| Row::new(query, engines)).collect(),
         sizes: Vec::new(),
         unfired: Some(Unfired::new(&model.protocol)),
         states_left: max_states,
@@ -117,18 +119,23 @@ impl Table<'_> {
     /// Explores and emulates the instances of one size. The error is the limit that ends the table.
     fn add_size(&mut self, size: usize, budget: &Budget) -> Result<(), Unknown> {
         let selected = Selected::Sizes(size..=size);
-        let sweep = Sweep { model: self.model, options: self.options, prover: None };
-        let mut tasks = self.rows.iter().map(|row| row.task.clone()).collect_vec();
-        let totals = sweep.count(&selected, self.states_left, &mut tasks, budget).map_err(runtime_error)?;
+        let model = self.model;
+        let sweep = Sweep { subject: model.subject(), options: self.options, is_selected: false };
+        let mut queries = self.rows.iter().map(|row| row.query.clone()).collect_vec();
+        let instances = selected
+            .all(&model.core.system, model.subject().signature(queries.iter().map(|query| query.goal)));
+        let totals = sweep
+            .count(instances, self.states_left, &mut queries, budget)
+            .map_err(|invalid| runtime_error(model, invalid))?;
         if let Some(limit) = totals.incomplete {
             return Err(limit);
         }
 
         self.states_left = self.states_left.saturating_sub(totals.states);
-        let instances = (totals.instances - totals.excluded).to_string();
+        let instances = totals.instances.to_string();
         self.sizes.push(SizeCount { size, instances, states: Some(totals.states.to_string()) });
-        for (row, task) in self.rows.iter_mut().zip(tasks) {
-            let limit = row.add_size(size, task, &totals);
+        for (row, query) in self.rows.iter_mut().zip(queries) {
+            let limit = row.add_size(model, size, query, &totals, budget);
             self.incomplete = self.incomplete.take().or(limit);
         }
 
@@ -141,22 +148,28 @@ impl Table<'_> {
     /// Emulates each instance, and records what fires in it.
     fn visit_instances(&mut self, selected: &Selected, budget: &Budget) -> Result<(), Unknown> {
         let model = self.model;
-        let mut instances =
-            selected.all(&model.core.system, model.signature(self.rows.iter().map(|row| row.task.goal)));
+        let mut instances = selected
+            .all(&model.core.system, model.subject().signature(self.rows.iter().map(|row| row.query.goal)));
         while let Some(unfolded) = instances.next(budget)? {
             let limits = &search_limits(&self.options, &unfolded, budget);
-            let encoded = model.encode(&unfolded, limits).map_err(runtime_error)??;
+            let encoded = model
+                .subject()
+                .encode(&unfolded, limits)
+                .map_err(|invalid| runtime_error(model, invalid))??;
             if !encoded.has_initial_state() {
                 continue;
             }
 
-            let tree = print_term(&model.core.system, &unfolded.tree);
+            let tree = print_term(&model.core.system, unfolded.tree());
             for row in self.rows.iter_mut().filter(|row| !row.emulations.is_empty()) {
-                row.emulate(&encoded, &tree, &self.options, limits);
+                row.emulate(model, &encoded, &tree, &self.options, limits);
             }
 
             if let Some(unfired) = self.unfired.as_mut().filter(|unfired| !unfired.is_empty()) {
-                let prepared = model.prepare(&unfolded, limits).map_err(runtime_error)?;
+                let prepared = model
+                    .subject()
+                    .prepare(&unfolded, limits)
+                    .map_err(|invalid| runtime_error(model, invalid))?;
                 if let Err(limit) = prepared.and_then(|prepared| unfired.explore(&prepared, limits)) {
                     self.incomplete.get_or_insert(limit);
                     self.unfired = None;
@@ -168,15 +181,15 @@ impl Table<'_> {
 }
 
 /// Describes a runtime error in an `init` condition.
-fn runtime_error(failure: Failure) -> Unknown {
-    Unknown::new(Reason::RuntimeError, failure.to_string())
+fn runtime_error(model: &RewritingModel, invalid: Invalid) -> Unknown {
+    Unknown::new(Reason::RuntimeError, model.failure(invalid).to_string())
 }
 
 impl<'a> Row<'a> {
-    fn new(task: Task<'a>, engines: &[&str]) -> Self {
+    fn new(query: Query<'a>, engines: &[&str]) -> Self {
         let emulations = emulation::columns(engines);
         Row {
-            task,
+            query,
             by_size: Vec::new(),
             emulations,
             seen: Seen::default(),
@@ -187,17 +200,29 @@ impl<'a> Row<'a> {
     }
 
     /// Records the exploration of one size. Returns the limit that has left it without a verdict, if any.
-    fn add_size(&mut self, size: usize, task: Task<'_>, totals: &Totals) -> Option<Unknown> {
-        let limit = task.limit.filter(|_| task.result.is_none()).map(|(limit, _)| match limit.reason {
-            Reason::Unsupported => Unknown::new(
-                limit.reason,
-                format!("`{}` has no result for all sizes to compare", task.property.name),
-            ),
-            _ => limit,
+    fn add_size(
+        &mut self,
+        model: &RewritingModel,
+        size: usize,
+        query: Query<'_>,
+        totals: &Totals,
+        budget: &Budget,
+    ) -> Option<Unknown> {
+        let limit = query.gap.filter(|_| query.result.is_none()).map(|Unsearched { why: limit, .. }| {
+            match limit.reason {
+                Reason::Unsupported => Unknown::new(
+                    limit.reason,
+                    format!("`{}` has no result for all sizes to compare", query.property.name),
+                ),
+                _ => limit,
+            }
         });
 
-        let verdict = match task.result {
-            Some(Ok(result)) => {
+        let worded = query
+            .result
+            .map(|found| counterexample::result(model, query.property, query.goal, found?, budget));
+        let verdict = match worded {
+            Some(Ok(Refuted { result, .. })) => {
                 if let (Some(trace), Extent::Instance { instance, .. }) =
                     (result.trace(), &result.scope.extent)
                 {
@@ -211,7 +236,7 @@ impl<'a> Row<'a> {
                 Verdict::Unknown
             }
             None if limit.is_some() => Verdict::Unknown,
-            None if totals.has_fault && matches!(task.goal, Goal::Temporal(_)) => Verdict::Unknown,
+            None if totals.has_fault && matches!(query.goal, Goal::Temporal(_)) => Verdict::Unknown,
             None => Verdict::Proved,
         };
 
@@ -223,20 +248,20 @@ impl<'a> Row<'a> {
     }
 }
 
-/// Returns the task that tests a result. A proof is tested under the fairness that it claims to suffice.
-fn task<'a>(model: &'a RewritingModel, result: &CheckResult) -> Task<'a> {
+/// Returns the query that tests a result. A proof is tested under the fairness that it claims to suffice.
+fn query<'a>(model: &'a RewritingModel, result: &CheckResult) -> Query<'a> {
     let Some(Ok((property, goal))) = model.find(&result.property.name).map(|id| model.get(id)) else {
         unreachable!("the result is one of this model")
     };
-    let mut task = Task::new(property, goal);
+    let mut query = Query::new(property, goal);
     if result.verdict() == Verdict::Proved
         && let Goal::Temporal(temporal) = goal
     {
         let is_claimed =
             |assumption: &_| model.level_of(temporal, assumption) == result.scope.settings.fairness;
-        task.assumptions.extend(model.assumptions(temporal).into_iter().find(is_claimed));
+        query.assumptions.extend(model.subject().assumptions(temporal).into_iter().find(is_claimed));
     }
-    task
+    query
 }
 
 /// Validates the translations on which the properties of `results` can be proved.
@@ -266,7 +291,10 @@ fn validation(model: &RewritingModel, results: &[CheckResult], budget: &Budget) 
     }
     validate(&model.core.system, budget, |validator| match model.plain {
         Some(_) => validator.system(&model.core.system, &errors),
-        None => validator.protocol(&model.protocol, &properties),
+        None => {
+            validator.protocol(&model.protocol, &properties)?;
+            validator.embedded_products(&properties)
+        }
     })
 }
 
@@ -304,7 +332,7 @@ fn compare(model: &RewritingModel, result: &CheckResult, mut row: Row<'_>) -> Co
     }
 
     // The engine `mona` passes these properties on to the direct one.
-    if matches!(row.task.goal, Goal::Temporal(_)) {
+    if matches!(row.query.goal, Goal::Temporal(_)) {
         for prover in comparison.provers.iter_mut().filter(|prover| prover.engine == MONA) {
             prover.verdict = Verdict::Unknown;
             prover.unknown = Some(Unknown::new(Reason::Unsupported, "MONA does not check liveness"));

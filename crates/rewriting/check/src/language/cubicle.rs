@@ -2,16 +2,10 @@
 
 use std::sync::Arc;
 
-use itertools::Itertools;
-use paramcheck_interface::{
-    Bug, CheckResult, Choice, Failure, Inclusion, Info, Language, Loaded, Model, Property, Reason, Settings,
-    Unknown,
-};
+use paramcheck_interface::{Choice, Inclusion, Info, Language, Loaded, Model, Settings};
 use paramcheck_rewriting_cubicle::{EXTENSION, import};
 use paramcheck_rewriting_model::lower::Constants;
 use paramcheck_rewriting_protocol::codes::{NEVER_ASSIGNED, NEVER_READ, UNCLEAR_OTHER};
-use paramcheck_rewriting_protocol::instance::Instance;
-use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::UNSUPPORTED;
 use paramcheck_text::limits::Budget;
@@ -19,13 +13,9 @@ use paramcheck_text::source::{SourceFile, Span};
 
 use super::Dialect;
 use super::model::RewritingModel;
-use paramcheck_rewriting_strategy::protocol::Counterexample;
 
 /// The input language of Cubicle.
 pub struct Cubicle;
-
-const APPROXIMATION: &str =
-    "// Ordered values over-approximate the numbers, so only proofs of safety carry over.\n\n";
 
 static INFO: Info = Info {
     name: "cubicle",
@@ -76,53 +66,4 @@ impl Language for Cubicle {
         let error = Diagnostic::new(&UNSUPPORTED, "Cubicle files cannot be formatted", Span::default(), "");
         Err(vec![error.help("`emit FILE --as rws` prints the file as a formatted rewriting system")])
     }
-}
-
-/// Prints a Cubicle file that has been loaded before as a rewriting system.
-pub(super) fn translation(source: &SourceFile) -> Result<String, Failure> {
-    let imported =
-        import(&source.text).map_err(|_| Bug::new("a Cubicle file was accepted, and then rejected"))?;
-    let header = if imported.numbers.are_approximated() { APPROXIMATION } else { "" };
-    Ok(header.to_owned() + &imported.print())
-}
-
-/// Returns the result for a counterexample with ordered values that could not be replayed with numbers.
-pub(super) fn spurious(
-    model: &RewritingModel,
-    instance: &Instance<'_>,
-    property: &Property,
-    run: &Counterexample,
-) -> CheckResult {
-    let unknown =
-        Unknown::new(Reason::Inconclusive, "not proved; a counterexample could not be replayed with numbers");
-    let steps = run.states().zip(&run.steps).map(|(state, step)| instance.step_name(state, step)).join(", ");
-    let moment = if steps.is_empty() { "initially".to_owned() } else { format!("after {steps}") };
-    let remark = format!("if only the order of numbers is known, the property can be violated {moment}");
-    CheckResult { remarks: vec![remark], ..CheckResult::new(property.clone(), model.scope(), unknown.into()) }
-}
-
-/// Returns remarks on each `invariant` that Cubicle assumes, and that `run` violates.
-pub(super) fn broken_invariants(
-    model: &RewritingModel,
-    interpreter: &Interpreter<'_>,
-    run: &Counterexample,
-) -> Vec<String> {
-    let mut remarks = Vec::new();
-    for assumed in &model.assumed {
-        let Some(invariant) =
-            model.protocol.properties.iter().find(|safety| safety.span == Some(assumed.span))
-        else {
-            unreachable!("every invariant is a property")
-        };
-        let is_violated = |state| interpreter.holds(&invariant.error, state) == Ok(Ok(true));
-        let Some(step) = run.states().position(is_violated) else { continue };
-        let culprit = if step == 0 { "the initial state".to_owned() } else { format!("step {step}") };
-        remarks.push(format!("{culprit} violates `{}`, which Cubicle assumes without proof", invariant.name));
-        remarks.push(match (step, &assumed.restriction) {
-            (0, Some(restriction)) => format!("to assume it, add this conjunct to `init`: {restriction}"),
-            (0, None) => "to assume it, exclude its states in `init`".to_owned(),
-            _ => "to assume it, exclude its states in the guard of that transition".to_owned(),
-        });
-    }
-    remarks
 }

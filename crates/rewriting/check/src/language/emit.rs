@@ -13,6 +13,8 @@ use paramcheck_rewriting_model::component::{State, Transition};
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::rule::Atom;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_strategy::subject::net_error;
 use paramcheck_rewriting_translation::product::{NoProduct, Product, Variables};
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 use paramcheck_text::index::Idx;
@@ -20,9 +22,7 @@ use paramcheck_text::limits::Budget;
 
 use super::instance::Instance;
 use super::model::{Core, RewritingModel};
-use super::product::product_for;
-use super::properties::{Goal, net_error};
-use super::{clauses, cubicle, instance};
+use super::{clauses, imported, instance};
 
 /// Implements [`paramcheck_interface::Model::emit`].
 pub(super) fn emit(
@@ -39,7 +39,7 @@ pub(super) fn emit(
     } else if format != expanded::RWS.name {
         verification_condition(model, format, about, budget)
     } else if model.dialect.is_imported {
-        cubicle::translation(&model.core.source)
+        imported::translation(&model.core.source)
     } else {
         expanded::emit(&model.core, budget)
     };
@@ -87,26 +87,23 @@ fn verification_condition(
     about: &About<'_>,
     budget: &Budget,
 ) -> Result<String, Failure> {
-    let (property, goal) = model.get(about.properties.first().copied().unwrap_or(PropertyId::new(0)))?;
+    let id = about.properties.first().copied().unwrap_or(PropertyId::new(0));
+    let (property, goal) = model.get(id)?;
     let (Goal::Safety(violation), 0 | 1) = (goal, about.properties.len()) else {
         return Err(Failure::unsupported(
             "a formula needs exactly one error condition",
             "select one with `--error`",
         ));
     };
-    let is_smt = format == clauses::SMT.name;
-    if model.plain.is_some() {
-        let error = net_error(property, violation);
-        if !is_smt {
-            return formula::emit(&model.core, property, &error, format, about);
-        }
-        let obligations = paramcheck_rewriting_strategy::obligations(&model.core.system, &error, budget)?;
-        return obligations.ok_or_else(|| formula::no_clauses(property, &"none was found", budget));
-    } else if is_smt {
-        return clauses::emit(model, property, budget);
+    if format == clauses::SMT.name {
+        return clauses::emit(model, id, budget);
+    } else if model.plain.is_some() {
+        return formula::emit(&model.core, property, &net_error(property, violation), format, about);
     }
+
     let product =
-        product_for(model, property, violation, budget).map_err(|reason| no_product(format, reason))?;
+        Product::new(&model.protocol, &[(&property.name, violation.goal())], Variables::Cone, budget);
+    let product = product.map_err(|reason| no_product(format, reason))?;
     let core = Core { system: Arc::new(product.system), ..model.core.clone() };
     formula::emit(&core, property, &core.system.errors.as_slice()[0], format, about)
 }

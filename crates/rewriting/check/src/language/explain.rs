@@ -3,28 +3,34 @@
 mod invariants;
 
 pub(super) use invariants::{families, representative};
+
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{CheckResult, Explanation, Failure, Picture, Selection};
 use paramcheck_picture::TooLarge;
-use paramcheck_rewriting_explanation as explanation;
+use paramcheck_rewriting_direct::direct::live::Limit;
 use paramcheck_rewriting_explanation::live::LivenessExplanation;
 use paramcheck_rewriting_explanation::{Explained, Links, live};
 use paramcheck_rewriting_instance::net::Marking;
 use paramcheck_rewriting_instance::term::print_term;
+use paramcheck_rewriting_model::live::NamedLiveness;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_protocol::property::{Goal, Temporal};
+use paramcheck_rewriting_strategy::plain::nearest::nearest;
+use paramcheck_rewriting_strategy::task::{LimitProof, Proof};
+use paramcheck_rewriting_strategy::{Proved, Status, Unresolved, Verdict};
+use paramcheck_rewriting_translation::product::{LiveProduct, Product};
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
-use super::certificate::SystemVerdict;
-use super::clauses::lemma_comment;
+use super::evidence::Evidence;
 use super::instance::Instance;
 use super::model::RewritingModel;
 use super::pictures::Scene;
 use super::{pictures, sizes, words};
-use paramcheck_rewriting_strategy::live::{LivenessUnknown, LivenessVerdict};
-use paramcheck_rewriting_strategy::nearest::nearest;
-use paramcheck_rewriting_strategy::{Proved, Status, Unresolved, Verdict};
+
+use paramcheck_rewriting_explanation as explanation;
 
 /// The maximum number of lines in the explanation of a liveness proof, and of the lemmas among them.
 const MAX_LINES: usize = 13;
@@ -42,29 +48,67 @@ pub(super) fn explain(
     let is_chosen = *shown != Selection::Typical;
     let chosen = is_chosen.then(|| Instance::select(system, shown, budget)).transpose()?;
     let explainer = Explainer { system, with_pictures, budget };
-    match SystemVerdict::of(result) {
-        Some(SystemVerdict::Safety(verdict)) => match &verdict.status {
-            Status::Proved(Proved { clauses: Some(proof), .. }) => {
-                let stated = proof.stated.as_ref().map(lemma_comment);
-                Ok(Explanation {
-                    remarks: proof.invariant.iter().cloned().chain(stated).collect(),
-                    ..Explanation::default()
-                })
-            }
-            Status::Proved(proved) if !proved.network().is_empty() => Ok(network(proved)),
-            Status::Proved(proved) => match explained(model, verdict, budget) {
-                Ok(explained) => explainer.invariants(&explained, &proved.invariants, chosen),
-                Err(reason) => {
-                    let remarks = vec![format!("no explanation: {reason}")];
-                    Ok(Explanation { remarks, ..Explanation::default() })
-                }
-            },
-            Status::Unknown(unresolved) => Ok(explainer.potential_counterexample(verdict, unresolved)),
-            Status::Violated(_) => Ok(Explanation::default()),
-        },
-        Some(SystemVerdict::Liveness(verdict)) => explainer.liveness(verdict, chosen),
-        None => Ok(Explanation::default()),
+    let Some(evidence) = Evidence::of(result) else { return Ok(Explanation::default()) };
+
+    if let Some((live, limit)) = &evidence.limit {
+        return Ok(explainer.limit(live, limit));
     }
+    if let Some(Proof::Limits(proof)) = &evidence.proof {
+        let goal = model.find(&result.property.name).map(|id| &model.goals[id.index()]);
+        return match (&proof.product, goal) {
+            (Some(product), _) => on_product(model, product, proof, evidence, chosen, budget),
+            (None, Some(Goal::Temporal(Temporal::Liveness(live)))) => {
+                explainer.liveness(live, proof, evidence.telling.as_ref(), chosen)
+            }
+            (None, _) => unreachable!("without variables, a liveness property is about states"),
+        };
+    }
+
+    let lines = Explanation { remarks: evidence.explanation.clone(), ..Explanation::default() };
+    let Some(verdict) = &evidence.on_nets else { return Ok(lines) };
+    match &verdict.status {
+        Status::Proved(Proved { clauses: Some(_), .. }) | Status::Violated(_) => Ok(lines),
+        Status::Proved(proved) if !proved.network().is_empty() => Ok(network(proved)),
+        Status::Proved(proved) => match explained(model, verdict, budget) {
+            Ok(explained) => explainer.invariants(&explained, &proved.invariants, chosen),
+            Err(reason) => Ok(Explanation { remarks: vec![format!("no explanation: {reason}")], ..lines }),
+        },
+        Status::Unknown(unresolved) => Ok(explainer.potential_counterexample(verdict, unresolved)),
+    }
+}
+
+/// Explains a liveness proof on the product of the `chosen` instance, or else of one that shows why fairness is needed.
+fn on_product(
+    model: &RewritingModel,
+    product: &LiveProduct,
+    LimitProof { fairness, certificate, .. }: &LimitProof,
+    Evidence { telling, explanation: preface, .. }: &Evidence,
+    chosen: Option<Instance>,
+    budget: &Budget,
+) -> Result<Explanation, Failure> {
+    let architecture = &*model.core.system;
+    let system = &product.system;
+    let shared = system.rules[system.predicates[system.root].rules[0]].variables.as_slice()[0].types[0];
+    let translation = Some(&live::Translation { shared, actions: product.action_names(&model.protocol) });
+    let proved = live::Proved { system, translation, violation: &product.violation, fairness, certificate };
+
+    let wanted = chosen.as_ref().map(|instance| &instance.tree).or(telling.as_ref());
+    let mut explained =
+        live::explain(proved, wanted.map(|tree| Product::lift(system, tree)).as_ref(), budget)?;
+    // The lifted instance has only one of the initial states, from which no component may have to wait.
+    if !explained.is_representative && chosen.is_none() && telling.is_some() {
+        explained = live::explain(proved, None, budget)?;
+    }
+
+    let tree = explained.instance.as_ref().map(|tree| Product::project(&model.protocol, tree));
+    let size = tree.as_ref().map(|tree| sizes::of_tree(architecture, tree));
+    let argument = liveness_argument(&explained, size, preface.iter().map(|line| height(line)).sum());
+    Ok(Explanation {
+        instance: tree.as_ref().map(|tree| print_term(architecture, tree)),
+        size: tree.as_ref().map(RewritingTree::size),
+        remarks: [&preface[..], &argument].concat(),
+        ..Explanation::default()
+    })
 }
 
 /// Describes a network invariant by the sizes of its automata.
@@ -149,26 +193,28 @@ impl Explainer<'_> {
         Explanation { pictures: pictures.collect(), ..self.within(net.tree(), vec![remark]) }
     }
 
-    fn liveness(&self, verdict: &LivenessVerdict, chosen: Option<Instance>) -> Result<Explanation, Failure> {
+    fn limit(&self, live: &NamedLiveness, limit: &Limit) -> Explanation {
+        let remark = "no invariant found excludes the potential counterexample";
+        let draw = || pictures::limit(self.system, live, limit, false);
+        let pictures = Vec::from_iter(self.picture("limit", "The potential counterexample", draw));
+        Explanation { pictures, ..self.within(&limit.tree, vec![remark.to_owned()]) }
+    }
+
+    /// Explains a liveness proof in the `chosen` instance, or else in one that is `telling` about the need for fairness.
+    fn liveness(
+        &self,
+        live: &NamedLiveness,
+        LimitProof { fairness, certificate, .. }: &LimitProof,
+        telling: Option<&RewritingTree>,
+        chosen: Option<Instance>,
+    ) -> Result<Explanation, Failure> {
         let Explainer { system, budget, .. } = *self;
-        let proved = match &verdict.status {
-            Status::Proved(proved) => proved,
-            Status::Unknown(LivenessUnknown { limit: Some(limit), .. }) => {
-                let remark = "no invariant found excludes the potential counterexample";
-                let draw = || pictures::limit(system, &verdict.live, limit, false);
-                let pictures = Vec::from_iter(self.picture("limit", "The potential counterexample", draw));
-                return Ok(Explanation { pictures, ..self.within(&limit.tree, vec![remark.to_owned()]) });
-            }
-            _ => return Ok(Explanation::default()),
-        };
-        // An instance that violates the property under less fairness shows why fairness is needed.
-        let telling = verdict.fairness_levels.iter().rev().find_map(|(_, tree)| tree.as_ref());
         let proved = live::Proved {
             system,
             translation: None,
-            violation: &verdict.live.form.violation(system),
-            fairness: &proved.fairness,
-            certificate: &proved.certificate,
+            violation: &live.form.violation(system),
+            fairness,
+            certificate,
         };
         let explained =
             live::explain(proved, chosen.as_ref().map(|instance| &instance.tree).or(telling), budget)?;

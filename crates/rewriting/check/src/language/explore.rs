@@ -12,11 +12,11 @@ use paramcheck_rewriting_engine::ground;
 use paramcheck_rewriting_engine::nets::system::symmetry::Family;
 use paramcheck_rewriting_engine::triples::Triples;
 use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_strategy::instances::encoded::{Encoded, reduction, search_limits, withdraw};
 use paramcheck_text::limits::{Budget, Instant, Phase};
 
-use super::instance::Selected;
+use super::instance::{Selected, extent};
 use super::model::{RewritingModel, not_built};
-use super::search::{Encoded, reduction, search_limits, withdraw};
 use super::sizes;
 
 /// Reports the state space of each selected instance. Stops after the first incomplete one.
@@ -28,22 +28,29 @@ pub(super) fn explore(
     each: &mut dyn FnMut(StateSpace),
 ) -> Result<(), Failure> {
     let core = &model.core;
-    let mut instances = selected.all(&model.core.system, model.signature([]));
+    let mut instances = selected.all(&model.core.system, model.subject().signature([]));
     while let Some(next) = instances.next(budget).transpose() {
         let start = Instant::now();
         budget.progress.enter(Phase::Exploring);
         let space = match next {
-            Ok(unfolded) if model.is_excluded(&unfolded, budget) => continue,
+            Ok(unfolded) if model.subject().excludes(&unfolded, budget) => continue,
             Ok(unfolded) => {
+                let scope = Scope::new(extent(&core.system, unfolded.tree()), &core.settings);
                 let explicit = |options: &Options<'_>| {
                     let limits = search_limits(options, &unfolded, budget);
-                    Ok(match model.encode(&unfolded, &limits)? {
-                        Ok(encoded) => state_space(&encoded, unfolded.scope(core), options, &limits),
-                        Err(limit) => unexplored(unfolded.scope(core), limit, options, budget),
-                    })
+                    Ok(
+                        match model
+                            .subject()
+                            .encode(&unfolded, &limits)
+                            .map_err(|invalid| model.failure(invalid))?
+                        {
+                            Ok(encoded) => state_space(&encoded, scope.clone(), options, &limits),
+                            Err(limit) => unexplored(scope.clone(), limit, options, budget),
+                        },
+                    )
                 };
-                counting::state_space(unfolded.tree.size(), options, explicit, |options| {
-                    counting::of_triples(&triples(model, &unfolded.net, budget)?, options, budget)
+                counting::state_space(unfolded.tree().size(), options, explicit, |options| {
+                    counting::of_triples(&triples(model, &unfolded, budget)?, options, budget)
                 })?
             }
             Err(limit) => {
@@ -64,7 +71,7 @@ fn triples(model: &RewritingModel, net: &Net, budget: &Budget) -> Result<Structu
     if model.plain.is_some() {
         return encode(&model.core.system, net).map_err(export::not_encoded);
     }
-    let instance = &model.instance(net, budget).map_err(not_built)?;
+    let instance = &model.subject().instance(net, budget).map_err(not_built)?;
     let commands = ground::commands(instance, budget).map_err(not_built)?;
     Ok(Triples::new(instance, &commands, budget).map_err(not_built)?.structure)
 }

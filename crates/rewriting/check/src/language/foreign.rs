@@ -5,14 +5,15 @@ use paramcheck_dispatch::concrete::{relevant_scope, to_result};
 use paramcheck_dispatch::verifiers::Verifier;
 use paramcheck_dispatch::{Finding, Proof};
 use paramcheck_interface::{Bug, CheckResult, Decided, Failure, Options, PropertyId};
+use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_strategy::Status;
+use paramcheck_rewriting_strategy::instances::encoded::{Wanted, search_limits};
+use paramcheck_rewriting_strategy::instances::starts::Starts;
 use paramcheck_text::limits::{Budget, Progress};
 
-use super::conclusion::{Early, Engine, Provisional, Purpose};
+use super::conclusion::{Coverage, Early, Engine, Provisional, Purpose, Support};
 use super::model::RewritingModel;
-use super::properties::Goal;
-use super::search::{Wanted, search_limits};
-use super::vacuity::{Coverage, Vacuity};
-use paramcheck_rewriting_strategy::Status;
+use super::{counterexample, warnings};
 
 /// An engine for programs, applied to a model.
 pub(super) struct Foreign<'a> {
@@ -31,10 +32,10 @@ impl Engine for Foreign<'_> {
     ) -> Result<Vec<Result<Provisional, Bug>>, Failure> {
         let mut results = Vec::new();
         for &id in properties {
-            let mut vacuity = Vacuity::default();
-            let decided = self.run_verifier(id, &mut vacuity, budget)?;
-            let result =
-                decided.map(|result| Provisional::new(result, vacuity.support(self.model, Coverage::All)));
+            let mut starts = Starts::default();
+            let decided = self.run_verifier(id, &mut starts, budget)?;
+            let result = decided
+                .map(|result| Provisional::new(result, Support::new(self.model, &starts, Coverage::All)));
             if let Ok(provisional) = result.clone() {
                 report(Early { id, provisional, may_be_shown: false });
             }
@@ -46,12 +47,7 @@ impl Engine for Foreign<'_> {
 
 impl Foreign<'_> {
     /// Runs the verifier on each instance that has an initial state, and stops at the first one without a proof.
-    fn run_verifier(
-        &self,
-        id: PropertyId,
-        vacuity: &mut Vacuity,
-        budget: &Budget,
-    ) -> Result<Decided, Failure> {
+    fn run_verifier(&self, id: PropertyId, starts: &mut Starts, budget: &Budget) -> Result<Decided, Failure> {
         let model = self.model;
         let selected = self.model.selection(budget)?;
         let (property, goal) = model.get(id)?;
@@ -68,24 +64,35 @@ impl Foreign<'_> {
                 "only the engine `explicit` can check this kind of property",
             ));
         };
-        let mut instances = selected.all(&model.core.system, model.signature([goal]));
+        let mut instances = selected.all(&model.core.system, model.subject().signature([goal]));
         let mut proofs = Vec::new();
         while let Some(next) = instances.next(budget).transpose() {
             let unfolded = match next {
                 Ok(unfolded) => unfolded,
                 Err(limit) => return describe(Finding::unknown(limit)),
             };
-            let encoded = match model.encode(&unfolded, &search_limits(&self.options, &unfolded, budget))? {
+            let encoded = match model
+                .subject()
+                .encode(&unfolded, &search_limits(&self.options, &unfolded, budget))
+                .map_err(|invalid| model.failure(invalid))?
+            {
                 Ok(encoded) => encoded,
                 Err(limit) => return describe(Finding::unknown(limit)),
             };
-            vacuity.record(model, &encoded);
+            starts.record(&model.protocol, &encoded);
             if !encoded.has_initial_state() {
                 continue;
             }
-            let finding = encoded.run_verifier(&self.verifier, Wanted { property, violation }, budget);
+            let finding = encoded.run_verifier(
+                &self.verifier,
+                &model.core.source.name,
+                Wanted { property, violation },
+                budget,
+            );
+            let finding =
+                finding.map(|found| Ok(counterexample::result(model, property, goal, found, budget)?.result));
             if let Ok(Status::Violated(mut result)) = finding.status {
-                model.announce_violation(property, budget);
+                model.subject().announce_violation(property, budget);
                 result.remarks.extend(finding.remarks);
                 result.details.extend(finding.details);
                 return Ok(Ok(CheckResult { transcript: finding.transcript, ..result }));
@@ -97,7 +104,7 @@ impl Foreign<'_> {
 
         let proof = proofs.into_iter().reduce(joined);
         let proof = proof.ok_or_else(|| model.no_initial_state(&selected.components(&model.core.system)))?;
-        describe(Finding { warning: vacuity.warning(model), ..proof })
+        describe(Finding { warning: warnings::vacuous_instance(model, starts), ..proof })
     }
 }
 

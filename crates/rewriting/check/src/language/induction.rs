@@ -1,15 +1,16 @@
 //! Presents the reason why a property has no proof by induction, as text and as JSON. The web page reads the JSON.
 
 use itertools::Itertools;
-use paramcheck_driver::text::{Binding, detail_row, join_records, plural};
+use paramcheck_driver::text::{Binding, detail_row, join_records};
 use paramcheck_interface::{Advice, Detail};
-use paramcheck_rewriting_clauses::induction::Counterexample;
+use paramcheck_rewriting_clauses::induction::{Counterexample, Diagnosis, Impasse, Moment};
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_logic::theory::Meaning;
 use paramcheck_rewriting_protocol::goal::Goal;
 use paramcheck_rewriting_protocol::instance::{Instance, State, component};
 use paramcheck_rewriting_protocol::model::{ActionId, Expr, ExprKind, Initial};
 use paramcheck_rewriting_protocol::semantics::{Entry, Interpreter, Origin, Step, Unmet};
+use paramcheck_rewriting_strategy::protocol::clauses::Claim;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
 use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_text::limits::{Budget, Stop};
@@ -19,7 +20,6 @@ use serde_json::{Value, json};
 
 use super::model::RewritingModel;
 use super::{instance, sizes, words};
-use paramcheck_rewriting_strategy::protocol::clauses::Claim;
 
 /// The number of reasons for disabled steps that the text lists.
 const MAX_LISTED: usize = 16;
@@ -197,7 +197,7 @@ impl Reporter<'_> {
 }
 
 /// Describes a counterexample to induction for `claim`. Returns `None` if the budget is exhausted.
-pub(super) fn detail(
+fn detail(
     model: &RewritingModel,
     claim: &Claim<'_>,
     Counterexample { tree, state, step, .. }: &Counterexample,
@@ -205,7 +205,7 @@ pub(super) fn detail(
 ) -> Option<Detail> {
     let system = &*model.core.system;
     let unfolded = instance::Instance::unfold(system, tree.clone(), budget).ok()?;
-    let instance = model.instance(&unfolded.net, budget).ok()?;
+    let instance = model.subject().instance(&unfolded.net, budget).ok()?;
     let reporter = Reporter { model, interpreter: Interpreter::new(&instance, budget), state };
     let rows =
         rows(&instance, state, step.as_ref().and_then(|step| step.target.as_ref().ok()).unwrap_or(state));
@@ -242,32 +242,42 @@ pub(super) fn detail(
     Some(Detail::new("counterexample-to-induction", lines.join("\n")).with_value(value))
 }
 
-/// Returns the next step toward a proof.
-pub(super) fn advice(counterexample: &Counterexample) -> Advice {
-    let text = match counterexample.step {
-        Some(_) => "add an invariant that is false in this state, and so says why no run reaches it",
-        None => {
-            "add an invariant that is false in this state; with `exists`, it can say which component can move"
-        }
+/// Describes an obligation of `claim` on which the prover has given up.
+fn impasse_detail(claim: &Claim<'_>, Impasse { moment, arguments, state, .. }: &Impasse) -> Detail {
+    let name = claim.name;
+    let summary = match moment {
+        Moment::Start => format!("it was not proved that `{name}` holds initially"),
+        Moment::Step(step) => format!("it was not proved that `{step}` preserves `{name}`"),
+        Moment::Error => format!("it was not proved that the invariants exclude `{name}`"),
     };
-    Advice { text: text.to_owned(), command: Vec::new() }
+
+    let mut lines = vec![summary.clone()];
+    if !state.is_empty() {
+        lines.push(
+            "the prover could not exclude this part of a state, which may occur in no instance:".to_owned(),
+        );
+        lines.extend(state.iter().take(MAX_LISTED).map(|line| format!("  {line}")));
+    }
+    if state.len() > MAX_LISTED {
+        lines.push(format!("  and {} more, which --json lists", state.len() - MAX_LISTED));
+    }
+    if !arguments.is_empty() {
+        lines.push(format!("arguments of the step: {}", arguments.join(", ")));
+    }
+
+    let step = if let Moment::Step(step) = moment { Some(step) } else { None };
+    let value =
+        json!({ "property": name, "summary": summary, "step": step, "arguments": arguments, "state": state });
+    Detail::new("open-obligation", lines.join("\n")).with_value(value)
 }
 
-/// Returns the next step toward a proof with counts, whose counterexamples to induction often need many components.
-pub(super) fn advice_on_counts(translation: &Translation<'_>) -> Option<Advice> {
-    let text = "add an invariant with a `count` that says what remains true after a threshold is reached, or look for \
-                a counterexample with a larger --size";
-    let has_counts = translation.theory.fields.iter().any(|field| field.is_threshold());
-    has_counts.then(|| Advice { text: text.to_owned(), command: Vec::new() })
-}
-
-/// Says that instances up to this size have no counterexample to induction, and what the prover has abstracted.
-pub(super) fn abstractions(translation: &Translation<'_>, size: usize) -> String {
+/// Says what the prover has abstracted, if anything.
+fn abstractions(translation: &Translation<'_>) -> Option<String> {
     let Translation { protocol, theory, .. } = translation;
-    let mut all = translation
-        .abstracted()
-        .map(|variable| format!("knows only bounds for {}", words::variable(protocol, variable)))
-        .collect_vec();
+    let mut all = Vec::new();
+    for variable in translation.abstracted() {
+        all.push(format!("knows only bounds for {}", words::variable(protocol, variable)));
+    }
     if theory.fields.iter().any(|field| field.is_threshold()) {
         all.push("combines at most four comparisons of counts at a time".to_owned());
     }
@@ -278,10 +288,61 @@ pub(super) fn abstractions(translation: &Translation<'_>, size: usize) -> String
     {
         all.push("uses no induction along links".to_owned());
     }
-    all.push("follows `exists` and references only four levels deep".to_owned());
-    format!(
-        "no counterexample to induction was found with up to {}; for all sizes, the prover {}",
-        plural(size, "component"),
-        words::listed(&all)
-    )
+    (!all.is_empty()).then(|| format!("for all sizes, the prover {}", words::listed(&all)))
+}
+
+/// The parts of an unknown result that come from a [`Diagnosis`].
+pub(super) struct Explained {
+    pub(super) remarks: Vec<String>,
+    pub(super) details: Vec<Detail>,
+    /// The next step toward a proof.
+    pub(super) advice: Advice,
+}
+
+/// Words the diagnosis of the claim at `position`.
+pub(super) fn explain(
+    model: &RewritingModel,
+    translation: &Translation<'_>,
+    claims: &[Claim<'_>],
+    position: usize,
+    diagnosis: &Diagnosis,
+    budget: &Budget,
+) -> Explained {
+    let (Diagnosis::NotInductive(Counterexample { property, .. })
+    | Diagnosis::GaveUp(Impasse { property, .. })) = diagnosis;
+    let claim = &claims[*property];
+    let mut remarks = Vec::new();
+    if *property != position {
+        remarks.push(format!("the proof relies on `{}`, which is not proved", claim.name));
+    }
+
+    let mut details = Vec::new();
+    match diagnosis {
+        Diagnosis::NotInductive(found) => details.extend(detail(model, claim, found, &budget.for_evidence())),
+        Diagnosis::GaveUp(impasse) => {
+            remarks.extend(abstractions(translation));
+            details.push(impasse_detail(claim, impasse));
+        }
+    }
+    Explained { remarks, details, advice: Advice { text: advice(diagnosis).to_owned(), command: Vec::new() } }
+}
+
+fn advice(diagnosis: &Diagnosis) -> &'static str {
+    match diagnosis {
+        Diagnosis::NotInductive(Counterexample { step: Some(_), .. }) => {
+            "add an invariant that is false in this state, and so says why no run reaches it"
+        }
+        Diagnosis::NotInductive(_) => {
+            "add an invariant that is false in this state; with `exists`, it can say which component can move"
+        }
+        Diagnosis::GaveUp(Impasse { moment: Moment::Start, .. }) => {
+            "add an `init` condition that says directly why the invariant holds at the start"
+        }
+        Diagnosis::GaveUp(Impasse { state, .. }) if state.is_empty() => {
+            "split the property into smaller invariants, or add one that states an intermediate fact"
+        }
+        Diagnosis::GaveUp(_) => {
+            "add an invariant that rules out these values directly, even if the others imply it"
+        }
+    }
 }

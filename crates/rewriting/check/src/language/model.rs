@@ -1,47 +1,35 @@
-//! A loaded rewriting system, for all sizes or for some instances. Every command starts here.
+//! A loaded rewriting system, for all sizes or for some instances.
 //!
 //! Every model is a [`Protocol`], which defines its meaning. A model without variables also keeps its system, whose
 //! Petri nets are a faster encoding of the instances, and on which the provers work without a product.
 
 use std::sync::{Arc, OnceLock};
 
-use paramcheck_dispatch::verifiers::engine_names;
-use paramcheck_driver::Walk;
+use paramcheck_dispatch::concrete::relevant_scope;
 use paramcheck_interface::{
-    About, Certified, CheckResult, Checker, Crosscheck, Defined, Detail, Explanation, Extent, Failure,
-    Family, Grown, Growth, Instances, Kind, Model, Options, Property, Scope, Selection, Settings, StateSpace,
-    Summary, WithSimulator,
+    CheckResult, Extent, Failure, Fairness as Level, Inclusion, Property, Scope, Selection, Settings, Status,
 };
-use paramcheck_rewriting_certificate::data::document::AnyProof;
 use paramcheck_rewriting_instance::marking::Marking;
-use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_instance::structure::Signature;
 use paramcheck_rewriting_model::lower::Constants;
-use paramcheck_rewriting_model::statistics::Statistics;
 use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, signature};
+use paramcheck_rewriting_protocol::codes::NO_INITIAL_STATE;
+use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
 use paramcheck_rewriting_protocol::lower::{Lowered, lower};
 use paramcheck_rewriting_protocol::model::Protocol;
-use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_protocol::property::{Goal, Temporal};
+use paramcheck_rewriting_protocol::temporal::Assumption;
+use paramcheck_rewriting_strategy::live::{level, strongest};
+use paramcheck_rewriting_strategy::subject::{Invalid, Subject};
 use paramcheck_rewriting_syntax::ast;
 use paramcheck_rewriting_translation::plain::{Exact, lower_system};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::NO_INSTANCE;
 use paramcheck_text::limits::Budget;
-use paramcheck_text::source::SourceFile;
+use paramcheck_text::source::{SourceFile, Span};
 
-use super::certificate::{Evidence, SystemVerdict};
-use super::conclusion::Concluder;
+use super::engines::Results;
 use super::instance::Selected;
-use super::properties::Goal;
-use super::prover::{DIRECT, MONA, Prover, Results};
-use super::semantics::Reference;
-use super::sweep::Sweep;
-use super::title::title;
-use super::{
-    Dialect, advice, certificate, crosscheck, cubicle, emit, explain, explore, foreign, instance, liveness,
-    pictures,
-};
+use super::words;
 
 /// A model with its properties. Clones share the rules and the steps.
 #[derive(Clone)]
@@ -65,7 +53,7 @@ pub(super) struct RewritingModel {
     /// The selected instances; `None` for all sizes.
     pub(super) selected: Option<Selected>,
     /// The scope of the results. Describing a range of sizes is expensive.
-    scope: OnceLock<Scope>,
+    pub(super) scope: OnceLock<Scope>,
     /// Whether every instance is known to have an initial state.
     pub(super) every_instance_starts: OnceLock<bool>,
     pub(super) results: Arc<Results>,
@@ -128,16 +116,14 @@ impl RewritingModel {
         (Some(model), lowered.diagnostics)
     }
 
-    /// The relations of the rewriting tree that the steps and these properties test.
-    pub(super) fn signature<'a>(&'a self, goals: impl IntoIterator<Item = &'a Goal>) -> Signature {
-        signature(&self.protocol, goals.into_iter().flat_map(Goal::conditions))
-    }
-
-    /// Lays out the instance whose architecture is `net`.
-    pub(super) fn instance<'a>(&'a self, net: &'a Net, budget: &Budget) -> Result<Instance<'a>, NotBuilt> {
-        match &self.plain {
-            Some(exact) => exact.instance(net, budget),
-            None => Instance::new(&self.protocol, net, &self.signature(&self.goals), budget),
+    /// Returns the model as the crate `strategy` sees it.
+    pub(super) fn subject(&self) -> Subject<'_> {
+        Subject {
+            protocol: &self.protocol,
+            exact: self.plain.as_deref(),
+            properties: &self.properties,
+            goals: &self.goals,
+            fairness: self.core.settings.fairness,
         }
     }
 
@@ -153,7 +139,7 @@ impl RewritingModel {
         with: impl FnOnce(&Instance<'_>) -> Result<T, Failure>,
     ) -> Result<T, Failure> {
         let one = self.representative(budget)?;
-        with(&self.instance(&one.net, budget).map_err(not_built)?)
+        with(&self.subject().instance(&one.net, budget).map_err(not_built)?)
     }
 
     /// The state that the user has selected with `--marking`.
@@ -162,16 +148,77 @@ impl RewritingModel {
         instance.marking.as_ref()
     }
 
-    /// Records for the progress display that a counterexample was found, unless it may still turn out to be spurious.
-    pub(super) fn announce_violation(&self, property: &Property, budget: &Budget) {
-        if !self.protocol.numbers.are_approximated() {
-            budget.progress.record(&property.name, paramcheck_text::limits::Outcome::Violated);
+    /// Returns a result about the model's scope, under the granted fairness.
+    pub(super) fn result(&self, property: &Property, goal: &Goal, status: Status) -> CheckResult {
+        let mut scope = relevant_scope(self.scope(), property);
+        if let Goal::Temporal(temporal) = goal {
+            scope.settings.fairness = self.stated_fairness(temporal);
         }
+        CheckResult::new(property.clone(), scope, status)
+    }
+
+    /// The fairness that the scope of a result states.
+    pub(super) fn stated_fairness(&self, temporal: &Temporal) -> Option<Level> {
+        self.level_of(temporal, &self.subject().assumption(temporal))
+    }
+
+    /// Like [`Self::stated_fairness`], for a result under `assumption`.
+    pub(super) fn level_of(&self, temporal: &Temporal, assumption: &Assumption) -> Option<Level> {
+        match (temporal, assumption) {
+            (Temporal::Liveness(live), _) if live.form.is_possibility() => None,
+            (_, Assumption::PerAction(fairness)) => Some(level(strongest(fairness))),
+            (_, Assumption::PerComponent(_)) => self.core.settings.fairness,
+        }
+    }
+
+    /// Words a mistake that an instance has revealed.
+    pub(super) fn failure(&self, invalid: Invalid) -> Failure {
+        match invalid {
+            Invalid::InitialFault(fault) => {
+                let (span, problem) =
+                    fault.map_or((self.initial_span(), String::new()), |fault| (fault.span, fault.problem));
+                let error = Diagnostic::new(
+                    &NO_INITIAL_STATE,
+                    "an `init` condition causes a runtime error",
+                    span,
+                    problem,
+                );
+                error.help("test the reference or the index first, as in `p != none & p.x`").into()
+            }
+            Invalid::NoComponent(tree, missing) => {
+                Diagnostic { labels: Vec::new(), ..words::no_component(&self.core.system, &tree, missing) }
+                    .into()
+            }
+        }
+    }
+
+    /// The position of the `init` conditions, or else of the assumptions or the first variable.
+    pub(super) fn initial_span(&self) -> Span {
+        let (assumptions, conditions) = self.protocol.initial.split_at(self.protocol.parameters.conditions);
+        let variables = self.protocol.variables.iter().map(|variable| variable.span);
+        conditions
+            .iter()
+            .chain(assumptions)
+            .map(|condition| condition.span)
+            .chain(variables)
+            .next()
+            .unwrap_or_default()
+    }
+
+    /// The error that no instance with `components` has an initial state.
+    pub(super) fn no_initial_state(&self, components: &str) -> Failure {
+        let error = Diagnostic::new(
+            &NO_INITIAL_STATE,
+            format!("no instance with {components} has an initial state"),
+            self.initial_span(),
+            "",
+        );
+        error.help("`init` only selects among the initial values; give the variables that it constrains the value `any`. If it needs more components, use --size").into()
     }
 
     pub(super) fn scope(&self) -> Scope {
         let describe = || match &self.selected {
-            Some(selected) => selected.scope(&self.core),
+            Some(selected) => Scope::new(selected.extent(&self.core.system), &self.core.settings),
             None => Scope::new(Extent::AllSizes, &self.core.settings),
         };
         Scope { symbolic: self.all_parameters(), ..self.scope.get_or_init(describe).clone() }
@@ -187,168 +234,15 @@ pub(super) fn not_built(reason: NotBuilt) -> Failure {
     }
 }
 
-impl Model for RewritingModel {
-    fn summary(&self) -> Summary {
-        let system = &self.core.system;
-        let title = self.selected.as_ref().map_or_else(|| title(system), |selected| selected.title(system));
-        let statistics = Statistics::of(system);
-        let text = if self.plain.is_some() {
-            statistics.to_string()
-        } else {
-            format!(
-                "{} rules, {} variables, {} actions",
-                statistics.rules,
-                self.protocol.variables.len(),
-                self.protocol.actions.len()
-            )
-        };
-        Summary { title, scope: self.scope(), details: vec![Detail::verbose("system", text)] }
-    }
-
-    fn properties(&self) -> &[Property] {
-        &self.properties
-    }
-
-    fn define(&mut self, text: &SourceFile, kind: Option<Kind>) -> Defined {
-        self.add_defined(text, kind)
-    }
-
-    fn agents(&self) -> usize {
-        self.selected.as_ref().map_or(1, |selected| *selected.sizes().end())
-    }
-
-    fn engines(&self) -> Vec<&'static str> {
-        if self.selected.is_some() {
-            return engine_names();
-        }
-        vec![DIRECT, MONA]
-    }
-
-    fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
-        if self.selected.is_some() {
-            if options.invariants.is_some() {
-                let message = "--invariants applies to proofs for all sizes, but instances are selected";
-                return Err(Failure::invalid(message, "omit either --invariants or the selection"));
-            }
-            if let Some(verifier) = paramcheck_dispatch::concrete::verifier(engine, options)? {
-                let engine = Box::new(foreign::Foreign { model: self, options: *options, verifier });
-                return Ok(Box::new(Concluder { model: self, engine }));
-            }
-        }
-        let prover = self.selected.is_none().then(|| Prover::new(self, engine, options)).transpose()?;
-        let engine = Box::new(Sweep { model: self, options: *options, prover });
-        Ok(Box::new(Concluder { model: self, engine }))
-    }
-
-    fn explore(
-        &self,
-        options: &Options<'_>,
-        budget: &Budget,
-        each: &mut dyn FnMut(StateSpace),
-    ) -> Result<(), Failure> {
-        explore::explore(self, &self.selection(budget)?, options, budget, each)
-    }
-
-    fn simulate(&self, budget: &Budget, with: WithSimulator<'_>) -> Result<(), Failure> {
-        self.with_instance(budget, |instance| {
-            let reference = Reference::new(self, Interpreter::new(instance, budget)).with_positions();
-            with(&mut Walk::new(reference, budget)?);
-            Ok(())
-        })
-    }
-
-    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<Vec<u8>, Failure> {
-        emit::emit(self, format, about, budget)
-    }
-
-    fn draw(&self, picture: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
-        pictures::draw(self, picture, about, budget)
-    }
-
-    fn family(&self) -> Option<&dyn Family> {
-        self.selected.is_none().then_some(self)
-    }
-}
-
-impl Family for RewritingModel {
-    fn select(
-        &self,
-        selection: &Selection,
-        marking: Option<&str>,
-        budget: &Budget,
-    ) -> Result<Box<dyn Model>, Failure> {
-        let mut model = RewritingModel { scope: OnceLock::new(), ..self.clone() };
-        let mut selected = self.resolve(selection, budget)?;
-        if let Some(text) = marking {
-            let mut instance = selected.one(&self.core.system, budget)?.into_owned();
-            instance.marking = Some(model.add_marking(&instance.net, text)?);
-            selected = Selected::One(Box::new(instance));
-        }
-        model.selected = Some(selected);
-        // One pass over the instances decides all properties.
-        for property in &mut model.properties {
-            property.group = 0;
-        }
-        Ok(Box::new(model))
-    }
-
-    fn sizes(&self, max_size: usize, budget: &Budget) -> Result<Vec<usize>, Failure> {
-        instance::sizes(&self.core.system, max_size, budget)
-    }
-
-    fn instances(&self, selection: &Selection, limit: usize, budget: &Budget) -> Result<Instances, Failure> {
-        instance::list(&self.core, self.plain.is_none().then_some(&*self.protocol), selection, limit, budget)
-    }
-
-    fn grow(&self, partial: &Growth, budget: &Budget) -> Result<Grown, Failure> {
-        // The rules of an imported model come from the shape in its translation.
-        let text = if self.dialect.is_imported {
-            &cubicle::translation(&self.core.source)?
-        } else {
-            &self.core.source.text
-        };
-        instance::grow(&self.core.system, text, partial, budget)
-    }
-
-    fn certificate(&self, result: &CheckResult) -> Option<String> {
-        certificate::write(self, result)
-    }
-
-    fn certify(&self, certificate: &SourceFile, budget: &Budget) -> Result<Certified, Failure> {
-        certificate::certify(self, certificate, budget)
-    }
-
-    fn advise(&self, result: &mut CheckResult, options: &Options<'_>, budget: &Budget) {
-        advice::advise(self, result, options, budget);
-    }
-
-    fn explain(
-        &self,
-        result: &CheckResult,
-        shown: &Selection,
-        with_pictures: bool,
-        budget: &Budget,
-    ) -> Result<Explanation, Failure> {
-        if SystemVerdict::of(result).is_some() {
-            return explain::explain(self, result, shown, with_pictures, budget);
-        }
-        if let Some(evidence @ Evidence { liveness: Some(proved), .. }) = Evidence::of(result)
-            && let Some(AnyProof::Liveness(certificate)) = &evidence.certificate
-        {
-            return liveness::explain(self, proved, certificate, &evidence.explanation, shown, budget);
-        }
-        let remarks = Evidence::of(result).map_or_else(Vec::new, |evidence| evidence.explanation.clone());
-        Ok(Explanation { remarks, ..Explanation::default() })
-    }
-
-    fn crosscheck(
-        &self,
-        results: &[CheckResult],
-        max_size: usize,
-        engines: &[&str],
-        options: &Options<'_>,
-        budget: &Budget,
-    ) -> Crosscheck {
-        crosscheck::crosscheck(self, results, max_size, engines, options, budget)
-    }
+/// The differences between the languages whose texts become the syntax tree of a rewriting system.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Dialect {
+    /// The name of the language in traces.
+    pub(super) language: &'static str,
+    /// The policy for checking the built-in property `deadlock` of a protocol.
+    pub(super) deadlock: Inclusion,
+    /// The same for `fault`.
+    pub(super) fault: Inclusion,
+    /// Whether the text was written for another tool, so that unused actions are no sign of a mistake.
+    pub(super) is_imported: bool,
 }

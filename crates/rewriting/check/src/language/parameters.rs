@@ -1,11 +1,8 @@
 //! Symbolic parameters and assumptions, as they affect the selection of instances and the scope of results.
 
-use std::ops::RangeInclusive;
-
 use itertools::Itertools;
 use paramcheck_interface::{Failure, Selection, Symbolic};
 use paramcheck_rewriting_instance::structure::Signature;
-use paramcheck_rewriting_model::linear::{Inequality, is_infeasible};
 use paramcheck_rewriting_protocol::codes::CONTRADICTORY;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::VariableId;
@@ -43,6 +40,11 @@ impl RewritingModel {
 
     /// Describes all values that the assumptions allow, if the model has assumptions.
     pub(super) fn all_parameters(&self) -> Option<Symbolic> {
+        if let Some(restriction) = &self.abstraction.restriction {
+            assert!(self.protocol.parameters.texts.is_empty(), "an imported model has no `assume`");
+            return Some(Symbolic::All { names: Vec::new(), assumptions: vec![restriction.clone()] });
+        }
+
         let names = self.free_parameters().map(|(_, name)| name).collect_vec();
         let assumptions = self.protocol.parameters.texts.clone();
         let is_determined =
@@ -57,22 +59,6 @@ impl RewritingModel {
             .free_parameters()
             .filter_map(|(id, name)| Some((name, state[instance.slot(id, None, &[])?])));
         Some(Symbolic::Chosen { values: values.collect() })
-    }
-
-    /// Returns the first of `sizes` that the assumptions are not known to exclude with all smaller ones, if any.
-    pub(super) fn first_admitted_size(&self, sizes: RangeInclusive<usize>) -> Option<usize> {
-        let parameters = &self.protocol.parameters;
-        if parameters.conditions == 0 {
-            return Some(*sizes.start());
-        }
-        let mut coefficients = vec![0; parameters.variables.len()];
-        coefficients.extend(self.protocol.architecture.types.iter().map(|_| -1));
-        let sizes = sizes.collect_vec();
-        let excluded = sizes.partition_point(|size| {
-            let at_most = Inequality { coefficients: coefficients.clone(), constant: *size as i128 };
-            is_infeasible([&parameters.assumptions[..], &[at_most]].concat())
-        });
-        sizes.get(excluded).copied()
     }
 
     /// Resolves a selection. A typical instance is replaced by another one if the assumptions exclude it.
@@ -102,7 +88,7 @@ impl RewritingModel {
     pub(super) fn representative(&self, budget: &Budget) -> Result<instance::Instance, Failure> {
         let selected = self.selection(budget)?;
         let balanced = selected.one(&self.core.system, budget)?.into_owned();
-        if self.is_excluded(&balanced, budget)
+        if self.subject().excludes(&balanced.net, budget)
             && let Admitted::Found(other) = self.admitted(&selected, budget)
         {
             return Ok(*other);
@@ -110,20 +96,12 @@ impl RewritingModel {
         Ok(balanced)
     }
 
-    /// Whether no values of the parameters satisfy the assumptions in this instance.
-    pub(super) fn is_excluded(&self, unfolded: &instance::Instance, budget: &Budget) -> bool {
-        self.protocol.parameters.conditions > 0
-            && self
-                .instance(&unfolded.net, budget)
-                .is_ok_and(|instance| instance.parameter_values().is_empty())
-    }
-
     fn admitted(&self, selected: &Selected, budget: &Budget) -> Admitted {
         let mut instances = selected.all(&self.core.system, Signature::default());
         for _ in 0..MAX_TRIED {
             match instances.next(budget) {
-                Ok(Some(unfolded)) if self.is_excluded(&unfolded, budget) => {}
-                Ok(Some(unfolded)) => return Admitted::Found(Box::new(unfolded.into_owned())),
+                Ok(Some(unfolded)) if self.subject().excludes(&unfolded, budget) => {}
+                Ok(Some(unfolded)) => return Admitted::Found(Box::new(unfolded.into_owned().into())),
                 Ok(None) => return Admitted::None,
                 Err(_) => break,
             }

@@ -1,14 +1,13 @@
-//! The properties of a model as the commands see them: their order, their groups and their inclusion.
+//! The properties of a model as the commands see them: their order and their inclusion.
 
 use paramcheck_interface::{Bug, Defined, Failure, Inclusion, Kind, Property, PropertyId};
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_model::codes::errors::DUPLICATE_DEFINITION;
-use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind};
-pub(super) use paramcheck_rewriting_protocol::property::Goal;
-use paramcheck_rewriting_protocol::property::{self, DEADLOCK, Definition, Definitions};
+use paramcheck_rewriting_protocol::property::{self, DEADLOCK, Definition, Definitions, Goal, Temporal};
+use paramcheck_rewriting_strategy::protocol::Violation;
 use paramcheck_rewriting_syntax::ast;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::UNSUPPORTED;
@@ -18,16 +17,7 @@ use paramcheck_text::source::{SourceFile, Span};
 
 use super::instance::{Selected, Target};
 use super::model::RewritingModel;
-use super::temporal::{Temporal, no_component};
-use paramcheck_rewriting_strategy::protocol::Violation;
-
-/// Returns a safety property of a model without variables as an error condition on its nets.
-pub(super) fn net_error(property: &Property, violation: &Violation) -> NamedError {
-    let Some(formula) = violation.formula() else {
-        unreachable!("without variables, every condition comes from a formula")
-    };
-    NamedError { name: property.name.clone(), formula }
-}
+use super::words::no_component;
 
 impl RewritingModel {
     fn definitions(&self) -> Definitions<'_> {
@@ -82,10 +72,13 @@ impl RewritingModel {
         }
         if let Goal::Temporal(Temporal::Ltl(ltl)) = &goal
             && let Some(Selected::One(unfolded)) = &self.selected
-            && let Ok(instance) = self.instance(&unfolded.net, &Budget::unlimited())
+            && let Ok(instance) = self.subject().instance(&unfolded.net, &Budget::unlimited())
             && let Err(missing) = instance.obligation(ltl)
         {
-            return Defined { property: None, diagnostics: vec![no_component(&instance, missing)] };
+            return Defined {
+                property: None,
+                diagnostics: vec![no_component(&self.core.system, &unfolded.tree, missing)],
+            };
         }
         redefinition(&self.properties, &property, text).unwrap_or_else(|| {
             self.defined.push((keyword(property.kind), text.text.clone()));
@@ -149,9 +142,7 @@ impl RewritingModel {
     }
 
     pub(super) fn add(&mut self, property: Property, goal: Goal) -> PropertyId {
-        // Without variables, each property has its own proof for all sizes.
-        let group = if self.plain.is_some() && self.selected.is_none() { self.properties.len() } else { 0 };
-        self.properties.push(Property { group, ..property });
+        self.properties.push(property);
         self.goals.push(goal);
         PropertyId::new(self.goals.len() - 1)
     }

@@ -20,26 +20,24 @@ use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_model::rule;
 use paramcheck_rewriting_model::rule::Rule;
 use paramcheck_rewriting_protocol::instance::{Instance, InteractionId, SlotId, State, component};
-use paramcheck_rewriting_protocol::model::plain;
-use paramcheck_rewriting_protocol::model::{Domain, Expr};
+use paramcheck_rewriting_protocol::model::{Domain, Expr, plain};
+use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::semantics;
 use paramcheck_rewriting_protocol::semantics::{Entry, Fault, Interpreter, Origin, Step, UNSET};
+use paramcheck_rewriting_strategy::protocol::numbers::realize;
+use paramcheck_rewriting_strategy::protocol::temporal::{Lasso, judge};
+use paramcheck_rewriting_strategy::protocol::{Counterexample, Violation, not_built, violates};
+use paramcheck_rewriting_strategy::subject::obligations;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 
-use super::cubicle;
 use super::instance::{WrittenRules, extent};
 use super::model::RewritingModel;
-use super::pictures;
 use super::pictures::Pointer;
-use super::properties::Goal;
-use super::temporal::Temporal;
-use paramcheck_rewriting_strategy::protocol::numbers::realize;
-use paramcheck_rewriting_strategy::protocol::temporal::{Lasso, judge};
-use paramcheck_rewriting_strategy::protocol::{Counterexample, Violation, not_built, violates};
+use super::{imported, pictures};
 
 /// The maximum number of initial values that are offered for one variable.
 const MAX_OFFERED: usize = 1_000;
@@ -219,7 +217,7 @@ impl<'a> Reference<'a> {
     /// The end of a counterexample whose last state is `last`.
     pub(super) fn end(&self, last: &State) -> End {
         // The recheck has evaluated this state within the same limit. If time is up now, only the annotation is lost.
-        match self.steps(last) {
+        match self.interpreter.enabled_steps(last) {
             Ok(steps) if steps.is_empty() && self.interpreter.is_terminated(last) => End::Terminated,
             Ok(steps) if steps.is_empty() => End::Deadlock,
             _ => End::Open,
@@ -233,15 +231,13 @@ impl<'a> Reference<'a> {
         run: &Run<Concrete, Step>,
         witness: Option<&str>,
     ) -> Result<Truth, Halt> {
-        let obligations = self
-            .model
-            .obligations(self.instance, temporal)
-            .map_err(|failure| Halt::Rejected(failure.to_string()))?;
+        let obligations = obligations(self.instance, temporal)
+            .map_err(|invalid| Halt::Rejected(self.model.failure(invalid).to_string()))?;
         let lasso = Lasso {
             run: Counterexample { initial: run.initial.values.clone(), steps: run.steps.clone() },
             loop_from: if let End::Loop { from } = run.end { Some(from) } else { None },
         };
-        let assumption = self.model.assumption(temporal);
+        let assumption = self.model.subject().assumption(temporal);
         let mut truth = Truth::NotViolated("the property applies to no component".to_owned());
         for obligation in &obligations {
             if witness.is_some() && obligation.component.map(|id| self.name(id)).as_deref() != witness {
@@ -266,16 +262,16 @@ impl<'a> Reference<'a> {
         if self.model.protocol.numbers.are_approximated() {
             match realize(&self.interpreter, violation, &run) {
                 Some(exact) => run = exact,
-                None => return Ok(cubicle::spurious(self.model, self.instance, property, &run)),
+                None => return Ok(imported::spurious(self.model, self.instance, property, &run)),
             }
         }
         let last = run.last().clone();
-        let mut remarks = cubicle::broken_invariants(self.model, &self.interpreter, &run);
+        let mut remarks = imported::broken_invariants(self.model, &self.interpreter, &run);
         let mut end = self.end(&last);
         let mut witnesses = Vec::new();
         match violation {
             Violation::Fault => {
-                let steps = self.steps(&last).ok();
+                let steps = self.interpreter.enabled_steps(&last).ok();
                 if let Some((step, fault)) =
                     steps.iter().flatten().find_map(|step| Some((step, step.target.as_ref().err()?)))
                 {
@@ -544,7 +540,17 @@ impl Semantics for Reference<'_> {
         for sort in known.indices() {
             known[sort].extend(words.iter().filter_map(|word| self.instance.sort_value_named(sort, word)));
         }
-        Ok(self.interpreter.steps(&state.values, &known)?)
+
+        // Of the outcomes of `any`, only the one with the wanted changes is needed.
+        let mut guide = state.values.clone();
+        for change in &wanted.changes {
+            if let Some(&entry) = self.entries.get(change.variable)
+                && let Some(values) = self.instance.entry_named(entry, &change.value.to_string())
+            {
+                fill(&mut guide, entry, &values);
+            }
+        }
+        Ok(self.interpreter.steps_toward(&state.values, &known, &guide)?)
     }
 
     fn is_terminated(&self, state: &Concrete) -> bool {

@@ -10,23 +10,25 @@ use itertools::Itertools;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::Extent;
 use paramcheck_rewriting_instance::net::Net;
-use paramcheck_rewriting_model::rule::Rule;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_strategy::instances::sizes::{Counts, counts_of, created_by};
 use paramcheck_text::index::Idx;
 
 /// The maximum number of additions in [`maximum_counts`].
 const MAX_WORK: usize = 500_000;
 
-/// A number of components for each component type.
-pub(super) type Counts = Vec<usize>;
-
 /// For each total size, the maximum count of each type among the trees of that size.
 type Maxima = BTreeMap<usize, Counts>;
 
-/// The number of components of each type in the instance of `tree`.
-pub(super) fn counts_of(system: &System, tree: &RewritingTree) -> Counts {
-    created_by(system, tree.nodes.iter().map(|node| &system.rules[node.rule]))
+/// The value of `--size` that selects the instances with the same sizes as that of `tree`.
+pub(super) fn argument(system: &System, tree: &RewritingTree) -> String {
+    system
+        .types
+        .iter()
+        .zip(counts_of(system, tree))
+        .map(|(ty, count)| format!("{}={count}", ty.name))
+        .join(",")
 }
 
 /// The size of the instance of `tree`.
@@ -55,10 +57,15 @@ pub(super) fn up_to(system: &System, total: usize) -> String {
     let Some(counts) = per_type(system, total) else {
         return format!("up to {}", plural(total, "component"));
     };
+    up_to_counts(system, &counts)
+}
+
+/// Like [`up_to`], with a bound for each type.
+pub(super) fn up_to_counts(system: &System, counts: &[usize]) -> String {
     // A type that occurs only in larger instances is listed with 0, or it would seem unbounded.
     let used =
         created_by(system, system.rules.iter().filter(|rule| system.predicates[rule.head].is_reachable));
-    format!("up to {}", phrase(system, &counts, |position| used[position] > 0))
+    format!("up to {}", phrase(system, counts, |position| used[position] > 0))
 }
 
 /// The extent of a result about all instances whose number of components is in `sizes`.
@@ -78,7 +85,7 @@ pub(super) fn of_range(system: &System, sizes: &RangeInclusive<usize>) -> String
 }
 
 /// The counts that bound exactly the instances with at most `total` components, if there are such counts.
-fn per_type(system: &System, total: usize) -> Option<Counts> {
+pub(super) fn per_type(system: &System, total: usize) -> Option<Counts> {
     if system.types.len() == 1 {
         return Some(vec![total]);
     }
@@ -128,15 +135,6 @@ fn raise(maxima: &mut Maxima, size: usize, counts: Counts) -> bool {
 
 fn maximum(left: &[usize], right: &[usize]) -> Counts {
     left.iter().zip(right).map(|(left, right)| *left.max(right)).collect()
-}
-
-/// The components that `rules` create directly.
-pub(super) fn created_by<'a>(system: &System, rules: impl IntoIterator<Item = &'a Rule>) -> Counts {
-    let mut counts = vec![0; system.types.len()];
-    for atom in rules.into_iter().flat_map(|rule| rule.instance_atoms()) {
-        counts[atom.component.index()] += 1;
-    }
-    counts
 }
 
 /// Lists the counts of the types whose position satisfies `is_listed`.

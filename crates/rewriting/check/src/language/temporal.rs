@@ -1,176 +1,76 @@
-//! Liveness and LTL properties of an instance, and the remarks on their counterexamples.
+//! The counterexamples to liveness and LTL properties, and the remarks on them.
 
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
-use paramcheck_explicit::result::Limits;
-use paramcheck_interface::{Bug, CheckResult, End, Failure, Fairness, Property, Trace};
+use paramcheck_interface::{Bug, CheckResult, End, Property, Trace};
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_model::live;
 use paramcheck_rewriting_model::live::{Liveness, Places, Strength};
-use paramcheck_rewriting_model::property::Component;
 use paramcheck_rewriting_protocol::instance::Instance;
-pub(super) use paramcheck_rewriting_protocol::property::Temporal;
+use paramcheck_rewriting_protocol::property::Temporal;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
-use paramcheck_rewriting_protocol::temporal::{Assumption, Obligation};
-use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::diagnostic::codes::input::NO_COMPONENT;
+use paramcheck_rewriting_protocol::temporal::Assumption;
+use paramcheck_rewriting_strategy::live::granted;
+use paramcheck_rewriting_strategy::protocol::cycle::Cycle;
+use paramcheck_rewriting_strategy::protocol::temporal::{Lasso, Refutation};
 use paramcheck_text::limits::Budget;
 
 use super::model::RewritingModel;
-use super::search::Prepared;
 use super::semantics::Reference;
-use super::sizes;
-use super::sweep::{Task, Totals};
-use paramcheck_rewriting_strategy::Status;
-use paramcheck_rewriting_strategy::live::{below, granted, level, ltl_assumption, strongest};
-use paramcheck_rewriting_strategy::protocol::Found;
-use paramcheck_rewriting_strategy::protocol::cycle::Cycle;
-use paramcheck_rewriting_strategy::protocol::temporal::{Lasso, Refutation, check};
 
-/// The default state limit for a temporal property, whose search needs more time and memory per state.
-pub(super) const MAX_STATES: usize = 5_000_000;
-
-impl RewritingModel {
-    /// The fairness assumption of a property, from the declarations and the settings.
-    pub(super) fn assumption(&self, temporal: &Temporal) -> Assumption {
-        match (temporal, self.core.settings.fairness) {
-            (Temporal::Liveness(_) | Temporal::Response(_), choice) => {
-                Assumption::PerAction(granted(choice, &self.protocol.fairness))
-            }
-            (Temporal::Ltl(_), choice) => ltl_assumption(choice, &self.protocol.fairness),
-        }
-    }
-
-    /// The assumptions under which a property is checked, the weakest first. The last is [`Self::assumption`].
-    pub(super) fn assumptions(&self, temporal: &Temporal) -> Vec<Assumption> {
-        let weaker = match temporal {
-            Temporal::Liveness(live) if live.form.is_possibility() => Vec::new(),
-            Temporal::Ltl(_) => Vec::new(),
-            Temporal::Liveness(_) | Temporal::Response(_) => {
-                below(self.core.settings.fairness, &self.protocol.fairness)
-            }
-        };
-        weaker.into_iter().map(Assumption::PerAction).chain([self.assumption(temporal)]).collect()
-    }
-
-    /// The fairness that the scope of a result states.
-    pub(super) fn stated_fairness(&self, temporal: &Temporal) -> Option<Fairness> {
-        self.level_of(temporal, &self.assumption(temporal))
-    }
-
-    /// Like [`Self::stated_fairness`], for a result under `assumption`.
-    pub(super) fn level_of(&self, temporal: &Temporal, assumption: &Assumption) -> Option<Fairness> {
-        match (temporal, assumption) {
-            (Temporal::Liveness(live), _) if live.form.is_possibility() => None,
-            (_, Assumption::PerAction(fairness)) => Some(level(strongest(fairness))),
-            (_, Assumption::PerComponent(_)) => self.core.settings.fairness,
-        }
-    }
-
-    /// The obligations of a property in an instance.
-    pub(super) fn obligations(
-        &self,
-        instance: &Instance<'_>,
-        temporal: &Temporal,
-    ) -> Result<Vec<Obligation>, Failure> {
-        match temporal {
-            Temporal::Liveness(live) => Ok(instance.obligations(&live.form)),
-            Temporal::Response(response) => Ok(instance.responses(response)),
-            Temporal::Ltl(ltl) => match instance.obligation(ltl) {
-                Ok(obligation) => Ok(vec![obligation]),
-                Err(missing) => {
-                    Err(Diagnostic { labels: Vec::new(), ..no_component(instance, missing) }.into())
-                }
-            },
-        }
-    }
-
-    /// Checks the temporal property of `task` in one instance, under the weakest assumption that has sufficed so far.
-    pub(super) fn check_temporal(
-        &self,
-        task: &mut Task<'_>,
-        temporal: &Temporal,
-        prepared: &Prepared<'_>,
-        limits: &Limits<'_>,
-        totals: &mut Totals,
-    ) -> Result<Found<CheckResult>, Failure> {
-        let Prepared { instance, system } = prepared;
-        let obligations = self.obligations(instance, temporal)?;
-        if task.assumptions.is_empty() {
-            task.assumptions.push(self.assumption(temporal));
-        }
-        loop {
-            let checked = check(instance, system, &obligations, &task.assumptions[0], limits);
-            totals.cost += checked.states;
-            totals.has_fault |= checked.has_fault;
-            if task.assumptions.len() > 1 && matches!(checked.status, Ok(Status::Violated(_))) {
-                task.assumptions.remove(0);
-                continue;
-            }
-            let describe = |refutation| {
-                Ok(self.refuted(task.property, temporal, instance, refutation, limits.budget)?.result)
-            };
-            return Ok(checked.status.and_then(|status| status.try_map(describe)));
-        }
-    }
-
-    /// Converts a counterexample to the result for `property`. If the budget is exhausted, only remarks are lost.
-    pub(super) fn refuted(
-        &self,
-        property: &Property,
-        temporal: &Temporal,
-        instance: &Instance<'_>,
-        refutation: Refutation,
-        budget: &Budget,
-    ) -> Result<Refuted, Bug> {
-        let interpreter = Interpreter::new(instance, &budget.for_evidence());
-        let mut remarks = Vec::from_iter(starvation(instance, temporal, &refutation));
-        let Refutation { lasso, component, stops } = refutation;
-        let is_possibility = matches!(temporal, Temporal::Liveness(live) if live.form.is_possibility());
-        let mut blames_declaration = false;
-        if !is_possibility && let Assumption::PerAction(fairness) = self.assumption(temporal) {
-            let last = lasso.run.last();
-            if let Some(cycle) = Cycle::new(&interpreter, &lasso) {
-                if let Some(step) = self.without_unfair().and_then(|fairness| cycle.neglected_step(fairness))
-                {
-                    remarks.push(format!(
-                        "the cycle can ignore the enabled step `{step}` only because it is declared `unfair`"
-                    ));
-                    blames_declaration = true;
-                }
-                let explained = cycle.explain(component, &fairness);
-                remarks.extend(explained.remarks);
-                blames_declaration |= explained.suggests_each;
-            } else if stops
-                && let Ok([step, ..]) = interpreter.steps(last, &interpreter.known(last)).as_deref()
-            {
-                let step = instance.step_name(last, step);
+/// Converts a counterexample to the result for `property`. If the budget is exhausted, only remarks are lost.
+pub(super) fn refuted(
+    model: &RewritingModel,
+    property: &Property,
+    temporal: &Temporal,
+    instance: &Instance<'_>,
+    refutation: Refutation,
+    budget: &Budget,
+) -> Result<Refuted, Bug> {
+    let interpreter = Interpreter::new(instance, &budget.for_evidence());
+    let mut remarks = Vec::from_iter(starvation(instance, temporal, &refutation));
+    let Refutation { lasso, component, stops } = refutation;
+    let is_possibility = matches!(temporal, Temporal::Liveness(live) if live.form.is_possibility());
+    let mut blames_declaration = false;
+    if !is_possibility && let Assumption::PerAction(fairness) = model.subject().assumption(temporal) {
+        let last = lasso.run.last();
+        if let Some(cycle) = Cycle::new(&interpreter, &lasso) {
+            if let Some(step) = without_unfair(model).and_then(|fairness| cycle.neglected_step(fairness)) {
                 remarks.push(format!(
-                    "the run can end here only because the enabled step `{step}` is declared `unfair`"
+                    "the cycle can ignore the enabled step `{step}` only because it is declared `unfair`"
                 ));
                 blames_declaration = true;
             }
+            let explained = cycle.explain(component, &fairness);
+            remarks.extend(explained.remarks);
+            blames_declaration |= explained.suggests_each;
+        } else if stops && let Ok([step, ..]) = interpreter.steps(last, &interpreter.known(last)).as_deref() {
+            let step = instance.step_name(last, step);
+            remarks.push(format!(
+                "the run can end here only because the enabled step `{step}` is declared `unfair`"
+            ));
+            blames_declaration = true;
         }
-        remarks.extend(fault_remark(&interpreter, temporal, &lasso));
-
-        let mut reference = Reference::new(self, interpreter);
-        let end = lasso.loop_from.map_or_else(|| reference.end(lasso.run.last()), |from| End::Loop { from });
-        let witnesses = Vec::from_iter(component.map(|component| reference.name(component)));
-        let mut scope = reference.scope(property, &lasso.run.initial);
-        let trace = Trace { witnesses, ..reference.record(property, lasso.run, end)? };
-        scope.settings.fairness = self.stated_fairness(temporal);
-        let result = CheckResult { remarks, ..CheckResult::new(property.clone(), scope, trace.into()) };
-        Ok(Refuted { result, blames_declaration })
     }
+    remarks.extend(fault_remark(&interpreter, temporal, &lasso));
 
-    /// The fairness that would apply without the model's `unfair` declarations, if it has any.
-    fn without_unfair(&self) -> Option<live::Fairness> {
-        let mut declared = self.protocol.fairness.clone();
-        declared.named.retain(|_, item| item.strength != Strength::Unfair);
-        declared.otherwise.strength = declared.otherwise.strength.max(Strength::Progress);
-        (declared != self.protocol.fairness).then(|| granted(self.core.settings.fairness, &declared))
-    }
+    let mut reference = Reference::new(model, interpreter);
+    let end = lasso.loop_from.map_or_else(|| reference.end(lasso.run.last()), |from| End::Loop { from });
+    let witnesses = Vec::from_iter(component.map(|component| reference.name(component)));
+    let mut scope = reference.scope(property, &lasso.run.initial);
+    let trace = Trace { witnesses, ..reference.record(property, lasso.run, end)? };
+    scope.settings.fairness = model.stated_fairness(temporal);
+    let result = CheckResult { remarks, ..CheckResult::new(property.clone(), scope, trace.into()) };
+    Ok(Refuted { result, blames_declaration })
+}
+
+/// The fairness that would apply without the model's `unfair` declarations, if it has any.
+fn without_unfair(model: &RewritingModel) -> Option<live::Fairness> {
+    let mut declared = model.protocol.fairness.clone();
+    declared.named.retain(|_, item| item.strength != Strength::Unfair);
+    declared.otherwise.strength = declared.otherwise.strength.max(Strength::Progress);
+    (declared != model.protocol.fairness).then(|| granted(model.core.settings.fairness, &declared))
 }
 
 /// The result for a violated temporal property.
@@ -178,16 +78,6 @@ pub(super) struct Refuted {
     pub(super) result: CheckResult,
     /// Whether a remark traces the counterexample to `unfair`, or to a missing `each`.
     pub(super) blames_declaration: bool,
-}
-
-/// The error for a component that an LTL property names but the instance lacks. Its label points into the property.
-pub(super) fn no_component(instance: &Instance<'_>, missing: Component) -> Diagnostic {
-    let system = &instance.protocol.architecture;
-    let name = &system.types[missing.component_type].name;
-    let components = sizes::of_net(system, instance.net);
-    let message = format!("the instance with {components} has no component `{name}#{}`", missing.number);
-    Diagnostic::new(&NO_COMPONENT, message, missing.span, "unknown component")
-        .help("the components of each type are numbered from 1; select a larger instance with --size")
 }
 
 /// Points out the first state of a counterexample in which an atom of an LTL property has a runtime error.

@@ -5,11 +5,11 @@ use paramcheck_driver::text::plural;
 use paramcheck_interface::Validation;
 use paramcheck_rewriting_interpreter::comparison::{Failure, Lowering};
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::instances::sweep::Query;
 use paramcheck_rewriting_translation::validation::{Coverage, NotValidated, Validator};
 use paramcheck_text::limits::Budget;
 
 use super::model::RewritingModel;
-use super::sweep::Task;
 
 /// The number of states that are sampled in each instance.
 const STATES: usize = 100;
@@ -49,11 +49,11 @@ pub(super) fn validate(
     Some(Validation { agrees: (!translations.is_empty()).then_some(true), text })
 }
 
-/// Compares the lowered model and the properties of `tasks` with the interpreter. Returns `None` if the budget is
+/// Compares the lowered model and the properties of `queries` with the interpreter. Returns `None` if the budget is
 /// exhausted.
 pub(super) fn validate_lowering(
     model: &RewritingModel,
-    tasks: &[Task<'_>],
+    queries: &[Query<'_>],
     budget: &Budget,
 ) -> Option<Validation> {
     let lowering = Lowering {
@@ -62,7 +62,7 @@ pub(super) fn validate_lowering(
         fixed: &model.core.settings.parameters,
         protocol: &model.protocol,
         is_plain: model.plain.is_some(),
-        properties: tasks.iter().map(|task| (task.property.name.as_str(), task.goal)).collect(),
+        properties: queries.iter().map(|query| (query.property.name.as_str(), query.goal)).collect(),
     };
     let coverage = match lowering.compare(STATES, budget) {
         Ok(coverage) => coverage,

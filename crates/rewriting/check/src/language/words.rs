@@ -2,21 +2,25 @@
 
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
-use paramcheck_interface::{Detail, Unknown};
+use paramcheck_interface::Detail;
 use paramcheck_rewriting_direct::firing::InteractionFiring;
+use paramcheck_rewriting_instance::enumerate::smallest_tree;
 use paramcheck_rewriting_instance::net::{ComponentId, Marking, Net, NetTransition};
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_model::component::{TransitionId, TypeId};
+use paramcheck_rewriting_model::property::Component;
 use paramcheck_rewriting_model::quantified_interaction::Quantifier;
 use paramcheck_rewriting_model::quantified_interaction::print::print_interaction;
 use paramcheck_rewriting_model::rule::{InteractionId, RuleId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::model::{Protocol, VariableId};
+use paramcheck_rewriting_translation::product::LiveProduct;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::input::NO_COMPONENT;
 use serde_json::json;
 
 use super::sizes;
-use paramcheck_rewriting_strategy::Explored;
 
 /// The maximum number of items that [`listed`] names.
 const MAX_LISTED: usize = 4;
@@ -87,13 +91,6 @@ pub(super) fn combination(system: &System, firing: &InteractionFiring) -> String
     firing.combination.iter().map(|&part| transition(system, part, None)).join(" with ")
 }
 
-/// An unknown result for all sizes, with its reason and the sizes that have no counterexample.
-pub(super) fn unknown(system: &System, unknown: &Unknown, explored: Explored) -> Unknown {
-    let text =
-        format!("{}; no counterexample with {}", unknown.text, sizes::up_to(system, explored.up_to_size));
-    if explored.instances == 0 { unknown.clone() } else { Unknown::new(unknown.reason, text) }
-}
-
 /// The moves of a step, as in `Node#1 busy -> idle, Node#2 idle -> busy`.
 pub(super) fn moves(system: &System, net: &Net, step: &NetTransition) -> String {
     let mut moves = step.moves.iter().map(|taken| {
@@ -104,17 +101,15 @@ pub(super) fn moves(system: &System, net: &Net, step: &NetTransition) -> String 
     moves.join(", ")
 }
 
-/// The detail that reports the extent of bounded exploration.
-pub(super) fn explored(Explored { up_to_size, instances, states }: Explored) -> Detail {
-    Detail::verbose("explored", format!("{}, {}", plural(instances, "instance"), plural(states, "state")))
-        .with_value(json!({ "max_size": up_to_size, "instances": instances, "states": states }))
-}
-
 /// The detail that reports the smallest instance of a system. Its tree is omitted if it is too long to read.
-pub(super) fn smallest(system: &System, tree: &RewritingTree) -> Detail {
+pub(super) fn smallest(system: &System) -> Option<Detail> {
+    let tree = &smallest_tree(system)?;
     let term = (tree.nodes.len() <= MAX_NODES).then(|| print_term(system, tree));
     let text = [sizes::of_tree(system, tree)].iter().chain(&term).join(", ");
-    Detail::verbose("smallest-instance", text).with_value(json!({ "instance": term, "size": tree.size() }))
+    Some(
+        Detail::verbose("smallest-instance", text)
+            .with_value(json!({ "instance": term, "size": tree.size() })),
+    )
 }
 
 /// A participant of a quantified interaction, as in `write` or `all kill`.
@@ -130,4 +125,26 @@ pub(super) fn variable(protocol: &Protocol, id: VariableId) -> String {
         Some(owner) => format!("`{}.{name}`", protocol.architecture.types[owner].name),
         None => format!("`{name}`"),
     }
+}
+
+/// Returns the numbers of local states of a product.
+pub(super) fn product_size(system: &System) -> Detail {
+    let sizes = system.types.iter().map(|ty| format!("{} of {}", plural(ty.states.len(), "state"), ty.name));
+    Detail::verbose("product-size", listed(&sizes.collect_vec()))
+}
+
+/// The detail that names the variables that a product omits, if there are any.
+pub(super) fn projection(protocol: &Protocol, product: &LiveProduct) -> Option<Detail> {
+    let omitted = product.omitted.iter().map(|id| variable(protocol, *id)).join(", ");
+    (!omitted.is_empty())
+        .then(|| Detail::verbose("projection", format!("the values of {omitted} were ignored")))
+}
+
+/// The error for a component that an LTL property names but the instance lacks. Its label points into the property.
+pub(super) fn no_component(system: &System, tree: &RewritingTree, missing: Component) -> Diagnostic {
+    let name = &system.types[missing.component_type].name;
+    let components = sizes::of_tree(system, tree);
+    let message = format!("the instance with {components} has no component `{name}#{}`", missing.number);
+    Diagnostic::new(&NO_COMPONENT, message, missing.span, "unknown component")
+        .help("the components of each type are numbered from 1; select a larger instance with --size")
 }

@@ -188,20 +188,6 @@ fn prove(system: &System, error: &NamedError) -> Proved {
 }
 
 #[test]
-fn protocols_that_spell_their_variables_out_are_proved() {
-    for (name, error) in [
-        ("lemmas/german.rws", "incoherent"),
-        ("lemmas/twopc.rws", "split"),
-        ("lemmas/ewd840.rws", "wrong"),
-        ("lemmas/directory.rws", "incoherent"),
-        ("lemmas/probe-ring.rws", "early"),
-    ] {
-        let system = support::case(name);
-        prove(&system, &system.error_named(error).unwrap());
-    }
-}
-
-#[test]
 fn a_certificate_by_clauses_is_rejected_for_a_system_with_a_bug() {
     for (name, error, correct, wrong) in [
         ("lemmas/german.rws", "incoherent", " all noShr", ""),

@@ -10,6 +10,7 @@ use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{
     CheckResult, Language, Model, Options, PropertyId, Settings, Truth, Unknown, Verdict,
 };
+use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::unfold;
@@ -18,9 +19,8 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_protocol::temporal::Assumption;
 use paramcheck_rewriting_strategy::Status;
-use paramcheck_rewriting_strategy::live::search_instance;
-use paramcheck_rewriting_strategy::protocol::Counterexample;
-use paramcheck_rewriting_strategy::protocol::temporal::{Lasso, Refutation, judge};
+use paramcheck_rewriting_strategy::protocol::temporal::{Lasso, Refutation, check, judge};
+use paramcheck_rewriting_strategy::protocol::{Counterexample, no_system, not_built};
 use paramcheck_rewriting_translation::plain::Exact;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, seeds};
@@ -39,7 +39,19 @@ fn search(
 ) -> Status<(), Refutation, Unknown> {
     let mut system = system.clone();
     system.fairness = fairness.clone();
-    search_instance(&Exact::new(&system), net, live, fairness, limits).expect("the lasso passes its recheck")
+    let exact = &Exact::new(&system);
+    let instance = match exact.instance(net, limits.budget) {
+        Ok(instance) => instance,
+        Err(reason) => return Status::Unknown(not_built(reason)),
+    };
+    let system = match ProtocolSystem::new(&instance, limits.max_states, limits.budget) {
+        Ok(system) => system,
+        Err(reason) => return Status::Unknown(no_system(reason, limits.max_states).expect("a limit")),
+    };
+    let assumption = Assumption::PerAction(exact.fairness(fairness));
+    check(&instance, &system, &instance.obligations(live), &assumption, limits)
+        .status
+        .expect("the lasso passes its recheck")
 }
 
 /// Searches an instance without limits.

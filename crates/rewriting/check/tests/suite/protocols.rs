@@ -1,6 +1,7 @@
 //! Protocols, that is, rewriting systems with variables. The models with known results are in `tests/cases/rewriting/variables`.
 
 mod clauses;
+mod decidable;
 mod diagnostics;
 mod differential;
 mod export;
@@ -11,11 +12,9 @@ mod meaning;
 mod metamorphic;
 mod notation;
 mod product;
-mod quorums;
 mod rankings;
-mod readings;
 mod schedule;
-mod shapes;
+mod stability;
 mod symmetry;
 mod temporal;
 mod validation;

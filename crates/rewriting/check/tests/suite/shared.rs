@@ -1,7 +1,7 @@
 //! Sharing work between the properties of a system changes no verdict and no certificate.
 
 use paramcheck_rewriting_model::system::System;
-use paramcheck_rewriting_strategy::{Decider, Tuning, decide};
+use paramcheck_rewriting_strategy::{Tuning, decide, decide_all};
 use paramcheck_test_support::scale::every;
 
 use super::support::{case, errors, system};
@@ -33,14 +33,17 @@ fn results_are_those_of_one_query_alone_in_any_order() {
     let cases = ["table1/star-ring-generic.rws", "table1/alt-philo-sym.rws", "quantified/szymanski.rws"];
     for system in every(3, 1, cases).map(case).chain([lock()]) {
         let errors = errors(&system);
-        let options = Tuning { max_states: 2_000, ..Tuning::default() };
+        // The clauses of several properties share one certificate.
+        let mut options = Tuning { max_states: 2_000, ..Tuning::default() };
+        options.invariants.clauses = false;
         let alone: Vec<_> =
             errors.iter().map(|error| decide(&system, error, &options).unwrap().status).collect();
         for stride in [1, errors.len() - 1] {
-            let decider = Decider::new(&system);
             // Repeat enough times to build everything that is computed on demand.
-            for at in (0..errors.len() + 18).map(|turn| turn * stride % errors.len()) {
-                let shared = decider.decide(&errors[at], &options).unwrap().status;
+            let order: Vec<_> = (0..errors.len() + 18).map(|turn| turn * stride % errors.len()).collect();
+            let repeated: Vec<_> = order.iter().map(|at| errors[*at].clone()).collect();
+            for (at, verdict) in order.into_iter().zip(decide_all(&system, &repeated, &options).unwrap()) {
+                let shared = verdict.status;
                 assert_eq!(format!("{shared:?}"), format!("{:?}", alone[at]), "{}", errors[at].name);
             }
         }

@@ -9,6 +9,7 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning, decide};
 use paramcheck_text::limits::{Budget, Stop};
 
+pub(super) mod edits;
 pub(super) mod evaluate;
 pub(super) mod flow;
 pub(super) mod forge;

@@ -110,7 +110,7 @@ fn decide_queue(error: &str, mut options: Tuning) -> Status {
 #[test]
 fn a_spurious_counterexample_does_not_hide_a_real_one() {
     // Small instances are not explored, so the engine must find the right instance.
-    let options = Tuning { max_size: Some(0), ..Tuning::default() };
+    let options = Tuning { sweep_states: Some(0), ..Tuning::default() };
     let Status::Violated(violated) = decide_queue("overtaken_or_full", options.clone()) else {
         panic!("not found");
     };
@@ -127,22 +127,17 @@ fn a_spurious_counterexample_does_not_hide_a_real_one() {
     assert!(unknown.others.iter().all(|other| other.reach == Reach::Unreached));
 }
 
-/// The smallest instances are explored up to a size, or until the state limit is reached.
 #[test]
 fn the_smallest_instances_are_explored_as_far_as_was_asked() {
-    let explored = |max_size, sweep_states| match decide_queue(
+    let explored = |states| match decide_queue(
         "overtaken",
-        Tuning { max_size, sweep_states, ..Tuning::default() },
+        Tuning { sweep_states: Some(states), ..Tuning::default() },
     ) {
-        Status::Unknown(unknown) => unknown.explored,
+        Status::Unknown(unknown) => unknown.explored.up_to_size,
         _ => panic!("not unknown"),
     };
-    let five = explored(Some(5), None);
-    assert_eq!((five.up_to_size, five.instances), (5, 3));
-    assert_eq!(explored(Some(0), None).up_to_size, 0);
-    assert_eq!(explored(None, Some(0)).instances, 0);
-    let few = explored(None, Some(five.states + 1));
-    assert_eq!((few.up_to_size, few.states), (5, five.states));
+    let [none, few, more] = [0, 400, 4_000].map(explored);
+    assert!(none == 0 && few >= 3 && more > few, "{none}, {few}, {more}");
 }
 
 /// One instance with 24,576 markings, many interactions, and a deep deadlock.

@@ -16,6 +16,7 @@ use super::Failure;
 use super::infer::{Encoded, Prover};
 use super::views::{Template, Views};
 use super::{Claim, Source};
+use crate::defined::is_defined;
 use crate::search::{Ending, Search};
 
 /// The number of models of one instance that the reference semantics may reject.
@@ -45,13 +46,41 @@ pub struct Counterexample {
 pub enum Diagnosis {
     /// The property has a counterexample to induction, or an invariant that it relies on has one.
     NotInductive(Counterexample),
-    /// None was found in the sampled instances, of which the largest has this many components.
-    NoCounterexample(usize),
+    /// None was found, but an obligation was not refuted.
+    GaveUp(Impasse),
+}
+
+/// An obligation on which the prover has given up.
+#[derive(Clone, Debug)]
+pub struct Impasse {
+    /// The position of the property that has the obligation.
+    pub property: usize,
+    /// The kind of the obligation.
+    pub moment: Moment,
+    /// The arguments of the step, if the state is known.
+    pub arguments: Vec<String>,
+    /// A part of a state that the prover could not exclude, as lines of text. It may belong to no instance.
+    pub state: Vec<String>,
+}
+
+/// The point at which a property may fail.
+#[derive(Clone, Debug)]
+pub enum Moment {
+    /// An initial state.
+    Start,
+    /// The step with this name.
+    Step(String),
+    /// A state that satisfies the invariants.
+    Error,
 }
 
 impl Prover<'_, '_> {
-    /// Explains why the property at `position` has not been proved.
-    pub(super) fn diagnose(&mut self, position: usize, template: &Template) -> Result<Diagnosis, Stop> {
+    /// Looks for a counterexample to induction that explains why the property at `position` has not been proved.
+    pub(super) fn diagnose(
+        &mut self,
+        position: usize,
+        template: &Template,
+    ) -> Result<Option<Diagnosis>, Stop> {
         let mut found = self.any_counterexample(position, template)?;
         let smaller = found.as_ref().map_or(0, |counterexample| counterexample.tree.size() - 1).min(MAX_SIZE);
         if self.search.samples.size < smaller {
@@ -60,9 +89,7 @@ impl Prover<'_, '_> {
             self.search.effort.unless_spent(grown)?;
             found = self.any_counterexample(position, template)?.or(found);
         }
-        let largest =
-            self.encoded.last().map_or(0, |encoded| self.search.samples.instances[encoded.instance].size());
-        Ok(found.map_or(Diagnosis::NoCounterexample(largest), Diagnosis::NotInductive))
+        Ok(found.map(Diagnosis::NotInductive))
     }
 
     /// Opens the instances up to a size.
@@ -78,11 +105,9 @@ impl Prover<'_, '_> {
         position: usize,
         template: &Template,
     ) -> Result<Option<Counterexample>, Stop> {
-        // Wide guesses can hide a counterexample, such as a long cycle. So can any guess if the work has run out.
-        let is_unfinished =
-            self.claims.roots().any(|root| self.claims.all[root].property() == Some(position));
-        for max_elements in (if is_unfinished { 0 } else { 2 }..=template.max_elements).rev() {
-            self.views = Views::new(Template { max_elements, ..template.clone() });
+        // Guesses can hide a counterexample, such as a long cycle.
+        for max_elements in (0..=template.max_elements).rev() {
+            *self.views = Views::new(Template { max_elements, ..template.clone() });
             self.search.effort.allow(WORK);
             let found = self.nearest_counterexample(position, max_elements);
             if let Some(Some(found)) = self.search.effort.unless_spent(found)? {
@@ -120,11 +145,10 @@ impl Prover<'_, '_> {
         let lemmas = self.claims.all.iter().positions(|claim| match &claim.source {
             Source::Property(property) => !matches!(self.endings[*property], Some(Ending::Violated(_))),
             Source::Guess(cube, _) => {
-                let mut fields =
-                    cube.literals.iter().map(|literal| &self.search.theory.fields[literal.place.field()]);
+                let mut fields = cube.literals.iter().map(|literal| literal.place.field());
                 cube.sorts.len() <= width
                     && !claim.is_dropped
-                    && fields.all(|field| field.witness().is_none())
+                    && fields.all(|field| !is_defined(&self.search.theory, field))
             }
             Source::Error(_) => false,
         });

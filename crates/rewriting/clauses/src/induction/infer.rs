@@ -1,31 +1,29 @@
 //! Works on the obligations of the claims: tests them in instances, guesses clauses, and calls the refuter.
 
+mod rounds;
 mod testing;
 
 use itertools::Itertools;
 use paramcheck_rewriting_logic::proof::Refutation;
-use paramcheck_rewriting_logic::theory::FieldId;
 use paramcheck_rewriting_logic::threshold::Time;
 use paramcheck_text::limits::Stop;
+use rounds::Course;
+pub(crate) use rounds::Inferrer;
 
 use super::finite::Finite;
-use super::topology::{impossible_shape, shape_relations};
-use super::views::{Template, Unwanted, Views};
-use super::{
-    Claim, Claims, Diagnosis, Duty, Endings, Failure, GENERATION, Source, Task, counts, instances, lemmas_of,
-};
+use super::topology::impossible_shape;
+use super::views::{Unwanted, Views};
+use super::{Claim, Claims, Duty, Endings, Failure, GENERATION, Source, Task, lemmas_of};
 use crate::cube::{Cube, Pattern};
+use crate::defined;
 use crate::refute::Refuter;
 use crate::samples::{Hit, Standing};
-use crate::search::{Ending, Search};
-use crate::witnesses;
+use crate::search::Search;
 
 /// The ratio of the other work to that of the walks. It doubles whenever they refute no guess.
 const PATIENCE: u64 = 2;
 /// The number of setbacks at which a guess is given up.
 const MAX_SETBACKS: usize = 2;
-/// The number of open properties that get a diagnosis.
-const MAX_DIAGNOSES: usize = 20;
 
 /// The limits of the refuter.
 struct Limits {
@@ -56,132 +54,18 @@ pub(super) struct Encoded {
     pub(super) finite: Finite,
 }
 
+/// Inference at work: the parts of an [`Inferrer`], with the state that all methods share.
 pub(super) struct Prover<'s, 'a> {
     pub(super) search: &'s mut Search<'a>,
     pub(super) endings: &'s mut Endings,
-    pub(super) claims: Claims,
+    pub(super) claims: &'s mut Claims,
     /// The instances, by ascending size.
-    pub(super) encoded: Vec<Encoded>,
-    /// The number of sampled instances that have been considered for `encoded`.
-    considered: usize,
-    /// The amount of spent work at which more samples are due.
-    next_walk: u64,
-    patience: u64,
-    pub(super) views: Views,
-    /// The guesses that were given up although no sample refutes them.
-    rejected: Vec<Pattern>,
-    /// Each guess, once for each claim that it has relied on and that was given up.
-    setbacks: Vec<usize>,
-    /// The relations that shape clauses may use, and the same with their witness variables.
-    relations: Vec<FieldId>,
-    topology: Vec<FieldId>,
+    pub(super) encoded: &'s mut Vec<Encoded>,
+    pub(super) views: &'s mut Views,
+    course: &'s mut Course,
 }
 
-/// Tries to prove the open properties, with this much work for all rounds together.
-/// Returns the diagnosis for each property.
-pub(crate) fn infer(
-    search: &mut Search<'_>,
-    endings: &mut Endings,
-    work: u64,
-) -> Result<Vec<Option<Diagnosis>>, Stop> {
-    search.effort.allow(work);
-    let mut prover = Prover::new(search, endings)?;
-    let sampled = prover.sample();
-    prover.search.effort.unless_spent(sampled)?;
-    prover.search.effort.allow(work);
-    let templates = prover.templates()?;
-    for template in &templates {
-        let ended = prover.round(template.clone());
-        prover.claims.conclude(prover.search, prover.endings);
-        let is_spent = prover.search.effort.unless_spent(ended)?.is_none();
-        if is_spent || prover.open().is_empty() {
-            break;
-        }
-    }
-    let mut diagnoses = vec![None; prover.endings.len()];
-    for position in prover.open().into_iter().take(MAX_DIAGNOSES) {
-        diagnoses[position] = Some(prover.diagnose(position, &templates[0])?);
-    }
-    Ok(diagnoses)
-}
-
-impl<'s, 'a> Prover<'s, 'a> {
-    fn new(search: &'s mut Search<'a>, endings: &'s mut Endings) -> Result<Self, Stop> {
-        let relations = shape_relations(search);
-        let witnesses = witnesses::topological(&mut search.theory, &search.effort, &relations)?;
-        Ok(Prover {
-            claims: Claims::new(search, endings),
-            encoded: Vec::new(),
-            considered: 0,
-            next_walk: 0,
-            patience: PATIENCE,
-            views: Views::default(),
-            rejected: Vec::new(),
-            setbacks: Vec::new(),
-            topology: [&relations[..], &witnesses].concat(),
-            relations,
-            search,
-            endings,
-        })
-    }
-
-    /// Returns the wanted properties that are undecided.
-    fn open(&self) -> Vec<usize> {
-        let all = self.search.properties.iter().zip(self.endings.iter());
-        all.positions(|(property, ending)| property.is_wanted && Ending::is_open(ending.as_ref())).collect()
-    }
-
-    /// Returns the template of each round.
-    fn templates(&mut self) -> Result<Vec<Template>, Stop> {
-        let original = &self.search.samples.translation.theory;
-        let fields = original.fields.indices().filter(|field| !original.fields[*field].is_topological());
-        let (thresholds, variables): (Vec<_>, Vec<_>) =
-            fields.partition(|field| original.fields[*field].is_threshold());
-        let derived = counts::derive(&mut self.search.theory, &thresholds);
-        let holders = witnesses::holders(
-            self.search.samples.translation,
-            &mut self.search.theory,
-            &self.search.effort,
-        )?;
-        let mut ordered = instances::ordered_sorts(self.search);
-        if ordered.is_empty() {
-            ordered.extend(original.sorts.indices());
-        }
-        let template = |witnesses: &[FieldId], max_elements, max_literals| Template {
-            fields: [&variables[..], &self.search.relations].concat(),
-            derived: [&thresholds, &derived, witnesses].concat(),
-            ordered: ordered.clone(),
-            max_elements,
-            max_literals,
-        };
-        let with_holders = (!holders.is_empty()).then(|| template(&holders, 4, 4));
-        Ok([template(&[], 4, 4)].into_iter().chain(with_holders).chain([template(&[], 5, 6)]).collect())
-    }
-
-    /// Works until each property is proved, or the clauses of `template` are too weak for it.
-    fn round(&mut self, template: Template) -> Result<(), Stop> {
-        self.search.samples.instances.iter_mut().for_each(|instance| instance.forget_ghosts());
-        self.views = Views::new(template);
-
-        for claim in &mut self.claims.all {
-            if let Some(position) = claim.property() {
-                claim.is_dropped = matches!(self.endings[position], Some(Ending::Violated(_)));
-            }
-        }
-        self.find_violations()?;
-        while let Some(task) = self.claims.task(&self.claims.support(self.claims.roots())) {
-            self.search.effort.spend(100 * self.claims.all.len())?;
-            self.work_on(task)?;
-            if self.search.effort.spent() > self.next_walk {
-                self.walk()?;
-            }
-        }
-        if self.claims.all.iter().any(|claim| claim.is_dropped && !claim.is_lemma()) {
-            self.find_violations()?;
-        }
-        Ok(())
-    }
-
+impl Prover<'_, '_> {
     /// Refutes an obligation, or adds a guess or a shape clause, or drops a claim.
     fn work_on(&mut self, task: Task) -> Result<(), Stop> {
         let failure = self.claims.duty(task).failure();
@@ -191,24 +75,44 @@ impl<'s, 'a> Prover<'s, 'a> {
             Duty::Start => &[Failure::Initial],
             Duty::Step(_) => &[Failure::Initial, Failure::After(None)],
         };
-        for encoded in self.claims.all[task.claim].tested..self.encoded.len() {
+
+        // Most claims that fail do so in a small instance. In a large one, the solver is often slower than the refuter.
+        let screening =
+            if self.search.has_counts() { crate::knob("SCRC", 1000) } else { crate::knob("SCR", 200) } * 1000;
+        let end = self.search.effort.spent() + screening;
+        let tested = self.claims.all[task.claim].tested;
+        for encoded in tested..self.encoded.len() {
             for &failure in screened {
                 if self.has_counterexample(encoded, task.claim, failure, CONFLICTS[0])? {
                     return self.learn(encoded, task.claim, failure);
                 }
             }
             self.claims.all[task.claim].tested += 1;
+            if self.search.effort.spent() > end {
+                self.claims.all[task.claim].tested = self.encoded.len();
+                break;
+            }
         }
         let brief = self.refute(task, &BRIEF)?;
-        // Only a concrete state can give a guess about counts.
+        // A concrete state gives a better guess than a structure, which has no derived fields.
         let has_failed = matches!(brief, Refuted::With(_) | Refuted::No);
-        let has_counts = self.search.theory.fields.iter().any(|field| field.is_threshold());
-        if has_failed && has_counts && self.test(task.claim, failure, CONFLICTS[1])?
+
+        if has_failed && self.test(task.claim, failure, CONFLICTS[1])?
             || self.advance(task, brief)?
             || self.test(task.claim, failure, CONFLICTS[2])?
         {
             return Ok(());
         }
+
+        // A wrong guess may hide the counterexample.
+        let count = self.claims.lemmas().count();
+        if self.course.patience <= 4 * PATIENCE && crate::knob("REWALK", 1) == 1 {
+            self.walk()?;
+        }
+        if self.claims.lemmas().count() < count {
+            return Ok(());
+        }
+
         let long = self.refute(task, &LONG)?;
         if !self.advance(task, long)? {
             self.give_up(task.claim);
@@ -232,7 +136,7 @@ impl<'s, 'a> Prover<'s, 'a> {
             Refuted::Yes(refutation) => self.claims.record(task, refutation),
             Refuted::Unless(shape) => {
                 if !self.search.decide_shape(&shape)? {
-                    self.rejected.push(Pattern::new(&self.search.theory, &shape));
+                    self.course.rejected.push(Pattern::new(&self.search.theory, &shape));
                 }
                 self.claims.import_clauses(self.search);
                 self.encode_instances()?;
@@ -245,6 +149,7 @@ impl<'s, 'a> Prover<'s, 'a> {
     }
 
     fn refute(&mut self, task: Task, limits: &Limits) -> Result<Refuted, Stop> {
+        let _t = crate::Timer::new("refute", &self.search.effort);
         let search = &*self.search;
         let obligation = self.claims.obligation(search, task);
         let premises = self.claims.premises(search, task, &obligation.formula);
@@ -263,8 +168,9 @@ impl<'s, 'a> Prover<'s, 'a> {
                     break;
                 }
             };
-            if !self.relations.is_empty()
-                && let Some(shape) = impossible_shape(search, structure, &self.relations, &self.rejected)?
+            if !self.course.relations.is_empty()
+                && let Some(shape) =
+                    impossible_shape(search, structure, &self.course.relations, &self.course.rejected)?
             {
                 return Ok(Refuted::Unless(shape));
             }
@@ -272,14 +178,15 @@ impl<'s, 'a> Prover<'s, 'a> {
         let Some(structure) = last else { return Ok(Refuted::No) };
         // Clauses that say that a component exists make later refutations longer, so they come last.
         if limits.generation > GENERATION
-            && let Some(shape) = impossible_shape(search, &structure, &self.topology, &self.rejected)?
+            && let Some(shape) =
+                impossible_shape(search, &structure, &self.course.topology, &self.course.rejected)?
         {
             return Ok(Refuted::Unless(shape));
         } else if matches!(self.claims.duty(task), Duty::Start) {
             return Ok(Refuted::No);
         }
         // The lemmas may have only large or infinite models that satisfy the obligation, so that no instance shows one.
-        let cube = self.views.separate(search, Unwanted::Structure(&structure), &self.rejected)?;
+        let cube = self.views.separate(search, Unwanted::Structure(&structure), &self.course.rejected)?;
         Ok(cube.map_or(Refuted::No, Refuted::With))
     }
 
@@ -291,6 +198,7 @@ impl<'s, 'a> Prover<'s, 'a> {
             return Ok(());
         } else if self.claims.all[claim].property().is_none() {
             // No clause excludes the first state, so no inductive set of clauses excludes the second.
+            crate::trace!(2, "ghost {claim}");
             self.adopt(encoded, Time::After, Standing::Ghost)?;
         }
         self.purge();
@@ -306,15 +214,26 @@ impl<'s, 'a> Prover<'s, 'a> {
         else {
             return Ok(false);
         };
-        let cube = self.views.separate(self.search, Unwanted::Sample { instance, sample }, &self.rejected)?;
+        let cube =
+            self.views.separate(self.search, Unwanted::Sample { instance, sample }, &self.course.rejected)?;
         Ok(cube.is_some_and(|cube| self.guess(cube)))
     }
 
     /// Adds the guess that no reachable state is in `cube`. Returns whether it is new.
     fn guess(&mut self, cube: Cube) -> bool {
-        let formula = self.search.theory.clause(&cube.export());
+        let formula = defined::clause(&self.search.theory, &cube);
         let is_new = self.claims.lemmas().all(|(_, lemma)| lemma.formula != formula);
         if is_new {
+            crate::trace!(
+                2,
+                "guess {} {:?}",
+                self.claims.all.len(),
+                crate::print::Printer {
+                    translation: self.search.samples.translation,
+                    theory: &self.search.theory
+                }
+                .invariants([&cube.export()])
+            );
             let pattern = Box::new(Pattern::new(&self.search.theory, &cube));
             self.claims.add_lemma(self.search, Source::Guess(cube, pattern), formula);
         }
@@ -324,14 +243,15 @@ impl<'s, 'a> Prover<'s, 'a> {
     /// Rejects a claim that has neither a counterexample nor a proof. It may need an induction along a chain. So may a
     /// guess that keeps relying on such claims, and there are many variants of them to try.
     fn give_up(&mut self, claim: usize) {
+        crate::trace!(2, "give up {claim}");
         let relies = |other: &Claim| {
             other.property().is_none() && other.refutations().flat_map(lemmas_of).contains(&claim)
         };
         let users = self.claims.all.iter().positions(relies).collect_vec();
         self.reject(claim);
         for user in users {
-            self.setbacks.push(user);
-            let count = self.setbacks.iter().filter(|other| **other == user).count();
+            self.course.setbacks.push(user);
+            let count = self.course.setbacks.iter().filter(|other| **other == user).count();
             if count >= MAX_SETBACKS && !self.claims.all[user].is_dropped {
                 self.give_up(user);
             }
@@ -340,8 +260,9 @@ impl<'s, 'a> Prover<'s, 'a> {
 
     /// Drops a claim, and prevents that it is guessed again.
     fn reject(&mut self, claim: usize) {
+        crate::trace!(2, "reject {claim}");
         if let Source::Guess(_, pattern) = &self.claims.all[claim].source {
-            self.rejected.push(Pattern::clone(pattern));
+            self.course.rejected.push(Pattern::clone(pattern));
         }
         self.claims.drop(claim);
     }

@@ -20,7 +20,7 @@ const MAX_EXAMINED: usize = 9;
 const MAX_WIDTH: usize = 4;
 
 /// Returns the relations that shape clauses may use.
-pub(super) fn shape_relations(search: &Search<'_>) -> Vec<FieldId> {
+pub(crate) fn shape_relations(search: &Search<'_>) -> Vec<FieldId> {
     let theory = &search.theory;
     let start = theory.start();
     let tested = start.atoms().map(|atom| atom.field).filter(|field| theory.fields[*field].is_topological());

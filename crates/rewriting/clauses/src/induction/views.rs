@@ -5,16 +5,19 @@
 //! from the view of every sample, so they are a hitting set. Views of samples are computed only where a candidate
 //! fails, as in the implicit hitting set method (Moreno-Centeno and Karp, 2013), and are kept for later states.
 
+use std::ops::Range;
+
 use indexmap::{IndexMap, IndexSet};
 use itertools::Itertools;
 use paramcheck_rewriting_logic::cube::element;
-use paramcheck_rewriting_logic::formula::Mask;
+use paramcheck_rewriting_logic::formula::{Mask, TRUE};
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, SortId};
 use paramcheck_text::limits::Stop;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use crate::cover::Cover;
-use crate::cube::{Cube, Element, Elements, Literal, Pattern, Place, SortedElement};
+use crate::cube::{Cube, Element, Elements, Literal, Pattern, Place, SortedElement, set_of};
+use crate::defined::{alternates, definition, is_defined};
 use crate::effort::Effort;
 use crate::preimage::Scope;
 use crate::refute::Structure;
@@ -24,12 +27,18 @@ use crate::search::Search;
 /// The value of each feature.
 type View = Box<[u8]>;
 
-/// The number of literals that the use of threshold or witness variables counts as. They make refutations long.
+/// The number of literals that the use of derived fields counts as. They make refutations long.
 const PENALTY: usize = 2;
 /// The value of a feature that does not matter in an unwanted state. No literal is about it.
 const ARBITRARY: u8 = u8::MAX;
 /// The number of elements of a structure that are examined.
 const MAX_EXAMINED: usize = 9;
+/// The number of indices from which an array is wide, and the number of its true cells that are examined.
+const WIDE_ARITY: usize = 3;
+const MAX_CELLS: usize = 8;
+
+/// The views of an unwanted state, each with the costs that a cube for it may have.
+type Candidates = IndexMap<(Signature, View), Range<usize>, FxBuildHasher>;
 
 /// A state that a guess should exclude.
 #[derive(Clone, Copy)]
@@ -47,8 +56,9 @@ struct Feature {
     place: Place,
     /// The value that a reference is compared with.
     compared: Option<Mask>,
-    /// Whether a literal can only say that the feature is false.
-    is_witness: bool,
+    polarity: Polarity,
+    /// Whether it is a defined atom that alternates quantifiers. Two of them in one clause make refutations very long.
+    is_alternating: bool,
 }
 
 /// The identity of a [`Table`].
@@ -58,13 +68,28 @@ struct Signature {
     has_derived: bool,
 }
 
+/// The values that a clause may require of a Boolean field.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Polarity {
+    Claimed,
+    Denied,
+    Both,
+}
+
+/// A count or a defined atom that guesses may use.
+#[derive(Clone, Copy)]
+pub(super) struct Derived {
+    pub(super) field: FieldId,
+    pub(super) polarity: Polarity,
+}
+
 /// The clauses that may be guessed.
 #[derive(Clone, Default)]
 pub(super) struct Template {
     /// The variables and the relations.
     pub(super) fields: Vec<FieldId>,
-    /// The threshold variables and the witness variables.
-    pub(super) derived: Vec<FieldId>,
+    /// The counts and the defined atoms.
+    pub(super) derived: Vec<Derived>,
     /// The component types whose document order matters.
     pub(super) ordered: Vec<SortId>,
     pub(super) max_elements: usize,
@@ -89,6 +114,7 @@ pub(super) struct Views {
 impl Template {
     fn allows(&self, search: &Search<'_>, blank: &Cube, place: Place) -> bool {
         match &search.theory.fields[place.field()].meaning {
+            _ if is_defined(&search.theory, place.field()) => true,
             // A guess about a count and several further components tends to hold only in small instances.
             Meaning::Threshold(threshold) if !threshold.counts.is_empty() => {
                 place.arguments().all_unique()
@@ -111,6 +137,10 @@ impl Views {
         Views { template, tables: FxHashMap::default() }
     }
 
+    fn has_derived(&self) -> bool {
+        !self.template.derived.is_empty()
+    }
+
     fn table(&mut self, search: &Search<'_>, signature: &Signature) -> &mut Table {
         self.tables.entry(signature.clone()).or_insert_with(|| Table::new(search, &self.template, signature))
     }
@@ -123,30 +153,31 @@ impl Views {
         state: Unwanted<'_>,
         rejected: &[Pattern],
     ) -> Result<Option<Cube>, Stop> {
+        let _t = crate::Timer::new("separate", &search.effort);
         let Template { max_elements, max_literals, .. } = self.template;
         let elements = state.elements(search);
-        let may_derive = !self.template.derived.is_empty() && matches!(state, Unwanted::Sample { .. });
-        // Each view has the least cost of a cube for it, which has one literal.
-        let mut unseen = IndexMap::<(Signature, View), usize, FxBuildHasher>::default();
+        let may_derive = self.has_derived() && matches!(state, Unwanted::Sample { .. });
+        let mut candidates = Candidates::default();
+
+        // The cost of a cube is its number of elements and of literals after the first, plus the penalty.
         for cost in 0..max_elements + max_literals + PENALTY {
-            for (has_derived, count) in
-                [(false, Some(cost)), (true, cost.checked_sub(PENALTY).filter(|_| may_derive))]
-            {
-                let Some(count) = count.filter(|count| *count <= max_elements) else { continue };
-                for chosen in elements.iter().combinations(count) {
-                    let (sorts, image): (Vec<_>, Elements) =
-                        chosen.into_iter().map(|chosen| (chosen.sort, chosen.element)).unzip();
-                    if has_spare_components(search, &sorts) {
-                        let signature = Signature { sorts, has_derived };
-                        let view = self.table(search, &signature).view(search, state, &image)?;
-                        unseen.insert((signature, view), cost);
-                    }
-                }
+            if cost <= max_elements {
+                let sets = elements.iter().copied().combinations(cost);
+                self.add_views(search, state, sets, false, cost..cost + max_literals, &mut candidates)?;
+            } else if cost == max_elements + 1 {
+                let sets = state.wide_sets(search, &elements, max_elements);
+                self.add_views(search, state, sets, false, cost..cost + max_literals, &mut candidates)?;
             }
-            let due = unseen.iter().filter(|(_, least)| cost - **least < max_literals);
-            for ((signature, view), least) in due.sorted_by_key(|((signature, _), _)| signature.has_derived) {
+            if may_derive && (PENALTY..=max_elements + PENALTY).contains(&cost) {
+                let sets = elements.iter().copied().combinations(cost - PENALTY);
+                self.add_views(search, state, sets, true, cost..cost + max_literals, &mut candidates)?;
+            }
+
+            let due = candidates.iter().filter(|(_, costs)| costs.contains(&cost));
+            for ((signature, view), costs) in due.sorted_by_key(|((signature, _), _)| signature.has_derived) {
+                let literals = 1 + cost - costs.start;
                 if let Some(cube) =
-                    self.table(search, signature).separate(search, view, 1 + cost - least, rejected)?
+                    self.table(search, signature).separate(search, view, literals, rejected)?
                 {
                     return Ok(Some(widened(search, cube)));
                 }
@@ -154,9 +185,58 @@ impl Views {
         }
         Ok(None)
     }
+
+    /// Adds the view of a state for each set of elements to the candidates.
+    fn add_views(
+        &mut self,
+        search: &Search<'_>,
+        state: Unwanted<'_>,
+        sets: impl IntoIterator<Item = Vec<SortedElement>>,
+        has_derived: bool,
+        costs: Range<usize>,
+        candidates: &mut Candidates,
+    ) -> Result<(), Stop> {
+        for set in sets {
+            let (sorts, image): (Vec<_>, Elements) =
+                set.iter().map(|chosen| (chosen.sort, chosen.element)).unzip();
+            if has_spare_components(search, &sorts) {
+                let signature = Signature { sorts, has_derived };
+                let view = self.table(search, &signature).view(search, state, &image)?;
+                candidates.insert((signature, view), costs.clone());
+            }
+        }
+        Ok(())
+    }
 }
 
 impl Unwanted<'_> {
+    /// Returns sets of more than `usual` elements that a clause with few literals may be about: those of a true cell of a
+    /// wide array, alone, with one more element, or with those of a second such cell.
+    fn wide_sets(
+        self,
+        search: &Search<'_>,
+        elements: &[SortedElement],
+        usual: usize,
+    ) -> Vec<Vec<SortedElement>> {
+        let Unwanted::Sample { instance, sample } = self else { return Vec::new() };
+        let Search { theory, samples, effort, .. } = search;
+        let instance = &samples.instances[instance];
+        let components = elements.iter().filter(|named| theory.is_component(named.sort));
+
+        let cells = instance.places().filter(|&place| {
+            place.arguments().count() >= WIDE_ARITY
+                && instance.bit(theory, Literal { place, mask: TRUE }, sample, effort) != 0
+        });
+        let cells = cells.map(|place| set_of(place.arguments())).unique().take(MAX_CELLS).collect_vec();
+        let additions = components.clone().map(|named| set_of([named.element])).chain(cells.iter().copied());
+
+        let unions = cells.iter().cartesian_product(additions).map(|(cell, added)| cell | added).unique();
+        let wide =
+            unions.filter(|set| set.count_ones() as usize > usual).sorted_by_key(|set| set.count_ones());
+        wide.map(|set| components.clone().filter(|named| set >> named.element & 1 == 1).copied().collect())
+            .collect()
+    }
+
     /// Returns the elements, in the order of their sorts.
     fn elements(self, search: &Search<'_>) -> Vec<SortedElement> {
         match self {
@@ -171,6 +251,11 @@ impl Unwanted<'_> {
 }
 
 impl Feature {
+    /// Whether a cube may say that the feature has this value. Its clause says the opposite.
+    fn allows(self, value: u8) -> bool {
+        self.polarity != if value == 1 { Polarity::Claimed } else { Polarity::Denied }
+    }
+
     /// Returns the literal that the feature has this value.
     fn literal(self, value: u8) -> Literal {
         let mask = self.compared.map_or(1 << value, |mask| if value == 1 { mask } else { !mask });
@@ -226,20 +311,24 @@ impl Table {
     fn new(search: &Search<'_>, template: &Template, signature: &Signature) -> Table {
         let theory = &search.theory;
         let blank = Cube { sorts: signature.sorts[..].into(), literals: Vec::new() };
-        let fields = template.fields.iter().chain(template.derived.iter().filter(|_| signature.has_derived));
+        let mut fields = template.fields.iter().map(|field| (*field, Polarity::Both)).collect_vec();
+        if signature.has_derived {
+            fields.extend(template.derived.iter().map(|derived| (derived.field, derived.polarity)));
+        }
+
         let mut features = Vec::new();
-        for place in fields.flat_map(|field| blank.places(theory, *field)) {
-            let feature = Feature {
-                place,
-                compared: None,
-                is_witness: theory.fields[place.field()].witness().is_some(),
-            };
-            if place.is_reference() {
-                // The first value stands for the unnamed targets, and the last is `none`.
-                let named = blank.values(theory, place).into_iter().skip(1).rev();
-                features.extend(named.map(|mask| Feature { compared: Some(mask), ..feature }));
-            } else if template.allows(search, &blank, place) {
-                features.push(feature);
+        for (field, polarity) in fields {
+            let is_alternating = definition(theory, field).is_some_and(|formula| alternates(&formula));
+            for place in blank.places(theory, field) {
+                search.effort.count(20);
+                let feature = Feature { place, compared: None, polarity, is_alternating };
+                if place.is_reference() {
+                    // The first value stands for the unnamed targets, and the last is `none`.
+                    let named = blank.values(theory, place).into_iter().skip(1).rev();
+                    features.extend(named.map(|mask| Feature { compared: Some(mask), ..feature }));
+                } else if template.allows(search, &blank, place) {
+                    features.push(feature);
+                }
             }
         }
         Table { blank, features, views: IndexSet::default() }
@@ -247,7 +336,7 @@ impl Table {
 
     fn view(&self, search: &Search<'_>, state: Unwanted<'_>, image: &[Element]) -> Result<View, Stop> {
         let Search { theory, samples, effort, .. } = search;
-        effort.spend(20 + 4 * self.features.len())?;
+        effort.spend(40 + 6 * self.features.len())?;
         Ok(match state {
             Unwanted::Sample { instance, sample } => {
                 let values = self.features.iter().map(|feature| {
@@ -337,8 +426,11 @@ impl Choice<'_> {
                 .iter()
                 .any(|barred| barred.iter().all(|feature| self.chosen.contains(feature))));
         };
+        let has_alternation = self.chosen.iter().any(|chosen| table.features[*chosen].is_alternating);
         for (feature, &value) in self.view.iter().enumerate() {
-            let has_literal = value != ARBITRARY && !(table.features[feature].is_witness && value == 1);
+            let has_literal = value != ARBITRARY
+                && table.features[feature].allows(value)
+                && !(has_alternation && table.features[feature].is_alternating);
             let mut alike = others.iter().copied().filter(|other| table.views[*other][feature] == value);
             let is_last = self.chosen.len() + 1 == self.limit;
             if table.views[first][feature] == value || !has_literal || is_last && alike.next().is_some() {

@@ -1,182 +1,181 @@
-//! Proves the invariants that are inductive as they are written, without guesses and without reachable states.
+//! Proves the properties that follow from the invariants as they are written, without guesses and reachable states.
 //!
-//! Most sets of invariants are not inductive, and must reach the search at little cost. So each obligation first gets a
-//! brief attempt. If that settles nothing, a counterexample to induction in a small instance may. Only without one does
-//! the refuter persist: with elements of any generation, and with the facts about the topology that it lacks.
+//! Most sets of invariants are not inductive, and must reach the search at little cost. So the first pass ends at the
+//! first wanted invariant that fails. A later pass proves all that does not depend on the failures, and may
+//! assume the clauses that the search has proved by then. `attempts` works on one obligation.
 
+mod attempts;
+
+use attempts::{Attempts, Ended, Instances, Persistence};
 use itertools::Itertools;
-use paramcheck_rewriting_logic::proof::Refutation;
-use paramcheck_rewriting_logic::theory::FieldId;
 use paramcheck_text::limits::Stop;
 
-use super::finite::Finite;
-use super::topology::{impossible_shape, shape_relations};
-use super::{Claims, ENCODING_WORK, Endings, GENERATION, Task};
-use crate::cube::{Cube, Pattern};
-use crate::refute::Refuter;
-use crate::search::Search;
-use crate::{Depth, witnesses};
+use super::counterexample::{Impasse, Moment};
+use super::{Claims, Duty, Endings, Task};
+use crate::Depth;
+use crate::print::Printer;
+use crate::refute::Sketch;
+use crate::search::{Ending, Search};
 
-/// The work for one obligation. Each gets its own, so the number of invariants and steps is not limited.
-const WORK: u64 = 300_000_000;
-/// The part of that for the brief attempt.
-const BRIEF_WORK: u64 = 1_000_000;
-/// The part for the generations beyond [`GENERATION`], which may never end.
-const DEEP_WORK: u64 = 20_000_000;
-/// The work on failed obligations after which the others get only the brief attempt. An inductive set has none.
-const MAX_WASTED: u64 = 2 * DEEP_WORK;
-/// The conflicts of the solver in one instance.
-const CONFLICTS: usize = 2_000;
+/// The work on failed obligations after which the others get no long attempt. An inductive set has none.
+const MAX_WASTED_FOR_LONG: u64 = 150_000_000;
+/// The same for the moderate attempts, and for these at [`Depth::Broad`].
+const MAX_WASTED: u64 = 450_000_000;
+const MAX_WASTED_IF_BROAD: u64 = 10_000_000;
 
-/// The result of one run of the refuter.
-enum Refuted {
-    Yes(Refutation),
-    /// It may succeed once no instance is known to have this shape.
-    Unless(Cube),
-    No,
-}
-
-struct Prover<'s, 'a> {
-    search: &'s mut Search<'a>,
+/// The state of the proofs as written.
+pub(crate) struct Written {
     claims: Claims,
-    /// The encodings of the first sampled instances, unless they are too large.
-    encoded: Vec<Option<Finite>>,
-    /// The relations that shape clauses may use.
-    relations: Vec<FieldId>,
-    /// The shapes that the direct engine has not decided.
-    rejected: Vec<Pattern>,
+    instances: Instances,
+    /// The obligations that have neither a refutation nor a counterexample, after all attempts.
+    abandoned: Vec<(Task, Impasse)>,
+    /// The obligation that has prevented the proof of each property.
+    impasses: Vec<Option<Impasse>>,
+    wasted: u64,
 }
 
-/// Proves the wanted invariants that are inductive together with some of the others, and the other properties that
-/// these easily imply. If a search follows at this `depth`, it proves all wanted invariants or none, because the search
-/// finds better lemmas when it sees them together.
-pub(crate) fn as_written(search: &mut Search<'_>, endings: &mut Endings, depth: Depth) -> Result<(), Stop> {
-    if !search.properties.iter().any(|property| property.is_invariant()) {
-        return Ok(());
+impl Written {
+    pub(crate) fn new(search: &Search<'_>, endings: &Endings) -> Self {
+        Written {
+            claims: Claims::new(search, endings),
+            instances: Instances::default(),
+            abandoned: Vec::new(),
+            impasses: vec![None; endings.len()],
+            wasted: 0,
+        }
     }
-    let claims = Claims::new(search, endings);
-    let is_invariant = |root: &usize| {
-        claims.all[*root].property().is_some_and(|position| search.properties[position].is_invariant())
-    };
-    let mut invariants = claims.roots().filter(is_invariant).collect_vec();
-    let relations = shape_relations(search);
-    let mut prover = Prover { search, claims, encoded: Vec::new(), relations, rejected: Vec::new() };
-    let mut wasted = 0;
-    loop {
-        let claims = &prover.claims;
-        let needed = claims.task(&claims.support(invariants.clone()));
-        let Some(task) = needed.or_else(|| claims.task(&claims.support(claims.roots()))) else { break };
-        prover.search.effort.allow(WORK);
-        let before = prover.search.effort.spent();
-        let may_persist = needed.is_some() && depth != Depth::Broad && wasted < MAX_WASTED;
-        let refuted = prover.refute(task, may_persist);
-        match prover.search.effort.unless_spent(refuted)?.flatten() {
-            Some(refutation) => prover.claims.record(task, refutation),
-            None => {
-                wasted += prover.search.effort.spent() - before;
-                prover.claims.drop(task.claim);
+
+    /// Returns the obligation that has prevented the proof of the property at `position`.
+    pub(crate) fn impasse(&self, position: usize) -> Option<&Impasse> {
+        self.impasses[position].as_ref()
+    }
+
+    /// Proves the wanted invariants that are inductive together with some of the others, and the properties that these
+    /// imply. Unless the pass `is_last`, it proves none if one fails, because the search finds
+    /// better lemmas when it sees them together.
+    pub(crate) fn prove(
+        &mut self,
+        search: &mut Search<'_>,
+        endings: &mut Endings,
+        depth: Depth,
+        is_last: bool,
+    ) -> Result<(), Stop> {
+        self.catch_up(search, endings);
+        let is_invariant = |root: &usize| search.properties[self.property(*root)].is_invariant();
+        let invariants = self.claims.roots().filter(is_invariant).collect_vec();
+
+        // An abandoned lemma is probably true, so the others may still assume it. That finds the real obstacles.
+        loop {
+            let needed = self.next_task(self.claims.roots().filter(|root| invariants.contains(root)));
+            let Some(task) = needed.or_else(|| self.next_task(self.claims.roots())) else { break };
+            let max_wasted = if depth == Depth::Broad { MAX_WASTED_IF_BROAD } else { MAX_WASTED };
+            let persistence = if self.wasted >= max_wasted || (needed.is_none() && !is_last) {
+                Persistence::Brief
+            } else if is_last && needed.is_some() && self.wasted < MAX_WASTED_FOR_LONG {
+                Persistence::Long
+            } else {
+                Persistence::Moderate
+            };
+            self.work_on(search, task, persistence)?;
+
+            let has_failed =
+                !self.abandoned.is_empty() || invariants.iter().any(|root| self.claims.all[*root].is_dropped);
+            if has_failed && !is_last {
+                return Ok(());
             }
         }
-        let failed = invariants.extract_if(.., |root| prover.claims.all[*root].is_dropped).count();
-        if failed > 0 && depth != Depth::Written {
+
+        // Some of the refutations that assume such a lemma can do without it.
+        self.drop_abandoned();
+        while let Some(task) = self.claims.task(&self.claims.support(self.claims.roots())) {
+            self.work_on(search, task, Persistence::Brief)?;
+        }
+        self.claims.conclude(search, endings);
+        Ok(())
+    }
+
+    fn property(&self, claim: usize) -> usize {
+        self.claims.all[claim].property().unwrap_or_else(|| unreachable!("there are no guesses"))
+    }
+
+    /// Takes note of the results of the search, and gives the claims that have failed another chance.
+    fn catch_up(&mut self, search: &Search<'_>, endings: &Endings) {
+        self.claims.import_clauses(search);
+        self.abandoned.clear();
+        self.impasses.fill(None);
+
+        let wanted = search.wanted(endings);
+        for position in 0..self.claims.all.len() {
+            let property = self.property(position);
+            let claim = &mut self.claims.all[position];
+            claim.is_dropped = !claim.is_lemma() && !wanted.contains(&property);
+            if matches!(endings[property], Some(Ending::Violated(_))) {
+                self.claims.drop(position);
+            }
+        }
+    }
+
+    /// Returns the first open obligation that `roots` rely on, except for those of abandoned claims.
+    fn next_task(&self, roots: impl Iterator<Item = usize>) -> Option<Task> {
+        let mut support = self.claims.support(roots);
+        support.retain(|claim| self.abandoned.iter().all(|(task, _)| task.claim != *claim));
+        self.claims.task(&support)
+    }
+
+    /// Refutes an obligation, or makes it unnecessary, or abandons it, or drops its claim.
+    fn work_on(&mut self, search: &mut Search<'_>, task: Task, persistence: Persistence) -> Result<(), Stop> {
+        let before = search.effort.spent();
+        let mut attempts = Attempts::new(search, &mut self.claims, &mut self.instances, task);
+        let ended = attempts.run(persistence)?;
+        if ended == Ended::Settled {
             return Ok(());
         }
-    }
-    prover.claims.conclude(prover.search, endings);
-    Ok(())
-}
 
-impl Prover<'_, '_> {
-    /// Tries to refute an obligation, only briefly unless it `may_persist`.
-    fn refute(&mut self, task: Task, may_persist: bool) -> Result<Option<Refutation>, Stop> {
-        let search = &*self.search;
-        let obligation = self.claims.obligation(search, task);
-        let premises = self.claims.premises(search, task, &obligation.formula);
-        let mut refuter = Refuter::new(&obligation, &premises, &self.claims.arithmetic, &search.effort)?;
-        let is_satisfiable = match search.effort.at_most(BRIEF_WORK, || refuter.run(GENERATION))? {
-            Some(Ok(refutation)) => return Ok(Some(refutation)),
-            Some(Err(_)) => refuter.is_saturated(GENERATION) && self.relations.is_empty(),
-            None => false,
+        let sketch = attempts.sketch;
+        let impasse = self.describe(search, task, sketch.as_ref());
+        self.wasted += search.effort.spent() - before;
+        if ended == Ended::Undecided && persistence != Persistence::Brief {
+            self.abandoned.push((task, impasse));
+        } else {
+            self.blame(task, &impasse);
+            self.claims.drop(task.claim);
+        }
+        Ok(())
+    }
+
+    fn drop_abandoned(&mut self) {
+        for (task, impasse) in self.abandoned.clone() {
+            self.blame(task, &impasse);
+        }
+        for (task, _) in &self.abandoned {
+            self.claims.drop(task.claim);
+        }
+    }
+
+    /// Records a failed obligation for the properties that rely on it, unless they have one.
+    fn blame(&mut self, task: Task, impasse: &Impasse) {
+        for root in self.claims.roots() {
+            let property = self.property(root);
+            if property == impasse.property || self.claims.support([root]).contains(&task.claim) {
+                self.impasses[property].get_or_insert_with(|| impasse.clone());
+            }
+        }
+    }
+
+    fn describe(&self, search: &Search<'_>, task: Task, sketch: Option<&Sketch>) -> Impasse {
+        let printer = Printer { translation: search.samples.translation, theory: &search.theory };
+        let moment = match self.claims.duty(task) {
+            Duty::Start => Moment::Start,
+            Duty::Step(step) => Moment::Step(search.theory.steps[*step].name.clone()),
+            Duty::Error(..) => Moment::Error,
         };
-        drop(refuter);
-        if is_satisfiable || !may_persist || self.has_counterexample(task)? {
-            return Ok(None);
+        let mut impasse =
+            Impasse { property: self.property(task.claim), moment, arguments: Vec::new(), state: Vec::new() };
+        if let Some(Sketch { cube, arguments }) = sketch {
+            let names = printer.numbered(cube);
+            impasse.arguments = arguments.iter().map(|element| names[*element].clone()).collect();
+            impasse.state = printer.state(cube);
         }
-        self.persist(task)
-    }
-
-    /// Whether the obligation is satisfiable in one of the sampled instances.
-    fn has_counterexample(&mut self, task: Task) -> Result<bool, Stop> {
-        let failure = self.claims.duty(task).failure();
-        for position in 0..self.search.samples.instances.len() {
-            let setting = self.search.setting(position);
-            if position == self.encoded.len() {
-                self.encoded.push(setting.effort.at_most(ENCODING_WORK, || Finite::new(setting))?);
-            }
-            // The assumptions may exclude an instance that has no sample.
-            if let Some(finite) = &mut self.encoded[position]
-                && setting.instance.count() > 0
-                && self.claims.has_counterexample(finite, setting, task.claim, failure, CONFLICTS)?
-            {
-                return Ok(true);
-            }
-        }
-        Ok(false)
-    }
-
-    /// Alternates between the refuter and the direct engine, which proves the shape clauses that the refuter lacks.
-    fn persist(&mut self, task: Task) -> Result<Option<Refutation>, Stop> {
-        let Search { theory, effort, .. } = &mut *self.search;
-        let witnesses = witnesses::topological(theory, effort, &self.relations)?;
-        let topology = [&self.relations[..], &witnesses].concat();
-        let mut deep_work = DEEP_WORK;
-        loop {
-            let shape = match self.deepen(task, &topology, &mut deep_work)? {
-                Refuted::Yes(refutation) => return Ok(Some(refutation)),
-                Refuted::Unless(shape) => shape,
-                Refuted::No => return Ok(None),
-            };
-            if !self.search.decide_shape(&shape)? {
-                self.rejected.push(Pattern::new(&self.search.theory, &shape));
-            }
-            self.claims.import_clauses(self.search);
-            // If the shape is possible, its instance has been opened.
-            if self.encoded.len() < self.search.samples.instances.len() && self.has_counterexample(task)? {
-                return Ok(None);
-            }
-        }
-    }
-
-    /// Runs the refuter with more and more generations. The deep ones use up `deep_work`. `topology` has the relations
-    /// and their witness variables.
-    fn deepen(&self, task: Task, topology: &[FieldId], deep_work: &mut u64) -> Result<Refuted, Stop> {
-        let search = &*self.search;
-        let effort = &search.effort;
-        let obligation = self.claims.obligation(search, task);
-        let premises = self.claims.premises(search, task, &obligation.formula);
-        let mut refuter = Refuter::new(&obligation, &premises, &self.claims.arithmetic, effort)?;
-        for generation in 0.. {
-            let before = effort.spent();
-            let work = if generation > GENERATION { *deep_work } else { WORK };
-            let structure = match effort.at_most(work, || refuter.run(generation))? {
-                Some(Ok(refutation)) => return Ok(Refuted::Yes(refutation)),
-                Some(Err(structure)) => structure,
-                None => break,
-            };
-            if generation > GENERATION {
-                *deep_work = deep_work.saturating_sub(effort.spent() - before);
-            }
-            // Clauses that say that a component exists make later refutations longer, so they come second.
-            let fields = if generation < GENERATION { &self.relations } else { topology };
-            if !fields.is_empty()
-                && let Some(shape) = impossible_shape(search, &structure, fields, &self.rejected)?
-            {
-                return Ok(Refuted::Unless(shape));
-            }
-            if refuter.is_saturated(generation) {
-                break;
-            }
-        }
-        Ok(Refuted::No)
+        impasse
     }
 }

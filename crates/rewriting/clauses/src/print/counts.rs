@@ -1,11 +1,12 @@
-//! Prints threshold variables as comparisons of counts.
+//! Prints threshold variables as comparisons of counts, and defined atoms as formulas.
 
 use itertools::Itertools;
-use paramcheck_rewriting_logic::cube::position;
+use paramcheck_rewriting_logic::cube::{element, position};
 use paramcheck_rewriting_logic::formula::{FALSE, Formula, NONE, TRUE};
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning};
 
 use super::{Printer, Text, joined};
+use crate::defined::definition;
 
 /// Writes a sum of multiples, with its positive terms first. An empty text stands for 1.
 fn sum(terms: Vec<(i64, String)>) -> String {
@@ -31,6 +32,17 @@ fn sum(terms: Vec<(i64, String)>) -> String {
 impl Printer<'_> {
     /// Writes the claim that a threshold variable is true of these arguments.
     pub(super) fn threshold(&self, field: FieldId, arguments: &[String]) -> Text {
+        if let Some(definition) = definition(self.theory, field) {
+            let free = (0..arguments.len()).map(element).collect_vec();
+            let [holds, fails] = [false, true].map(|is_negated| {
+                self.operand(
+                    &self.theory.normalized(&definition.clone().negated_if(is_negated), &free),
+                    arguments,
+                )
+            });
+            return Text::new(holds, fails);
+        }
+
         let threshold = self.theory.threshold(field);
         let names = [arguments, &[self.bound_name(arguments)]].concat();
         let mut left = Vec::new();
@@ -81,16 +93,20 @@ impl Printer<'_> {
             && atom.arguments.iter().any(|name| position(*name) == argument))
     }
 
+    /// Writes a formula in normal form as an operand of `&`.
+    fn operand(&self, formula: &Formula, names: &[String]) -> String {
+        match formula {
+            Formula::Or(parts) if self.disjuncts(parts, names).len() > 1 => {
+                format!("({})", self.formula(formula, names))
+            }
+            _ => self.formula(formula, names),
+        }
+    }
+
     /// Writes a formula in normal form.
     fn formula(&self, formula: &Formula, names: &[String]) -> String {
-        let operand = |part: &Formula, names: &[String]| match part {
-            Formula::Or(parts) if self.disjuncts(parts, names).len() > 1 => {
-                format!("({})", self.formula(part, names))
-            }
-            _ => self.formula(part, names),
-        };
         match formula {
-            Formula::And(parts) => joined(parts.iter().map(|part| operand(part, names)), " & ", "true"),
+            Formula::And(parts) => joined(parts.iter().map(|part| self.operand(part, names)), " & ", "true"),
             Formula::Or(parts) => joined(self.disjuncts(parts, names).into_iter(), " | ", "false"),
             Formula::Same(left, right, is_equal) => {
                 Text::compare(&names[position(*left)], ["==", "!="], &names[position(*right)])
@@ -115,7 +131,7 @@ impl Printer<'_> {
             }
             Formula::Target(_, atom, body) => {
                 let place = self.place(atom, names);
-                let text = operand(body, &[names, std::slice::from_ref(&place)].concat());
+                let text = self.operand(body, &[names, std::slice::from_ref(&place)].concat());
                 let is_optional = self.theory.fields[atom.field].range.all() & NONE != 0;
                 if is_optional && !self.is_relation(body, names.len(), TRUE) {
                     format!("{place} != none & {text}")
@@ -132,12 +148,14 @@ impl Printer<'_> {
         }
     }
 
-    /// Writes the parts of a disjunction. A negated relation holds of `none`, so that case is not written.
+    /// Writes the parts of a disjunction. The case of `none` is left out if it is impossible, or if a negated
+    /// relation includes it.
     fn disjuncts(&self, parts: &[Formula], names: &[String]) -> Vec<String> {
         let mut texts = parts.iter().map(|part| Some(self.formula(part, names))).collect_vec();
         for (at, part) in parts.iter().enumerate() {
             if let Formula::Target(_, atom, body) = part
-                && self.is_relation(body, names.len(), FALSE)
+                && (self.is_relation(body, names.len(), FALSE)
+                    || self.theory.fields[atom.field].range.all() & NONE == 0)
                 && let Some(none) = parts.iter().position(|other| *other == atom.within(NONE))
             {
                 texts[none] = None;

@@ -25,6 +25,8 @@ pub(super) struct Declaration {
     pub(super) is_present: Lit,
     /// The length of the chain of instances and splits that has led to it.
     pub(super) generation: usize,
+    /// Whether it is assumed to equal another constant, which then represents it.
+    pub(super) is_confined: bool,
 }
 
 /// A conjunction of ground formulas.
@@ -32,10 +34,12 @@ pub(super) struct Ground<'a> {
     theory: &'a Theory,
     pub(super) sat: Sat,
     pub(super) constants: Vec<Declaration>,
+    /// Whether the solver first tries to make constants equal, which keeps the structures small.
+    pub(super) prefers_equality: bool,
     equalities: Pairs,
     orders: Pairs,
     /// The values that each place has been compared with.
-    places: IndexMap<Key, Vec<(Value, Lit)>, FxBuildHasher>,
+    pub(super) places: IndexMap<Key, Vec<(Value, Lit)>, FxBuildHasher>,
 }
 
 impl<'a> Ground<'a> {
@@ -44,6 +48,7 @@ impl<'a> Ground<'a> {
             theory,
             sat: Sat::new(),
             constants: Vec::new(),
+            prefers_equality: false,
             equalities: Pairs::default(),
             orders: Pairs::default(),
             places: IndexMap::default(),
@@ -59,7 +64,7 @@ impl<'a> Ground<'a> {
         self.sat.holds(self.constant(constant).is_present)
     }
 
-    fn field(&self, key: Key) -> &'a Field {
+    pub(super) fn field(&self, key: Key) -> &'a Field {
         &self.theory.fields[self.theory.unprimed(key.field).0]
     }
 
@@ -69,7 +74,7 @@ impl<'a> Ground<'a> {
         }
         let pair = [left.min(right), left.max(right)];
         *self.equalities.entry(pair).or_insert_with(|| {
-            let equal = self.sat.fresh(false);
+            let equal = self.sat.fresh(self.prefers_equality);
             pair.iter()
                 .for_each(|side| self.sat.add([!equal, self.constants[usize::from(*side)].is_present]));
             equal
@@ -118,7 +123,7 @@ impl<'a> Ground<'a> {
             (None, Value::Target(target))
                 if self.field(key).range.sort() == Some(self.constant(target).sort) =>
             {
-                let has = self.sat.fresh(false);
+                let has = self.sat.fresh(self.prefers_equality);
                 self.sat.add([!has, self.constant(target).is_present]);
                 for (other, has_other) in self.places[&key].clone() {
                     let same = self.same(value, other);
@@ -169,6 +174,7 @@ impl<'a> Ground<'a> {
             ranks: ranks?,
             values: values?,
             frontier: Vec::new(),
+            is_closed: false,
         })
     }
 
@@ -190,7 +196,9 @@ impl<'a> Ground<'a> {
                 }
             }
         }
-        let age = |constant: &Constant| (self.constant(*constant).generation, *constant);
+        let age = |constant: &Constant| {
+            (self.constant(*constant).is_confined, self.constant(*constant).generation, *constant)
+        };
         is_transitive
             .then(|| classes.into_iter().filter_map(|class| class.into_iter().min_by_key(age)).collect())
     }

@@ -1,6 +1,7 @@
 //! Finds a pigeonhole split that a structure violates: its bounds hold, but no element has the weight that they imply.
 
 use std::cell::RefCell;
+use std::ops::RangeInclusive;
 
 use itertools::Itertools;
 use paramcheck_rewriting_logic::obligation::{WEIGHED, constant};
@@ -12,6 +13,7 @@ use smallvec::SmallVec;
 
 use super::Refuter;
 use super::structure::Structure;
+use crate::defined::is_defined;
 use crate::effort::Effort;
 use crate::preimage::Scope;
 
@@ -68,7 +70,12 @@ impl Refuter<'_> {
     /// Returns the values of threshold variables that the structure rests on. The first list has those of the obligation,
     /// and each further list adds those of the premises with the next price.
     pub(super) fn needed_bounds(&self, structure: &Structure<'_>) -> Vec<Vec<Bound>> {
-        if !self.theory().fields.iter().any(|field| field.is_threshold()) {
+        if !self
+            .theory()
+            .fields
+            .enumerate()
+            .any(|(id, field)| field.is_threshold() && !is_defined(self.theory(), id))
+        {
             return Vec::new();
         }
         let mut bounds = Vec::new();
@@ -85,7 +92,7 @@ impl Refuter<'_> {
     }
 
     /// Returns the generation of a component that a split on `bound` names.
-    fn generation(&self, bound: &Bound) -> usize {
+    pub(super) fn generation(&self, bound: &Bound) -> usize {
         let constants =
             bound.arguments().iter().map(|name| self.ground.constant(Scope::default().get(*name)));
         let delay = if matches!(bound.subject, Subject::Singleton(_)) { 2 } else { 1 };
@@ -103,12 +110,13 @@ impl Refuter<'_> {
         Weighed { bound, weights: weights.collect(), least: weight.least, most }
     }
 
-    /// Returns a new split of at most this generation that `structure` violates, with as few bounds as possible.
+    /// Returns a new split of at most this generation that `structure` violates, with the least of these numbers of bounds.
     pub(super) fn violated_split(
         &mut self,
         structure: &Structure<'_>,
         needed: &[Vec<Bound>],
         generation: usize,
+        sizes: RangeInclusive<usize>,
     ) -> Result<Option<Pigeonhole>, Stop> {
         let theory = self.theory();
         let sorts = theory.sorts.indices().filter(|sort| theory.is_component(*sort)).collect_vec();
@@ -123,8 +131,7 @@ impl Refuter<'_> {
             }
             bounds.retain(|bound| self.generation(bound) <= generation);
             let bounds = bounds.into_iter().map(|bound| self.weighed(structure, sort, bound)).collect_vec();
-            for chosen in (1..=MAX_BOUNDS).flat_map(|size| bounds.iter().combinations_with_replacement(size))
-            {
+            for chosen in sizes.clone().flat_map(|size| bounds.iter().combinations_with_replacement(size)) {
                 self.effort.spend(20 + 2 * structure.members[sort].len())?;
                 if let Some(split) =
                     self.strongest_split(sort, &chosen).filter(|split| !self.splits.contains(split))

@@ -1,5 +1,6 @@
 //! The finite structure that a model of the ground formulas describes, and the truth of formulas in it.
 
+use paramcheck_rewriting_logic::cube::{Cube, element};
 use paramcheck_rewriting_logic::formula::{Atom, Formula, Mask, Name};
 use paramcheck_rewriting_logic::obligation::constant;
 use paramcheck_rewriting_logic::theory::{Field, FieldId, MAX_ARITY, Meaning, Range, SortId, Theory};
@@ -74,6 +75,14 @@ impl Value {
     }
 }
 
+/// A part of a state, which may belong to no instance.
+pub(crate) struct Sketch {
+    /// The known values. The elements of each sort are in ascending order.
+    pub(crate) cube: Cube,
+    /// The element of each parameter of the step.
+    pub(crate) arguments: Vec<usize>,
+}
+
 /// A structure whose elements are constants. Its relations need not be those of an instance, and its threshold
 /// variables need not agree with their definitions.
 pub(crate) struct Structure<'a> {
@@ -88,6 +97,8 @@ pub(crate) struct Structure<'a> {
     pub(super) values: FxHashMap<Key, Value>,
     /// The elements that do not count as witnesses of existential quantifiers.
     pub(super) frontier: Vec<Constant>,
+    /// Whether a reference that no ground formula mentions points to the oldest element, rather than to an unnamed one.
+    pub(super) is_closed: bool,
 }
 
 impl Structure<'_> {
@@ -106,7 +117,41 @@ impl Structure<'_> {
             let rank = |element: Constant| (self.ranks[usize::from(element)], element);
             return Value::Bit((rank(key.constants[0]) < rank(key.constants[1])).into());
         }
-        self.values.get(&key).copied().unwrap_or_else(|| Value::default_of(field))
+        self.values.get(&key).copied().unwrap_or_else(|| match field.range {
+            Range::Reference { sort, is_optional: false } if self.is_closed => {
+                self.members[sort].first().map_or(Value::Unnamed, |oldest| Value::Target(*oldest))
+            }
+            _ => Value::default_of(field),
+        })
+    }
+
+    /// Returns the state before the step, as far as the ground formulas mention it.
+    pub(crate) fn sketch(&self, parameters: usize) -> Sketch {
+        let mut elements = self.oldest().collect_vec();
+        elements.sort_by_key(|named| (named.sort, self.ranks[usize::from(named.element)]));
+        let number =
+            |constant: Constant| elements.iter().take_while(|named| named.element != constant).count();
+
+        let mut literals = Vec::new();
+        for (key, value) in self.values.iter().filter(|(key, _)| self.theory.fields.get(key.field).is_some())
+        {
+            let atom = Atom::new(key.field, key.arguments().map(number).map(element));
+            let test = match *value {
+                Value::Bit(0) if self.field(&atom).is_topological() => continue,
+                Value::Bit(bit) => atom.within(1 << bit),
+                Value::Target(target) => atom.points_to(element(number(target))),
+                Value::Unnamed => continue,
+            };
+            let Formula::Test(atom, values) = test else { unreachable!("it is a literal") };
+            literals.push((atom, values));
+        }
+        literals
+            .sort_by_key(|(atom, _)| (atom.arguments.first().copied(), atom.field, atom.arguments.clone()));
+
+        Sketch {
+            cube: Cube { sorts: elements.iter().map(|named| named.sort).collect(), literals },
+            arguments: self.representatives[..parameters].iter().copied().map(number).collect(),
+        }
     }
 
     /// Returns the value of an atom as a mask of a cube whose elements are `image`. It is empty for any other target.

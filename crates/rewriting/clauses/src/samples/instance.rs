@@ -1,6 +1,7 @@
 //! The samples of one instance, and the random walks and constructions that produce them.
 
 pub(super) mod assignment;
+mod steps;
 mod swarm;
 
 use std::cell::RefCell;
@@ -10,6 +11,7 @@ use std::rc::Rc;
 use indexmap::IndexMap;
 use itertools::Itertools;
 use paramcheck_explicit::system::{Action, Packed, State as _};
+use paramcheck_rewriting_engine::ground::{Command, Effect};
 use paramcheck_rewriting_engine::system::{ProtocolSystem, Scratch};
 use paramcheck_rewriting_instance::net::{ComponentId, Net};
 use paramcheck_rewriting_instance::structure::Signature;
@@ -36,7 +38,7 @@ use crate::effort::Effort;
 /// The maximum number of transitions of an instance's architecture.
 const MAX_TRANSITIONS: usize = 100_000;
 
-/// The maximum number of successors of one state among which a walk chooses.
+/// The maximum number of successors of one state that are listed.
 const MAX_SUCCESSORS: usize = 400;
 
 /// The number of steps of one walk.
@@ -44,6 +46,9 @@ const WALK: usize = 30;
 
 /// The work of one step of a walk, in addition to one unit per slot and per command.
 const STEP_COST: usize = 50;
+
+/// The work between two budget checks of the interpreter.
+const INTERPRETER_CHECK_COST: u64 = 20_000;
 
 define_index! {
     /// A sample of one instance. Sample 0 is a placeholder.
@@ -85,9 +90,12 @@ pub(super) struct Slot {
 }
 
 /// An instance with its samples. Its components are the elements of its places.
+#[derive(Clone)]
 pub(crate) struct Sampled {
-    pub(crate) net: Net,
-    pub(crate) system: ProtocolSystem,
+    pub(crate) net: Rc<Net>,
+    pub(crate) system: Rc<ProtocolSystem>,
+    /// The components that each command names.
+    named: Vec<ElementSet>,
     signature: Rc<Signature>,
     /// The sort of each component.
     pub(super) sorts: Vec<SortId>,
@@ -119,6 +127,8 @@ pub(crate) struct Sampled {
     novel: Vec<SampleId>,
     /// Whether drawing initial states has kept giving new ones.
     has_many_starts: bool,
+    /// Whether some sample has had too many successors to list them.
+    has_many_steps: bool,
     /// The number of steps of all walks.
     pub(crate) steps: usize,
     /// The reachable samples by the action that led to them. Initial states have `None`, like interactions.
@@ -133,6 +143,23 @@ fn pick<T: Clone>(all: &[T], random: &mut Random) -> Option<T> {
 
 fn shuffle<T>(all: &mut [T], random: &mut Random) {
     (1..all.len()).for_each(|last| all.swap(last, random.below(last as u64 + 1) as usize));
+}
+
+/// Returns the components that a command names.
+fn named_by(command: &Command) -> ElementSet {
+    let first = command.participants.first().map(|participant| participant.component);
+    set_of(command.arguments.iter().copied().chain(first).map(|component| component.index() as Element))
+}
+
+/// Returns the number of nodes of some effects.
+fn size_of_effects(effects: &[Effect]) -> usize {
+    let sizes = effects.iter().map(|effect| match effect {
+        Effect::Set(_, value) => value.size(),
+        Effect::If(condition, then, otherwise) => {
+            condition.size() + size_of_effects(then) + size_of_effects(otherwise)
+        }
+    });
+    sizes.sum()
 }
 
 fn or_stopped<T>(result: Result<T, NotBuilt>) -> Result<Option<T>, Stop> {
@@ -207,7 +234,11 @@ impl Sampled {
         else {
             return Ok(None);
         };
-        effort.spend(200 * system.commands.len())?;
+        for command in &system.commands {
+            let guard: usize = command.guard.iter().map(|conjunct| conjunct.size()).sum();
+            effort.spend(200 + 20 * (guard + size_of_effects(&command.effects)))?;
+        }
+
         let sorts = net.components().iter().map(|component| SortId::new(component.component_type.index()));
         let whole = Cube { sorts: sorts.collect(), literals: Vec::new() };
         let mut slots = IndexMap::default();
@@ -273,14 +304,16 @@ impl Sampled {
             novelty: Novelty::new(features),
             novel: Vec::new(),
             has_many_starts: false,
+            has_many_steps: false,
             steps: 0,
             results: IndexMap::default(),
             scratch: Scratch::default(),
             values: Vec::new(),
             slots,
             owners,
-            system,
-            net,
+            named: system.commands.iter().map(named_by).collect(),
+            system: Rc::new(system),
+            net: Rc::new(net),
         };
         let placeholder =
             Sample { state: Packed::zero(sampled.system.layout.words()), ghost: Some(ElementSet::MAX) };
@@ -380,9 +413,7 @@ impl Sampled {
 
     /// Returns the components that a command names.
     fn named(&self, command: Action) -> ElementSet {
-        let command = &self.system.commands[command as usize];
-        let first = command.participants.first().map(|participant| participant.component);
-        set_of(command.arguments.iter().copied().chain(first).map(|component| component.index() as Element))
+        self.named[command as usize]
     }
 
     fn add(&mut self, sample: Sample, parent: Parent) -> SampleId {
@@ -459,18 +490,6 @@ impl Sampled {
                 .push(id),
         }
         id
-    }
-
-    /// Returns the enabled commands of a sample with their targets.
-    fn successors(&mut self, id: SampleId, effort: &Effort) -> Vec<(Action, Packed)> {
-        let state = self.state(id).clone();
-        let mut all = Vec::new();
-        self.system.expand(&state, &mut self.scratch, &mut |command, target| {
-            all.extend(target.map(|target| (command, target)));
-            if all.len() < MAX_SUCCESSORS { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
-        });
-        effort.count(STEP_COST + self.slots.len() + self.system.commands.len() + 10 * all.len());
-        all
     }
 
     /// Returns the components of each command that is enabled in a sample.
@@ -589,7 +608,7 @@ impl Sampled {
         let mut repeats = 0;
         for _ in 0..WALK {
             self.steps += 1;
-            let successors = self.successors(at, effort);
+            let successors = self.options(at, 0, random, effort);
             let rarity = |(command, state): &(Action, Packed)| {
                 let is_known = self.samples.contains_key(&Sample { state: state.clone(), ghost });
                 (is_known, self.results.get(&self.action(*command)).map_or(0, Vec::len))
@@ -609,7 +628,7 @@ impl Sampled {
 
     /// Walks for about `steps` steps. Each walk begins at a result of a random action, so that rare actions get their
     /// share. It stops early if the walks find nothing new for a long time.
-    pub(super) fn explore(
+    pub(crate) fn explore(
         &mut self,
         translation: &Translation<'_>,
         steps: usize,
@@ -687,7 +706,10 @@ impl Sampled {
                 .filter_map(|literal| Some((self.slots.get(&literal.place)?, literal.mask)))
                 .collect_vec();
             effort.spend(10 * self.owners.len())?;
-            match draw(&interpreter, &wanted, order.len(), is_initial, random) {
+            let drawn = effort.metered(INTERPRETER_CHECK_COST, |budget| {
+                draw(&Interpreter::new(&instance, budget), &wanted, order.len(), is_initial, random)
+            });
+            match drawn {
                 Err(Halt::Stopped(stop)) if stop != Stop::Work => return Err(stop),
                 drawn => states.extend(
                     drawn

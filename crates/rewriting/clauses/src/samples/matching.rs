@@ -36,7 +36,7 @@ pub(crate) struct Row {
 }
 
 /// The values of a witness variable at some components.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct WitnessColumn {
     /// The number of samples for which the column has been computed.
     count: usize,

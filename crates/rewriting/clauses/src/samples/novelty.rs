@@ -7,6 +7,7 @@
 const MAX_WORDS: usize = 1 << 19;
 
 /// The triples of features that have been seen. A feature is a slot with one of its values.
+#[derive(Clone)]
 pub(super) struct Novelty {
     features: usize,
     /// For each pair of features, the bit set of those that have been seen with it.

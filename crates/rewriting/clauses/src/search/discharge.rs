@@ -26,6 +26,9 @@ const MAX_NAMED: usize = 6;
 /// The number of samples in a duty in which its step is tried.
 const MAX_HITS: usize = 12;
 
+/// The work between two budget checks of the direct engine.
+const TREE_CHECK_COST: u64 = 1_000;
+
 /// The number of walks from a new ghost.
 const GHOST_WALKS: usize = 3;
 
@@ -134,8 +137,12 @@ impl Search<'_> {
     /// Asks the direct engine whether an instance starts in `cube`. Returns the new clause if none does, and `None` if a
     /// new instance that may do so has been opened.
     pub(super) fn exclude(&mut self, cube: Cube) -> Result<Option<ClauseId>, Interrupt> {
-        self.effort.spend(100_000)?;
-        match self.direct_engine.decide(&self.theory, &cube.export())? {
+        // The direct engine grounds the cube in small instances, which takes time exponential in its width.
+        self.effort.spend(100_000 << cube.width(&self.theory).saturating_sub(4))?;
+        let Search { theory, direct_engine, effort, .. } = self;
+        match effort
+            .metered(TREE_CHECK_COST, |budget| direct_engine.decide(theory, &cube.export(), budget))?
+        {
             Start::Impossible => {
                 let id = self.add(Role::Start, cube);
                 self.starts.push(id);
@@ -341,7 +348,7 @@ impl Search<'_> {
         for hit in hits.into_iter().unique_by(|hit| (hit.instance, hit.sample)) {
             match context.origin {
                 Origin::Error(position) if self.violates(position, &hit)? => {
-                    return Err(Interrupt::Ends(Box::new(Ending::Violated(hit))));
+                    return Err(Interrupt::Ends(Box::new(Ending::violated(&self.samples, &hit))));
                 }
                 Origin::Step(step) => self.step(context.owner, step, &hit)?,
                 Origin::Error(_) | Origin::Start => {}
@@ -383,9 +390,7 @@ impl Search<'_> {
         let interpreter = Interpreter::new(&instance, &self.effort.budget);
         Ok(match self.properties[position].source {
             Goal::Condition(error) => interpreter.holds(error, &state)? != Ok(false),
-            Goal::Fault => {
-                interpreter.steps(&state, &interpreter.known(&state))?.iter().any(|step| step.target.is_err())
-            }
+            Goal::Fault => interpreter.enabled_steps(&state)?.iter().any(|step| step.target.is_err()),
         })
     }
 

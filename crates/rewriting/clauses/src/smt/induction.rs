@@ -111,6 +111,7 @@ pub(super) fn queries(theory: &Theory, goal: &Goal, clauses: &[Cube], proof: &In
             query.claims.push(match inference {
                 Inference::Axiom => now.formula(&theory.axiom()),
                 Inference::Law(at) => now.formula(&laws[*at]),
+                Inference::Least(least) => now.formula(&least.law(theory)),
                 Inference::Clause(at) => now.excluded(&clauses[*at..=*at]),
                 Inference::Lemma(at) => format!("lemma{at}"),
                 Inference::Instance { .. } | Inference::Witness(_) => continue,

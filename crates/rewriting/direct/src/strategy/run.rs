@@ -56,9 +56,21 @@ pub trait Prover {
     fn drop_dead(&mut self, firing: InteractionFiring, proof: Self::Proof);
 }
 
-/// The intermediate results of the attempts.
-#[derive(Debug, Default)]
+/// The intermediate results of the attempts. A run that was stopped can resume from them.
+#[derive(Clone, Debug, Default)]
 pub struct Findings {
+    /// The number of attempts that are finished.
+    finished: usize,
+    /// The interactions that may be dead; `None` before dead-interaction analysis.
+    suspects: Option<Vec<InteractionFiring>>,
+    /// The number of these that the current pass has tested.
+    tested: usize,
+    /// Whether an interaction has been dropped since the last query about the error.
+    has_dropped: bool,
+    /// Whether a query of the last [`Attempt::DropDead`] reached its effort limit.
+    is_exhausted: bool,
+    /// Whether the next attempt was stopped halfway.
+    has_begun: bool,
     /// The last potential counterexample.
     potential_counterexample: Option<(RewritingTree, TreeMarking)>,
     /// The sets of kinds that left a potential counterexample. Their subsets cannot yield a proof either.
@@ -100,26 +112,31 @@ impl Findings {
 /// The kinds of the successful query, and its proof.
 pub(crate) type Proved<P> = (Vec<InvariantKind>, <P as Prover>::Proof);
 
-/// Executes the attempts until one proves the error unreachable or `bounded_exploration` finds an instance
+/// Executes the remaining attempts until one proves the error unreachable or `bounded_exploration` finds an instance
 /// that reaches it.
+///
+/// # Errors
+/// The engine cannot continue.
 pub fn run<P: Prover>(
     prover: &mut P,
     system: &System,
     attempts: &[Attempt],
+    findings: &mut Findings,
     bounded_exploration: &mut dyn BoundedExplorer,
-) -> (Result<Option<Proved<P>>, P::Failure>, Findings) {
-    let findings = Findings::default();
-    let mut run = Run {
-        prover,
-        system,
-        bounded_exploration,
-        findings,
-        explored: 0,
-        suspects: None,
-        is_exhausted: false,
-    };
-    let result = run.all(attempts);
-    (result, run.findings)
+) -> Result<Option<Proved<P>>, P::Failure> {
+    let mut run = Run { prover, system, bounded_exploration, findings };
+    while let Some(attempt) = attempts.get(run.findings.finished) {
+        if run.findings.has_begun || run.is_due(attempt) {
+            run.findings.is_exhausted &= run.findings.has_begun;
+            run.findings.has_begun = true;
+            if let Break(end) = run.attempt(attempt)? {
+                return Ok(end);
+            }
+        }
+        run.findings.has_begun = false;
+        run.findings.finished += 1;
+    }
+    Ok(None)
 }
 
 /// Whether the run ends, and with which proof.
@@ -129,64 +146,32 @@ struct Run<'r, P> {
     prover: &'r mut P,
     system: &'r System,
     bounded_exploration: &'r mut dyn BoundedExplorer,
-    findings: Findings,
-    /// The largest state limit used so far for exploring small instances.
-    explored: usize,
-    /// The interactions that may be dead; `None` outside dead-interaction analysis.
-    suspects: Option<Vec<InteractionFiring>>,
-    /// Whether a query of the last [`Attempt::DropDead`] reached its effort limit.
-    is_exhausted: bool,
+    findings: &'r mut Findings,
 }
 
 impl<P: Prover> Run<'_, P> {
-    fn all(&mut self, attempts: &[Attempt]) -> Result<Option<Proved<P>>, P::Failure> {
-        for (position, attempt) in attempts.iter().enumerate() {
-            if self.is_due(&attempts[position..])
-                && let Break(end) = self.attempt(attempt)?
-            {
-                return Ok(end);
-            }
-        }
-        Ok(None)
-    }
-
-    /// Whether the first attempt is worth making.
-    fn is_due(&self, attempts: &[Attempt]) -> bool {
-        let Some((attempt, later)) = attempts.split_first() else { return false };
+    /// Whether an attempt is worth making.
+    fn is_due(&self, attempt: &Attempt) -> bool {
         match attempt {
-            Attempt::Try { kinds, .. } => self.explored == 0 && !self.findings.have_failed(kinds),
             Attempt::Prove { kinds, .. } | Attempt::LastResort { kinds, .. } => {
                 !self.findings.have_failed(kinds)
             }
-            Attempt::Explore { states } => self.explored < *states && self.is_due(later),
-            Attempt::DropDead { .. } => self.suspects.is_none() || self.is_exhausted,
-            Attempt::NoInvariant | Attempt::Confirm { .. } | Attempt::Clauses(_) => true,
+            Attempt::DropDead { .. } => self.findings.suspects.is_none() || self.findings.is_exhausted,
+            Attempt::NoInvariant => true,
         }
     }
 
     fn attempt(&mut self, attempt: &Attempt) -> Step<P> {
         match attempt {
             Attempt::NoInvariant => self.no_invariant(),
-            Attempt::Try { kinds, effort } | Attempt::Prove { kinds, effort } => self.prove(kinds, *effort),
-            Attempt::Explore { states } => {
-                self.explored = *states;
-                Ok(end_if(self.bounded_exploration.finds(*states)))
-            }
-            Attempt::Confirm { states } => {
-                let potential_counterexample = self.findings.potential_counterexample.as_ref();
-                Ok(end_if(potential_counterexample.is_some_and(|(tree, marking)| {
-                    self.bounded_exploration.confirms(tree, marking, *states)
-                })))
-            }
+            Attempt::Prove { kinds, effort } => self.prove(kinds, *effort),
             Attempt::DropDead { kinds, effort } => {
-                let suspects = match self.suspects.take() {
-                    Some(left) => left,
-                    None => suspects(self.system, &self.bounded_exploration.alive()),
-                };
-                self.drop_dead(suspects, kinds, *effort)
+                self.findings
+                    .suspects
+                    .get_or_insert_with(|| suspects(self.system, &self.bounded_exploration.alive()));
+                self.drop_dead(kinds, *effort)
             }
             Attempt::LastResort { kinds, effort } => self.last_resort(kinds, *effort),
-            Attempt::Clauses(search) => Ok(end_if(self.bounded_exploration.proves_by_clauses(*search))),
         }
     }
 
@@ -204,63 +189,50 @@ impl<P: Prover> Run<'_, P> {
                 let is_reached = self.bounded_exploration.confirms(&tree, &marking, SHALLOW_STATES);
                 self.findings.note(tree, marking);
                 self.findings.failed.push(kinds.to_vec());
-                end_if(is_reached)
+                if is_reached { Break(None) } else { Continue(()) }
             }
             QueryResult::Exhausted => Continue(()),
         })
     }
 
-    /// Drops the `suspects` that never fire and repeats the query, until nothing changes.
-    fn drop_dead(
-        &mut self,
-        mut suspects: Vec<InteractionFiring>,
-        kinds: &[InvariantKind],
-        effort: u64,
-    ) -> Step<P> {
-        self.is_exhausted = false;
-        loop {
-            let before = suspects.len();
-            let mut open = Vec::new();
-            for suspect in suspects {
+    /// Drops the suspects that never fire and repeats the query, until nothing changes.
+    fn drop_dead(&mut self, kinds: &[InvariantKind], effort: u64) -> Step<P> {
+        let findings = &mut *self.findings;
+        while let Some(suspects) = &mut findings.suspects {
+            while let Some(suspect) = suspects.get(findings.tested) {
                 match self.prover.check_subject(&Subject::Enabled(suspect.clone()), kinds, effort)? {
-                    QueryResult::Proved(proof) => self.prover.drop_dead(suspect, proof),
-                    QueryResult::PotentialCounterexample(..) => open.push(suspect),
-                    QueryResult::Exhausted => {
-                        self.is_exhausted = true;
-                        open.push(suspect);
+                    QueryResult::Proved(proof) => {
+                        self.prover.drop_dead(suspects.remove(findings.tested), proof);
+                        findings.has_dropped = true;
+                    }
+                    open => {
+                        findings.is_exhausted |= matches!(open, QueryResult::Exhausted);
+                        findings.tested += 1;
                     }
                 }
             }
-            if open.len() == before {
-                self.suspects = Some(open);
-                return Ok(Continue(()));
+            if !findings.has_dropped {
+                findings.tested = 0;
+                break;
             }
-            suspects = open;
+
             match self.prover.check_subject(&Subject::Error, kinds, effort)? {
                 QueryResult::Proved(proof) => return Ok(Break(Some((kinds.to_vec(), proof)))),
-                QueryResult::PotentialCounterexample(tree, marking) => self.findings.note(tree, marking),
-                QueryResult::Exhausted => self.is_exhausted = true,
+                QueryResult::PotentialCounterexample(tree, marking) => findings.note(tree, marking),
+                QueryResult::Exhausted => findings.is_exhausted = true,
             }
+            findings.tested = 0;
+            findings.has_dropped = false;
         }
+        Ok(Continue(()))
     }
 
     fn last_resort(&mut self, kinds: &[InvariantKind], effort: u64) -> Step<P> {
-        match self.prover.check_subject(&Subject::Error, kinds, effort)? {
-            QueryResult::Proved(proof) => return Ok(Break(Some((kinds.to_vec(), proof)))),
-            QueryResult::PotentialCounterexample(tree, marking) => {
-                self.findings.note(tree, marking);
-                self.findings.failed.push(kinds.to_vec());
-            }
-            QueryResult::Exhausted => return Ok(Continue(())),
+        if !self.findings.have_failed(kinds)
+            && let end @ Break(_) = self.prove(kinds, effort)?
+        {
+            return Ok(end);
         }
-        match self.suspects.take() {
-            Some(suspects) => self.drop_dead(suspects, kinds, effort),
-            None => Ok(Continue(())),
-        }
+        if self.findings.have_failed(kinds) { self.drop_dead(kinds, effort) } else { Ok(Continue(())) }
     }
-}
-
-/// Ends the run without a proof if the property has been decided in another way.
-fn end_if<T>(is_decided: bool) -> ControlFlow<Option<T>> {
-    if is_decided { Break(None) } else { Continue(()) }
 }

@@ -15,15 +15,11 @@ use crate::outcome::BoundedExplorer;
 fn print(table: &[Attempt]) -> String {
     let lines = table.iter().map(|attempt| match attempt {
         Attempt::NoInvariant => "prove without any invariant".to_owned(),
-        Attempt::Try { kinds, effort } => format!("try {}", query(kinds, *effort)),
         Attempt::Prove { kinds, effort } => format!("prove with {}", query(kinds, *effort)),
-        Attempt::Explore { states } => format!("explore small instances, {states} states"),
-        Attempt::Confirm { states } => format!("explore the candidate's instance, {states} states"),
         Attempt::DropDead { kinds, effort } => {
             format!("drop dead interactions by {}", query(kinds, *effort))
         }
         Attempt::LastResort { kinds, effort } => format!("last resort: {}", query(kinds, *effort)),
-        Attempt::Clauses(depth) => format!("clauses, {depth:?}"),
     });
     lines.collect::<Vec<_>>().join("\n")
 }
@@ -39,24 +35,12 @@ fn query(kinds: &[InvariantKind], effort: u64) -> String {
 
 #[test]
 fn the_default_table() {
-    assert_snapshot!(print(&InvariantChoice::default().attempts(false)), @r"
-    try trap; 60000 joins
-    explore small instances, 5000 states
+    assert_snapshot!(print(&InvariantChoice::default().attempts()), @r"
     prove with trap; 100000 joins
-    try siphon; 60000 joins
-    explore small instances, 5000 states
     prove with siphon; 100000 joins
-    try mutex; 60000 joins
-    explore small instances, 5000 states
     prove with mutex; 100000 joins
-    try trap, mutex; 60000 joins
-    explore small instances, 5000 states
     prove with trap, mutex; 100000 joins
-    try trap, mutex, siphon, at-most-one; 60000 joins
-    explore small instances, 5000 states
     prove with trap, mutex, siphon, at-most-one; 100000 joins
-    try trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2; 60000 joins
-    explore small instances, 5000 states
     prove with trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2; 100000 joins
     prove with trap; 2000000 joins
     prove with siphon; 2000000 joins
@@ -64,21 +48,13 @@ fn the_default_table() {
     prove with trap, mutex; 2000000 joins
     prove with trap, mutex, siphon, at-most-one; 2000000 joins
     prove with trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2; 2000000 joins
-    explore small instances, 100000 states
     prove with trap; any effort
-    explore small instances, 100000 states
     prove with siphon; any effort
-    explore small instances, 100000 states
     prove with mutex; any effort
-    explore small instances, 100000 states
     prove with trap, mutex; any effort
-    explore small instances, 100000 states
     prove with trap, mutex, siphon, at-most-one; any effort
-    explore small instances, 100000 states
     prove with trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2; any effort
-    explore the candidate's instance, 100000 states
     drop dead interactions by trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2; 100000 joins
-    explore small instances, 100000 states
     drop dead interactions by trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2; any effort
     last resort: trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, linear:4, modulo:3; 2000000 joins
     ");
@@ -86,13 +62,12 @@ fn the_default_table() {
 
 #[test]
 fn the_table_up_to_a_bound() {
-    let default = InvariantChoice::default().attempts(false);
-    let up_to_3 = InvariantChoice::up_to(3).attempts(false);
+    let default = InvariantChoice::default().attempts();
+    let up_to_3 = InvariantChoice::up_to(3).attempts();
     assert_eq!(default.len(), up_to_3.len());
     let differ: Vec<Attempt> =
         up_to_3.into_iter().zip(default).filter(|(one, other)| one != other).map(|(one, _)| one).collect();
     assert_snapshot!(print(&differ), @r"
-    try trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3; 60000 joins
     prove with trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3; 100000 joins
     prove with trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3; 2000000 joins
     prove with trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2, at-least:3, exactly:3, at-most:3; any effort
@@ -103,23 +78,11 @@ fn the_table_up_to_a_bound() {
 }
 
 #[test]
-fn with_quantified_interactions_clauses_come_right_after_traps_and_mutexes() {
-    assert_snapshot!(print(&InvariantChoice::default().attempts(true)[11..14]), @r"
-    prove with trap, mutex; 100000 joins
-    clauses, Quick
-    try trap, mutex, siphon, at-most-one; 60000 joins
-    ");
-}
-
-#[test]
 fn the_table_of_chosen_kinds() {
     let only = InvariantChoice::only([InvariantKind::MUTEX, InvariantKind::TRAP]);
-    assert_snapshot!(print(&only.attempts(false)), @r"
-    try trap, mutex; 60000 joins
-    explore small instances, 5000 states
+    assert_snapshot!(print(&only.attempts()), @r"
     prove with trap, mutex; 100000 joins
     prove with trap, mutex; 2000000 joins
-    explore small instances, 100000 states
     prove with trap, mutex; any effort
     ");
 }
@@ -175,11 +138,6 @@ impl BoundedExplorer for Listener {
         self.0.borrow_mut().push(format!("confirm: {states} states"));
         false
     }
-
-    fn finds(&mut self, states: usize) -> bool {
-        self.0.borrow_mut().push(format!("find: {states} states"));
-        false
-    }
 }
 
 /// Returns the log of the strategy's calls when every query has the result `expected`.
@@ -192,44 +150,47 @@ fn log(expected: fn() -> QueryResult<()>) -> String {
     };
     let log = Rc::new(RefCell::new(Vec::new()));
     let mut prover = Script { expected, log: Rc::clone(&log) };
-    let (result, _) = run(&mut prover, &system, &choice.attempts(false), &mut Listener(Rc::clone(&log)));
+    let result = run(
+        &mut prover,
+        &system,
+        &choice.attempts(),
+        &mut Findings::default(),
+        &mut Listener(Rc::clone(&log)),
+    );
     assert_eq!(result.map(|proved| proved.is_some()), Ok(matches!(expected(), QueryResult::Proved(()))));
     log.take().join("\n")
 }
 
 #[test]
 fn the_first_proof_ends_the_run() {
-    assert_snapshot!(log(|| QueryResult::Proved(())), @"trap; 60000 joins");
+    assert_snapshot!(log(|| QueryResult::Proved(())), @"trap; 100000 joins");
 }
 
 #[test]
-fn potential_counterexamples_skip_retries_and_small_instances() {
+fn potential_counterexamples_skip_retries() {
     let candidate = || {
         let tree = RewritingTree { nodes: vec![] };
         QueryResult::PotentialCounterexample(tree, TreeMarking::default())
     };
     assert_snapshot!(log(candidate), @r"
-    trap; 60000 joins
+    trap; 100000 joins
     confirm: 5000 states
-    trap, mutex; 60000 joins
+    trap, mutex; 100000 joins
     confirm: 5000 states
-    confirm: 100000 states
     trap, mutex; 100000 joins
     trap, mutex, linear:4, modulo:3; 2000000 joins
+    confirm: 5000 states
     trap, mutex, linear:4, modulo:3; 2000000 joins
     ");
 }
 
 #[test]
-fn small_instances_are_explored_before_effort_grows() {
+fn every_stage_is_tried_before_effort_grows() {
     assert_snapshot!(log(|| QueryResult::Exhausted), @r"
-    trap; 60000 joins
-    find: 5000 states
     trap; 100000 joins
     trap, mutex; 100000 joins
     trap; 2000000 joins
     trap, mutex; 2000000 joins
-    find: 100000 states
     trap; any effort
     trap, mutex; any effort
     trap, mutex; 100000 joins

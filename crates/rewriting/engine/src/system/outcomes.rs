@@ -1,5 +1,7 @@
 //! Runs one command in one state: enumerates its choices, and builds the canonical successor for each.
 
+pub(super) mod draw;
+
 use std::ops::ControlFlow;
 
 use paramcheck_emulation::expression::Expression;
@@ -18,7 +20,7 @@ const GAP: i64 = 1 << 40;
 const TRIES_PER_CHECK: usize = 1 << 12;
 
 /// The buffers of one thread.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Scratch {
     /// The value of each slot, and then of each choice.
     values: Vec<i64>,
@@ -38,7 +40,7 @@ impl Scratch {
 }
 
 /// The values that a choice has yet to try: those of a range, and then the listed ones from last to first.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Remaining {
     range: std::ops::Range<i64>,
     listed: Vec<i64>,
@@ -104,6 +106,7 @@ impl ProtocolSystem {
         scratch.values.resize(scratch.values.len().max(slots + count), NONE);
         scratch.remaining.resize_with(scratch.remaining.len().max(count), Remaining::default);
         let mut depth = 0;
+        let mut operations = 0;
         self.offer(command, depth, scratch)?;
         for tries in 1..compiled.max_tries {
             if tries % TRIES_PER_CHECK == 0
@@ -120,6 +123,14 @@ impl ProtocolSystem {
                 continue;
             };
             scratch.values[slots + depth] = value;
+
+            if let Some(pruning) = &compiled.pruning {
+                match pruning.admits(&scratch.values[..=slots + depth], &mut operations, &self.budget) {
+                    Ok(true) => {}
+                    Ok(false) => continue,
+                    Err(stop) => return Flow::Break(Some(Halt::Stopped(stop))),
+                }
+            }
             if !holds(&compiled.checks[depth + 1], &scratch.values) {
                 continue;
             } else if depth + 1 == count {

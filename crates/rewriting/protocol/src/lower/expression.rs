@@ -77,8 +77,6 @@ pub(super) struct Scope<'a> {
     pub(super) written: Vec<Place>,
     /// The places that the ports of an action may assign before its block.
     pub(super) written_by_ports: Vec<Place>,
-    /// The reads of those places in the action's block.
-    pub(super) transfers: Vec<Place>,
     /// The name of the safety property that is being lowered.
     property: Option<String>,
     pub(super) warnings: Vec<Diagnostic>,
@@ -101,7 +99,6 @@ impl<'a> Scope<'a> {
             bindings: Vec::new(),
             written: Vec::new(),
             written_by_ports: Vec::new(),
-            transfers: Vec::new(),
             property: None,
             warnings: Vec::new(),
             hidden: 0,

@@ -1,6 +1,5 @@
 //! Lowers blocks, and rejects those whose meaning would depend on the order of statements or of rounds.
 
-use itertools::Itertools;
 use paramcheck_rewriting_syntax::ast::data::{Binder, Block, Expression, Kind, StatementKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::Idx;
@@ -18,7 +17,7 @@ use crate::model::{Arithmetic, Expr, ExprKind, Local, LocalId, Place, Statement}
 /// The maximum number of assignments on one path through a block.
 const MAX_ASSIGNMENTS: usize = 2_000;
 
-const PORT_HELP: &str =
+pub(super) const PORT_HELP: &str =
     "the block of a port runs first; move its assignment to the end of the action's block";
 
 impl<'a> Scope<'a> {
@@ -241,7 +240,7 @@ impl<'a> Scope<'a> {
                 return;
             }
 
-            // Only a constant index is spelled alike in the action. Any other stands for all elements.
+            // Only a constant index means the same in the action. Any other stands for all elements.
             let mut place = place.clone();
             let constants =
                 place.indices.iter().take_while(|index| matches!(index.kind, ExprKind::Constant(_))).count();
@@ -251,27 +250,8 @@ impl<'a> Scope<'a> {
         });
     }
 
-    /// Rejects an action whose block both reads and assigns a place that a port assigns, which would lose the port's
-    /// update. A read alone transfers the old value, as a connector does in BIP.
-    pub(super) fn check_transfers(&self) -> Lowering<()> {
-        for read in &self.transfers {
-            let by_ports = self.written_by_ports.iter().filter(|by_port| is_same_place(by_port, read));
-            if by_ports
-                .cartesian_product(&self.written)
-                .any(|(by_port, written)| is_same_place(by_port, written))
-            {
-                self.check_read(read, &self.written_by_ports, || PORT_HELP.to_owned())?;
-            }
-        }
-        Ok(())
-    }
-
-    /// Rejects a read of `place` if the block has already assigned it, and records it if a port may have.
-    pub(super) fn check_unwritten(&mut self, place: &Place) -> Lowering<()> {
-        if self.written_by_ports.iter().any(|written| is_same_place(written, place)) {
-            self.transfers.push(place.clone());
-        }
-
+    /// Rejects a read of `place` if the block has already assigned it.
+    pub(super) fn check_unwritten(&self, place: &Place) -> Lowering<()> {
         let name = &self.protocol.variables[place.variable].name;
         let help = || {
             format!(
@@ -320,7 +300,7 @@ fn is_same_place(left: &Place, right: &Place) -> bool {
 }
 
 /// Whether two expressions are written in the same way. `bound` pairs the names that they bind.
-fn is_same(left: &Expr, right: &Expr, bound: &[(LocalId, LocalId)]) -> bool {
+pub(super) fn is_same(left: &Expr, right: &Expr, bound: &[(LocalId, LocalId)]) -> bool {
     let has_same_operator = match (&left.kind, &right.kind) {
         (ExprKind::Constant(left), ExprKind::Constant(right)) => left == right,
         (ExprKind::Local(left), ExprKind::Local(right)) => left == right || bound.contains(&(*left, *right)),

@@ -432,8 +432,11 @@ impl<'a> Lowerer<'a> {
             }
         }
         let block = behavior.block.as_ref().map(|block| self.scope.block(block)).transpose()?;
-        self.scope.check_transfers()?;
-        Ok(Body { guard, block: block.unwrap_or_default() })
+        let body = Body { guard, block: block.unwrap_or_default() };
+
+        let participants = ports.iter().map(|(_, participant)| *participant).collect_vec();
+        self.scope.check_transfers(&body, &participants)?;
+        Ok(body)
     }
 
     fn transition(&mut self, owner: TypeId, written: &WrittenTransition<'_>) -> Lowering<()> {

@@ -97,12 +97,11 @@ impl<'a> Evaluator<'a> {
         if !matches!(left.ty.domain, Domain::Range { .. }) {
             return Err(Halt::Unset);
         }
-        let difference =
-            self.bounds(left).and_then(|left| Ok(interval(Arithmetic::Subtract, left, self.bounds(right)?)));
+        let both = self.bounds(left).and_then(|left| Ok((left, self.bounds(right)?)));
         // Whether a fault is reached can depend on the unset slots.
-        let difference =
-            difference.map_err(|halt| if let Halt::Fault(_) = halt { Halt::Unset } else { halt })?;
-        let signs = difference.start().signum()..=difference.end().signum();
+        let (left, right) =
+            both.map_err(|halt| if let Halt::Fault(_) = halt { Halt::Unset } else { halt })?;
+        let signs = left.start().cmp(right.end()) as i64..=left.end().cmp(right.start()) as i64;
         signs.map(|sign| compare(comparison, sign, 0)).all_equal_value().map_err(|_| Halt::Unset)
     }
 
@@ -122,9 +121,10 @@ impl<'a> Evaluator<'a> {
             }
             // Evaluating nested comparisons again would take exponential time.
             ExprKind::If(_) => Err(Halt::Unset),
-            _ => match self.value(expression) {
-                Err(Halt::Unset) if expression.ty.domain == Domain::Bool => Ok(0..=1),
-                value => value.map(|value| value..=value),
+            _ => match (self.value(expression), &expression.ty.domain) {
+                (Err(Halt::Unset), Domain::Bool) => Ok(0..=1),
+                (Err(Halt::Unset), Domain::Range { low, high }) => Ok(*low..=*high),
+                (value, _) => value.map(|value| value..=value),
             },
         }
     }
@@ -175,8 +175,7 @@ impl<'a> Evaluator<'a> {
                 i64::from(holds.ok_or(Stop::Work)?)
             }
             ExprKind::Deadlock => i64::from(
-                !interpreter.is_final(self.state)
-                    && interpreter.steps(self.state, &interpreter.known(self.state))?.is_empty(),
+                !interpreter.is_final(self.state) && interpreter.enabled_steps(self.state)?.is_empty(),
             ),
         })
     }

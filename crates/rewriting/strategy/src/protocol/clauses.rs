@@ -5,13 +5,18 @@
 
 mod induction;
 
+use std::cell::RefCell;
+use std::rc::Rc;
+
 use itertools::Itertools;
 use paramcheck_interface::Bug;
 use paramcheck_rewriting_certificate::check::clauses::Invariant;
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_certificate::data::clauses::{self as data, ClauseCertificate, NOT};
 use paramcheck_rewriting_clauses::print::Printer;
-use paramcheck_rewriting_clauses::{Depth, DirectEngine, Outcome, Outcomes, Property, Start};
+use paramcheck_rewriting_clauses::{
+    Depth, DirectEngine, Options, Outcome, Outcomes, Property, Prover, Start,
+};
 use paramcheck_rewriting_logic::cube::{Cube, position};
 use paramcheck_rewriting_logic::formula::{Atom, NONE, Values};
 use paramcheck_rewriting_logic::proof::{Cases, Proof, Provenance, Split};
@@ -28,35 +33,48 @@ use crate::{Decider, InvariantChoice, Proved, Status, Tuning};
 /// The work limit of the direct engine for one cube, in budget checks.
 const MAX_WORK: u64 = 5_000;
 
+/// The work limit of [`search`], in budget checks.
+const SEARCH_WORK: u64 = 30_000;
+
 /// The direct engine on the skeleton of a theory.
 struct Starts<'a> {
     skeleton: &'a Skeleton,
     decider: Decider<'a>,
-    budget: &'a Budget,
+    decided: Rc<RefCell<Decided>>,
+}
+
+/// The results of [`Starts`].
+#[derive(Default)]
+struct Decided {
     certificates: FxHashMap<Cube, Certificate>,
-    /// The first result of the direct engine that has failed its recheck.
+    /// The first result that has failed its recheck.
     bug: Option<Bug>,
 }
 
 impl DirectEngine for Starts<'_> {
-    fn decide(&mut self, theory: &Theory, cube: &Cube) -> Result<Start, Stop> {
-        if self.certificates.contains_key(cube) {
+    fn decide(&mut self, theory: &Theory, cube: &Cube, budget: &Budget) -> Result<Start, Stop> {
+        let mut decided = self.decided.borrow_mut();
+        if decided.certificates.contains_key(cube) {
             return Ok(Start::Impossible);
         }
-        let invariants = InvariantChoice { clauses: false, ..Default::default() };
-        let budget = self.budget.with_work(MAX_WORK);
-        let tuning = Tuning { invariants, max_states: 1_000, budget, ..Tuning::default() };
-        let verdict = self.decider.decide_derived(&self.skeleton.error(theory, cube), &tuning);
-        self.budget.check()?;
+
+        let verdict = budget.bounded(MAX_WORK, |budget| {
+            let invariants = InvariantChoice { clauses: false, ..Default::default() };
+            let tuning =
+                Tuning { invariants, max_states: 1_000, budget: budget.clone(), ..Tuning::default() };
+            self.decider.decide_derived(&self.skeleton.error(theory, cube), &tuning)
+        });
+        budget.check()?;
+
         Ok(match verdict.map(|verdict| verdict.status) {
             Ok(Status::Proved(Proved { certificate: Some(certificate), .. })) => {
-                self.certificates.insert(cube.clone(), certificate);
+                decided.certificates.insert(cube.clone(), certificate);
                 Start::Impossible
             }
             Ok(Status::Violated(reached)) => Start::Possible(reached.tree),
             Ok(_) => Start::Unknown,
             Err(bug) => {
-                self.bug.get_or_insert(bug);
+                decided.bug.get_or_insert(bug);
                 Start::Unknown
             }
         })
@@ -79,8 +97,130 @@ pub struct Searched {
     pub certificates: Vec<Option<Result<ClauseCertificate, Stop>>>,
 }
 
-/// Runs the engine, and checks its proofs of the wanted properties. Their certificates share all clauses, so that these
-/// are checked once.
+/// The clause engine with the checker of its proofs. It works in turns, and keeps its state between them.
+pub struct ClauseProver<'a> {
+    translation: &'a Translation<'a>,
+    claims: &'a [Claim<'a>],
+    prover: Prover<'a>,
+    starts: Rc<RefCell<Decided>>,
+    is_wanted: Vec<bool>,
+    certificates: Vec<Option<Result<ClauseCertificate, Stop>>>,
+}
+
+impl<'a> ClauseProver<'a> {
+    /// Creates a prover. `skeleton` must be that of the translation's theory.
+    pub fn new(
+        translation: &'a Translation<'a>,
+        skeleton: &'a Skeleton,
+        claims: &'a [Claim<'a>],
+        options: Options,
+    ) -> Self {
+        let starts = Rc::default();
+        let engine =
+            Starts { skeleton, decider: Decider::new(&skeleton.system), decided: Rc::clone(&starts) };
+        let properties = claims.iter().map(|claim| claim.property.clone()).collect();
+        ClauseProver {
+            translation,
+            claims,
+            prover: Prover::new(translation, properties, Box::new(engine), options),
+            starts,
+            is_wanted: claims.iter().map(|claim| claim.property.is_wanted).collect(),
+            certificates: vec![None; claims.len()],
+        }
+    }
+
+    /// Notes that another method has decided the claim at `position`. If it `holds`, it can still serve as a lemma.
+    pub fn withdraw(&mut self, position: usize, holds: bool) {
+        self.is_wanted[position] = false;
+        self.prover.withdraw(position, holds);
+    }
+
+    /// Whether another turn would change nothing.
+    pub fn is_exhausted(&self) -> bool {
+        self.prover.is_exhausted()
+    }
+
+    /// Takes a turn, as described for [`Prover::advance`]. Returns the results of all turns.
+    ///
+    /// # Errors
+    /// A certificate is rejected.
+    pub fn advance(&mut self, budget: &Budget) -> Result<Searched, Bug> {
+        // The caller learns from the budget that it is exhausted.
+        let _ = self.prover.advance(budget);
+        self.results(budget)
+    }
+
+    /// Returns the results, with a diagnosis of each open claim that is wanted. The work limit of `budget` is ignored.
+    ///
+    /// # Errors
+    /// A certificate is rejected.
+    pub fn diagnose(&mut self, budget: &Budget) -> Result<Searched, Bug> {
+        // Another limit only leaves the results without a diagnosis.
+        let _ = self.prover.diagnose(budget);
+        self.results(budget)
+    }
+
+    fn results(&mut self, budget: &Budget) -> Result<Searched, Bug> {
+        if let Some(bug) = self.starts.borrow_mut().bug.take() {
+            return Err(bug);
+        }
+
+        let outcomes = self.prover.outcomes();
+        let mut unchecked = Vec::new();
+        for (position, outcome) in outcomes.outcomes.iter().enumerate() {
+            if let Outcome::Proved(proof) = outcome
+                && self.is_wanted[position]
+                && self.certificates[position].is_none()
+            {
+                unchecked.push((position, proof));
+            }
+        }
+
+        if !unchecked.is_empty() {
+            self.certify(&outcomes.theory, &unchecked, budget)?;
+        }
+        Ok(Searched { outcomes, certificates: self.certificates.clone() })
+    }
+
+    /// Writes and checks the certificates for the claims at some positions.
+    fn certify(&mut self, theory: &Theory, proofs: &[(usize, &Proof)], budget: &Budget) -> Result<(), Bug> {
+        // The proofs of a search that has reached a limit still get a short time for their check.
+        let budget = match budget.check() {
+            Ok(()) | Err(Stop::Work) => budget.with_work(u64::MAX),
+            Err(_) => budget.for_evidence(),
+        };
+        budget.progress.enter(Phase::Certifying);
+
+        // The certificates share all clauses, so that these are checked once.
+        let union = Proof {
+            clauses: proofs.iter().flat_map(|(_, proof)| &proof.clauses).unique().cloned().collect(),
+            starts: proofs.iter().flat_map(|(_, proof)| &proof.starts).unique().cloned().collect(),
+            splits: proofs.iter().flat_map(|(_, proof)| &proof.splits).cloned().collect(),
+            induction: None,
+        };
+        let shared = write(theory, &union, &self.starts.borrow().certificates);
+        let invariant = Invariant::check(&self.translation.theory, &shared, &budget);
+
+        // Each certificate adds the argument that its error is excluded.
+        for &(position, proof) in proofs {
+            let Claim { property, name } = &self.claims[position];
+            let certificate = ClauseCertificate {
+                error: (*name).to_owned(),
+                splits: proof.splits.iter().map(|split| write_split(theory, split)).collect(),
+                induction: induction::write(theory, proof, &union.clauses),
+                ..shared.clone()
+            };
+            let checked = match &invariant {
+                Ok(invariant) => invariant.excludes(name, &property.goal, &certificate, &budget),
+                Err(rejection) => Err(rejection.clone()),
+            };
+            self.certificates[position] = Some(accepted(name, checked)?.map(|()| certificate));
+        }
+        Ok(())
+    }
+}
+
+/// Gives a new [`ClauseProver`] one turn of limited length. The certificates share all clauses.
 ///
 /// # Errors
 /// A certificate is rejected.
@@ -91,59 +231,9 @@ pub fn search(
     budget: &Budget,
 ) -> Result<Searched, Bug> {
     let skeleton = Skeleton::new(&translation.theory);
-    let certificates = FxHashMap::default();
-    let mut starts = Starts {
-        skeleton: &skeleton,
-        decider: Decider::new(&skeleton.system),
-        budget,
-        certificates,
-        bug: None,
-    };
-    let properties = claims.iter().map(|claim| claim.property.clone()).collect_vec();
-    let outcomes = paramcheck_rewriting_clauses::prove(translation, &properties, &mut starts, depth, budget);
-    starts.bug.map_or(Ok(()), Err)?;
-    let proofs = claims.iter().zip(&outcomes.outcomes).map(|(claim, outcome)| match outcome {
-        Outcome::Proved(proof) if claim.property.is_wanted => Some((claim, proof)),
-        _ => None,
-    });
-    let all = |part: fn(&Proof) -> &Vec<Cube>| {
-        proofs.clone().flatten().flat_map(|(_, proof)| part(proof)).unique().cloned().collect()
-    };
-    let splits = proofs.clone().flatten().flat_map(|(_, proof)| proof.splits.clone()).collect();
-    let union = Proof {
-        clauses: all(|proof| &proof.clauses),
-        starts: all(|proof| &proof.starts),
-        splits,
-        induction: None,
-    };
-    let shared = write(&outcomes.theory, &union, &starts.certificates);
-    // The proofs of a search that has reached a limit still get a short time for their check.
-    let budget = match budget.check() {
-        Ok(()) | Err(Stop::Work) => budget.with_work(u64::MAX),
-        Err(_) => budget.for_evidence(),
-    };
-    budget.progress.enter(Phase::Certifying);
-    let invariant =
-        proofs.clone().flatten().next().map(|_| Invariant::check(&translation.theory, &shared, &budget));
-    let certify =
-        |((Claim { property, name }, proof), invariant): ((&Claim<'_>, &Proof), &Result<Invariant, _>)| {
-            let splits = proof.splits.iter().map(|split| write_split(&outcomes.theory, split)).collect();
-            let certificate = ClauseCertificate {
-                error: (*name).to_owned(),
-                splits,
-                induction: induction::write(&outcomes.theory, proof, &union.clauses),
-                ..shared.clone()
-            };
-            let checked = invariant
-                .as_ref()
-                .map_err(Clone::clone)
-                .and_then(|it| it.excludes(name, &property.goal, &certificate, &budget));
-            Ok(accepted(name, checked)?.map(|()| certificate))
-        };
-    let certificates = proofs
-        .map(|proof| proof.zip(invariant.as_ref()).map(certify).transpose())
-        .collect::<Result<_, Bug>>()?;
-    Ok(Searched { outcomes, certificates })
+    let mut prover =
+        ClauseProver::new(translation, &skeleton, claims, Options { depth, ..Options::default() });
+    budget.bounded(SEARCH_WORK, |budget| prover.advance(budget))
 }
 
 /// The model's own invariants that a proof uses.
@@ -155,7 +245,11 @@ pub struct StatedLemmas {
     pub are_inductive: bool,
 }
 
-pub fn stated_lemmas(printer: Printer<'_>, proof: &Proof, claims: &[Claim<'_>]) -> Option<StatedLemmas> {
+pub(crate) fn stated_lemmas(
+    printer: Printer<'_>,
+    proof: &Proof,
+    claims: &[Claim<'_>],
+) -> Option<StatedLemmas> {
     let names = proof.lemmas().iter().filter_map(|lemma| match lemma.provenance {
         Provenance::Property(position) => Some(claims[position].name.to_owned()),
         Provenance::Clause(_) => None,

@@ -103,7 +103,7 @@ impl Search<'_> {
             known[sort].extend(values);
         }
         let mut steps = Vec::new();
-        interpreter.add_steps_of(wanted.origin.action()?, state, &known, &mut steps).ok()?;
+        interpreter.add_steps_of(wanted.origin.action()?, state, &known, None, &mut steps).ok()?;
         let agrees = |own: &State| self.exact_slots().all(|slot| own[slot] == target[slot]);
         let processes = wanted.components(interpreter.instance);
         steps.retain(|step| {

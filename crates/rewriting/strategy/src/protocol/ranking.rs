@@ -11,10 +11,10 @@ use paramcheck_rewriting_clauses::{Depth, Outcome, Property};
 use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_protocol::goal::Goal;
-use paramcheck_rewriting_protocol::model::build::all;
-use paramcheck_rewriting_protocol::model::{Expr, ExprKind};
+use paramcheck_rewriting_protocol::model::build::{all, any, exists, not};
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
 use paramcheck_rewriting_ranking::{Gap, Hints, Samples, conjecture};
-use paramcheck_rewriting_translation::monitor::Monitor;
+use paramcheck_rewriting_translation::monitor::{Condition, Monitor};
 use paramcheck_rewriting_translation::theory::NoTheory;
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -41,7 +41,7 @@ impl From<Stop> for NoRanking {
     }
 }
 
-/// The search for the proof of one monitor. What it learns carries over to other fairness assumptions.
+/// The search for the proof of one monitor. What it learns carries over to later calls, under any fairness.
 pub struct RankingProver<'a> {
     monitor: &'a Monitor,
     samples: Samples<'a>,
@@ -50,52 +50,85 @@ pub struct RankingProver<'a> {
     failed: Vec<(Argument, Gap)>,
     /// The number of those whose helpful actions were not proved to be enabled.
     blocked: usize,
-    /// The effort for the obligations of one argument.
-    depth: Depth,
-    budget: &'a Budget,
+    /// The progress under the fairness of the last call.
+    level: Option<Level>,
+}
+
+/// The progress under one fairness assumption.
+struct Level {
+    granted: Fairness,
+    /// The number of arguments that have failed.
+    tried: usize,
+    /// The argument whose proof a limit has interrupted.
+    pending: Option<Argument>,
 }
 
 impl<'a> RankingProver<'a> {
-    /// Samples small instances.
-    ///
-    /// # Errors
-    /// The budget is exhausted.
-    pub fn new(monitor: &'a Monitor, depth: Depth, budget: &'a Budget) -> Result<Self, Stop> {
-        let samples = Samples::new(monitor, budget)?;
-        Ok(RankingProver {
+    /// Creates a prover. It does no work yet.
+    pub fn new(monitor: &'a Monitor) -> Self {
+        let samples = Samples::new(monitor);
+        RankingProver {
             monitor,
             samples,
             hints: Hints::default(),
             failed: Vec::new(),
             blocked: 0,
-            depth,
-            budget,
-        })
+            level: None,
+        }
     }
 
-    /// Searches for a proof under the `granted` fairness.
+    /// Searches for a proof under the `granted` fairness. `depth` is the effort for the obligations of one argument.
     ///
     /// # Errors
-    /// None was found.
-    pub fn prove(&mut self, granted: &Fairness) -> Result<Ranking, NoRanking> {
-        for _ in 0..MAX_ARGUMENTS {
-            let argument = match conjecture(&self.samples, granted, &self.hints, self.budget) {
+    /// None was found. After [`Gap::Stopped`], another call repeats only the conjecture or the proof that was
+    /// interrupted, so it should have more work.
+    pub fn prove(&mut self, granted: &Fairness, depth: Depth, budget: &Budget) -> Result<Ranking, NoRanking> {
+        self.samples.complete(budget)?;
+        let last = self.level.take().filter(|level| level.granted == *granted);
+        let mut level = last.unwrap_or_else(|| Level { granted: granted.clone(), tried: 0, pending: None });
+        let result = self.try_arguments(&mut level, depth, budget);
+        self.level = Some(level);
+        result
+    }
+
+    fn try_arguments(
+        &mut self,
+        level: &mut Level,
+        depth: Depth,
+        budget: &Budget,
+    ) -> Result<Ranking, NoRanking> {
+        while level.tried < MAX_ARGUMENTS && self.blocked < MAX_BLOCKED {
+            let next = level
+                .pending
+                .take()
+                .map_or_else(|| conjecture(&self.samples, &level.granted, &self.hints, budget), Ok);
+            let argument = match next {
+                Ok(argument) if self.failed.iter().any(|(known, _)| *known == argument) => {
+                    // The new samples have not helped.
+                    if std::mem::replace(&mut self.hints.needs_all_actions, true) {
+                        break;
+                    }
+                    continue;
+                }
                 Ok(argument) => argument,
+                Err(Gap::Stopped(stop)) => return Err(stop.into()),
                 // The argument that has failed came closer to a proof.
-                Err(Gap::Stopped(_)) if !self.failed.is_empty() => break,
                 Err(_) if !self.hints.unproved.is_empty() => break,
                 Err(gap) => return Err(NoRanking::Gap(gap)),
             };
-            if self.blocked == MAX_BLOCKED || self.failed.iter().any(|(known, _)| *known == argument) {
-                break;
-            }
-            match self.discharge(&argument, granted) {
+
+            match self.discharge(&argument, &level.granted, depth, budget) {
                 Err(NoRanking::Gap(gap @ (Gap::Lemma(_) | Gap::Enabledness(_)))) => {
                     self.failed.push((argument, gap))
                 }
-                other => return other,
+                other => {
+                    level.pending = Some(argument);
+                    return other;
+                }
             }
+            level.tried += 1;
         }
+
         // If only the last obligation of some argument is open, that says the most.
         let closest =
             self.failed.iter().rev().map(|(_, gap)| gap).min_by_key(|gap| matches!(gap, Gap::Lemma(_)));
@@ -106,8 +139,13 @@ impl<'a> RankingProver<'a> {
     ///
     /// # Errors
     /// The argument is malformed, or an obligation was not proved.
-    pub fn discharge(&mut self, argument: &Argument, granted: &Fairness) -> Result<Ranking, NoRanking> {
-        let budget = self.budget;
+    pub fn discharge(
+        &mut self,
+        argument: &Argument,
+        granted: &Fairness,
+        depth: Depth,
+        budget: &Budget,
+    ) -> Result<Ranking, NoRanking> {
         let obligations =
             Obligations::new(self.monitor, granted, argument, budget).map_err(
                 |rejection| match rejection {
@@ -115,7 +153,8 @@ impl<'a> RankingProver<'a> {
                     other => NoRanking::Gap(Gap::Unsupported(other.to_string())),
                 },
             )?;
-        let Searched { outcomes, certificates, .. } = self.search(&obligations)?;
+        let Searched { outcomes, certificates, .. } = self.search(&obligations, depth, budget)?;
+
         let mut proofs = Vec::new();
         let mut open = Vec::new();
         for (obligation, certificate) in obligations.all.iter().zip(certificates) {
@@ -132,17 +171,29 @@ impl<'a> RankingProver<'a> {
             }
             return Ok(Ranking { argument: argument.clone(), proofs });
         };
-        if !self.sample_counterexamples(&outcomes.outcomes[..obligations.all.len()])? {
-            self.blocked += usize::from(open.contains(&None));
-            self.hints.needs_all_actions = self.blocked > 0;
+
+        // An obligation that has lacked work has not failed.
+        budget.check()?;
+        let is_refuted = self.sample_counterexamples(&outcomes.outcomes[..obligations.all.len()], budget)?;
+
+        // New samples get one chance to suggest the helpful action that is missing.
+        let may_block = open.contains(&None);
+        self.hints.needs_all_actions |= may_block && !(is_refuted && self.failed.is_empty());
+        if !is_refuted {
+            self.blocked += usize::from(may_block);
             self.hints.unproved.extend(open.into_iter().flatten());
         }
         Err(NoRanking::Gap(first.map_or_else(|| Gap::Enabledness(argument.clone()), Gap::Lemma)))
     }
 
     /// Runs the clause engine. The model's own invariants serve as lemmas.
-    fn search(&self, obligations: &Obligations) -> Result<Searched, NoRanking> {
-        let (mut translation, goals) = obligations.translate(self.budget).map_err(|reason| match reason {
+    fn search(
+        &self,
+        obligations: &Obligations,
+        depth: Depth,
+        budget: &Budget,
+    ) -> Result<Searched, NoRanking> {
+        let (mut translation, goals) = obligations.translate(budget).map_err(|reason| match reason {
             NoTheory::Stopped(stop) => stop.into(),
             other => NoRanking::Gap(Gap::Unsupported(other.to_string())),
         })?;
@@ -159,25 +210,60 @@ impl<'a> RankingProver<'a> {
                 }
             })
             .collect_vec();
+        let mut generated = Vec::from_iter(self.without_premise());
+        if self.hints.needs_all_actions {
+            generated.extend(self.blocked_wait(obligations, translation.protocol));
+        }
+
         let mut claims = Vec::new();
         for ((obligation, source), goal) in obligations.all.iter().zip(&sources).zip(goals) {
             let property =
                 Property { source: Goal::Condition(source), goal, is_wanted: true, is_obligation: true };
             claims.push(Claim { property, name: &obligation.name });
         }
-        for invariant in &self.monitor.protocol.properties {
-            let source = Goal::Condition(&invariant.error);
+
+        let declared = self
+            .monitor
+            .protocol
+            .properties
+            .iter()
+            .map(|invariant| (invariant.name.as_str(), &invariant.error));
+        for (name, error) in declared.chain(generated.iter().map(|error| ("a lemma about waits", error))) {
+            let source = Goal::Condition(error);
             if let Some(goal) = translation.goal(source).ok().filter(|goal| !goal.is_deadlock) {
                 let property = Property { source, goal, is_wanted: false, is_obligation: false };
-                claims.push(Claim { property, name: &invariant.name });
+                claims.push(Claim { property, name });
             }
         }
-        search(&translation, &claims, self.depth, self.budget).map_err(NoRanking::Bug)
+        search(&translation, &claims, depth, budget).map_err(NoRanking::Bug)
+    }
+
+    /// Returns the condition that a wait has begun, although a part of its premise that no step changes is false.
+    fn without_premise(&self) -> Option<Expr> {
+        let Monitor { has_begun, history, steps, .. } = self.monitor;
+        let (ExprKind::Or(cases), Some(_)) = (&has_begun.body.kind, history) else { return None };
+        let (has_waited, begins) = cases.split_last()?;
+
+        let begins = any(begins.iter().cloned());
+        let mut rigid = if let ExprKind::And(parts) = begins.kind { parts } else { vec![begins] };
+        rigid.retain(|part| {
+            let condition = Condition { names: has_begun.names.clone(), body: part.clone() };
+            part.mentions(|_| true) && steps.iter().all(|step| !step.affects(&condition))
+        });
+        (!rigid.is_empty()).then(|| exists(&has_begun.names, all([has_waited.clone(), not(all(rigid))])))
+    }
+
+    /// Returns the condition that no helpful action is enabled during a wait, with the guards of the probes written out.
+    /// Unlike the obligation, its negation can be a part of an inductive invariant.
+    fn blocked_wait(&self, obligations: &Obligations, probed: &Protocol) -> Option<Expr> {
+        let waits = obligations.all.iter().find(|obligation| obligation.lemma.is_none())?;
+        let probes = probed.actions.iter().skip(self.monitor.protocol.actions.len());
+        let disabled = probes.map(|probe| not(exists(&probe.parameters, probe.body.guard.clone())));
+        Some(all([waits.error.clone()].into_iter().chain(disabled)))
     }
 
     /// Adds the last state of each counterexample to the samples. Returns whether there was one.
-    fn sample_counterexamples(&mut self, outcomes: &[Outcome]) -> Result<bool, Stop> {
-        let budget = self.budget;
+    fn sample_counterexamples(&mut self, outcomes: &[Outcome], budget: &Budget) -> Result<bool, Stop> {
         let mut is_refuted = false;
         for outcome in outcomes {
             let Outcome::Violated { tree, run } = outcome else { continue };

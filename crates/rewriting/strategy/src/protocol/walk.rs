@@ -1,12 +1,13 @@
 //! Turns a random walk that violates a property into a counterexample: shortens it, and replays it.
 
-use std::ops::ControlFlow;
+use std::ops::{ControlFlow, Range};
 
 use itertools::Itertools;
 use paramcheck_explicit::result::Run;
 use paramcheck_explicit::system::{Action, Packed};
 use paramcheck_interface::Bug;
-use paramcheck_rewriting_engine::system::{ProtocolSystem, Scratch};
+use paramcheck_rewriting_engine::system::ProtocolSystem;
+use paramcheck_rewriting_protocol::instance::State;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_temporal::system::End;
 use paramcheck_text::limits::Stop;
@@ -16,26 +17,56 @@ use super::{Counterexample, Violation, recheck, violates};
 /// The maximum number of steps that are cut out at once.
 const MAX_CUT: usize = 16;
 
+/// The number of targets of one command at which they are no longer listed.
+const MAX_TARGETS: usize = 64;
+
 /// The states of a run, each but the first with the command that leads to it.
 pub type Walk = Vec<(Option<Action>, Packed)>;
 
 /// Returns `walk` without the steps in `cut`. A later step is left out too if it is disabled. Of several targets, it
 /// takes the one that is most like its old target.
-fn without(system: &ProtocolSystem, walk: &Walk, cut: std::ops::Range<usize>) -> Walk {
+fn without(
+    interpreter: &Interpreter<'_>,
+    system: &ProtocolSystem,
+    walk: &Walk,
+    cut: Range<usize>,
+) -> Result<Walk, Stop> {
     let mut shorter = walk[..cut.start].to_vec();
-    let mut scratch = Scratch::default();
     for (command, old) in &walk[cut.end..] {
-        let mut targets = Vec::new();
-        system.expand(&shorter[shorter.len() - 1].1, &mut scratch, &mut |action, target| {
-            targets.extend(target.filter(|_| Some(action) == *command));
-            ControlFlow::Continue(())
-        });
-        let distance = |target: &Packed| {
-            system.unpack(target).iter().zip(&system.unpack(old)).filter(|(new, old)| new != old).count()
-        };
-        shorter.extend(targets.into_iter().min_by_key(distance).map(|target| (*command, target)));
+        let Some(command) = *command else { unreachable!("only the initial state has no command") };
+        let old = system.unpack(old);
+        let targets = targets(interpreter, system, &shorter[shorter.len() - 1].1, command, &old)?;
+        let distance =
+            |target: &Packed| system.unpack(target).iter().zip(&old).filter(|(new, old)| new != old).count();
+        shorter.extend(targets.into_iter().min_by_key(distance).map(|target| (Some(command), target)));
     }
-    shorter
+    Ok(shorter)
+}
+
+/// Returns the targets of a command. If they are many, it returns only those that are most like `guide`.
+fn targets(
+    interpreter: &Interpreter<'_>,
+    system: &ProtocolSystem,
+    from: &Packed,
+    command: Action,
+    guide: &State,
+) -> Result<Vec<Packed>, Stop> {
+    let mut targets = Vec::new();
+    system.force(from, command, |_| false, &mut |target| {
+        targets.push(target);
+        if targets.len() < MAX_TARGETS { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+    });
+    if targets.len() < MAX_TARGETS {
+        return Ok(targets);
+    }
+
+    let command = &system.commands[command as usize];
+    let state = system.unpack(from);
+    let mut steps = interpreter.steps_toward(&state, &interpreter.known(&state), guide)?;
+    steps.retain(|step| {
+        Some(step.origin) == command.origin && step.components(interpreter.instance) == command.arguments
+    });
+    Ok(steps.into_iter().filter_map(|step| system.pack(&interpreter.canonical(&step.target.ok()?))).collect())
 }
 
 /// Cuts steps out of `walk` while it still ends in a violation, and follows the rest on the reference semantics.
@@ -52,11 +83,11 @@ pub fn counterexample(
     while length > 0 {
         let before = walk.len();
         for start in (1..walk.len()).rev() {
-            let shorter =
-                (start + length <= walk.len()).then(|| without(system, &walk, start..start + length));
-            if let Some(shorter) = shorter
-                && violates(interpreter, violation, &system.unpack(&shorter[shorter.len() - 1].1))?
-            {
+            if start + length > walk.len() {
+                continue;
+            }
+            let shorter = without(interpreter, system, &walk, start..start + length)?;
+            if violates(interpreter, violation, &system.unpack(&shorter[shorter.len() - 1].1))? {
                 walk = shorter;
             }
         }

@@ -6,7 +6,7 @@
 
 use itertools::Itertools;
 use paramcheck_rewriting_model::component::{StateId, TypeId};
-use paramcheck_rewriting_model::rule::{Atom, InstanceAtom, RuleId};
+use paramcheck_rewriting_model::rule::{Atom, InstanceAtom, PredicateId, RuleId};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 
@@ -56,17 +56,30 @@ fn escapes(system: &System, (rule, _, atom): &Occurrence<'_>) -> bool {
         || rule.predicate_atoms().any(|call| call.arguments.contains(&atom.variable))
 }
 
+/// Whether a predicate is the root, or is called only once by the root's only rule, as in a product. No rule may call
+/// the root. Every rewriting tree then has one node of the predicate.
+fn occurs_once(system: &System, predicate: PredicateId) -> bool {
+    let callers = |callee: PredicateId| {
+        let calls = system
+            .rules
+            .enumerate()
+            .flat_map(|(id, rule)| rule.predicate_atoms().map(move |call| (id, call)));
+        calls.filter(|(_, call)| call.predicate == callee).map(|(id, _)| id).collect_vec()
+    };
+    let at_root = &system.predicates[system.root].rules;
+    let is_wrapped = at_root.len() == 1 && callers(predicate) == *at_root;
+    callers(system.root).is_empty() && (predicate == system.root || is_wrapped)
+}
+
 /// Whether every instance has one component of a type, with the same initial states, and no quantifier ranges over it.
 fn is_single(system: &System, ty: TypeId, own: &[Occurrence<'_>]) -> bool {
     let quantified = system.rules.iter().flat_map(|rule| &rule.interactions).flat_map(|it| &it.quantified);
     let mut ports = quantified.map(|term| Some(term.port)).unique();
-    own.iter().map(|(rule, ..)| rule).eq(&system.predicates[system.root].rules)
+    let Some((first, ..)) = own.first() else { return false };
+    let creator = system.rules[*first].head;
+    own.iter().map(|(rule, ..)| rule).eq(&system.predicates[creator].rules)
         && own.iter().map(|(.., atom)| &atom.initial).all_equal()
-        && system
-            .rules
-            .iter()
-            .flat_map(|rule| rule.predicate_atoms())
-            .all(|call| call.predicate != system.root)
+        && occurs_once(system, creator)
         && !ports.any(|port| system.types[ty].transitions.iter().any(|own| own.port == port))
 }
 

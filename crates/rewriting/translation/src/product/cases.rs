@@ -74,6 +74,13 @@ pub(super) struct Case {
     pub(super) premises: Premises,
 }
 
+impl Case {
+    /// Whether no component changes its state.
+    pub(super) fn is_stuttering(&self) -> bool {
+        self.named.iter().chain(&self.rest).flat_map(|party| &party.moves).all(|(from, to)| from == to)
+    }
+}
+
 /// The cases of one step or condition.
 #[derive(Default)]
 pub(super) struct Cases {
@@ -175,8 +182,9 @@ impl<'a> Splitter<'a> {
         &self.states[ty][state.index()]
     }
 
-    /// Returns the cases of all steps, once they lead to no new local state.
-    pub(super) fn behavior(&mut self) -> Result<Behavior, NoProduct> {
+    /// Returns the cases of all steps, once they lead to no new local state. Unless the caller `needs_certainty`, they
+    /// do not record whether they are certain.
+    pub(super) fn behavior(&mut self, needs_certainty: bool) -> Result<Behavior, NoProduct> {
         let shared = self.layout.shared;
         let protocol = self.layout.protocol;
         let mut initial = self.states(shared).collect_vec();
@@ -218,7 +226,7 @@ impl<'a> Splitter<'a> {
             let ports = ports.map(|(ty, port)| self.port_parts(ty, port)).flatten_ok().try_collect()?;
             if total(self) > before {
                 continue;
-            } else if self.tests_certainty || !self.layout.is_projection() {
+            } else if self.tests_certainty || !needs_certainty || !self.layout.is_projection() {
                 return Ok(Behavior { initial, start, actions, ports });
             }
             self.tests_certainty = true;

@@ -10,17 +10,19 @@ use indexmap::IndexMap;
 use itertools::Itertools;
 use paramcheck_rewriting_model::component::{PortId, StateId, TypeId};
 use paramcheck_rewriting_model::error::structure::{
-    Atom, Order, Set, StructuralFormula, Subformula, SubformulaId,
+    Atom, Order, Relation, Set, StructuralFormula, Subformula, SubformulaId,
 };
 use paramcheck_rewriting_model::error::{Comparison, Count, ErrorFormula};
 use paramcheck_rewriting_model::live::Places;
+use paramcheck_rewriting_model::live::violation::places;
 use paramcheck_rewriting_model::rule::{Pattern, RuleId, VariableId};
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind};
 use paramcheck_text::index::IndexVec;
-use rustc_hash::FxBuildHasher;
+use rustc_hash::{FxBuildHasher, FxHashMap};
 
-use super::cases::{Behavior, Case, Moves};
+use super::cases::{Behavior, Case, Moves, PortMoves};
 use super::evaluate::{Purpose, SHARED};
-use super::rules::Builder;
+use super::rules::{Builder, hidden, shifted};
 use super::{Goal, NoProduct};
 
 /// The conditions of a local pattern, with its rule.
@@ -117,41 +119,130 @@ impl Builder<'_> {
 
     /// Returns the error condition for `goal`.
     pub(super) fn error(&mut self, goal: Goal<'_>, behavior: &Behavior) -> Result<ErrorFormula, NoProduct> {
-        let cases = match goal {
-            Goal::Condition(condition) => {
-                let cases = self
-                    .splitter
-                    .cases(Purpose::Error, "the property", |run| run.satisfy(condition, true))?;
-                [cases.regular, cases.faulty].concat()
+        let error = match goal {
+            Goal::Condition(condition) => self.condition(condition, true, behavior)?,
+            Goal::Fault => {
+                let faults = self.faults(behavior)?;
+                self.finish(faults)
             }
-            Goal::Fault => Vec::new(),
         };
-        let mut formulas = cases.iter().flat_map(|case| &case.premises.formulas);
-        let mut faults = Union::default();
-        if matches!(goal, Goal::Fault) || formulas.any(|(formula, _)| *formula == ErrorFormula::Deadlock) {
-            for case in behavior.actions.iter().flat_map(|cases| &cases.faulty) {
-                self.add_condition(case, Vec::new(), &mut faults)?;
+        Ok(all([error, self.started(behavior)]))
+    }
+
+    /// Returns a formula that holds if `condition` has the value `truth`, or a fault.
+    fn condition(
+        &mut self,
+        condition: &Expr,
+        truth: bool,
+        behavior: &Behavior,
+    ) -> Result<ErrorFormula, NoProduct> {
+        // A condition on the states alone keeps its Boolean structure, which cases would multiply out.
+        let protocol = self.splitter.layout.protocol;
+        if !condition.contains(&|part| part.kind.variable().is_some() || protocol.has_own_fault(part)) {
+            if let ExprKind::Not(inner) = &condition.kind {
+                return self.condition(inner, !truth, behavior);
+            } else if let ExprKind::And(operands) | ExprKind::Or(operands) = &condition.kind {
+                let parts: Vec<_> =
+                    operands.iter().map(|it| self.condition(it, truth, behavior)).try_collect()?;
+                return Ok(junction(matches!(condition.kind, ExprKind::And(_)) == truth, parts));
             }
-            self.add_port_faults(behavior, &mut faults);
         }
-        let is_exact = !faults.is_weakened;
-        let fault = self.finish(faults);
-        // A step with a fault does not fire in the product, but it prevents a deadlock.
-        let deadlock = |truth| match truth {
-            true => all([ErrorFormula::Deadlock].into_iter().chain(is_exact.then(|| not(fault.clone())))),
-            false => any([not(ErrorFormula::Deadlock), fault.clone()]),
-        };
+
+        let cases =
+            self.splitter.cases(Purpose::Error, "the property", |run| run.satisfy(condition, truth))?;
+        let cases = [cases.regular, cases.faulty].concat();
+        let mut images = FxHashMap::default();
+        for literal @ (formula, truth) in cases.iter().flat_map(|case| &case.premises.formulas).unique() {
+            let image = match formula {
+                ErrorFormula::Deadlock => self.deadlock(*truth, behavior)?,
+                _ if *truth => self.translate(formula)?,
+                _ => not(self.translate(formula)?),
+            };
+            images.insert(literal, image);
+        }
+
         let mut union = Union::default();
         for case in &cases {
-            let formulas = case.premises.formulas.iter().map(|(formula, truth)| match formula {
-                ErrorFormula::Deadlock => Ok(deadlock(*truth)),
-                _ => self.translate(formula).map(|formula| if *truth { formula } else { not(formula) }),
-            });
-            let formulas = formulas.try_collect()?;
-            self.add_condition(case, formulas, &mut union)?;
+            let formulas = case.premises.formulas.iter().map(|literal| images[literal].clone());
+            self.add_condition(case, formulas.collect(), &mut union)?;
         }
-        let error = if matches!(goal, Goal::Fault) { fault } else { self.finish(union) };
-        Ok(all([error, self.started(behavior)]))
+        Ok(self.finish(union))
+    }
+
+    /// Returns the conditions under which some step has a fault. The product must not omit a variable that steps read.
+    fn faults(&mut self, behavior: &Behavior) -> Result<Union, NoProduct> {
+        assert!(!self.splitter.layout.is_projection(), "an unknown value hides faults");
+        let mut faults = Union::default();
+        for case in behavior.actions.iter().flat_map(|cases| &cases.faulty) {
+            self.add_condition(case, Vec::new(), &mut faults)?;
+        }
+        self.add_port_faults(behavior, &mut faults);
+        Ok(faults)
+    }
+
+    /// Returns a formula that holds if `deadlock` has the value `truth` in the protocol.
+    fn deadlock(&mut self, truth: bool, behavior: &Behavior) -> Result<ErrorFormula, NoProduct> {
+        if self.splitter.layout.is_projection() {
+            // Any state may have a hidden fault, which prevents a deadlock.
+            return if truth { self.possible_deadlock(behavior) } else { Ok(constant(true)) };
+        }
+
+        // A step with a fault does not fire in the product, but it prevents a deadlock.
+        let faults = self.faults(behavior)?;
+        let is_exact = !faults.is_weakened;
+        let fault = self.finish(faults);
+        Ok(match truth {
+            true if is_exact => all([ErrorFormula::Deadlock, not(fault)]),
+            true => ErrorFormula::Deadlock,
+            false => any([not(ErrorFormula::Deadlock), fault]),
+        })
+    }
+
+    /// Returns a formula that holds if some valuation of the omitted variables gives a deadlock: no certain step is enabled.
+    fn possible_deadlock(&mut self, behavior: &Behavior) -> Result<ErrorFormula, NoProduct> {
+        assert!(self.splitter.tests_certainty, "the cases record whether they are certain");
+        let cases = behavior.actions.iter().flat_map(|cases| &cases.regular);
+        let is_ready = |own: &PortMoves| own.moves.iter().all(|(from, _)| own.ready.contains(from));
+        if behavior.ports.iter().all(is_ready) && cases.clone().all(|case| !case.premises.is_uncertain) {
+            return Ok(ErrorFormula::Deadlock);
+        }
+
+        // Leaving out a step only weakens the result, so those without an exact condition are skipped.
+        let mut enabled = Union::default();
+        for case in cases.filter(|case| !case.premises.is_uncertain && case.premises.anchor.is_none()) {
+            let mut alone = Union::default();
+            self.add_condition(case, Vec::new(), &mut alone)?;
+            if !alone.is_weakened {
+                self.add_condition(case, Vec::new(), &mut enabled)?;
+            }
+        }
+        enabled.patterns.entry(constant(true)).or_default().extend(self.certain_interactions(behavior));
+
+        let enabled = self.finish(enabled);
+        let pending =
+            places(&self.system).filter(|&(ty, state)| !self.system.types[ty].states[state].is_final);
+        Ok(all([not(enabled), count(pending, Comparison::AtLeast, 1)]))
+    }
+
+    /// Returns, for each written interaction without `all` and `some`, the pattern in which all participants are ready.
+    fn certain_interactions(&self, behavior: &Behavior) -> Vec<Placed> {
+        let mut patterns = Vec::new();
+        for (id, rule) in self.splitter.layout.protocol.architecture.rules.enumerate() {
+            for interaction in rule.interactions.iter().filter(|interaction| !interaction.is_quantified()) {
+                let mut conditions = Vec::new();
+                for &(port, variable) in &interaction.participants {
+                    let types = &rule.variables[variable].types;
+                    let ports =
+                        behavior.ports.iter().filter(|own| own.port == port && types.contains(&own.ty));
+                    let ready = ports.flat_map(|own| own.ready.iter().map(|state| (own.ty, *state)));
+                    conditions.push((shifted(variable), ready.sorted().collect_vec()));
+                }
+                if conditions.iter().all(|(_, ready)| !ready.is_empty()) {
+                    patterns.push((id, conditions));
+                }
+            }
+        }
+        patterns
     }
 
     /// Translates a formula about the states of the architecture.
@@ -176,21 +267,42 @@ impl Builder<'_> {
         })
     }
 
+    /// Whether a relation holds for the same components of the protocol in the product.
+    fn preserves(&self, relation: Relation) -> bool {
+        match relation {
+            // The new root only adds a node above all others.
+            Relation::Left | Relation::Above | Relation::Within(_) => true,
+            // The interactions for actions have new ports, and name two components only along a link.
+            Relation::Meets(Some(_), _) | Relation::Meets(_, Some(_)) => true,
+            Relation::Meets(None, None) => {
+                let written = &self.splitter.layout.protocol.architecture.ports;
+                let is_added = |(port, variable): &&(PortId, VariableId)| {
+                    written.get(*port).is_none() && *variable != hidden()
+                };
+                let mut interactions = self.system.rules.iter().flat_map(|rule| &rule.interactions);
+                interactions.all(|own| own.participants.iter().filter(is_added).count() < 2)
+            }
+            Relation::Link(_) => false,
+        }
+    }
+
     /// Translates a `wsks` formula exactly: each state is replaced by its copies, and each quantifier is restricted
     /// so that it ignores the hidden component. The text remains that of the original formula.
     ///
     /// # Errors
-    /// The formula has a relation or a predicate, whose meaning the rules of the product may not preserve.
+    /// The formula has a relation that the rules of the product do not preserve.
     fn relativize(&self, formula: &StructuralFormula) -> Result<StructuralFormula, NoProduct> {
-        let unsupported = || {
-            NoProduct::Unsupported("the property has a formula about the positions of components".to_owned())
-        };
+        if !formula.relations().into_iter().all(|relation| self.preserves(relation)) {
+            return Err(NoProduct::Unsupported(
+                "the property has a `wsks` formula that depends on links".to_owned(),
+            ));
+        }
+
         let translate_set = |set: &Set| match set {
-            Set::Variable(_) => Ok(set.clone()),
+            Set::Variable(_) | Set::CreatedBy(_) => set.clone(),
             Set::States(places) => {
-                Ok(Set::States(places.iter().flat_map(|place| self.copies(*place)).sorted().collect()))
+                Set::States(places.iter().flat_map(|place| self.copies(*place)).sorted().collect())
             }
-            Set::CreatedBy(_) => Err(unsupported()),
         };
         let types = self.splitter.layout.protocol.architecture.types.indices();
         let visible = Set::States(
@@ -203,17 +315,17 @@ impl Builder<'_> {
             let image = match subformula {
                 Subformula::Literal(atom, truth) => {
                     let atom = match atom {
-                        Atom::In(x, set) => Atom::In(*x, translate_set(set)?),
-                        Atom::Subset(left, right) => {
-                            Atom::Subset(translate_set(left)?, translate_set(right)?)
-                        }
-                        Atom::Same(..) => atom.clone(),
-                        Atom::Related(..) => return Err(unsupported()),
+                        Atom::In(x, set) => Atom::In(*x, translate_set(set)),
+                        Atom::Subset(left, right) => Atom::Subset(translate_set(left), translate_set(right)),
+                        Atom::Same(..) | Atom::Related(..) => atom.clone(),
                     };
                     Subformula::Literal(atom, *truth)
                 }
                 Subformula::And(parts) => Subformula::And(parts.iter().map(|part| images[*part]).collect()),
                 Subformula::Or(parts) => Subformula::Or(parts.iter().map(|part| images[*part]).collect()),
+                &Subformula::Quantified(quantifier, variable, body) if !self.needs_hidden() => {
+                    Subformula::Quantified(quantifier, variable, images[body])
+                }
                 &Subformula::Quantified(quantifier, variable, body) => {
                     let guard = match quantifier.order {
                         Order::First => Atom::In(variable, visible.clone()),

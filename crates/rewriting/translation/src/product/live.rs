@@ -112,7 +112,7 @@ impl LiveProduct {
         let layout = Layout::new(&cone, &conditions)?;
         let mut splitter = Splitter::new(&layout, budget)?;
         splitter.keeps_arguments = true;
-        let behavior = splitter.behavior()?;
+        let behavior = splitter.behavior(true)?;
         let mut builder = Builder::new(splitter, &behavior)?;
         let (mut violation, is_partial) = match goal {
             LiveGoal::States(live) => (builder.of_states(live.violation(&protocol.architecture)), false),

@@ -1,4 +1,4 @@
-//! Projection: a product for liveness that omits some variables, because they are too many or not finite.
+//! Projection: a product that omits some variables, because they are too many, not finite or probably irrelevant.
 //!
 //! An omitted variable has an unknown value, so a step exists if it does for *some* valuation. The image of a run of the
 //! protocol is therefore a run of the product. It is also fair there, because a step counts as enabled only if it is

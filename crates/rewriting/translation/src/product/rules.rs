@@ -3,6 +3,9 @@
 //! A new root creates the hidden component, and every other predicate borrows it as its first parameter. A case with a
 //! link becomes an interaction of each rule that applies the link. Any other case belongs to the rules that create
 //! one of its participants. The remaining participants are picked by `some`, and the rest is covered by `all`.
+//!
+//! For safety, a case that involves only one component becomes internal transitions, and a hidden component that nothing
+//! involves is removed again. So the product looks like a model that was written without variables.
 
 use indexmap::IndexMap;
 use itertools::Itertools;
@@ -71,8 +74,38 @@ pub(super) fn hidden() -> VariableId {
 }
 
 /// Returns the product's variable for a variable of the architecture.
-fn shifted(variable: VariableId) -> VariableId {
+pub(super) fn shifted(variable: VariableId) -> VariableId {
     VariableId::new(variable.index() + 1)
+}
+
+/// Returns a rule without the hidden component, which it must only pass on.
+fn without_hidden(rule: &Rule) -> Rule {
+    let mut rule = rule.clone();
+    rule.variables = rule.variables.iter().skip(1).cloned().collect();
+    rule.parameter_count -= 1;
+
+    let mut uses = Vec::new();
+    for atom in &mut rule.atoms {
+        match atom {
+            Atom::Instance(atom) => uses.push(&mut atom.variable),
+            Atom::Predicate(call) => {
+                call.arguments.remove(0);
+                uses.extend(&mut call.arguments);
+            }
+        }
+    }
+    for interaction in rule.interactions.iter_mut() {
+        uses.extend(interaction.participants.iter_mut().map(|(_, variable)| variable));
+    }
+    for pattern in &mut rule.patterns {
+        uses.extend(pattern.conditions.iter_mut().map(|(variable, _)| variable));
+    }
+
+    for variable in uses {
+        assert_ne!(*variable, hidden(), "the hidden component is needed");
+        *variable = VariableId::new(variable.index() - 1);
+    }
+    rule
 }
 
 /// Returns `name`, with primes appended until it differs from all the `taken` names.
@@ -134,6 +167,30 @@ impl<'a> Builder<'a> {
         let unused = builder.system.types.indices().filter(|ty| builder.system.types[*ty].states.is_empty());
         unused.collect_vec().into_iter().for_each(|ty| _ = builder.unreachable_state(ty));
         Ok(builder)
+    }
+
+    /// Whether the hidden component has a transition, or any other state than one that follows the start step. If not, no
+    /// interaction, pattern or count mentions it.
+    pub(super) fn needs_hidden(&self) -> bool {
+        let shared = &self.system.types[self.splitter.layout.shared];
+        !shared.transitions.is_empty() || shared.states.len() != 1 || self.running().is_empty()
+    }
+
+    /// Returns the system, without the hidden component unless that is [needed](Builder::needs_hidden).
+    pub(super) fn into_smallest_system(self) -> System {
+        assert!(!self.splitter.keeps_arguments, "fairness refers to the variables of the rules");
+        if self.needs_hidden() {
+            return self.system;
+        }
+
+        // Its type, and the root that creates it, come last.
+        let written = &self.splitter.layout.protocol.architecture;
+        let mut system = self.system;
+        system.types = system.types.iter().take(written.types.len()).cloned().collect();
+        system.rules = system.rules.iter().take(written.rules.len()).map(without_hidden).collect();
+        system.predicates = written.predicates.clone();
+        system.root = written.root;
+        system
     }
 
     /// Adds all cases, each with its [`Origin`].
@@ -355,13 +412,19 @@ impl<'a> Builder<'a> {
         let shared = &case.named[SHARED];
         let is_idle =
             shared.moves.iter().copied().eq(self.splitter.states(shared.ty).map(|state| (state, state)));
+        let is_local =
+            is_idle && case.rest.is_empty() && case.premises.link.is_none() && case.premises.anchor.is_none();
+        if let ([_, only], true, None) = (&case.named[..], is_local, origin) {
+            return self.add_internal(only);
+        }
+
         for site in self.sites(case)? {
             let mut interaction =
                 Interaction { participants: Vec::new(), quantified: Vec::new(), link: None };
             for &(who, variable) in &site.variables {
                 let Party { ty, is_related: None, moves } = &case.named[who] else { return Err(misplaced()) };
                 // One uncertain participant makes the whole interaction uncertain.
-                let is_uncertain = who == SHARED && case.premises.is_uncertain;
+                let is_uncertain = who == SHARED && case.premises.is_uncertain && origin.is_some();
                 if who != SHARED || !is_idle || case.named.len() == 1 || is_uncertain {
                     interaction.participants.push((self.port(name, *ty, moves, is_uncertain), variable));
                 }
@@ -401,6 +464,18 @@ impl<'a> Builder<'a> {
         Ok(())
     }
 
+    /// Adds the moves of `party` to the internal transitions of its type.
+    fn add_internal(&mut self, party: &Party) -> Result<(), NoProduct> {
+        let transitions = &mut self.system.types[party.ty].transitions;
+        self.splitter.spend(transitions.len())?;
+        let known: Moves =
+            transitions.iter().filter(|own| own.port.is_none()).map(|own| (own.from, own.to)).collect();
+        for &(from, to) in party.moves.difference(&known) {
+            transitions.push(Transition { from, port: None, to });
+        }
+        self.count_transitions(party.moves.len())
+    }
+
     /// Returns the region of `party`, if there is one.
     fn region(&self, case: &Case, site: &Site, party: &Party) -> Option<Region> {
         let Some(is_related) = party.is_related else {
@@ -427,8 +502,17 @@ impl<'a> Builder<'a> {
             .map(|(port, _)| *port)
             .chain(interaction.picked().map(|own| own.port));
         let count = |port| self.system.types.iter().map(|ty| ty.transitions_on(port).count()).sum();
-        self.combinations = self.combinations.saturating_add(ports.map(count).fold(1, usize::saturating_mul));
-        if self.combinations > MAX_COMBINATIONS || interaction.quantified.len() > MAX_QUANTIFIED {
+        let combinations = ports.map(count).fold(1, usize::saturating_mul);
+        self.count_transitions(if interaction.quantified.len() > MAX_QUANTIFIED {
+            usize::MAX
+        } else {
+            combinations
+        })
+    }
+
+    fn count_transitions(&mut self, count: usize) -> Result<(), NoProduct> {
+        self.combinations = self.combinations.saturating_add(count);
+        if self.combinations > MAX_COMBINATIONS {
             return Err(NoProduct::TooLarge("too many transitions".to_owned()));
         }
         Ok(())

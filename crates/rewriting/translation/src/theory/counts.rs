@@ -272,7 +272,7 @@ impl Translation<'_> {
     fn check_threshold(&self, linear: &Linear, arity: usize, scale: i64) -> Translated<()> {
         let conditions = || linear.counts.iter().map(|count| &count.condition);
         if arity > MAX_ARITY {
-            return linear.declined("depends on more than four components or values");
+            return linear.declined("depends on more than eight components or values");
         } else if !linear.counts.iter().map(|count| count.sort).all_equal() {
             return linear.declined("is compared with a count of another type");
         } else if linear.counts.len() > MAX_COUNTS

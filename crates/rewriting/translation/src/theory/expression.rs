@@ -581,6 +581,10 @@ impl Translation<'_> {
     fn literal(&mut self, expression: &Expr) -> Translated<Cases<Formula>> {
         match &expression.kind {
             ExprKind::Compare(comparison, both) => {
+                if let Some(cases) = self.compare_tuples(*comparison, both)? {
+                    return Ok(cases);
+                }
+
                 let operands = self.terms(&both[..])?;
                 let sort = both.iter().find_map(|side| self.sort(&side.ty));
                 self.then(operands, |own, operands| {

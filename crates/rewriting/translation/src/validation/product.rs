@@ -10,7 +10,7 @@ use rustc_hash::FxHashSet;
 
 use super::sample::{Sample, Samples, Source};
 use super::{Compared, unfold};
-use crate::product::{Encoding, Product, View};
+use crate::product::{Encoding, Product, View, originals};
 use paramcheck_rewriting_protocol::goal::Goal;
 use paramcheck_rewriting_protocol::instance::State;
 use paramcheck_rewriting_protocol::model::NONE;
@@ -20,7 +20,8 @@ const STEPS_PER_UNIT: usize = 32;
 
 /// Compares the product for a safety property with the samples of one instance.
 pub(super) fn compare(product: &Product, goal: Goal<'_>, samples: &Samples<'_>, budget: &Budget) -> Compared {
-    let image = Image::new(&product.system, &product.encoding, samples, budget)?;
+    let image =
+        Image { may_stutter: true, ..Image::new(&product.system, &product.encoding, samples, budget)? };
     let error = ErrorCheck::new(&product.system, &image.net, &product.system.errors.as_slice()[0].formula);
     for sample in &samples.all {
         if image.simulate(sample)?.is_none() || !samples.violates(sample, goal)? {
@@ -54,6 +55,8 @@ pub(super) struct Image<'a> {
     pub(super) net: Net,
     /// The protocol's component for each component of `net`; `None` for the hidden one.
     pub(super) originals: IndexVec<ComponentId, Option<ComponentId>>,
+    /// Whether a step needs no image if it does not change the image of the state.
+    may_stutter: bool,
 }
 
 /// The image of a sample.
@@ -74,12 +77,8 @@ impl<'a> Image<'a> {
     ) -> Compared<Self> {
         let original = samples.interpreter.instance.net;
         let net = unfold(system, &Product::lift(system, original.tree()), budget)?;
-        let originals = net
-            .components()
-            .iter()
-            .map(|component| original.component_at(component.node.checked_sub(1)?, component.atom))
-            .collect();
-        Ok(Image { system, encoding, samples, budget, net, originals })
+        let originals = originals(&net, original);
+        Ok(Image { system, encoding, samples, budget, net, originals, may_stutter: false })
     }
 
     /// Returns a view for each opaque or ordered value of a state, and one that distinguishes none.
@@ -91,6 +90,8 @@ impl<'a> Image<'a> {
 
     fn marking(&self, state: &State, view: View) -> Option<Marking> {
         let instance = self.samples.interpreter.instance;
+        // A product without a hidden component still knows the one valuation of the shared variables.
+        self.encoding.local_state(instance, state, None, view)?;
         self.originals
             .iter()
             .map(|component| self.encoding.local_state(instance, state, *component, view))
@@ -127,7 +128,7 @@ impl<'a> Image<'a> {
         let steps = steps(&self.net, &marking, self.budget)?;
         let reached: FxHashSet<Marking> = steps.iter().map(|step| step.after(&marking)).collect();
         let targets = sample.successors().map(|(step, target)| match self.marking(target, view) {
-            Some(image) if reached.contains(&image) => Ok(image),
+            Some(image) if reached.contains(&image) || (self.may_stutter && image == marking) => Ok(image),
             _ => self.samples.missing_step(sample, step),
         });
         Ok(Some(Simulated { targets: targets.try_collect()?, marking, steps }))

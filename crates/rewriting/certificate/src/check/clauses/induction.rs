@@ -5,6 +5,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_rewriting_logic::cube::{Cube, element, position};
 use paramcheck_rewriting_logic::formula::Formula;
+use paramcheck_rewriting_logic::least::Least;
 use paramcheck_rewriting_logic::obligation::{Obligation, constant};
 use paramcheck_rewriting_logic::theory::{Goal, MAX_ARITY, Meaning, SortId, Theory};
 use paramcheck_rewriting_logic::threshold::{
@@ -89,6 +90,12 @@ impl Checker<'_> {
                 Inference::Lemma(index) => ground.assume(premise(lemmas, *index, "lemma")?, &[])?,
                 Inference::Instance(quantifier, constant) => ground.instance(*quantifier, *constant)?,
                 Inference::Witness(quantifier) => ground.witness(*quantifier)?,
+                Inference::Least { over, set, order } => {
+                    let sort = counted_sort(obligation.theory, over)?;
+                    let set = formula(&self.vocabulary, &[sort], set, 0)?;
+                    let order = formula(&self.vocabulary, &[sort, sort], order, 0)?;
+                    ground.assume(&Least { sort, set, order }.law(obligation.theory), &[])?;
+                }
                 Inference::Split { over, bounds, above } => {
                     let split = self.split(&ground.sorts, over, bounds, *above)?;
                     ground.assume(&obligation.split(&split), &split.arguments().collect_vec())?;

@@ -1,16 +1,18 @@
 //! Runs the sequential emulation of an instance, and compares its verdicts with those of the direct search.
 
 use itertools::Itertools;
+use paramcheck_dispatch::Finding;
 use paramcheck_dispatch::verifiers::{EXPLICIT, Verifier};
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{Bug, CheckResult, Emulated, Options, Reason, Unknown, Verdict};
 use paramcheck_rewriting_engine::nets::system::search::Reduction;
-use paramcheck_text::limits::Budget;
+use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_strategy::Status;
+use paramcheck_rewriting_strategy::instances::encoded::{Encoded, Wanted};
 
 use super::Row;
-use crate::language::properties::Goal;
-use crate::language::search::{Encoded, Wanted};
-use paramcheck_rewriting_strategy::Status;
+use crate::language::counterexample;
+use crate::language::model::RewritingModel;
 
 /// The name of the column that the built-in emulator fills by default.
 const DEFAULT: &str = "emulation";
@@ -25,21 +27,31 @@ impl Row<'_> {
     /// Adds an instance of the last explored size to each column. `tree` names the instance.
     pub(super) fn emulate(
         &mut self,
+        model: &RewritingModel,
         encoded: &Encoded<'_>,
         tree: &str,
         options: &Options<'_>,
         limits: &Limits<'_>,
     ) {
-        let Goal::Safety(violation) = self.task.goal else {
+        let Goal::Safety(violation) = self.query.goal else {
             return self.give_up(&Unknown::new(Reason::Unsupported, "only safety properties are emulated"));
         };
-        let wanted = Wanted { property: self.task.property, violation };
+        let wanted = Wanted { property: self.query.property, violation };
+
+        let goal = self.query.goal;
+        let word =
+            |found| Ok(counterexample::result(model, wanted.property, goal, found, limits.budget)?.result);
 
         // The exploration of a size stops at its first counterexample, so other instances need their own search.
         let explored = if self.by_size.last() == Some(&Some(Verdict::Proved)) {
             Verdict::Proved
         } else {
-            match encoded.search(&[wanted], Reduction::default(), limits).found.remove(0) {
+            match encoded
+                .search(&[wanted], Reduction::default(), limits)
+                .map(|_, found| word(found))
+                .found
+                .remove(0)
+            {
                 Ok(status) => verdict(status).unwrap_or(Verdict::Unknown),
                 Err(bug) => return self.bug = Some(format!("in the instance {tree}, {}", bug.message)),
             }
@@ -48,7 +60,11 @@ impl Row<'_> {
         for column in &mut self.emulations {
             let engine = column.engine.clone();
             let contradiction = column.compare(explored, || {
-                decide(&engine, encoded, wanted, options, limits.budget).unwrap_or_else(|bug| {
+                let name = &model.core.source.name;
+                let run = |verifier: &Verifier<'_>| {
+                    encoded.run_verifier(verifier, name, wanted, limits.budget).map(word)
+                };
+                decide(&engine, options, run).unwrap_or_else(|bug| {
                     self.bug.get_or_insert(format!(
                         "in the instance {tree}, the result of {engine} is invalid: {}",
                         bug.message
@@ -76,15 +92,13 @@ impl Row<'_> {
 /// Decides a property on the emulation program. The outer error means that its evidence was rejected.
 fn decide(
     engine: &str,
-    encoded: &Encoded<'_>,
-    wanted: Wanted<'_>,
     options: &Options<'_>,
-    budget: &Budget,
+    run: impl FnOnce(&Verifier<'_>) -> Finding<CheckResult>,
 ) -> Result<Result<Verdict, Unknown>, Bug> {
     let verifier =
         if engine == DEFAULT { Ok(Verifier::emulator(options)) } else { Verifier::new(engine, options) };
     match verifier {
-        Ok(verifier) => encoded.run_verifier(&verifier, wanted, budget).status.map(verdict),
+        Ok(verifier) => run(&verifier).status.map(verdict),
         Err(failure) => Ok(Err(Unknown::new(Reason::EngineFailed, failure.to_string()))),
     }
 }

@@ -9,8 +9,7 @@ use paramcheck_rewriting_engine::nets::system::search::Reduction;
 use paramcheck_rewriting_model::component::{PortId, TypeId};
 use paramcheck_rewriting_protocol::model::{ActionId, Protocol};
 use paramcheck_rewriting_protocol::semantics::Origin;
-
-use crate::language::search::Prepared;
+use paramcheck_rewriting_strategy::instances::encoded::Prepared;
 use paramcheck_rewriting_strategy::protocol::search;
 
 /// The parts of a model that have not fired so far.

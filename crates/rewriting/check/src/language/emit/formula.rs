@@ -1,19 +1,16 @@
 //! The verification condition for all sizes, as a WSkS formula or as proof obligations.
 
-use std::fmt::Display;
-
 use paramcheck_interface::{About, Failure, Needs, Output, Property};
 use paramcheck_rewriting_direct::kind::InvariantKind;
 use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_strategy::parse_invariants;
 use paramcheck_rewriting_wsks::emit;
 use paramcheck_rewriting_wsks::encoding::EncodeError;
 use paramcheck_rewriting_wsks::query::{self, query};
-use paramcheck_text::diagnostic::codes::input::{NO_FORMULA, NOT_WRITABLE};
-use paramcheck_text::limits::Budget;
+use paramcheck_text::diagnostic::codes::input::NO_FORMULA;
 
 use crate::language::certificate::error_text;
 use crate::language::model::Core;
-use paramcheck_rewriting_strategy::parse_invariants;
 
 const MONA: Output = Output {
     name: "mona",
@@ -24,14 +21,6 @@ const MONA: Output = Output {
 
 pub(in crate::language) const FORMATS: [Output; 2] =
     [MONA, Output::new("formula", Needs::Nothing, "The same WSkS formula, in mathematical notation")];
-
-/// Returns the failure for a property that has no proof by clauses, unless `budget` is the cause.
-pub(in crate::language) fn no_clauses(property: &Property, reason: &dyn Display, budget: &Budget) -> Failure {
-    let message = format!("`{}` has no clause invariant, because {reason}", property.name);
-    budget.check().map_or_else(Failure::from, |()| {
-        Failure::input(&NOT_WRITABLE, message, "check the property to see why")
-    })
-}
 
 /// Prints the formula for `error`, the error condition of `property`.
 pub(in crate::language) fn emit(

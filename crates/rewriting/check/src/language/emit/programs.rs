@@ -14,15 +14,15 @@ use paramcheck_rewriting_engine::triples::Triples;
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_protocol::instance::Instance;
 use paramcheck_rewriting_protocol::lower::FAULT;
+use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::Origin;
+use paramcheck_rewriting_strategy::protocol::{Violation, foreign};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::net::not_safety;
 use crate::language::model::{RewritingModel, not_built};
-use crate::language::properties::Goal;
 use crate::language::sizes::of_net;
-use paramcheck_rewriting_strategy::protocol::{Violation, foreign};
 
 /// The maximum number of initial states that are enumerated to check the `init` conditions.
 const MAX_INITIAL_STATES: usize = 10_000;
@@ -52,10 +52,12 @@ pub(super) fn emit(
     let name = &model.core.source.name;
     let unfolded = model.representative(budget)?;
     let limits = Limits { max_states: MAX_INITIAL_STATES, ..Limits::new(budget) };
-    if model.prepare(&unfolded, &limits)?.is_ok_and(|prepared| !prepared.system.has_initial_state()) {
+    let prepared =
+        model.subject().prepare(&unfolded.net, &limits).map_err(|invalid| model.failure(invalid))?;
+    if prepared.is_ok_and(|prepared| !prepared.system.has_initial_state()) {
         return Err(model.no_initial_state(&of_net(system, &unfolded.net)));
     }
-    let instance = &model.instance(&unfolded.net, budget).map_err(not_built)?;
+    let instance = &model.subject().instance(&unfolded.net, budget).map_err(not_built)?;
     let commands = ground::commands(instance, budget).map_err(not_built)?;
     let mut triples = Triples::new(instance, &commands, budget).map_err(not_built)?;
     let line =

@@ -6,12 +6,11 @@ use itertools::Itertools;
 use paramcheck_interface::Failure;
 use paramcheck_rewriting_model::rule::Rule;
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_strategy::instances::sizes::{Counts, created_by};
 use paramcheck_text::diagnostic::codes::input::NO_INSTANCE;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::reading::shortened;
-
-use crate::language::sizes::{Counts, created_by};
 
 /// The maximum number of additions.
 const MAX_WORK: usize = 10_000_000;

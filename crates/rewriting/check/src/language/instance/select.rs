@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use paramcheck_driver::text::{grouped, plural};
-use paramcheck_interface::{Extent, Failure, Reason, Scope, Selection, Unknown};
+use paramcheck_interface::{Extent, Failure, Selection};
 use paramcheck_rewriting_instance::enumerate::{
-    NotEven, Trees, most_even, nearest_sizes, smallest_size, trees_within,
+    NotEven, most_even, nearest_sizes, smallest_size, trees_within,
 };
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::Net;
@@ -16,16 +16,15 @@ use paramcheck_rewriting_instance::term::{parse_term, print_term};
 use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_strategy::instances::enumeration::Enumeration;
+use paramcheck_rewriting_strategy::instances::sizes::{MAX_SIZE, counts_of};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::{NO_INSTANCE, NO_SUCH_TREE};
 use paramcheck_text::limits::Budget;
 
 use super::per_type;
-use crate::language::model::Core;
 use crate::language::sizes;
 
-/// The largest size that is considered unless the user selects it.
-pub(in crate::language) const MAX_SIZE: usize = 1_000;
 /// The largest size that can be selected. A larger instance can be selected by its tree.
 const MAX_SELECTED: usize = 10_000;
 /// The smallest size at which a ring or a tree has a recognizable shape.
@@ -54,11 +53,6 @@ impl Instance {
         budget: &Budget,
     ) -> Result<Instance, Failure> {
         Ok(Selected::new(system, selection, budget)?.one(system, budget)?.into_owned())
-    }
-
-    /// The scope of a result about this instance alone.
-    pub(in crate::language) fn scope(&self, core: &Core) -> Scope {
-        Scope::new(extent(&core.system, &self.tree), &core.settings)
     }
 
     /// Builds the instance of `tree`.
@@ -114,7 +108,7 @@ impl Selected {
         let mut trees = trees_within(system, size, budget)?;
         for _ in 0..MAX_SKIPPED {
             let tree = trees.next_within(budget)?.ok_or_else(|| per_type::no_instance(system, given))?;
-            if sizes::counts_of(system, &tree) == counts {
+            if counts_of(system, &tree) == counts {
                 return Ok(Selected::Alike(Box::new(
                     Instance::unfold(system, tree, budget).map_err(not_unfolded)?,
                 )));
@@ -131,11 +125,7 @@ impl Selected {
     pub(in crate::language) fn option(&self, system: &System) -> [String; 2] {
         let sizes = match self {
             Selected::One(instance) => return ["--tree".to_owned(), print_term(system, &instance.tree)],
-            Selected::Alike(first) => {
-                let counts = sizes::counts_of(system, &first.tree);
-                let entries = system.types.iter().zip(counts.iter());
-                entries.map(|(ty, count)| format!("{}={count}", ty.name)).collect::<Vec<_>>().join(",")
-            }
+            Selected::Alike(first) => sizes::argument(system, &first.tree),
             Selected::Sizes(sizes) if sizes.start() == sizes.end() => sizes.start().to_string(),
             Selected::Sizes(sizes) => format!("{}..{}", sizes.start(), sizes.end()),
         };
@@ -152,16 +142,15 @@ impl Selected {
         }
     }
 
-    /// The scope of a result about these instances.
-    pub(in crate::language) fn scope(&self, core: &Core) -> Scope {
+    /// The extent of a result about these instances.
+    pub(in crate::language) fn extent(&self, system: &System) -> Extent {
         match self {
-            Selected::One(instance) => instance.scope(core),
+            Selected::One(instance) => extent(system, &instance.tree),
             Selected::Alike(first) => {
                 let size = first.tree.size();
-                let components = self.components(&core.system);
-                Scope::new(Extent::Sizes { min_size: size, max_size: size, components }, &core.settings)
+                Extent::Sizes { min_size: size, max_size: size, components: self.components(system) }
             }
-            Selected::Sizes(range) => Scope::new(sizes::extent(&core.system, range.clone()), &core.settings),
+            Selected::Sizes(range) => sizes::extent(system, range.clone()),
         }
     }
 
@@ -200,62 +189,17 @@ impl Selected {
         system: &'a System,
         signature: Signature,
     ) -> Enumeration<'a> {
-        let (single, sizes) = match self {
-            Selected::One(instance) => (Some(&**instance), None),
-            Selected::Alike(_) | Selected::Sizes(_) => (None, Some(self.sizes())),
-        };
-        let counts = if let Selected::Alike(first) = self {
-            Some(sizes::counts_of(system, &first.tree))
-        } else {
-            None
-        };
-        Enumeration { system, signature, single, sizes, counts, trees: None, size: 0 }
+        match self {
+            Selected::One(instance) => Enumeration::one(system, &instance.net),
+            Selected::Alike(first) => Enumeration::alike(system, &first.tree, signature),
+            Selected::Sizes(sizes) => Enumeration::new(system, sizes.clone(), signature),
+        }
     }
 }
 
-/// The instances of a [`Selected`], unfolded one at a time.
-pub(in crate::language) struct Enumeration<'a> {
-    system: &'a System,
-    signature: Signature,
-    single: Option<&'a Instance>,
-    /// The sizes that remain to be enumerated.
-    sizes: Option<RangeInclusive<usize>>,
-    /// The required number of components of each type, if there is one.
-    counts: Option<sizes::Counts>,
-    trees: Option<Trees<'a>>,
-    /// The current size. All smaller selected instances have been returned.
-    pub size: usize,
-}
-
-impl<'a> Enumeration<'a> {
-    pub(in crate::language) fn next(
-        &mut self,
-        budget: &Budget,
-    ) -> Result<Option<Cow<'a, Instance>>, Unknown> {
-        self.advance(budget).map_err(not_enumerated)
-    }
-
-    fn advance(&mut self, budget: &Budget) -> Result<Option<Cow<'a, Instance>>, NotUnfolded> {
-        if let Some(instance) = self.single.take() {
-            self.size = instance.tree.size();
-            return Ok(Some(Cow::Borrowed(instance)));
-        }
-        loop {
-            if let Some(trees) = &mut self.trees
-                && let Some(tree) = trees.next_within(budget)?
-            {
-                if self.counts.as_ref().is_some_and(|counts| *counts != sizes::counts_of(self.system, &tree))
-                {
-                    budget.check()?;
-                    continue;
-                }
-                return Ok(Some(Cow::Owned(Instance::unfold(self.system, tree, budget)?)));
-            }
-            let Some(size) = self.sizes.as_mut().and_then(Iterator::next) else { return Ok(None) };
-            self.size = size;
-            budget.check()?;
-            self.trees = Some(trees_within(self.system, size, budget)?.distinguished_by(&self.signature));
-        }
+impl From<Net> for Instance {
+    fn from(net: Net) -> Self {
+        Instance { tree: net.tree().clone(), net, marking: None }
     }
 }
 
@@ -369,16 +313,6 @@ pub(in crate::language) fn too_large(max_transitions: usize) -> Failure {
 pub(in crate::language) fn not_unfolded(reason: NotUnfolded) -> Failure {
     match reason {
         NotUnfolded::TooLarge => too_large(MAX_TRANSITIONS),
-        NotUnfolded::Stopped(stop) => stop.into(),
-    }
-}
-
-pub(super) fn not_enumerated(reason: NotUnfolded) -> Unknown {
-    match reason {
-        NotUnfolded::TooLarge => {
-            let text = format!("an instance has more than {} transitions", grouped(MAX_TRANSITIONS));
-            Unknown::new(Reason::StateLimit, text)
-        }
         NotUnfolded::Stopped(stop) => stop.into(),
     }
 }

@@ -22,12 +22,11 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_text::limits::Budget;
 
 use super::{Chip, Scene, View, architecture};
-use crate::language::certificate::SystemVerdict;
+use crate::language::evidence::Evidence;
 use crate::language::explain::{explained, families, representative};
 use crate::language::instance::Instance;
 use crate::language::model::RewritingModel;
 use crate::language::sizes;
-use paramcheck_rewriting_strategy::Status;
 
 /// The components that make `formula` true in `marking`. Returns `None` if the formula is false or too
 /// expensive to evaluate.
@@ -150,11 +149,8 @@ fn required_result<'a>(about: &About<'a>) -> Result<&'a CheckResult, Failure> {
 /// Draws the picture `limit`.
 pub(super) fn draw_limit(system: &System, about: &About<'_>) -> Result<String, Failure> {
     let result = required_result(about)?;
-    if let Some(SystemVerdict::Liveness(verdict)) = SystemVerdict::of(result)
-        && let Status::Unknown(unknown) = &verdict.status
-        && let Some(found) = &unknown.limit
-    {
-        return Ok(limit(system, &verdict.live, found, about.is_full)?);
+    if let Some(Evidence { limit: Some((live, found)), .. }) = Evidence::of(result) {
+        return Ok(limit(system, live, found, about.is_full)?);
     }
     let name = &result.property.name;
     let verdict = result.verdict().name();
@@ -182,8 +178,8 @@ pub(super) fn draw_proof(
     const HELP: &str = "`paramcheck FILE -p NAME --why` lists the invariants";
     let result = required_result(about)?;
     let name = &result.property.name;
-    let (Some(SystemVerdict::Safety(verdict)), Verdict::Proved) =
-        (SystemVerdict::of(result), result.verdict())
+    let (Some(Evidence { on_nets: Some(verdict), .. }), Verdict::Proved) =
+        (Evidence::of(result), result.verdict())
     else {
         let message = format!("`{name}` is not a safety property that is proved for all sizes");
         return Err(undrawable(message, "only the invariants of such a proof can be drawn"));

@@ -12,7 +12,9 @@ use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::{Arrow, Initial, Local, Protocol};
+use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::{Origin, Step};
+use paramcheck_rewriting_strategy::subject::net_error;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
@@ -21,7 +23,6 @@ use paramcheck_text::reading::excerpt;
 use super::{PICTURES, Scene, Valuation, component_key, interaction_key, quantified_key};
 use crate::language::model::RewritingModel;
 use crate::language::pictures;
-use crate::language::properties::{Goal, net_error};
 
 /// The maximum number of lines of a transition's label. A longer text goes into a numbered note.
 const MAX_LINES: usize = 3;

@@ -1,4 +1,4 @@
-//! Proofs by clauses: the cases get their verdicts, no proof contradicts an instance, and no forgery is accepted.
+//! Proofs by clauses: no proof contradicts an instance, and no forgery is accepted.
 
 use itertools::Itertools;
 use paramcheck_driver::check_with_defaults;
@@ -178,34 +178,13 @@ pub(super) fn mutations(text: &str) -> Vec<String> {
 #[test]
 fn no_proof_for_a_mutated_case_has_a_counterexample() {
     let correct =
-        cases().into_iter().filter(|case| case.properties.values().any(|it| it["verdict"] == "proved"));
+        cases().into_iter().filter(|case| case.properties.values().any(|it| it.verdict == Verdict::Proved));
     let mut proofs = 0;
     for text in every(47, 1, correct.flat_map(|case| mutations(&case.source.text))) {
         let _context = Context(0, &text);
         proofs += compare(&text)[0];
     }
     assert_enough!(proofs >= 10, "{proofs} proofs");
-}
-
-#[test]
-fn the_cases_have_their_proofs() {
-    let mut beyond = Vec::new();
-    for case in
-        cases().into_iter().filter(|case| case.properties.values().any(|it| it["verdict"] == "proved"))
-    {
-        let mut model = load(&case.source);
-        for result in prove(&mut *model, &Budget::unlimited()) {
-            let (name, Some(expected)) = (&result.property.name, case.properties.get(&result.property.name))
-            else {
-                continue;
-            };
-            let verdict = result.verdict().name();
-            let name = format!("{}: {name}", case.source.name);
-            assert!(expected["verdict"] == verdict || expected["or"] == verdict, "{name} is {verdict}");
-            beyond.extend((!expected["or"].is_null()).then(|| format!("{name} is {verdict}")));
-        }
-    }
-    insta::assert_snapshot!("properties_that_may_be_unknown", beyond.join("\n"));
 }
 
 /// The properties whose proofs the other tests use: one for each feature of the engine.

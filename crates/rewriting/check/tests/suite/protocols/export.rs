@@ -151,8 +151,8 @@ impl<'a> Subject<'a> {
 
 /// The smallest size above 1 at which a case has all its violations and, if possible, at least ten states.
 fn interesting_size(case: &Case) -> usize {
-    let violated = case.properties.values().filter_map(|expected| expected["smallest_size"].as_u64());
-    let least = violated.fold(2, u64::max) as usize;
+    let violated = case.properties.values().filter_map(|expected| expected.size);
+    let least = violated.fold(2, usize::max);
     let sizes = || case.states.iter().filter(|(size, _)| **size >= least);
     sizes().find(|(_, states)| **states >= 10).or(sizes().next()).map_or(least, |(size, _)| *size)
 }

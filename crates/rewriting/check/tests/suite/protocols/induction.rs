@@ -16,7 +16,7 @@ use paramcheck_test_support::tools::Session;
 use paramcheck_text::limits::Budget;
 use serde_json::{Value, json};
 
-use super::clauses::{case, certificate, mutations, named, rejection, result};
+use super::clauses::{certificate, mutations, named, rejection, result};
 use super::differential::Context;
 use super::product::certify;
 use super::{load, nets, sized, source, try_load};
@@ -376,7 +376,7 @@ fn with_candidate_lemmas(text: &str) -> String {
 }
 
 /// Returns the accepted certificates of the invariants that are inductive as written.
-fn prove_without_samples(text: &str) -> Vec<ClauseCertificate> {
+pub(super) fn prove_without_samples(text: &str) -> Vec<ClauseCertificate> {
     let budget = &Budget::unlimited();
     let protocol = lower::load(text).protocol.unwrap();
     let mut translation = Translation::new(&protocol, budget).unwrap();
@@ -390,7 +390,7 @@ fn prove_without_samples(text: &str) -> Vec<ClauseCertificate> {
     });
     let claims = claims.collect_vec();
     let searched = search(&translation, &claims, Depth::Written, budget).unwrap();
-    assert_eq!(searched.outcomes.size, 0, "an instance was opened");
+    assert_eq!(searched.outcomes.samples, 0, "an instance was sampled");
     searched.certificates.into_iter().flatten().try_collect().unwrap()
 }
 
@@ -475,14 +475,59 @@ fn a_potential_deadlock_is_small_and_says_why_its_steps_are_disabled() {
     assert_eq!(facts(found, "disabled")[0], "spin -> inside needs `!pred.locked`");
 }
 
-/// The proof needs an induction along the line.
+/// `onto` holds because an injective function on a finite set is surjective. No first-order proof shows that.
 #[test]
-fn the_lack_of_a_counterexample_to_induction_is_reported() {
-    let result = decide(&case("sorting-line"), "unsorted");
-    assert!(
-        result.remarks.iter().any(|remark| remark.starts_with("no counterexample to induction")),
-        "{result:#?}"
-    );
+fn an_open_obligation_is_named_and_other_lemmas_stay_proved() {
+    let text =
+        "component P { var next: P = any; } system many P; var alarm, fire, armed, tested: bool = false;
+        init forall p, q in P: p.next == q.next => p == q;
+        action test(p: P) when armed { tested := true; alarm := forall q in P: q.next != p; }
+        action arm() { armed := true; fire := alarm; }
+        invariant onto = !alarm; invariant calm = !fire; invariant ready = tested => armed;";
+    let proved = prove_without_samples(text).into_iter().map(|certificate| certificate.error).collect_vec();
+    assert_eq!(proved, ["ready"]);
+
+    let result = decide(text, "calm");
+    let found = result.details.iter().find(|detail| detail.key == "open-obligation");
+    let found = &found.unwrap_or_else(|| panic!("{result:#?}")).value;
+    assert_eq!(found["summary"], "it was not proved that `test` preserves `onto`");
+    assert!(found["state"].to_string().contains("P#1.next == P#"), "{found}");
+    assert!(result.advice[0].text.starts_with("add an invariant"));
+}
+
+#[test]
+fn the_bounds_on_the_size_of_a_type_are_known() {
+    let three = "forall p, q in P: exists r in P: r != p & r != q";
+    let two = "forall p, q, r in P: p == q | q == r | p == r";
+    for (system, invariant, holds) in [
+        ("P, P, many P", three, true),
+        ("P, many P", three, false),
+        ("many P; assume #P >= 3", three, true),
+        ("P, P", two, true),
+        ("P, P, P", two, false),
+    ] {
+        let text =
+            format!("component P {{ var on: bool = false; }} system {system}; invariant it = {invariant};");
+        assert_eq!(prove_without_samples(&text).len(), usize::from(holds), "{text}");
+    }
+}
+
+#[test]
+fn a_lexicographic_order_has_a_least_element_in_any_direction() {
+    for (by_stamp, by_position) in ["<", ">"].into_iter().cartesian_product(["left", "right"]) {
+        let text =
+            read("induction/tie-break").replace(" < ", &format!(" {by_stamp} ")).replace("left", by_position);
+        let honest = certificate(&text, "deadlock");
+        assert_eq!(rejection(&text, &honest), None);
+        assert!(rejection(&text.replace("| p.asked == q.asked", "| p.asked != q.asked"), &honest).is_some());
+    }
+}
+
+#[test]
+fn a_reference_has_a_target_after_any() {
+    let text = "component P { var on: bool = true; } system many P; var r: P = any; action go() { r := any; }
+        invariant it = exists p in P: p == r & p.on;";
+    assert_eq!(prove_without_samples(text).len(), 1);
 }
 
 #[test]
@@ -514,6 +559,7 @@ fn z3_confirms_the_obligations_and_the_side_conditions() {
         ("quorums/one-third", "agreement"),
         ("quorums/bosco", "consistent"),
         ("induction/stealing", "deadlock"),
+        ("induction/tie-break", "deadlock"),
     ];
     for (name, property) in every(4, 1, proofs) {
         let model = load(&source(&read(name)));

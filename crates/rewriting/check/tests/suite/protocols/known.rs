@@ -1,47 +1,50 @@
-//! The models of `tests/cases/rewriting/variables` have the results in its `expected.json`.
+//! Small instances of the models with variables agree with `expected.toml`. The conformance suite checks all sizes.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use itertools::Itertools;
 use paramcheck_driver::check_with_defaults;
 use paramcheck_expected::Outcome;
 use paramcheck_interface::{CheckResult, Options, PropertyId, Verdict};
 use paramcheck_test_support::corpus;
-use paramcheck_test_support::scale::{count, is_long};
-use paramcheck_test_support::traces::examine;
+use paramcheck_test_support::scale::{count, is_long, is_sampled};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
-use serde_json::{Map, Value};
 
 use super::{check, count_states, load, sized};
-use crate::suite::support::ALL;
 
 const FOLDER: &str = "tests/cases/rewriting/variables";
 
 /// The maximum number of states of a size that the short run counts.
-const MAX_SHORT_STATES: u64 = 60_000;
+const MAX_SHORT_STATES: u64 = 20_000;
 
-/// A model with its entry in `expected.json`.
+/// A model with its entries in `expected.toml`.
 pub(super) struct Case {
     pub(super) source: Arc<SourceFile>,
     /// The number of states of each size.
     pub(super) states: BTreeMap<usize, u64>,
-    pub(super) properties: Map<String, Value>,
+    /// Whether the model has no product.
+    pub(super) is_relational: bool,
+    pub(super) properties: BTreeMap<String, Outcome>,
 }
 
+/// The models whose states have been counted independently.
 pub(super) fn cases() -> Vec<Case> {
-    let all: Map<String, Value> =
-        serde_json::from_str(&corpus::read(&format!("{FOLDER}/expected.json")).text).unwrap();
-    assert_eq!(all.keys().cloned().sorted().collect_vec(), corpus::models(FOLDER));
-    let case = |(name, entry): (String, Value)| {
-        let Value::Object(mut properties) = entry else { panic!("{name}") };
-        properties.remove("fragment");
-        let states = serde_json::from_value(properties.remove("states").unwrap()).unwrap();
-        Case { source: Arc::new(corpus::read(&format!("{FOLDER}/{name}"))), states, properties }
-    };
-    all.into_iter().map(case).collect()
+    let mut cases = Vec::new();
+    for entries in corpus::entries(FOLDER).chunk_by(|first, second| first.case.file == second.case.file) {
+        let notes = &entries[0].case.configuration.notes;
+        let Some(states) = notes.get("states") else { continue };
+        let results = entries.iter().flat_map(|entry| &entry.case.results);
+        cases.push(Case {
+            source: Arc::clone(&entries[0].source),
+            states: serde_json::from_value(states.clone()).unwrap(),
+            is_relational: notes["fragment"] == "relational",
+            properties: results.map(|result| (result.property.clone(), result.outcome.clone())).collect(),
+        });
+    }
+    assert!(cases.len() >= 46);
+    cases
 }
 
 impl Case {
@@ -49,7 +52,7 @@ impl Case {
     fn paired<'a>(
         &'a self,
         results: &'a [CheckResult],
-    ) -> impl Iterator<Item = (&'a Value, &'a CheckResult)> {
+    ) -> impl Iterator<Item = (&'a Outcome, &'a CheckResult)> {
         self.properties.iter().map(move |(name, expected)| {
             let result = results.iter().find(|result| result.property.name == *name);
             (expected, result.unwrap_or_else(|| panic!("{}: no result for {name}", self.source.name)))
@@ -69,51 +72,13 @@ fn state_counts_are_as_expected() {
     }
 }
 
-/// `clauses` tests the proofs.
-#[test]
-fn every_violation_is_found_for_all_sizes_with_a_shortest_trace_that_replays() {
-    let mut violations = 0;
-    for case in cases() {
-        let model = load(&case.source);
-        let listed = model.properties().iter().positions(|property| {
-            case.properties.get(&property.name).is_some_and(|it| it["verdict"] == "violated")
-        });
-        let results = check_with_defaults(
-            &*model,
-            &listed.map(PropertyId::new).collect_vec(),
-            &Options::default(),
-            &Budget::unlimited(),
-        )
-        .unwrap();
-        for result in &results {
-            let expected = &case.properties[&result.property.name];
-            let found = Outcome::of(result);
-            let name = format!("{}: {}", case.source.name, result.property.name);
-            assert_eq!(
-                found.verdict == Verdict::Violated,
-                expected["verdict"] == "violated",
-                "{name}: {found}"
-            );
-            if let Some(trace) = result.trace() {
-                assert_eq!(expected["smallest_size"], found.size.unwrap(), "{name}");
-                assert_eq!(expected["steps"], trace.steps.len(), "{name}");
-                examine(ALL, &case.source, trace);
-                violations += 1;
-            }
-        }
-    }
-    assert_eq!(violations, 38);
-}
-
 #[test]
 fn small_instances_have_the_expected_verdicts() {
     for case in cases() {
         let small = case.states.iter().take_while(|(_, states)| **states <= count(5_000, 130_000));
         let largest = *small.last().unwrap().0;
         let results = check(&mut *sized(&*load(&case.source), 1..=largest).unwrap(), None).unwrap();
-        let is_violated = |expected: &serde_json::Value| {
-            expected["smallest_size"].as_u64().is_some_and(|size| size <= largest as u64)
-        };
+        let is_violated = |expected: &Outcome| expected.size.is_some_and(|size| size <= largest);
         let has_fault = case.properties.get("fault").is_some_and(is_violated);
         let otherwise = if has_fault { Verdict::Unknown } else { Verdict::Proved };
         for (expected, result) in case.paired(&results) {
@@ -121,4 +86,31 @@ fn small_instances_have_the_expected_verdicts() {
             assert_eq!(result.verdict(), verdict, "{}: {}", case.source.name, result.property.name);
         }
     }
+}
+
+#[test]
+fn the_true_properties_of_quorum_protocols_hold_in_small_instances() {
+    let mut proofs = 0;
+    for entry in corpus::entries("tests/cases/rewriting/quorums") {
+        if !is_sampled(&entry.case.file, 2) {
+            continue;
+        }
+
+        let model = sized(&*load(&entry.source), 1..=4).unwrap();
+        for expected in entry.case.results.iter().filter(|result| result.outcome.verdict == Verdict::Proved) {
+            let position = model.properties().iter().position(|property| property.name == expected.property);
+            let properties = [PropertyId::new(position.unwrap())];
+            let results =
+                check_with_defaults(&*model, &properties, &Options::default(), &Budget::unlimited());
+            assert_eq!(
+                results.unwrap()[0].verdict(),
+                Verdict::Proved,
+                "{}: {}",
+                entry.name(),
+                expected.property
+            );
+            proofs += 1;
+        }
+    }
+    assert!(proofs >= count(4, 18), "{proofs}");
 }

@@ -1,6 +1,6 @@
 //! The product of a protocol has the protocol's states and verdicts, and the proofs on it are right.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeSet, HashSet, VecDeque};
 use std::hash::Hash;
 
 use itertools::Itertools;
@@ -8,25 +8,27 @@ use paramcheck_driver::check_with_defaults;
 use paramcheck_interface::{
     About, Certified, CheckResult, Extent, Kind, Model, Options, PropertyId, Selection, Verdict,
 };
+use paramcheck_rewriting_engine::nets::sweep::ReachedError;
+use paramcheck_rewriting_engine::nets::system::trace::Trace;
 use paramcheck_rewriting_instance::marking::ErrorCheck;
 use paramcheck_rewriting_instance::net::{Marking, Net};
-use paramcheck_rewriting_instance::unfold::unfold_within;
+use paramcheck_rewriting_instance::unfold::{unfold, unfold_within};
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::rule::Rule;
 use paramcheck_rewriting_protocol::goal::Goal;
 use paramcheck_rewriting_protocol::instance::{Instance, signature};
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_strategy::protocol::{Violation, projected};
 use paramcheck_rewriting_translation::product::{NoProduct, Product, Variables};
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, count, seeds};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::{SourceFile, Span};
-use serde_json::{Map, Value};
 
 use super::differential::Context;
-use super::{load, nets, source};
+use super::{known, load, nets, source};
 use crate::suite::support::random::protocol as random;
 use crate::suite::support::random::protocol::Fragment;
 
@@ -86,6 +88,43 @@ fn explore(product: &Product, architecture: &Net, limit: usize) -> Option<Tally>
     Some(Tally { states: count(&product.started), errors: count(&system.errors.as_slice()[0].formula) })
 }
 
+/// Whether a shortest trace to the error of the product, which must exist, gives a counterexample of the protocol.
+fn maps_back(protocol: &Protocol, product: &Product, goal: Goal<'_>, architecture: &Net) -> bool {
+    let system = &product.system;
+    let tree = Product::lift(system, architecture.tree());
+    let net = unfold(system, &tree);
+    let error = ErrorCheck::new(system, &net, &system.errors.as_slice()[0].formula);
+
+    let atoms = tree.nodes.iter().map(|node| &system.rules[node.rule]).flat_map(Rule::instance_atoms);
+    let initial = atoms.map(|atom| atom.initial.iter().copied()).multi_cartesian_product();
+    let mut open: VecDeque<_> = initial.map(|states| vec![Marking::from_iter(states)]).collect();
+    let mut seen = HashSet::new();
+    let markings = loop {
+        let path = open.pop_front().unwrap();
+        let last = path.last().unwrap();
+        if error.holds(&net, last).unwrap() {
+            break path;
+        }
+        let new = net.steps(last).map(|step| step.after(last)).filter(|next| seen.insert(next.clone()));
+        open.extend(new.map(|next| [&path[..], &[next]].concat()));
+    };
+
+    let violation = if let Goal::Condition(error) = goal {
+        Violation::Condition(error.clone())
+    } else {
+        Violation::Fault
+    };
+    let reached = ReachedError {
+        tree,
+        net: net.clone(),
+        trace: Trace { steps: Vec::new(), markings },
+        is_shortest: true,
+    };
+    projected::counterexample(protocol, product, &violation, &reached, &Budget::unlimited())
+        .unwrap()
+        .is_some()
+}
+
 /// Explores an instance with the reference interpreter, for each of [`goals`], unless it is too large.
 fn interpret(protocol: &Protocol, net: &Net) -> Option<Vec<Tally>> {
     let budget = Budget::unlimited();
@@ -138,11 +177,14 @@ struct Counts {
 fn compare(protocol: &Protocol, instances: &[Net], counts: &mut Counts) {
     let expected = instances.iter().filter_map(|net| Some((net, interpret(protocol, net)?))).collect_vec();
     for (position, goal) in goals(protocol).into_iter().enumerate().filter(|_| !expected.is_empty()) {
-        for variables in [Variables::All, Variables::Cone] {
+        for variables in [Variables::All, Variables::Cone, Variables::Control] {
             let Ok(product) = product(protocol, goal, variables) else {
-                counts.without_product += 1;
+                counts.without_product += usize::from(variables != Variables::Control);
                 continue;
             };
+            if variables == Variables::Control && !product.is_coarse {
+                continue;
+            }
             for (net, tallies) in &expected {
                 let Some(found) = explore(&product, net, 4 * MAX_STATES) else { continue };
                 let expected = tallies[position];
@@ -155,6 +197,11 @@ fn compare(protocol: &Protocol, instances: &[Net], counts: &mut Counts) {
                     assert!(found.states == expected.states && found.errors >= expected.errors, "{context}");
                     assert!(!product.is_exact || found == expected, "{context}");
                     counts.counted += 1;
+                }
+                if found.errors > 0 && variables != Variables::All {
+                    let is_mapped = maps_back(protocol, &product, goal.1, net);
+                    assert!(is_mapped || !product.is_exact, "{context}");
+                    assert!(!is_mapped || expected.errors > 0, "{context}");
                 }
                 match (product.is_exact, expected.errors) {
                     (false, _) => counts.inexact += 1,
@@ -210,6 +257,9 @@ fn products_of_special_constructs_agree_with_the_interpreter() {
          error j = wsks { ex2 X: a sub X & X != a };",
         "action go(p, q: P) when q left of p & forall o in P: o right of p => o.x == q.x { q.x := 1; p.state := b; } \
          error e = exists p, q in P: p left of q & p.state == b & q.x == 1;",
+        "var n: bool = false; action go(p: P) when p.state == a { p.state := b; n := !n; } \
+         error e = n & some a left of some b; error f = wsks { ex1 p: p in b & (all1 q: !(q left p)) }; \
+         error g = n & wsks { all1 p: ex1 q: q above p | q in b }; error h = !n & wsks { ex1 p, q: p meets q };",
         "var m, l: D = any; init m == l; action put(p: P, v: D) when p.d == none { p.d := v; l := v; } \
          action back(p: P) when p.d != none { m := p.d; p.d := none; } \
          invariant e = (forall p in P: p.d == none) => m == l; invariant f = forall p in P: p.d == none | p.d == l; \
@@ -235,14 +285,17 @@ fn products_of_special_constructs_agree_with_the_interpreter() {
 }
 
 /// The protocols of `tests/cases/rewriting/variables`, each with its name and its expected results.
-fn cases() -> Vec<(String, Protocol, Value)> {
-    let all: Map<String, Value> =
-        serde_json::from_str(&corpus::read("tests/cases/rewriting/variables/expected.json").text).unwrap();
-    let case = |(name, expected): (String, Value)| {
-        let text = corpus::read(&format!("tests/cases/rewriting/variables/{name}")).text;
-        (name, paramcheck_rewriting_protocol::lower::load(&text).protocol.unwrap(), expected)
-    };
-    all.into_iter().map(case).collect()
+fn cases() -> Vec<(String, Protocol, known::Case)> {
+    let mut cases = Vec::new();
+    for case in known::cases() {
+        let name = case.source.name.rsplit('/').next().unwrap().to_owned();
+        cases.push((
+            name,
+            paramcheck_rewriting_protocol::lower::load(&case.source.text).protocol.unwrap(),
+            case,
+        ));
+    }
+    cases
 }
 
 #[test]
@@ -250,15 +303,11 @@ fn products_of_the_cases_have_the_expected_states_and_verdicts() {
     let limit = count(1_500, 30_000);
     let mut too_large = BTreeSet::new();
     for (name, protocol, expected) in cases() {
-        let states = expected["states"]
-            .as_object()
-            .unwrap()
-            .iter()
-            .map(|(size, it)| (size.parse().unwrap(), it.as_u64().unwrap()));
+        let states = expected.states.into_iter();
         let states: Vec<(usize, u64)> = states.filter(|(_, states)| *states <= limit).collect();
         let whole = product(&protocol, ("fault", Goal::Fault), Variables::All);
         let is_relational = matches!(whole, Err(NoProduct::Unsupported(_)));
-        assert_eq!(is_relational, expected["fragment"] == "relational", "{name}: {:?}", whole.err());
+        assert_eq!(is_relational, expected.is_relational, "{name}: {:?}", whole.err());
         let total = |product: &Product, size| {
             let tallies = nets(&protocol.architecture, size)
                 .map(|net| explore(product, &net, 100 * limit as usize).unwrap());
@@ -275,7 +324,7 @@ fn products_of_the_cases_have_the_expected_states_and_verdicts() {
         }
         for goal in goals(&protocol)
             .into_iter()
-            .filter(|(property, _)| !is_relational && !expected[property].is_null())
+            .filter(|(property, _)| !is_relational && expected.properties.contains_key(*property))
         {
             let product = match product(&protocol, goal, Variables::Cone) {
                 Err(NoProduct::TooLarge(_)) => {
@@ -284,8 +333,7 @@ fn products_of_the_cases_have_the_expected_states_and_verdicts() {
                 }
                 other => other.unwrap(),
             };
-            let smallest =
-                expected[goal.0]["smallest_size"].as_u64().map_or(usize::MAX, |size| size as usize);
+            let smallest = expected.properties[goal.0].size.unwrap_or(usize::MAX);
             for &(size, _) in
                 states.iter().filter(|(size, _)| *size == smallest || (*size < smallest && product.is_exact))
             {
@@ -325,14 +373,16 @@ pub(super) fn certify(model: &dyn Model, certificate: &str) -> Certified {
 fn the_cases_have_these_proofs_and_no_wrong_ones() {
     let mut proved = Vec::new();
     for (name, protocol, expected) in cases() {
-        let model =
-            load(&std::sync::Arc::new(corpus::read(&format!("tests/cases/rewriting/variables/{name}"))));
+        let model = load(&expected.source);
         for (property, _) in
-            goals(&protocol).into_iter().filter(|(property, _)| !expected[property].is_null())
+            goals(&protocol).into_iter().filter(|(property, _)| expected.properties.contains_key(*property))
         {
             let Some(result) = check_one(&*model, property, 100) else { continue };
-            let wrong =
-                if expected[property]["verdict"] == "violated" { Verdict::Proved } else { Verdict::Violated };
+            let wrong = if expected.properties[property].verdict == Verdict::Violated {
+                Verdict::Proved
+            } else {
+                Verdict::Violated
+            };
             assert_ne!(result.verdict(), wrong, "{name}: {property}");
             if let Some(certificate) = model.family().unwrap().certificate(&result) {
                 assert!(
@@ -365,6 +415,49 @@ fn no_proof_for_a_random_protocol_has_a_counterexample() {
     assert_enough!(proofs >= 4, "{proofs} proofs");
 }
 
+#[test]
+fn the_control_product_of_a_guarded_system_is_that_system() {
+    let plain = corpus::read_case("rewriting/strategy/combining-tree.rws")
+        .text
+        .replace("init idle;", "init idle; idle -> inside;");
+    let guarded = plain.replace("idle -> inside;", "idle -> inside when open { open := any; }")
+        + "var open: bool = any;";
+    let system = paramcheck_rewriting_model::lower::load(&plain).system.unwrap();
+    let protocol = paramcheck_rewriting_protocol::lower::load(&guarded).protocol.unwrap();
+
+    let control = product(&protocol, goals(&protocol)[2], Variables::Control).unwrap();
+    assert!(control.is_coarse);
+    assert_eq!(control.system.predicates, system.predicates);
+    for (image, ty) in control.system.types.iter().zip_eq(&system.types) {
+        assert_eq!((image.states.len(), image.transitions.len()), (ty.states.len(), ty.transitions.len()));
+    }
+    for (image, rule) in control.system.rules.iter().zip_eq(&system.rules) {
+        assert_eq!((&image.atoms, image.interactions.len()), (&rule.atoms, rule.interactions.len()));
+    }
+}
+
+#[test]
+fn only_a_certain_step_prevents_a_deadlock_of_the_control_product() {
+    for arrow in ["a -> a", "a -go-> a"] {
+        for (guards, is_safe) in
+            [(["on", "on"], false), (["on", "true"], true), (["on | !on", "false"], true)]
+        {
+            let steps = guards.map(|guard| format!("{arrow} when {guard} {{ on := any; }}")).concat();
+            let text = format!(
+                "component P {{ states a, b; init a; var on: bool = true; b -go-> b; {steps} }} S() <- new x . <go(x)> P(x);"
+            );
+            let protocol = paramcheck_rewriting_protocol::lower::load(&text).protocol.unwrap();
+            let control = product(&protocol, goals(&protocol)[0], Variables::Control).unwrap();
+            let net = nets(&protocol.architecture, 1).next().unwrap();
+            assert_eq!(
+                explore(&control, &net, 10),
+                Some(Tally { states: 1, errors: usize::from(!is_safe) }),
+                "{text}"
+            );
+        }
+    }
+}
+
 const LOCK: &str = "var taken: bool = false;
     component P { states idle, inside; init idle; var log: 0..1 = any;
       idle -> inside when !taken { taken := true; }  inside -> idle { taken := false; } }
@@ -384,6 +477,7 @@ fn a_certificate_holds_for_its_model_and_property_only() {
     let declared = format!("{LOCK} invariant {MUTEX};");
     assert!(is_accepted(&declared, &certificate));
     assert!(!is_accepted(LOCK, &certificate));
+    assert!(!is_accepted(&declared, &certificate.replace("\"coarse\": false", "\"coarse\": true")));
     assert!(!is_accepted(&declared.replace("when !taken", ""), &certificate));
     assert!(!is_accepted(&format!("{LOCK} error mutex = taken;"), &certificate));
     assert!(!is_accepted(&declared.replace("p == q", "p != q"), &certificate));

@@ -10,11 +10,12 @@ use paramcheck_rewriting_clauses::Depth;
 use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::lower;
 use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_ranking::Gap;
 use paramcheck_rewriting_strategy::protocol::ranking::{NoRanking, RankingProver};
 use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, seeds};
-use paramcheck_text::limits::Budget;
+use paramcheck_text::limits::{Budget, Stop};
 
 use super::differential::Context;
 use super::{load, sized, source};
@@ -53,10 +54,10 @@ impl<'a> Subject<'a> {
         let fairness = &self.protocol.fairness;
         let mut rankings = Vec::new();
         for monitor in &Monitor::all(&self.protocol, self.goal()).ok()? {
-            let mut prover = RankingProver::new(monitor, Depth::Broad, budget).ok()?;
+            let mut prover = RankingProver::new(monitor);
             let proved = match argument {
-                Some(argument) => prover.discharge(argument, fairness),
-                None => prover.prove(fairness),
+                Some(argument) => prover.discharge(argument, fairness, Depth::Broad, budget),
+                None => prover.prove(fairness, Depth::Broad, budget),
             };
             assert!(!matches!(proved, Err(NoRanking::Bug(_))), "{proved:?}");
             rankings.push(proved.ok()?);
@@ -124,6 +125,22 @@ fn a_proof_needs_its_ranking_and_its_fairness() {
         ["fair weak *", "fair weak begin, work"],
         ["fair weak *", "unfair end; fair weak *"],
     ]);
+}
+
+#[test]
+fn a_search_that_lacks_work_says_so_and_can_go_on() {
+    let subject = Subject::new(STEPS, "it");
+    let monitors = Monitor::all(&subject.protocol, subject.goal()).unwrap();
+    let mut prover = RankingProver::new(&monitors[0]);
+    let mut work = 1;
+    let ranking = loop {
+        match prover.prove(&subject.protocol.fairness, Depth::Broad, &Budget::unlimited().with_work(work)) {
+            Err(NoRanking::Gap(Gap::Stopped(Stop::Work))) => work *= 2,
+            other => break other.unwrap(),
+        }
+    };
+    assert!(work > 100, "{work}");
+    assert_eq!(ranking.argument, subject.proof().rankings[0].argument);
 }
 
 /// `blink` is always enabled, so none of the variants has a deadlock.
@@ -244,17 +261,7 @@ fn slow_no_ranking_of_a_random_protocol_has_a_counterexample() {
 
 #[test]
 #[ignore = "each proof takes seconds"]
-fn slow_the_liveness_of_everyday_protocols_is_proved() {
-    for (model, property) in [
-        ("raft", "catches_up"),
-        ("stealing", "completes"),
-        ("saga", "ends"),
-        ("chain", "first_ack"),
-        ("tickets", "served"),
-        ("retransmission", "answered"),
-    ] {
-        Subject::case(model, property).proof();
-    }
+fn slow_the_liveness_of_germans_protocol_needs_strong_fairness() {
     for response in ["c.request == own ~> c.state == E", "c.request == share ~> c.state == S"] {
         let german = corpus::read_case("rewriting/variables/german.rws").text;
         let text =

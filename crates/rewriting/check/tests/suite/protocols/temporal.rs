@@ -5,6 +5,7 @@ use itertools::Itertools;
 use paramcheck_driver::{Request, check_with_defaults};
 use paramcheck_interface::{Certified, CheckResult, Options, Verdict};
 use paramcheck_rewriting_certificate::check::live::Claim;
+use paramcheck_rewriting_direct::direct::live::LivenessOutcome;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::model::{Protocol, Type};
@@ -309,9 +310,9 @@ fn is_proved(protocol: &Protocol, product: &LiveProduct) -> bool {
     let granted = &product.fairness(protocol, &protocol.fairness);
     let violation = &product.violation;
     let claim = Claim { system: &product.system, name: "it", text: "", violation, granted };
-    prove_claim(&claim, false, &InvariantChoice::default(), &Budget::unlimited().with_work(400))
-        .unwrap()
-        .is_some()
+    let budget = Budget::unlimited().with_work(400);
+    let outcome = prove_claim(&claim, false, &InvariantChoice::default(), &mut |_| false, &budget).unwrap();
+    matches!(outcome, LivenessOutcome::Proved(_))
 }
 
 /// Each model has a variable `x`, which the product omits. The property is false unless the product proves it.

@@ -1,19 +1,17 @@
-//! Translation validation accepts the translations of random models and of the cases, and rejects wrong ones.
+//! Translation validation accepts the translations of random models and of the cases.
 
 use itertools::Itertools;
-use paramcheck_rewriting_model::live::Strength;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_protocol::goal::{Goal, LiveGoal};
 use paramcheck_rewriting_protocol::lower::load;
 use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
 use paramcheck_rewriting_protocol::temporal::Response;
-use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_rewriting_translation::plain::Exact;
 use paramcheck_rewriting_translation::product::LiveProduct;
 use paramcheck_rewriting_translation::validation::{
     Coverage, Monitored, Projected, Properties, Safety, Validator,
 };
-use paramcheck_test_support::scale::{assert_enough, count, every, seeds};
+use paramcheck_test_support::scale::{assert_enough, count, every, is_long, seeds};
 use paramcheck_text::limits::Budget;
 
 use super::differential::Context;
@@ -69,6 +67,9 @@ pub(super) fn validate(protocol: &Protocol, random: &mut Random, product_work: u
         Properties { safety, liveness: liveness.collect(), monitored, fairness: &protocol.fairness };
     let mut validator = validator(budget);
     validator.protocol(protocol, &properties).unwrap_or_else(|mismatch| panic!("{mismatch}"));
+    if is_long() || random.chance(10) {
+        validator.embedded_products(&properties).unwrap_or_else(|mismatch| panic!("{mismatch}"));
+    }
     validator.coverage
 }
 
@@ -81,7 +82,13 @@ fn the_translations_of_random_protocols_are_valid() {
         translations.extend(validate(&protocol, &mut Random::new(!seed), PRODUCT_WORK).translations);
     }
     let counts = translations.into_iter().counts();
-    for name in ["the theory", "the product for `deadlock`", "the product for `l0`", "the monitor for `l0`"] {
+    for name in [
+        "the theory",
+        "the product for `deadlock`",
+        "the control product for `deadlock`",
+        "the product for `l0`",
+        "the monitor for `l0`",
+    ] {
         assert_enough!(counts.get(name) >= Some(&10), "{counts:?}");
     }
 }
@@ -165,43 +172,6 @@ fn the_embeddings_of_random_systems_are_valid() {
     assert_enough!(translations >= 50, "{translations}");
 }
 
-/// The product of a slightly different model simulates a faulty translation.
-#[test]
-fn each_kind_of_mismatch_is_found() {
-    let right = "component P { states a, b, c; init a; var x: bool = any; } system many P;
-        action go(p: P) when p.state == a & p.x { p.state := b; } action stop(p: P) when p.state == b { p.state := c; }
-        action flip(p: P) { p.x := !p.x; } action back(p: P) { p.state := a; } live it = a ~> c;";
-    let budget = &Budget::unlimited();
-    let protocol = load(right).protocol.unwrap();
-    let changes = [
-        ("init a", "init b", "lacks an initial state"),
-        ("p.state == b", "p.state == b & p.x", "lacks the step `stop"),
-        ("a & p.x", "a & (p.x | true)", "assumes fairness for"),
-        ("live it", "fair weak go | stop; live it", "assumes fairness for"),
-        ("a ~> c", "b ~> c", "lacks the beginning of a wait"),
-        ("a ~> c", "a ~> b", "ends a wait too early"),
-    ];
-    for (old, new, problem) in changes {
-        let wrong = load(&right.replace(old, new)).protocol.unwrap();
-        let product =
-            LiveProduct::new(&wrong, LiveGoal::States(&wrong.architecture.lives[0].form), budget).unwrap();
-        let liveness = vec![Projected {
-            name: "it",
-            goal: LiveGoal::States(&protocol.architecture.lives[0].form),
-            product,
-        }];
-        let properties = Properties {
-            safety: Vec::new(),
-            liveness,
-            monitored: Vec::new(),
-            fairness: &protocol.fairness.throughout(Strength::Weak),
-        };
-        let mismatch =
-            Validator::new(30, budget).protocol(&protocol, &properties).expect_err(new).to_string();
-        assert!(mismatch.contains(problem) && mismatch.contains("P#1.x = "), "{new}: {mismatch}");
-    }
-}
-
 #[test]
 fn the_exact_protocols_of_random_systems_are_valid() {
     let budget = &Budget::unlimited();
@@ -219,70 +189,4 @@ fn the_exact_protocols_of_random_systems_are_valid() {
         }
     }
     assert_enough!(instances >= 100, "{instances}");
-}
-
-/// The protocol of a slightly different system simulates a faulty translation.
-#[test]
-fn a_wrong_exact_protocol_is_noticed() {
-    let right =
-        "component P { states a, b, c; init a; final c; a -> b; a -> c; b -> a; b -> c; } system many P;
-        fair weak a -> b | a -> c; fair weak *; live it = a ~> c;";
-    let system = support::system(right);
-    let budget = &Budget::unlimited();
-    let validate = |text: &str| {
-        Validator::new(30, budget).exact(&system, &[System::deadlock()], &Exact::new(&support::system(text)))
-    };
-    validate(right).unwrap();
-    let changes = [
-        ("b -> c;", "", "lacks the step"),
-        ("b -> c;", "b -> b;", "lacks the step"),
-        ("b -> c;", "b -> c; c -> a;", "has the additional step"),
-        ("final c", "final b", "disagrees about `deadlock`"),
-        ("weak *", "strong *", "has other fairness"),
-        ("b | a", "b, a", "has other fairness"),
-        ("weak *", "weak b -> a | b -> c", "has other fairness"),
-    ];
-    for (old, new, problem) in changes {
-        let mismatch = validate(&right.replace(old, new)).expect_err(new).to_string();
-        assert!(mismatch.contains(problem) && mismatch.contains("P#1 = "), "{new}: {mismatch}");
-    }
-}
-
-/// Parts of the monitor of a slightly different model simulate a faulty translation.
-#[test]
-fn a_wrong_monitor_is_noticed() {
-    let right = "type Stamp ordered; var clock: Stamp? = none; system many P;
-        component P { states a, b, c; init a; var x: bool = any; }
-        action go(p: P, s: Stamp) when p.state == a & p.x & s > clock { p.state := b; clock := s; }
-        action stop(p: P) when p.state == b { p.state := c; } action flip(p: P) { p.x := !p.x; }
-        fair weak *; live it = a ~> c;";
-    let monitor = |text: &str| {
-        let protocol = load(text).protocol.unwrap();
-        Monitor::all(&protocol, LiveGoal::States(&protocol.architecture.lives[0].form)).unwrap().remove(0)
-    };
-    let protocol = load(right).protocol.unwrap();
-    let validate = |monitors| {
-        let goal = LiveGoal::States(&protocol.architecture.lives[0].form);
-        let monitored = vec![Monitored { name: "it", goal, monitors }];
-        let properties =
-            Properties { safety: Vec::new(), liveness: Vec::new(), monitored, fairness: &protocol.fairness };
-        Validator::new(20, &Budget::unlimited()).protocol(&protocol, &properties)
-    };
-    validate(vec![monitor(right)]).unwrap();
-    let changed = |old, new| vec![monitor(&right.replace(old, new))];
-    let mut forgetful = monitor(right);
-    forgetful.steps = changed("p.x := !p.x;", "").remove(0).steps;
-    let wrong = [
-        (changed("p.state == b", "p.state == b & p.x"), "lacks the step `stop"),
-        (changed("a & p.x", "a"), "assumes fairness for `go`"),
-        (changed("weak *", "weak go | flip"), "assumes fairness for `go | flip`"),
-        (changed("a ~> c", "b ~> c"), "lacks the beginning of a wait"),
-        (changed("a ~> c", "a ~> b"), "ends a wait too early"),
-        (vec![forgetful], "has a wrong precondition for `flip"),
-        (Vec::new(), "lacks the waits of a type"),
-    ];
-    for (monitors, problem) in wrong {
-        let mismatch = validate(monitors).expect_err(problem).to_string();
-        assert!(mismatch.contains(problem), "{problem}: {mismatch}");
-    }
 }

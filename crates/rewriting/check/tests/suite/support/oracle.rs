@@ -9,6 +9,7 @@ use paramcheck_interface::Bug;
 use paramcheck_rewriting_engine::nets::sweep::{ReachedError, SizeTotal, Sweep};
 use paramcheck_rewriting_engine::nets::system::search::{Reduction, Until, explore_net};
 use paramcheck_rewriting_engine::nets::system::trace::{Trace, replay};
+use paramcheck_rewriting_instance::enumerate::smallest_size;
 use paramcheck_rewriting_instance::marking::evaluate;
 use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::error::NamedError;
@@ -101,7 +102,7 @@ pub(crate) fn compare(
     budget: &Budget,
 ) -> Result<Seen, Bug> {
     let error = &verdict.error;
-    let smallest = verdict.smallest.size();
+    let smallest = smallest_size(system) as usize;
     if let Some(reached) = &observed.smallest[position] {
         check_trace(system, error, &reached.tree, &reached.trace)?;
     }

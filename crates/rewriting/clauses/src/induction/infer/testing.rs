@@ -20,36 +20,36 @@ const WALKS: usize = 3;
 const MAX_SUSPECTS: usize = 20;
 
 impl Prover<'_, '_> {
-    /// Opens instances, and walks in them.
-    pub(super) fn sample(&mut self) -> Result<(), Stop> {
-        for tree in instances::trees(self.search)? {
-            self.search.samples.open(&tree, &self.search.effort)?;
-        }
-        self.encode_instances()?;
-        self.walk()
-    }
-
     /// Adds samples, and drops the guesses that they refute.
     pub(super) fn walk(&mut self) -> Result<(), Stop> {
+        let _t = crate::Timer::new("walk", &self.search.effort);
         let ordered = instances::ordered_sorts(self.search);
         let Search { samples, effort, .. } = &mut *self.search;
         let before = effort.spent();
         for instance in &mut samples.instances {
-            instance.swarm(samples.translation, &ordered, 2 * STEPS, &mut samples.random, effort)?;
+            instance.swarm(
+                samples.translation,
+                &ordered,
+                2 * crate::knob("STEPS", STEPS as u64) as usize,
+                &mut samples.random,
+                effort,
+            )?;
         }
-        samples.explore(|_| STEPS, effort)?;
-        self.next_walk = effort.spent() + self.patience * (1 + effort.spent() - before);
+        samples.explore(|_| crate::knob("STEPS", STEPS as u64) as usize, effort)?;
+        self.course.until_walk = self.course.patience * (1 + effort.spent() - before);
         let count = self.claims.lemmas().count();
         self.purge();
-        self.patience = if self.claims.lemmas().count() < count { PATIENCE } else { 2 * self.patience };
+        self.course.patience =
+            if self.claims.lemmas().count() < count { PATIENCE } else { 2 * self.course.patience };
         Ok(())
     }
 
     /// Encodes the new instances. The solver finds an initial state where random choices have not.
     pub(in crate::induction) fn encode_instances(&mut self) -> Result<(), Stop> {
+        let _t = crate::Timer::new("encode", &self.search.effort);
         let Search { theory, samples, effort, .. } = &mut *self.search;
-        for (position, instance) in samples.instances.iter_mut().enumerate().skip(self.considered) {
-            self.considered = position + 1;
+        for (position, instance) in samples.instances.iter_mut().enumerate().skip(self.course.considered) {
+            self.course.considered = position + 1;
             let setting = Setting { theory, instance, effort };
             let Some(mut finite) = effort.at_most(ENCODING_WORK, || Finite::new(setting))? else { continue };
             let is_initial = finite.encode(setting, &self.claims.start, Time::Before)?;
@@ -61,6 +61,13 @@ impl Prover<'_, '_> {
                     effort,
                 )?;
             }
+            crate::trace!(
+                2,
+                "instance {:?} {} commands {}",
+                instance.members.iter().map(|it| it.count_ones()).collect_vec(),
+                instance.count(),
+                instance.system.commands.len()
+            );
             if instance.count() > 0 {
                 self.encoded.push(Encoded { instance: position, finite });
             }
@@ -71,6 +78,7 @@ impl Prover<'_, '_> {
 
     /// Ends the properties that a reachable sample violates.
     pub(super) fn find_violations(&mut self) -> Result<(), Stop> {
+        let _t = crate::Timer::new("viol", &self.search.effort);
         let Search { theory, samples, effort, .. } = &*self.search;
         for (instance, sampled) in
             samples.instances.iter().enumerate().sorted_by_key(|(_, sampled)| sampled.size())
@@ -83,7 +91,7 @@ impl Prover<'_, '_> {
                 for sample in suspects.into_iter().take(MAX_SUSPECTS) {
                     let hit = Hit { instance, sample, image: Elements::new() };
                     if self.search.violates(property, &hit)? {
-                        self.endings[property] = Some(Ending::Violated(hit));
+                        self.endings[property] = Some(Ending::violated(samples, &hit));
                         self.claims.drop(position);
                         break;
                     }
@@ -101,6 +109,7 @@ impl Prover<'_, '_> {
         failure: Failure,
         conflicts: usize,
     ) -> Result<bool, Stop> {
+        let _t = crate::Timer::new("sat", &self.search.effort);
         let Encoded { instance, finite } = &mut self.encoded[encoded];
         self.claims.has_counterexample(finite, self.search.setting(*instance), claim, failure, conflicts)
     }
@@ -112,6 +121,7 @@ impl Prover<'_, '_> {
         time: Time,
         standing: Standing,
     ) -> Result<Option<Hit>, Stop> {
+        let _t = crate::Timer::new("adopt", &self.search.effort);
         let Search { samples, effort, .. } = &mut *self.search;
         let Encoded { instance, finite } = &self.encoded[encoded];
         let sampled = &mut samples.instances[*instance];
@@ -136,6 +146,7 @@ impl Prover<'_, '_> {
                 matches!(&lemma.source, Source::Guess(_, pattern) if instance.contains(theory, pattern, &rows, effort))
             });
             for claim in refuted.map(|(position, _)| position).collect_vec() {
+                crate::trace!(2, "purged {claim}");
                 self.claims.drop(claim);
             }
         }

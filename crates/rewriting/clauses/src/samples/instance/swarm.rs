@@ -88,8 +88,8 @@ impl Sampled {
         let period = 2 << random.below(4);
         for _ in 0..LENGTH * self.size() {
             self.steps += 1;
-            let mut successors = self.successors(at, effort);
-            successors.retain(|(command, state)| self.named(*command) & late == 0 && state != self.state(at));
+            let mut successors = self.options(at, late, random, effort);
+            successors.retain(|(_, state)| state != self.state(at));
             if successors.is_empty() && late == 0 {
                 break;
             } else if successors.is_empty() || random.below(period) == 0 {

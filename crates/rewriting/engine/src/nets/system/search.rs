@@ -158,7 +158,7 @@ pub fn explore_net(
 }
 
 /// The number of permutations from which a reduction saves more than the representatives cost.
-const MIN_PERMUTATIONS: usize = 24;
+const MIN_PERMUTATIONS: usize = 12;
 
 /// Whether the reduction by these families is likely to save time.
 pub fn is_worth_reducing(families: &[Family]) -> bool {

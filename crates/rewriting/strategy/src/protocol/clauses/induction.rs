@@ -23,8 +23,13 @@ pub(super) fn write(theory: &Theory, proof: &Proof, shared: &[Cube]) -> Option<d
     let bounds = induction.splits().flat_map(|split| &split.bounds);
     let atoms = bounds
         .filter_map(|bound| if let Subject::Threshold(atom, _) = &bound.subject { Some(atom) } else { None });
-    let fields =
-        atoms.chain(induction.lemmas.iter().flat_map(|lemma| lemma.formula.atoms())).map(|atom| atom.field);
+    let mut formulas = induction.lemmas.iter().map(|lemma| &lemma.formula).collect_vec();
+    for inference in induction.inferences() {
+        if let Inference::Least(least) = inference {
+            formulas.extend([&least.set, &least.order]);
+        }
+    }
+    let fields = atoms.chain(formulas.into_iter().flat_map(Formula::atoms)).map(|atom| atom.field);
     let thresholds = fields.filter(|field| theory.fields[*field].is_threshold()).sorted().dedup();
     Some(data::Induction {
         thresholds: thresholds.map(|field| threshold(theory, field)).collect(),
@@ -83,6 +88,11 @@ fn inference(theory: &Theory, inference: &Inference, clause: &dyn Fn(usize) -> u
         Inference::Lemma(at) => data::Inference::Lemma(at),
         Inference::Instance { quantifier, constant } => data::Inference::Instance(quantifier, constant),
         Inference::Witness(quantifier) => data::Inference::Witness(quantifier),
+        Inference::Least(ref least) => data::Inference::Least {
+            over: theory.sorts[least.sort].name.clone(),
+            set: formula(theory, &least.set),
+            order: formula(theory, &least.order),
+        },
         Inference::Split(ref split) => data::Inference::Split {
             over: theory.sorts[split.sort].name.clone(),
             bounds: split.bounds.iter().map(|part| bound(theory, part)).collect(),

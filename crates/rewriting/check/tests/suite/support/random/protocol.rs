@@ -399,7 +399,7 @@ impl Generator {
                 let port = *self.random.pick(&["give", "take"]);
                 ports.push(format!("{port}({name})"));
                 let places = &self.port_assignments[&(kind, port.to_owned())];
-                assigned.extend(places.iter().map(|place| format!("{name}.{place}")));
+                assigned.extend(places.iter().map(|place| place.split('[').next().unwrap().to_owned()));
             }
         }
         let ports = if ports.is_empty() { String::new() } else { format!(" <{}>", ports.join(" ")) };

@@ -28,7 +28,7 @@ pub(super) struct Scope {
     pub(super) loops: Vec<Local>,
     /// The places that the block has assigned.
     pub(super) written: Vec<String>,
-    /// The places that the ports of the action assign.
+    /// The variables that the ports of the action assign.
     pub(super) written_by_ports: Vec<String>,
 }
 
@@ -88,7 +88,7 @@ impl Generator {
 
     fn read(&mut self, variable: &Variable, depth: usize) -> Option<String> {
         self.place(variable, &[], depth).filter(|place| {
-            !self.scope.written.contains(place) && !self.scope.written_by_ports.contains(place)
+            !self.scope.written.contains(place) && !self.scope.written_by_ports.contains(&variable.name)
         })
     }
 
@@ -246,7 +246,12 @@ impl Generator {
                 (!self.scope.written.contains(&format!("{owner}.state"))).then_some(test)
             }
             3..=4 if !self.scope.is_port => self.relation(),
-            5 if !self.scope.is_port && self.scope.written.is_empty() => self.call(),
+            5 if !self.scope.is_port
+                && self.scope.written.is_empty()
+                && self.scope.written_by_ports.is_empty() =>
+            {
+                self.call()
+            }
             6 if self.scope.is_property && self.states[kind] > 0 => Some(match self.random.below(4) {
                 0 => "deadlock".to_owned(),
                 1 => format!("#{} + #{} == TOP", self.state(kind), self.state(kind)),

@@ -1,0 +1,162 @@
+//! The engines for all sizes. The crate `strategy` decides the properties, and this module collects the results.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use paramcheck_driver::text::grouped;
+use paramcheck_interface::{Bug, CheckResult, Decided, Detail, Failure, Inclusion, PropertyId};
+use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_strategy::problem::{Problem, Storage};
+use paramcheck_rewriting_strategy::schedule::solve;
+use paramcheck_rewriting_strategy::task::{Decision, Exhaustive, Proof, Record, Task};
+use paramcheck_rewriting_strategy::{EngineChoice, Tuning};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::limits::Budget;
+use serde_json::json;
+
+use super::conclusion::{Coverage, Early, Engine, Provisional, Purpose, Support};
+use super::evidence::Evidence;
+use super::model::RewritingModel;
+use super::{counterexample, proofs, unknown, warnings, words};
+
+/// The time allowed for rechecking a counterexample on a net after the budget is exhausted.
+const EVIDENCE_TIME: Duration = Duration::from_millis(500);
+
+/// The engine `direct` or `mona`.
+pub(super) struct AllSizes<'a> {
+    pub(super) model: &'a RewritingModel,
+    pub(super) tuning: Tuning,
+}
+
+impl Engine for AllSizes<'_> {
+    fn decide(
+        &self,
+        properties: &[PropertyId],
+        purpose: Purpose,
+        budget: &Budget,
+        report: &mut dyn FnMut(Early),
+    ) -> Result<Vec<Result<Provisional, Bug>>, Failure> {
+        let model = self.model;
+        let max_grace_period = model.plain.as_ref().map(|_| EVIDENCE_TIME).or(budget.max_grace_period);
+        let budget = &Budget { max_grace_period, ..budget.clone() };
+        let storage = Storage::default();
+        let problem = &Problem::new(model.subject(), &self.tuning, &storage);
+
+        // A result is shown early only if another remains to carry the warnings of later turns.
+        let mut results = BTreeMap::new();
+        let solved = solve(problem, properties, budget, &mut |tasks, position| {
+            let task = &tasks[position];
+            let remains =
+                |task: &Task<'_>| task.decision.is_none() && task.property.inclusion != Inclusion::IfViolated;
+            if let Ok(result) = results.entry(task.id).or_insert(self.result(problem, task, budget)) {
+                let provisional = Provisional::new(result.clone(), self.support(problem, task));
+                report(Early { id: task.id, provisional, may_be_shown: tasks.iter().any(remains) });
+            }
+        });
+        let tasks = solved.map_err(|invalid| model.failure(invalid))?;
+        if problem.lacks_start() && tasks.iter().any(|task| exhaustive(task).is_some()) {
+            return Err(model.no_initial_state(&super::sizes::of_range(&model.core.system, &problem.sizes())));
+        }
+
+        // All results carry the warnings. The driver prints each once.
+        let warnings =
+            if purpose == Purpose::Report { self.warnings(problem, &tasks, budget) } else { Vec::new() };
+        let mut provisional = Vec::new();
+        for task in &tasks {
+            let result = results.remove(&task.id).unwrap_or_else(|| self.result(problem, task, budget));
+            provisional.push(result.map(|result| {
+                Provisional::new(
+                    CheckResult { warnings: warnings.clone(), ..result },
+                    self.support(problem, task),
+                )
+            }));
+        }
+        Ok(provisional)
+    }
+}
+
+impl AllSizes<'_> {
+    /// Words the state of a task.
+    fn result(&self, problem: &Problem<'_>, task: &Task<'_>, budget: &Budget) -> Decided {
+        let model = self.model;
+        let on_nets = problem.verdict_on_nets(task, budget)?.map(Arc::new);
+        if let Some(verdict) = &on_nets {
+            model.results.add(task.id, &self.tuning.engine, verdict)?;
+        }
+        let is_by_mona = self.tuning.engine != EngineChoice::Direct;
+        let mut evidence = Evidence { on_nets, is_by_mona, ..Evidence::default() };
+
+        let mut result = match task.decision.clone().transpose()? {
+            Some(Decision::Proved(proof)) => {
+                let mut result = proofs::result(model, problem, task, *proof, &mut evidence, budget);
+                result.warnings.extend(warnings::vacuous_instance(model, &problem.seen.borrow().starts));
+                result
+            }
+            Some(Decision::Violated(violated)) => {
+                counterexample::for_all_sizes(model, problem, task, *violated, budget)?
+            }
+            None => unknown::result(model, problem, task, &mut evidence, budget),
+        };
+
+        if is_by_mona && matches!(task.goal, Goal::Temporal(temporal) if temporal.goal().is_some()) {
+            result.remarks.push("MONA does not check liveness; the direct engine was used".to_owned());
+        }
+        result.details.extend(words::smallest(&model.core.system));
+        if model.plain.is_some() {
+            let formulas = task
+                .queries
+                .iter()
+                .map(|query| proofs::formula(&model.core.system, &task.property.name, query));
+            result.details.extend(formulas);
+        }
+        result.details.extend(attempts(task));
+        Ok(CheckResult { evidence: Some(Arc::new(evidence)), elapsed: task.elapsed, ..result })
+    }
+
+    fn support(&self, problem: &Problem<'_>, task: &Task<'_>) -> Support {
+        let starts = &problem.seen.borrow().starts;
+        match exhaustive(task) {
+            Some(proof) => Support {
+                excludes_faults: proof.excludes_faults,
+                ..Support::new(self.model, starts, Coverage::All)
+            },
+            None => Support::new(self.model, starts, Coverage::Some),
+        }
+    }
+
+    /// Returns the warnings about the model after the last turn.
+    fn warnings(&self, problem: &Problem<'_>, tasks: &[Task<'_>], budget: &Budget) -> Vec<Diagnostic> {
+        let seen = &problem.seen.borrow();
+        let mut warnings = Vec::new();
+        if problem.lacks_start()
+            || tasks.iter().any(|task| matches!(task.decision, Some(Ok(Decision::Proved(_)))))
+        {
+            warnings.extend(warnings::vacuous_instance(self.model, &seen.starts));
+        }
+
+        let may_hold = |task: &Task<'_>| {
+            !matches!(task.decision, Some(Ok(Decision::Violated(_)))) && !problem.subject.is_typed(task.goal)
+        };
+        if tasks.iter().any(may_hold) && !problem.lacks_start() {
+            warnings.extend(warnings::idle_actions(self.model, &seen.enabled, budget));
+        }
+        warnings
+    }
+}
+
+fn exhaustive<'a>(task: &'a Task<'_>) -> Option<&'a Exhaustive> {
+    let Some(Ok(Decision::Proved(proof))) = &task.decision else { return None };
+    if let Proof::Exhaustive(exhaustive) = &**proof { Some(exhaustive) } else { None }
+}
+
+/// Lists the turns of the methods, and the attempts within them.
+fn attempts(task: &Task<'_>) -> Option<Detail> {
+    let mut lines = Vec::new();
+    let mut values = Vec::new();
+    for Record { method, work, outcome } in &task.log {
+        lines.push(format!("{method}: {outcome} (work {})", grouped(*work as usize)));
+        values.push(json!({ "method": method, "work": work, "outcome": outcome }));
+    }
+    (!lines.is_empty()).then(|| Detail::verbose("attempts", lines.join("\n")).with_value(values))
+}

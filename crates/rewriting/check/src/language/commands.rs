@@ -1,0 +1,179 @@
+//! The traits through which every command reaches a model. Each function only dispatches.
+
+use std::sync::OnceLock;
+
+use paramcheck_dispatch::verifiers::engine_names;
+use paramcheck_driver::Walk;
+use paramcheck_interface::{
+    About, Certified, CheckResult, Checker, Crosscheck, Defined, Detail, Explanation, Failure, Family, Grown,
+    Growth, Instances, Kind, Model, Options, Property, Selection, StateSpace, Summary, WithSimulator,
+};
+use paramcheck_rewriting_model::statistics::Statistics;
+use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_text::limits::Budget;
+use paramcheck_text::source::SourceFile;
+
+use super::all_sizes::AllSizes;
+use super::conclusion::{Concluder, Engine};
+use super::engines::{DIRECT, MONA, tuning};
+use super::fixed_sizes::FixedSizes;
+use super::foreign::Foreign;
+use super::instance::Selected;
+use super::model::RewritingModel;
+use super::semantics::Reference;
+use super::title::title;
+use super::{
+    advice, certificate, crosscheck, emit, explain, explore, grow, imported, instance, list, pictures,
+};
+
+impl Model for RewritingModel {
+    fn summary(&self) -> Summary {
+        let system = &self.core.system;
+        let title = self.selected.as_ref().map_or_else(|| title(system), |selected| selected.title(system));
+        let statistics = Statistics::of(system);
+        let text = if self.plain.is_some() {
+            statistics.to_string()
+        } else {
+            format!(
+                "{} rules, {} variables, {} actions",
+                statistics.rules,
+                self.protocol.variables.len(),
+                self.protocol.actions.len()
+            )
+        };
+        Summary { title, scope: self.scope(), details: vec![Detail::verbose("system", text)] }
+    }
+
+    fn properties(&self) -> &[Property] {
+        &self.properties
+    }
+
+    fn define(&mut self, text: &SourceFile, kind: Option<Kind>) -> Defined {
+        self.add_defined(text, kind)
+    }
+
+    fn agents(&self) -> usize {
+        self.selected.as_ref().map_or(1, |selected| *selected.sizes().end())
+    }
+
+    fn engines(&self) -> Vec<&'static str> {
+        if self.selected.is_some() {
+            return engine_names();
+        }
+        vec![DIRECT, MONA]
+    }
+
+    fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
+        let engine: Box<dyn Engine> = match &self.selected {
+            None => Box::new(AllSizes { model: self, tuning: tuning(engine, options)? }),
+            Some(_) if options.invariants.is_some() => {
+                let message = "--invariants applies to proofs for all sizes, but instances are selected";
+                return Err(Failure::invalid(message, "omit either --invariants or the selection"));
+            }
+            Some(selected) => match paramcheck_dispatch::concrete::verifier(engine, options)? {
+                Some(verifier) => Box::new(Foreign { model: self, options: *options, verifier }),
+                None => Box::new(FixedSizes { model: self, selected, options: *options }),
+            },
+        };
+        Ok(Box::new(Concluder { model: self, engine }))
+    }
+
+    fn explore(
+        &self,
+        options: &Options<'_>,
+        budget: &Budget,
+        each: &mut dyn FnMut(StateSpace),
+    ) -> Result<(), Failure> {
+        explore::explore(self, &self.selection(budget)?, options, budget, each)
+    }
+
+    fn simulate(&self, budget: &Budget, with: WithSimulator<'_>) -> Result<(), Failure> {
+        self.with_instance(budget, |instance| {
+            let reference = Reference::new(self, Interpreter::new(instance, budget)).with_positions();
+            with(&mut Walk::new(reference, budget)?);
+            Ok(())
+        })
+    }
+
+    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<Vec<u8>, Failure> {
+        emit::emit(self, format, about, budget)
+    }
+
+    fn draw(&self, picture: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+        pictures::draw(self, picture, about, budget)
+    }
+
+    fn family(&self) -> Option<&dyn Family> {
+        self.selected.is_none().then_some(self)
+    }
+}
+
+impl Family for RewritingModel {
+    fn select(
+        &self,
+        selection: &Selection,
+        marking: Option<&str>,
+        budget: &Budget,
+    ) -> Result<Box<dyn Model>, Failure> {
+        let mut model = RewritingModel { scope: OnceLock::new(), ..self.clone() };
+        let mut selected = self.resolve(selection, budget)?;
+        if let Some(text) = marking {
+            let mut instance = selected.one(&self.core.system, budget)?.into_owned();
+            instance.marking = Some(model.add_marking(&instance.net, text)?);
+            selected = Selected::One(Box::new(instance));
+        }
+        model.selected = Some(selected);
+        Ok(Box::new(model))
+    }
+
+    fn sizes(&self, max_size: usize, budget: &Budget) -> Result<Vec<usize>, Failure> {
+        instance::sizes(&self.core.system, max_size, budget)
+    }
+
+    fn instances(&self, selection: &Selection, limit: usize, budget: &Budget) -> Result<Instances, Failure> {
+        list::list(&self.core, self.plain.is_none().then_some(&*self.protocol), selection, limit, budget)
+    }
+
+    fn grow(&self, partial: &Growth, budget: &Budget) -> Result<Grown, Failure> {
+        // The rules of an imported model come from the shape in its translation.
+        let text = if self.dialect.is_imported {
+            &imported::translation(&self.core.source)?
+        } else {
+            &self.core.source.text
+        };
+        grow::grow(&self.core.system, text, partial, budget)
+    }
+
+    fn certificate(&self, result: &CheckResult) -> Option<String> {
+        certificate::write(self, result)
+    }
+
+    fn certify(&self, certificate: &SourceFile, budget: &Budget) -> Result<Certified, Failure> {
+        certificate::certify(self, certificate, budget)
+    }
+
+    fn advise(&self, result: &mut CheckResult, options: &Options<'_>, budget: &Budget) {
+        advice::advise(self, result, options, budget);
+    }
+
+    fn explain(
+        &self,
+        result: &CheckResult,
+        shown: &Selection,
+        with_pictures: bool,
+        budget: &Budget,
+    ) -> Result<Explanation, Failure> {
+        explain::explain(self, result, shown, with_pictures, budget)
+    }
+
+    fn crosscheck(
+        &self,
+        results: &[CheckResult],
+        max_size: usize,
+        engines: &[&str],
+        options: &Options<'_>,
+        budget: &Budget,
+    ) -> Crosscheck {
+        crosscheck::crosscheck(self, results, max_size, engines, options, budget)
+    }
+}

@@ -1,0 +1,127 @@
+//! The engine `explicit`: one exhaustive pass over the selected instances decides all properties.
+
+use itertools::Itertools;
+use paramcheck_interface::{Bug, Detail, Failure, Options, Property, PropertyId};
+use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_strategy::instances::encoded::reduction;
+use paramcheck_rewriting_strategy::instances::starts::Starts;
+use paramcheck_rewriting_strategy::instances::sweep::{Observations, Query, Sweep, Totals};
+use paramcheck_rewriting_strategy::subject::net_error;
+use paramcheck_rewriting_strategy::task::Exhaustive;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::limits::Budget;
+
+use super::conclusion::{Coverage, Early, Engine, Provisional, Purpose, Support};
+use super::instance::Selected;
+use super::model::RewritingModel;
+use super::{counterexample, proofs, unknown, warnings};
+
+/// Explicit search of the selected instances of a model.
+pub(super) struct FixedSizes<'a> {
+    pub(super) model: &'a RewritingModel,
+    pub(super) selected: &'a Selected,
+    pub(super) options: Options<'a>,
+}
+
+impl Engine for FixedSizes<'_> {
+    fn decide(
+        &self,
+        properties: &[PropertyId],
+        _: Purpose,
+        budget: &Budget,
+        _: &mut dyn FnMut(Early),
+    ) -> Result<Vec<Result<Provisional, Bug>>, Failure> {
+        let FixedSizes { model, selected, options } = *self;
+        let subject = model.subject();
+        let mut queries = properties.iter().map(|id| Query::with_all_levels(subject, *id)).collect_vec();
+        let instances =
+            selected.all(&model.core.system, subject.signature(queries.iter().map(|query| query.goal)));
+
+        let mut seen = Observations::default();
+        let totals = Sweep { subject, options, is_selected: true }.pass(
+            instances,
+            None,
+            &mut queries,
+            &mut seen,
+            budget,
+        );
+        let totals = totals.map_err(|invalid| model.failure(invalid))?;
+        if !totals.has_initial_state && queries.iter().any(Query::is_open) {
+            return Err(model.no_initial_state(&selected.components(&model.core.system)));
+        }
+
+        // Only a search of all states shows that an action never fires.
+        let is_complete = queries.iter().any(|query| query.is_open() && !query.tally.is_incomplete);
+        let is_local = options.cluster.is_none();
+        let idle = if is_complete && is_local {
+            warnings::idle_actions(model, &seen.enabled, budget)
+        } else {
+            Vec::new()
+        };
+        Ok(queries
+            .into_iter()
+            .map(|query| self.finish(query, &totals, &seen.starts, &idle, budget))
+            .collect())
+    }
+}
+
+impl FixedSizes<'_> {
+    /// Returns the result of a query after the pass.
+    fn finish(
+        &self,
+        mut query: Query<'_>,
+        totals: &Totals,
+        starts: &Starts,
+        warnings: &[Diagnostic],
+        budget: &Budget,
+    ) -> Result<Provisional, Bug> {
+        let model = self.model;
+        let Query { property, goal, .. } = query;
+        let coverage = if query.is_open() { Coverage::All } else { Coverage::Some };
+        let mut support = Support::new(model, starts, coverage);
+
+        let mut result = match (query.result.take(), &query.gap) {
+            (Some(violated), _) => counterexample::result(model, property, goal, violated?, budget)?.result,
+            (None, None) => {
+                let proof = Exhaustive::new(&query, totals);
+                support.excludes_faults = proof.excludes_faults;
+                proofs::exhaustive(model, property, goal, &proof)
+            }
+            (None, Some(_)) if model.subject().is_typed(goal) && support.start.is_some() => {
+                model.result(property, goal, proofs::by_types().into())
+            }
+            (None, Some(gap)) => {
+                let first = *self.selected.sizes().start();
+                unknown::after_search(model, property, goal, gap.why.clone(), first..=gap.size - 1, starts)
+            }
+        };
+
+        if result.verdict() == paramcheck_interface::Verdict::Proved || !totals.has_initial_state {
+            result.warnings.extend(warnings::vacuous_instance(model, starts));
+        }
+        result.warnings.extend_from_slice(warnings);
+        result.remarks.extend(self.unused_reductions(property, goal));
+        if self.options.cluster.is_some() && matches!(goal, Goal::Temporal(_)) {
+            result.details.push(Detail::not_distributed());
+        }
+        Ok(Provisional::new(result, support))
+    }
+
+    /// Returns a remark for each requested reduction that does not apply to the search for a property.
+    fn unused_reductions(&self, property: &Property, goal: &Goal) -> Vec<String> {
+        let Goal::Safety(violation) = goal else { return Vec::new() };
+        let wanted = reduction(&self.options);
+
+        let mut remarks = Vec::new();
+        if wanted.stubborn && self.model.plain.is_none() {
+            remarks.push("stubborn sets were not used: the model has variables or actions");
+        } else if wanted.stubborn && !wanted.sound_for(&[&net_error(property, violation).formula]).stubborn {
+            remarks.push("stubborn sets were not used: they preserve only deadlocks");
+        }
+        if wanted.symmetry && self.model.subject().signature([goal]).has_order() {
+            remarks
+                .push("symmetry was not used: the model or the property depends on the order of components");
+        }
+        remarks.into_iter().map(str::to_owned).collect()
+    }
+}

@@ -1,0 +1,281 @@
+//! The result for an undecided property: how far the search came, and what has stopped each prover.
+
+use std::ops::RangeInclusive;
+
+use itertools::Itertools;
+use paramcheck_interface::{Advice, CheckResult, Detail, Property, Unknown};
+use paramcheck_rewriting_direct::direct::live::Limit;
+use paramcheck_rewriting_engine::nets::system::Reach;
+use paramcheck_rewriting_instance::enumerate::nearest_sizes;
+use paramcheck_rewriting_instance::term::print_term;
+use paramcheck_rewriting_instance::unfold::unfold;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_protocol::property::{Goal, Temporal};
+use paramcheck_rewriting_ranking::explain;
+use paramcheck_rewriting_strategy::instances::sizes::{balanced_counts, counts_of};
+use paramcheck_rewriting_strategy::instances::starts::Starts;
+use paramcheck_rewriting_strategy::problem::Problem;
+use paramcheck_rewriting_strategy::task::{Obstacle, Task};
+use paramcheck_rewriting_strategy::{PotentialCounterexample, Status, Unresolved, Verdict};
+use paramcheck_text::limits::Budget;
+use serde_json::json;
+
+use super::evidence::Evidence;
+use super::model::RewritingModel;
+use super::pictures::Scene;
+use super::proofs::{dropped, kind_names};
+use super::{clauses, fairness, sizes, words};
+
+/// The maximum number of steps that are listed for a potential counterexample.
+const MAX_RECURRING: usize = 12;
+
+/// The maximum distance between the explored sizes and a suggested larger size.
+const MAX_GAP: usize = 64;
+
+/// Returns the result for a property that has no counterexample in the instances of the `covered` sizes.
+pub(super) fn after_search(
+    model: &RewritingModel,
+    property: &Property,
+    goal: &Goal,
+    mut why: Unknown,
+    covered: RangeInclusive<usize>,
+    starts: &Starts,
+) -> CheckResult {
+    let system = &model.core.system;
+    let size = *covered.end();
+    if covered.is_empty() {
+        return model.result(property, goal, why.into());
+    }
+
+    if starts.smallest_nonvacuous.is_none_or(|smallest| smallest > size) {
+        let mut advice = Vec::new();
+        if starts.smallest_nonvacuous.is_none() && !starts.vacuous.is_empty() {
+            why.text +=
+                &format!("; no instance with {} has an initial state", sizes::of_range(system, &covered));
+            advice.push(Advice {
+                text: "select a larger instance with --size".to_owned(),
+                command: Vec::new(),
+            });
+        }
+        return CheckResult { advice, ..model.result(property, goal, why.into()) };
+    }
+
+    // Every instance within some sizes per type is also within their total.
+    let is_from_smallest = model.selected.is_none() || *covered.start() <= 1;
+    let bound = match sizes::per_type(system, size).or_else(|| balanced_counts(&model.protocol, size)) {
+        Some(counts) if is_from_smallest => sizes::up_to_counts(system, &counts),
+        None if is_from_smallest => sizes::up_to(system, size),
+        _ => sizes::of_range(system, &covered),
+    };
+    why.text += &format!("; no counterexample with {bound}");
+    let details = vec![Detail::verbose("explored-up-to", format!("size {size}")).with_value(size)];
+    CheckResult { details, ..model.result(property, goal, why.into()) }
+}
+
+/// Returns the result for a task that no method has decided, and completes its `evidence`.
+pub(super) fn result(
+    model: &RewritingModel,
+    problem: &Problem<'_>,
+    task: &Task<'_>,
+    evidence: &mut Evidence,
+    budget: &Budget,
+) -> CheckResult {
+    let system = &model.core.system;
+    let covered = *problem.sizes().start()..=task.explored.up_to_size;
+    let mut result = after_search(
+        model,
+        task.property,
+        task.goal,
+        task.why(budget),
+        covered,
+        &problem.seen.borrow().starts,
+    );
+    if problem.lacks_start() {
+        return result;
+    }
+
+    let explored = std::mem::take(&mut result.details);
+    let beyond = task.cleared.iter().filter(|tree| tree.size() > task.explored.up_to_size);
+    if let Some(largest) = beyond.max_by_key(|tree| tree.size())
+        && let paramcheck_interface::Status::Unknown { unknown } = &mut result.status
+    {
+        let start = if explored.is_empty() { "; no counterexample" } else { ", nor" };
+        unknown.text += &format!("{start} in an instance with {}", sizes::of_tree(system, largest));
+    }
+
+    for obstacle in &task.obstacles {
+        add_obstacle(model, problem, task, obstacle, &mut result, evidence, budget);
+    }
+    if fairness::matters(task.goal) {
+        result.details.extend(fairness::refuted_levels(system, &task.refuted_levels));
+        result.details.extend(fairness::declared(model));
+    }
+    result.details.extend(explored);
+
+    if task.gap.is_some() || task.explored.up_to_size > 0 {
+        evidence.next_sizes = next_sizes(model, problem, task, &mut result, budget);
+    }
+    result
+}
+
+/// Returns the advice to check the next instances. If the types are independent, it also adds their sizes to `result`.
+fn next_sizes(
+    model: &RewritingModel,
+    problem: &Problem<'_>,
+    task: &Task<'_>,
+    result: &mut CheckResult,
+    budget: &Budget,
+) -> Option<Advice> {
+    let system = &model.core.system;
+    let explored = task.explored.up_to_size.max(problem.sizes().start() - 1);
+    let size = nearest_sizes(system, explored, MAX_GAP, budget).ok()?.1?;
+
+    let (components, argument) = if sizes::per_type(system, size + 1).is_some() {
+        // The clause engine has said what to do, and one more component hardly ever helps then.
+        if task.obstacles.iter().any(|obstacle| matches!(obstacle, Obstacle::Clauses(..))) {
+            return None;
+        }
+        (sizes::up_to(system, size), format!("1..{size}"))
+    } else {
+        let tree = problem.next_instance(task)?;
+        let names = system.types.iter().map(|ty| ty.name.clone());
+        let value: serde_json::Map<_, _> =
+            names.zip(counts_of(system, &tree).into_iter().map_into()).collect();
+        result.details.push(Detail::verbose("next-sizes", sizes::of_tree(system, &tree)).with_value(value));
+        (sizes::of_tree(system, &tree), sizes::argument(system, &tree))
+    };
+
+    let command = ["check", "--size", &argument, "--property", &model.request(task.property)];
+    Some(Advice {
+        text: format!("check all instances with {components}"),
+        command: command.map(str::to_owned).to_vec(),
+    })
+}
+
+fn add_obstacle(
+    model: &RewritingModel,
+    problem: &Problem<'_>,
+    task: &Task<'_>,
+    obstacle: &Obstacle,
+    result: &mut CheckResult,
+    evidence: &mut Evidence,
+    budget: &Budget,
+) {
+    let system = &model.core.system;
+    // If clauses or rankings are tried too, their obstacle is the one that helps.
+    let on_product =
+        |text: String| Detail { is_verbose: problem.tuning.uses_clauses(), ..Detail::new("product", text) };
+
+    match obstacle {
+        Obstacle::NoTheory(reason) => result.remarks.push(clauses::no_theory(model, reason)),
+        Obstacle::Clauses(outcomes, position) => {
+            let Some(view) = problem.translated() else { unreachable!("the clause engine has run") };
+            clauses::add_obstacle(model, view, outcomes, *position, result, budget);
+        }
+
+        Obstacle::NoProduct(reason) => {
+            result.details.push(on_product(format!("not tried, because {reason}")))
+        }
+        Obstacle::Sets(unresolved, Some(product)) => {
+            result.details.push(on_product(match unresolved.is_beyond_invariants() {
+                true => "no trap or mutex over the values of the variables implies the property".to_owned(),
+                false => format!("the search for traps and mutexes stopped: {}", unresolved.why.text),
+            }));
+            result.details.push(words::product_size(&product.system));
+        }
+        Obstacle::Sets(_, None) => {
+            if let Some(Verdict { status: Status::Unknown(unresolved), .. }) = evidence.on_nets.as_deref() {
+                result.details.extend(unexcluded_states(system, unresolved));
+            }
+        }
+
+        Obstacle::Limits(_, Some(product)) => {
+            let reason = match product.is_partial {
+                true => {
+                    "the proof rule can use only part of the right side of `~>`; try a condition on one component"
+                }
+                false => "no invariant found excludes all runs in which the wait never ends",
+            };
+            result.details.push(Detail::verbose("liveness", reason));
+            result.details.extend(words::projection(&model.protocol, product));
+            result.details.push(words::product_size(&product.system));
+        }
+        Obstacle::Limits(Some(found), None) => {
+            result.details.push(limit(system, found, task.is_cleared(&found.tree)));
+            if let Goal::Temporal(Temporal::Liveness(live)) = task.goal {
+                evidence.limit = Some((live.clone(), (**found).clone()));
+            }
+        }
+        Obstacle::Limits(None, None) if task.is_cut_short || budget.check().is_err() => {}
+        Obstacle::Limits(None, None) => {
+            result.remarks.push("there are too many kinds of infinite runs".to_owned())
+        }
+
+        Obstacle::NoMonitor(reason) => {
+            result.details.push(Detail::new("ranking", format!("none can be stated, because {reason}")))
+        }
+        Obstacle::Ranking(monitor, gap) => {
+            result.details.push(Detail::new("ranking", explain::gap(monitor, gap)))
+        }
+    }
+}
+
+/// Describes the potential counterexamples to a safety property, and the invariants that fail to exclude them.
+fn unexcluded_states(system: &System, unresolved: &Unresolved) -> Vec<Detail> {
+    let mut details =
+        Vec::from_iter(unresolved.subformula.iter().map(|text| Detail::new("subformula", text)));
+
+    let all = unresolved.potential_counterexample.iter().chain(&unresolved.others);
+    for (position, PotentialCounterexample { net, marking, reach, .. }) in all.enumerate() {
+        let scene = Scene::new(system, net, marking);
+        let lines = [words::marking(system, net, marking)];
+        let spurious = (*reach == Reach::Unreached).then_some("this state is unreachable");
+        details
+            .push(Detail { is_verbose: position > 0, ..potential_counterexample(scene, spurious, &lines) });
+    }
+
+    let tried = kind_names(&unresolved.tried, unresolved.clauses);
+    if !tried.is_empty() {
+        details.push(Detail::new("tried", tried.join(", ")).with_value(tried));
+    }
+    details.extend(dropped(unresolved.dropped.len()));
+    details
+}
+
+/// The detail for a state that no invariant excludes. `lines` describe the state, and `spurious` is the
+/// reason why it is not a real counterexample, if that is known.
+pub(super) fn potential_counterexample(scene: Scene<'_>, spurious: Option<&str>, lines: &[String]) -> Detail {
+    let Scene { system, tree, net, marking, .. } = scene;
+    let status =
+        spurious.map_or("not explored completely".to_owned(), |reason| format!("spurious: {reason}"));
+    let text = format!("with {} ({status})\n{}", sizes::of_tree(system, tree), lines.join("\n"));
+    Detail::new("potential-counterexample", text).with_value(json!({
+        "instance": print_term(system, tree),
+        "size": tree.size(),
+        "marking": words::marking_argument(system, net, marking),
+        "spurious": spurious.is_some(),
+    }))
+}
+
+/// Describes a potential counterexample: long-run behavior that no invariant excludes.
+fn limit(system: &System, limit: &Limit, is_spurious: bool) -> Detail {
+    let net = unfold(system, &limit.tree);
+    let starving = limit.waiting.map(|id| &net.components()[id].name);
+    let mut lines = Vec::from_iter(starving.map(|name| format!("{name} starves")));
+    let state = words::marking(system, &net, &limit.marking);
+    lines.push(match limit.recurring.len() {
+        0 => format!("the run ends in {state}"),
+        _ => format!("from {state}, these steps repeat forever, in some order:"),
+    });
+    let steps = &limit.recurring;
+    lines.extend(steps.iter().take(MAX_RECURRING).map(|step| format!("  {step}")));
+    if steps.len() > MAX_RECURRING {
+        lines.push(format!("  and {} more", steps.len() - MAX_RECURRING));
+    }
+    let scene = Scene::new(system, &net, &limit.marking);
+    let mut detail =
+        potential_counterexample(scene, is_spurious.then_some("the property holds in this instance"), &lines);
+    detail.value["starving"] = json!(starving);
+    detail.value["recurring"] = json!(steps);
+    detail
+}

@@ -1,0 +1,269 @@
+//! Warnings that a proof says less than it seems to. They get little work, and never change a verdict.
+//!
+//! That something never happens is reported only once it is proved, because a search cannot tell "never" from "only in
+//! larger instances".
+
+use std::collections::BTreeSet;
+
+use itertools::Itertools;
+use paramcheck_driver::text::plural;
+use paramcheck_interface::{CheckResult, Inclusion, Kind, Options, Property, PropertyId, Selection};
+use paramcheck_rewriting_model::codes::warnings::VACUOUS_LEADS_TO;
+use paramcheck_rewriting_model::error::{Count, ErrorFormula};
+use paramcheck_rewriting_model::live::Liveness;
+use paramcheck_rewriting_protocol::codes::{NEVER_FIRED, VACUOUS_INSTANCE};
+use paramcheck_rewriting_protocol::instance::NotBuilt;
+use paramcheck_rewriting_protocol::model::{Action, ActionId, Expr, ExprKind, Quantifier, build, plain};
+use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
+use paramcheck_rewriting_strategy::Tuning;
+use paramcheck_rewriting_strategy::instances::starts::Starts;
+use paramcheck_rewriting_strategy::instances::sweep::{Observations, Query, Sweep};
+use paramcheck_rewriting_strategy::problem::{Problem, Storage};
+use paramcheck_rewriting_strategy::schedule::solve;
+use paramcheck_rewriting_strategy::task::Decision;
+use paramcheck_text::comparison::Comparison;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::{Budget, Progress, Stop};
+
+use super::instance::Instance;
+use super::model::RewritingModel;
+use super::sizes;
+
+/// The work for the proof that no wait begins, and for those that actions never fire, in budget checks.
+const WAIT_WORK: u64 = 10_000;
+const ACTION_WORK: u64 = 1_500;
+
+/// The number of states that are searched before these proofs.
+const STATES: usize = 1_000;
+
+/// The sizes at which an instance is tested for an initial state, and the work for each. They just exceed the usual
+/// numbers of values of a range.
+const PROBED_SIZES: [usize; 4] = [5, 9, 17, 33];
+const PROBE_WORK: u64 = 2_000;
+
+/// Returns the warnings that the proof of the property `id` is vacuous, wholly or in part.
+pub(super) fn vacuous_proof(
+    model: &RewritingModel,
+    id: PropertyId,
+    proved: &CheckResult,
+    budget: &Budget,
+) -> Vec<Diagnostic> {
+    if model.dialect.is_imported {
+        return Vec::new();
+    }
+
+    let mut warnings = Vec::from_iter(never_waits(model, id, budget));
+    let is_reported = proved.warnings.iter().any(|warning| warning.code == &VACUOUS_INSTANCE);
+    if model.selected.is_none() && proved.scope.assumption.is_some() && !is_reported {
+        warnings.extend(excluded_sizes(model, budget));
+    }
+    warnings
+}
+
+/// Returns, for each condition, whether it is proved that no reachable state in the model's scope satisfies it.
+fn are_unreachable(
+    model: &RewritingModel,
+    conditions: Vec<Expr>,
+    tuning: &Tuning,
+    budget: &Budget,
+) -> Vec<bool> {
+    // The verdicts of these searches are not the user's.
+    let budget = &Budget { progress: Progress::default(), ..budget.clone() };
+    let mut model = model.clone();
+    let mut ids = Vec::new();
+    for condition in conditions {
+        let property =
+            Property::new(format!("condition {}", ids.len()), Kind::Error, "", Inclusion::OnRequest);
+        ids.push(model.add(property, Goal::Safety(Violation::Condition(condition))));
+    }
+    let subject = model.subject();
+
+    let results = if let Some(selected) = &model.selected {
+        let mut queries = ids.iter().map(|id| Query::with_all_levels(subject, *id)).collect_vec();
+        let instances =
+            selected.all(&model.core.system, subject.signature(queries.iter().map(|query| query.goal)));
+        let sweep = Sweep { subject, options: Options::default(), is_selected: true };
+        let totals = sweep.pass(instances, None, &mut queries, &mut Observations::default(), budget);
+        totals.map(|_| queries.iter().map(Query::is_open).collect())
+    } else {
+        let storage = Storage::default();
+        let tasks = solve(&Problem::new(subject, tuning, &storage), &ids, budget, &mut |_, _| {});
+        tasks.map(|tasks| {
+            tasks.iter().map(|task| matches!(task.decision, Some(Ok(Decision::Proved(_))))).collect()
+        })
+    };
+    results.unwrap_or_else(|_| vec![false; ids.len()])
+}
+
+/// Warns if the left side of `~>` is proved unreachable.
+fn never_waits(model: &RewritingModel, id: PropertyId, budget: &Budget) -> Option<Diagnostic> {
+    let Goal::Temporal(temporal) = &model.goals[id.index()] else { return None };
+    let tuning = Tuning { sweep_states: Some(STATES), ..Tuning::default() };
+    if are_unreachable(model, vec![start_of_wait(temporal)?], &tuning, &budget.with_work(WAIT_WORK)) != [true]
+    {
+        return None;
+    }
+
+    let Property { name, span, .. } = &model.properties[id.index()];
+    let scope = if model.selected.is_some() { " in the selected instances" } else { "" };
+    let message = format!("`{name}` holds vacuously: the left side of `~>` is never true{scope}");
+    let mut warning = Diagnostic::new(&VACUOUS_LEADS_TO, message, span.unwrap_or_default(), "");
+    warning.labels.retain(|_| span.is_some());
+    Some(warning.help("check the condition, and the steps that should make it true"))
+}
+
+/// Returns the condition that a wait begins, if the property has the form `a ~> b`.
+fn start_of_wait(temporal: &Temporal) -> Option<Expr> {
+    match temporal {
+        Temporal::Response(response) => {
+            let mut condition = response.from.clone()?;
+            for local in response.locals.iter().rev() {
+                let span = condition.span;
+                let kind = ExprKind::Quantified(Quantifier::Exists, local.clone(), Box::new(condition));
+                condition = Expr::condition(kind, span);
+            }
+            Some(condition)
+        }
+        Temporal::Liveness(live) => {
+            let (Liveness::Response { from, .. } | Liveness::ResponseBySome { from, .. }) = &live.form else {
+                return None;
+            };
+            let weights = from.iter().map(|&(ty, state)| (ty, state, 1)).collect();
+            Some(plain::expression(&ErrorFormula::Count(Count {
+                weights,
+                comparison: Comparison::AtLeast,
+                bound: 1,
+            })))
+        }
+        Temporal::Ltl(_) => None,
+    }
+}
+
+/// Warns about the actions that never fire, given those that were `enabled`. If instances are selected, all their
+/// states must have been visited.
+pub(super) fn idle_actions(
+    model: &RewritingModel,
+    enabled: &BTreeSet<ActionId>,
+    budget: &Budget,
+) -> Vec<Diagnostic> {
+    // Such actions are common in imported files. But they matter if numbers are approximated, or if no step is possible.
+    let is_expected = model.dialect.is_imported && !model.protocol.numbers.are_approximated();
+    if model.plain.is_some() || is_expected && !enabled.is_empty() {
+        return Vec::new();
+    }
+
+    let unseen = model
+        .protocol
+        .actions
+        .enumerate()
+        .filter(|(id, action)| !enabled.contains(id) && !is_switched_off(action));
+    let mut idle =
+        unseen.map(|(_, action)| action).take(if is_expected { 1 } else { usize::MAX }).collect_vec();
+    if model.selected.is_none() && !idle.is_empty() {
+        let tuning = Tuning { sweep_states: Some(0), ..Tuning::default() };
+        let conditions = idle.iter().copied().map(may_be_enabled).collect();
+        let proved = are_unreachable(model, conditions, &tuning, &budget.with_work(ACTION_WORK));
+        idle = idle
+            .into_iter()
+            .zip_eq(proved)
+            .filter_map(|(action, is_proved)| is_proved.then_some(action))
+            .collect();
+    }
+
+    let scope = if model.selected.is_some() { "the selected instances" } else { "any instance" };
+    let mut warnings = Vec::new();
+    for Action { name, span, .. } in idle {
+        let warning = Diagnostic::new(&NEVER_FIRED, format!("`{name}` never fires in {scope}"), *span, "");
+        warnings.push(warning.help("check its guard: the properties may hold vacuously"));
+    }
+    warnings
+}
+
+fn conjuncts(condition: &Expr) -> Vec<&Expr> {
+    match &condition.kind {
+        ExprKind::And(operands) => operands.iter().flat_map(conjuncts).collect(),
+        _ => vec![condition],
+    }
+}
+
+/// Whether constants alone disable an action, as in `when BUG == 1`. That is intended.
+fn is_switched_off(action: &Action) -> bool {
+    constant_truth(&action.body.guard) == Some(false)
+}
+
+/// Returns the value of a condition, if its constants determine it.
+fn constant_truth(condition: &Expr) -> Option<bool> {
+    match &condition.kind {
+        ExprKind::Constant(value) => Some(*value != 0),
+        ExprKind::Not(operand) => Some(!constant_truth(operand)?),
+        ExprKind::Compare(comparison, operands) => match [&operands[0].kind, &operands[1].kind] {
+            [ExprKind::Constant(left), ExprKind::Constant(right)] => {
+                Some(comparison.holds(left.abs_diff(i64::MIN), right.abs_diff(i64::MIN)))
+            }
+            _ => None,
+        },
+        ExprKind::And(operands) | ExprKind::Or(operands) => {
+            let decisive = matches!(condition.kind, ExprKind::Or(_));
+            let values = operands.iter().map(constant_truth).collect_vec();
+            if values.contains(&Some(decisive)) {
+                Some(decisive)
+            } else {
+                (!values.contains(&None)).then_some(!decisive)
+            }
+        }
+        _ => None,
+    }
+}
+
+/// Returns a condition that holds wherever an action is enabled. It ignores the parameters of infinite types.
+fn may_be_enabled(action: &Action) -> Expr {
+    let (finite, ignored): (Vec<_>, Vec<_>) =
+        action.parameters.iter().cloned().partition(|name| name.ty.sort().is_none());
+    let is_ignored =
+        |part: &Expr| matches!(part.kind, ExprKind::Local(id) if ignored.iter().any(|name| name.id == id));
+    let kept = conjuncts(&action.body.guard).into_iter().filter(|conjunct| !conjunct.contains(&is_ignored));
+    build::exists(&finite, build::all(kept.cloned()))
+}
+
+/// Returns the warning about the smallest instance without an initial state, if there is one.
+pub(super) fn vacuous_instance(model: &RewritingModel, starts: &Starts) -> Option<Diagnostic> {
+    let (_, tree) = starts.vacuous.first_key_value()?;
+    let message =
+        format!("an instance with {} has no initial state", sizes::of_tree(&model.core.system, tree));
+    let label = match starts.vacuous.len() - 1 {
+        0 => String::new(),
+        more => format!("the search found such instances of {} too", plural(more, "larger size")),
+    };
+    let help = "every property holds there vacuously; `init` only selects among the declared initial values";
+    Some(Diagnostic::new(&VACUOUS_INSTANCE, message, model.initial_span(), label).help(help))
+}
+
+/// Warns about an `init` that seems to bound the size, beyond the instances that the search has seen.
+fn excluded_sizes(model: &RewritingModel, budget: &Budget) -> Option<Diagnostic> {
+    let system = &model.core.system;
+    let conditions = &model.protocol.initial[model.protocol.parameters.conditions..];
+    let is_count =
+        |part: &Expr| matches!(part.kind, ExprKind::Size(_) | ExprKind::Sum(..) | ExprKind::Count(_));
+    let counting = conditions.iter().find(|condition| condition.contains(&is_count));
+    let mut doubt = counting.map(|condition| (condition.span, "this depends on the size".to_owned()));
+
+    let mut starts = Starts::default();
+    for size in PROBED_SIZES {
+        let Ok(Instance { net, .. }) = Instance::select(system, &Selection::Sizes(1..=size), budget) else {
+            continue;
+        };
+        let probed = starts.probe(model.subject(), &net, &budget.with_work(PROBE_WORK));
+        if let Some(warning) = vacuous_instance(model, &starts) {
+            return Some(warning);
+        } else if probed == Err(NotBuilt::Stopped(Stop::Work)) {
+            let label = format!("a brief search found none with {}", sizes::of_net(system, &net));
+            doubt.get_or_insert((model.initial_span(), label));
+            break;
+        }
+    }
+
+    let (span, label) = doubt?;
+    let warning = Diagnostic::new(&VACUOUS_INSTANCE, "some instances may have no initial state", span, label);
+    Some(warning.help("every property would hold there vacuously; state a bound on the size with `assume`"))
+}

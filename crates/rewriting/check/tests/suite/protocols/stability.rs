@@ -1,0 +1,85 @@
+//! No verdict for all sizes is lost by a harmless edit, or by checking one property alone. The benchmark `strategy`
+//! measures the time.
+
+use std::collections::BTreeMap;
+
+use itertools::Itertools;
+use paramcheck_driver::{Request, check_with_defaults};
+use paramcheck_interface::{Options, Verdict};
+use paramcheck_test_support::corpus;
+use paramcheck_test_support::scale::every;
+use paramcheck_text::limits::Budget;
+
+use super::{load, source};
+use crate::suite::support::edits::Edit;
+
+/// Returns the verdicts for `properties`, or for the default ones.
+fn verdicts(text: &str, properties: &[&str]) -> BTreeMap<String, Verdict> {
+    let mut model = load(&source(text));
+    let requests =
+        properties.iter().map(|name| Request { text: (*name).to_owned(), kind: None }).collect_vec();
+    let selected = paramcheck_driver::select(&mut *model, &requests);
+    assert!(!selected.has_errors(), "{:?}", selected.problems);
+
+    let results =
+        check_with_defaults(&*model, &selected.properties, &Options::default(), &Budget::unlimited());
+    results.unwrap().iter().map(|result| (result.property.name.clone(), result.verdict())).collect()
+}
+
+/// Describes the verdicts of a model that are lost. `properties` is as for [`verdicts`].
+fn lost_verdicts(path: &str, properties: &[&str]) -> Vec<String> {
+    let text = corpus::read(path).text;
+    let mut expected = verdicts(&text, properties);
+    expected.retain(|_, verdict| *verdict != Verdict::Unknown);
+    let decided = expected.keys().map(String::as_str).collect_vec();
+
+    let mut variants = Vec::new();
+    for edit in Edit::ALL.into_iter().filter(|_| !decided.is_empty()) {
+        variants.extend(edit.apply(&text).map(|edited| (format!("{edit:?}"), verdicts(&edited, &decided))));
+    }
+    for name in decided.iter().filter(|_| decided.len() > 1) {
+        variants.push((format!("-p {name}"), verdicts(&text, &[name])));
+    }
+
+    let mut lost = Vec::new();
+    for (variant, found) in variants {
+        for (name, verdict) in found.into_iter().filter(|(name, verdict)| expected.get(name) != Some(verdict))
+        {
+            lost.push(format!("{path}, {variant}: `{name}` is {}", verdict.name()));
+        }
+    }
+    lost
+}
+
+#[test]
+fn a_harmless_edit_loses_no_verdict() {
+    let models: [(&str, &[&str]); 4] = [
+        ("examples/ring.rs", &[]),
+        ("tests/cases/rewriting/deep-counterexamples/crowd.rws", &[]),
+        ("tests/cases/rewriting/structure/flip-two.rws", &[]),
+        ("tests/cases/rewriting/variables/quorum-vote.rws", &["agreement"]),
+    ];
+    for (path, properties) in models {
+        assert_eq!(lost_verdicts(path, properties), [""; 0]);
+    }
+}
+
+#[test]
+#[ignore = "it checks the corpus eight times"]
+fn slow_a_harmless_edit_loses_no_verdict_of_the_corpus() {
+    let folders = [corpus::folders("examples"), corpus::folders("tests/cases/rewriting")].concat();
+    let mut entries = folders.iter().flat_map(|folder| corpus::entries(folder)).collect_vec();
+    entries.retain(|entry| {
+        entry.source.name.ends_with(".rws") && entry.case.position == 0 && !entry.is_rejected()
+    });
+
+    let mut lost = Vec::new();
+    for entry in every(1, 1, entries) {
+        let decided = entry.case.results.iter().filter(|result| result.outcome.verdict != Verdict::Unknown);
+        let names = decided.map(|result| result.property.as_str()).collect_vec();
+        if !names.is_empty() {
+            lost.extend(lost_verdicts(&entry.source.name, &names));
+        }
+    }
+    assert!(lost.is_empty(), "{}", lost.join("\n"));
+}

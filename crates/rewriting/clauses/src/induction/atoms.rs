@@ -1,0 +1,355 @@
+//! Proposes the derived fields that guesses may use: counts, and [defined atoms](crate::defined). Any definition is sound,
+//! so these are only heuristics.
+//!
+//! Most come from the guards. A step that has waited for a quorum records only its decision, so an invariant must say
+//! that *some* quorum satisfies the guard. That quorum may also be gone later, or may still be forming. So invariants are
+//! often about a *variant* of the guard's condition: without one of its parts, or with the components that can still
+//! satisfy it. The variants are the same whether the model counts a quorum or has a type of quorums.
+
+use itertools::Itertools;
+use paramcheck_rewriting_logic::cube::element;
+use paramcheck_rewriting_logic::formula::{Atom, Formula, Name, TRUE, Update};
+use paramcheck_rewriting_logic::theory::{FieldId, Meaning, Range, SortId, Step, Theory};
+use paramcheck_rewriting_logic::threshold::{Count, Threshold};
+
+use super::views::{Derived, Polarity};
+use crate::defined::{conjuncts, define, definition, free_names, sort_in};
+use crate::search::Search;
+use crate::witnesses;
+
+/// The maximum number of variants of counts.
+const MAX_COUNTS: usize = 12;
+/// The maximum number of atoms from one source.
+const MAX_ATOMS: usize = 40;
+
+/// Names with their sorts.
+type Scope = [(Name, SortId)];
+
+/// The derived fields for the first round of guesses, and for a round with all of them.
+pub(super) struct Atoms {
+    pub(super) first: Vec<Derived>,
+    pub(super) all: Vec<Derived>,
+}
+
+struct Generator<'t> {
+    /// The theory of the model, and the one that gets the definitions.
+    model: &'t Theory,
+    theory: &'t mut Theory,
+    /// The fields so far, and the number of those that have been [taken](Generator::take).
+    found: Vec<FieldId>,
+    taken: usize,
+}
+
+/// Defines the derived fields. `ordered` has the component types whose order matters.
+pub(super) fn propose(search: &mut Search<'_>, ordered: &[SortId]) -> Atoms {
+    let translation = search.samples.translation;
+    let model = &translation.theory;
+    let counts = model.fields.indices().filter(|field| model.fields[*field].is_threshold()).collect_vec();
+    let mut generator = Generator { model, theory: &mut search.theory, found: counts.clone(), taken: 0 };
+
+    // The counts, and the quantified parts of the properties.
+    let mut first = generator.take(usize::MAX, Polarity::Both);
+    counts.iter().for_each(|count| generator.vary_count(*count));
+    first.extend(generator.take(MAX_COUNTS, Polarity::Both));
+    for property in search.properties.iter().filter(|property| property.is_invariant()) {
+        generator.error_parts(&property.goal.condition, &[]);
+    }
+    first.extend(generator.take(MAX_ATOMS, Polarity::Both));
+
+    // A decision implies that it has had a quorum, and that its rivals can no longer get one.
+    model.steps.iter().for_each(|step| generator.guard_parts(step, true));
+    first.extend(generator.take(MAX_ATOMS, Polarity::Claimed));
+    first.iter().for_each(|atom| generator.vary_quorum(atom.field));
+    first.extend(generator.take(MAX_ATOMS, Polarity::Denied));
+
+    // These only abbreviate clauses with more elements.
+    model.fields.indices().for_each(|field| generator.applications(field, ordered));
+    first.extend(generator.take(MAX_ATOMS, Polarity::Both));
+
+    let mut all = first.iter().map(|atom| Derived { polarity: Polarity::Both, ..*atom }).collect_vec();
+    ordered.iter().for_each(|sort| generator.ends(*sort));
+    model.steps.iter().for_each(|step| generator.guard_parts(step, false));
+    all.extend(generator.take(MAX_ATOMS, Polarity::Both));
+    model.fields.indices().for_each(|field| generator.projections(field, true));
+    model.steps.iter().for_each(|step| generator.guard_projections(step));
+    all.extend(generator.take(MAX_ATOMS, Polarity::Both));
+
+    // To deny one of these, a clause needs just one more element.
+    model.fields.indices().for_each(|field| generator.projections(field, false));
+    for (field, owner, mask) in witnesses::templates(translation).into_iter().flat_map(|template| template.0)
+    {
+        generator.holders(owner, &Atom::new(field, [element(0)]).within(mask));
+    }
+    all.extend(generator.take(MAX_ATOMS, Polarity::Claimed));
+    Atoms { first, all }
+}
+
+/// Returns the outermost quantifiers and targets of a formula.
+fn quantified_parts(formula: &Formula) -> Vec<&Formula> {
+    match formula {
+        Formula::And(parts) | Formula::Or(parts) => parts.iter().flat_map(quantified_parts).collect(),
+        Formula::Test(..) | Formula::Same(..) => Vec::new(),
+        Formula::Exists(..) | Formula::Forall(..) | Formula::Target(..) => vec![formula],
+    }
+}
+
+/// Returns `body` with an existential quantifier for each of its free names that is in `hidden`.
+fn hiding(hidden: &Scope, body: Formula) -> Formula {
+    let free = free_names(&body);
+    let bound = hidden.iter().filter(|(name, _)| free.contains(name));
+    bound.rfold(body, |body, &(name, sort)| Formula::exists(name, sort, body))
+}
+
+/// Returns the parameters of a step on which its effect does not depend.
+fn unrecorded(step: &Step) -> Vec<(Name, SortId)> {
+    let mut recorded = Vec::new();
+    for part in step.updates.values().flat_map(Update::parts) {
+        match part {
+            Update::Element(name) => recorded.push(*name),
+            Update::Copy(atom) | Update::Table(atom, _) | Update::Target(_, atom, _) => {
+                recorded.extend(&atom.arguments)
+            }
+            Update::If(condition, _) => recorded.extend(free_names(condition)),
+            Update::Keep | Update::Any | Update::Constant(_) | Update::Choice(_) => {}
+        }
+    }
+    step.parameters.iter().copied().filter(|(name, _)| !recorded.contains(name)).collect()
+}
+
+/// Returns the elements of a formula in normal form, which have these sorts.
+fn elements(sorts: impl IntoIterator<Item = SortId>) -> Vec<(Name, SortId)> {
+    (0..).map(element).zip(sorts).collect()
+}
+
+impl Generator<'_> {
+    /// Returns up to `limit` of the fields that have been found since the last call.
+    fn take(&mut self, limit: usize, polarity: Polarity) -> Vec<Derived> {
+        let new =
+            self.found[self.taken..].iter().take(limit).map(|&field| Derived { field, polarity }).collect();
+        self.taken = self.found.len();
+        new
+    }
+
+    fn note(&mut self, field: FieldId) {
+        if !self.found.contains(&field) {
+            self.found.push(field);
+        }
+    }
+
+    fn add(&mut self, formula: &Formula, scope: &Scope) {
+        if self.found.len() - self.taken < MAX_ATOMS
+            && let Some(field) = define(self.theory, formula, scope)
+        {
+            self.note(field);
+        }
+    }
+
+    /// Whether no step changes the value of a formula.
+    fn is_rigid(&self, formula: &Formula) -> bool {
+        !self.model.steps.iter().any(|step| self.model.affects(step, formula))
+    }
+
+    /// Adds the quantified parts of the conditions of a step, for some values of the parameters that it does not record. If
+    /// `needs_quorum`, only the parts of the form `exists q: forall n` count, where `n` may be a member of `q`.
+    fn guard_parts(&mut self, step: &Step, needs_quorum: bool) {
+        let hidden = unrecorded(step);
+        let parameters = step.parameters.iter().map(|(name, _)| *name).collect_vec();
+        for part in step.formulas().flat_map(quantified_parts) {
+            // The condition of an update may be about the cell that it assigns.
+            if self.is_rigid(part) || !free_names(part).iter().all(|name| parameters.contains(name)) {
+                continue;
+            }
+
+            let closed = hiding(&hidden, part.clone());
+            let is_quorum = matches!(&closed, Formula::Exists(_, _, inner)
+            if quantified_parts(inner).iter().any(|part| matches!(part, Formula::Forall(_, _, body) if !matches!(**body, Formula::Forall(..)))));
+            if is_quorum || !needs_quorum {
+                self.add(&closed, &step.parameters);
+            }
+        }
+    }
+
+    /// If a field gives each component an identifier or an epoch of an `ordered` type, applies the order and the Boolean
+    /// arrays to it, as in `x.epoch left of e`, `x.epoch left of y.epoch` and `x.epoch in y.offers`.
+    fn applications(&mut self, id: FieldId, ordered: &[SortId]) {
+        let field = &self.model.fields[id];
+        let (&[Some(owner)], Some(sort)) = (&field.arguments[..], field.range.sort()) else { return };
+        if owner == sort || !ordered.contains(&sort) || crate::knob("APP", 1) == 0 {
+            return;
+        }
+        let [first, second] = [0, 1].map(element);
+        let [target, other_target] = [0, 1].map(Name::Witness);
+        let applied = |test| Formula::target(target, Atom::new(id, [first]), test);
+
+        let is_below = Atom::new(self.model.left, [target, second]).within(TRUE);
+        self.add(&applied(is_below.negated()), &elements([owner, sort]));
+        let is_below = Atom::new(self.model.left, [target, other_target]).within(TRUE);
+        self.add(
+            &applied(Formula::target(other_target, Atom::new(id, [second]), is_below)),
+            &elements([owner, owner]),
+        );
+
+        for (array, declared) in
+            self.model.fields.enumerate().filter(|(_, field)| field.range == Range::boolean())
+        {
+            let (arguments, other) = match declared.arguments[..] {
+                [Some(index), Some(other)] if index == sort => ([target, second], other),
+                [Some(other), Some(index)] if index == sort => ([second, target], other),
+                _ => continue,
+            };
+            self.add(&applied(Atom::new(array, arguments).within(TRUE)), &elements([owner, other]));
+        }
+    }
+
+    /// Adds the universal parts of an error condition. In the property, they say that something exists, or are a premise.
+    fn error_parts(&mut self, formula: &Formula, scope: &Scope) {
+        match formula {
+            Formula::And(parts) | Formula::Or(parts) => {
+                parts.iter().for_each(|part| self.error_parts(part, scope))
+            }
+            Formula::Test(..) | Formula::Same(..) => {}
+            Formula::Forall(..) => self.add(formula, scope),
+            Formula::Exists(..) if self.is_rigid(formula) => self.add(formula, scope),
+            Formula::Exists(name, _, body) | Formula::Target(name, _, body) => {
+                self.error_parts(body, &[scope, &[(*name, self.model.bound_sort(formula))]].concat());
+            }
+        }
+    }
+
+    /// Adds the variants of a threshold variable.
+    fn vary_count(&mut self, field: FieldId) {
+        let threshold = self.model.threshold(field);
+        let [Count { weight, condition }] = &threshold.counts[..] else { return };
+        let anchors = self.model.fields[field].arguments.iter().flatten().copied().collect_vec();
+        let scope = elements(anchors.iter().copied().chain([threshold.sort]));
+
+        for condition in self.variants(condition, &scope) {
+            let counts = vec![Count { weight: *weight, condition }];
+            let variant = self.theory.define_threshold(&anchors, Threshold { counts, ..threshold.clone() });
+            self.note(variant);
+        }
+    }
+
+    /// Adds the variants of an atom that says that all members of some quorum satisfy a condition.
+    fn vary_quorum(&mut self, field: FieldId) {
+        let Some(Formula::Exists(quorum, quorum_sort, members)) = definition(self.theory, field) else {
+            return;
+        };
+        let Formula::Forall(member, member_sort, body) = &*members else { return };
+        let Formula::Or(parts) = &**body else { return };
+        let (is_outside, condition): (Vec<_>, Vec<_>) =
+            parts.iter().cloned().partition(|part| free_names(part).contains(&quorum));
+
+        let anchors = self.theory.fields[field].arguments.iter().flatten().copied();
+        let scope = elements(anchors.chain([quorum_sort, *member_sort]));
+        for variant in self.variants(&Formula::any(condition), &scope) {
+            let body = Formula::any(is_outside.iter().cloned().chain([variant]));
+            self.add(
+                &Formula::exists(quorum, quorum_sort, Formula::forall(*member, *member_sort, body)),
+                &scope,
+            );
+        }
+    }
+
+    /// Returns the variants of a condition on the last element of `scope`. All are in normal form.
+    fn variants(&self, condition: &Formula, scope: &Scope) -> Vec<Formula> {
+        let mut variants = Vec::new();
+        if let Formula::And(parts) | Formula::Or(parts) = condition {
+            for omitted in 0..parts.len() {
+                let rest = [&parts[..omitted], &parts[omitted + 1..]].concat();
+                variants.push(Formula::junction(matches!(condition, Formula::And(_)), rest));
+            }
+        }
+
+        let steps = self.model.steps.iter().filter(|step| self.model.affects(step, condition));
+        let chances = steps.filter_map(|step| self.chance(step, condition, scope));
+        variants.push(Formula::any([condition.clone()].into_iter().chain(chances)));
+
+        let names = scope.iter().map(|(name, _)| *name).collect_vec();
+        variants.retain(|variant| free_names(variant).len() == free_names(condition).len());
+        variants.iter().map(|variant| self.model.normalized(variant, &names)).collect()
+    }
+
+    /// Returns the tests that the last element of `scope` must pass for `step` to change `condition`.
+    fn chance(&self, step: &Step, condition: &Formula, scope: &Scope) -> Option<Formula> {
+        // Match the names with parameters. The component that moves is usually the first parameter of its type.
+        let names = free_names(condition).into_iter().sorted().rev().collect_vec();
+        let mut unused = step.parameters.clone();
+        let mut matched = Vec::new();
+        for &name in &names {
+            let position = unused.iter().position(|(_, sort)| *sort == sort_in(scope, name))?;
+            matched.push(unused.remove(position).0);
+        }
+        let mover = matched.first()?;
+
+        let tests = conjuncts(&step.guard).iter().filter(|test| {
+            let free = free_names(test);
+            free.contains(mover)
+                && free.iter().all(|name| matched.contains(name))
+                && !self.model.has_threshold(test)
+        });
+        let rename = |parameter| names[matched.iter().take_while(|other| **other != parameter).count()];
+        Some(Formula::all(tests.cloned()).renamed(&rename))
+    }
+
+    /// Adds "x is not the last component of its type" and "x is not the first".
+    fn ends(&mut self, sort: SortId) {
+        for pair in [[0, 1], [1, 0]] {
+            let is_beyond = Atom::new(self.model.left, pair.map(element)).within(TRUE);
+            self.add(&Formula::exists(element(1), sort, is_beyond), &elements([sort]));
+        }
+    }
+
+    /// Adds the claims that an array has a cell that is set and has certain indices. If `is_wide`, they keep one index of at
+    /// least three. Otherwise, they keep all but one, or none. The target of a reference counts as an index.
+    fn projections(&mut self, id: FieldId, is_wide: bool) {
+        let field = &self.model.fields[id];
+        let arity = field.arguments.len();
+        let atom = Atom::new(id, (0..arity).map(element));
+        let is_set = match &field.range {
+            _ if !matches!(field.meaning, Meaning::Variable { .. }) => return,
+            Range::Reference { .. } => atom.points_to(element(arity)),
+            range if *range == Range::boolean() && !self.is_rigid(&atom.within(TRUE)) => atom.within(TRUE),
+            Range::Finite(_) => return,
+        };
+        let scope = elements(field.arguments.iter().flatten().copied().chain(field.range.sort()));
+
+        if !is_wide {
+            for hidden in scope[..arity].chunks(1) {
+                self.add(&hiding(hidden, is_set.clone()), &scope);
+            }
+            if field.range.sort().is_none() {
+                self.add(&hiding(&scope, is_set), &scope);
+            }
+        } else if scope.len() >= 3 {
+            self.project_on_each(&is_set, &scope);
+        }
+    }
+
+    /// Adds the claims that a step with many parameters is enabled for a certain value of one of them.
+    fn guard_projections(&mut self, step: &Step) {
+        let is_plain = conjuncts(&step.guard).iter().all(|part| part.parts().is_empty());
+        if is_plain && free_names(&step.guard).len() >= 3 {
+            self.project_on_each(&step.guard, &step.parameters);
+        }
+    }
+
+    fn project_on_each(&mut self, formula: &Formula, scope: &Scope) {
+        for kept in free_names(formula) {
+            let hidden = scope.iter().copied().filter(|(name, _)| *name != kept).collect_vec();
+            self.add(&hiding(&hidden, formula.clone()), scope);
+        }
+    }
+
+    /// Adds "some component passes `test`", and "some component that passes it refers to x". The component is element 0.
+    fn holders(&mut self, owner: SortId, test: &Formula) {
+        self.add(&Formula::exists(element(0), owner, test.clone()), &[]);
+        for (id, field) in self.model.fields.enumerate().filter(|(_, field)| field.arguments == [Some(owner)])
+        {
+            if let Some(sort) = field.range.sort().filter(|sort| self.model.is_component(*sort)) {
+                let body = Formula::all([test.clone(), Atom::new(id, [element(0)]).points_to(element(1))]);
+                self.add(&Formula::exists(element(0), owner, body), &elements([owner, sort]));
+            }
+        }
+    }
+}

@@ -1,0 +1,305 @@
+//! The attempts at one obligation, from the cheapest to the most expensive.
+//!
+//! A brief run of the refuter settles most obligations. If it does not, a counterexample to induction in a small instance
+//! may. Only without one does the refuter persist: directed by the goal, with least elements, with any number of
+//! generations, and with the facts about the topology that it lacks.
+
+use itertools::Itertools;
+use paramcheck_rewriting_logic::proof::{Inference, Refutation};
+use paramcheck_rewriting_logic::theory::FieldId;
+use paramcheck_text::limits::Stop;
+
+use crate::cube::{Cube, Pattern};
+use crate::induction::finite::Finite;
+use crate::induction::topology::{impossible_shape, shape_relations};
+use crate::induction::{Claims, Duty, ENCODING_WORK, GENERATION, LAW_PRICE, Task, least};
+use crate::refute::{Directed, Premise, Refuter, Sketch, Structure};
+use crate::search::Search;
+use crate::witnesses;
+
+/// The work of a brief attempt, and of one with a least element.
+const BRIEF_WORK: u64 = 1_000_000;
+/// The work of a moderate attempt.
+const MODERATE_WORK: u64 = 20_000_000;
+/// The work of a long attempt. Each obligation gets its own, so the number of invariants and steps is not limited.
+const LONG_WORK: u64 = 300_000_000;
+/// The conflicts of the solver in one instance.
+const CONFLICTS: usize = 2_000;
+
+/// The last of the attempts that an obligation gets.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Persistence {
+    Brief,
+    Moderate,
+    Long,
+}
+
+/// The result of an attempt.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Ended {
+    /// The obligation is refuted, or its property no longer relies on it.
+    Settled,
+    /// It holds in a structure that no inference excludes.
+    Satisfiable,
+    Undecided,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Attempt {
+    Brief,
+    /// The search for a counterexample in the sampled instances.
+    Instances,
+    Directed,
+    /// The proof of the property from the other invariants, by a least element.
+    Least,
+    /// The refuter with more and more generations.
+    Deepening,
+}
+
+/// The knowledge about instances that all obligations share.
+#[derive(Default)]
+pub(super) struct Instances {
+    /// The encodings of the first sampled instances, unless they are too large.
+    encoded: Vec<Option<Finite>>,
+    /// The shapes that the direct engine has not decided.
+    rejected: Vec<Pattern>,
+}
+
+/// The result of one run of the refuter.
+enum Refuted {
+    Yes(Refutation),
+    /// It may succeed once no instance is known to have this shape.
+    Unless(Cube),
+    No(Sketch),
+}
+
+/// The work on one obligation.
+pub(super) struct Attempts<'s, 'a> {
+    search: &'s mut Search<'a>,
+    claims: &'s mut Claims,
+    instances: &'s mut Instances,
+    task: Task,
+    /// The relations that shape clauses may use.
+    relations: Vec<FieldId>,
+    /// The best description of a state that has not been excluded.
+    pub(super) sketch: Option<Sketch>,
+}
+
+impl<'s, 'a> Attempts<'s, 'a> {
+    pub(super) fn new(
+        search: &'s mut Search<'a>,
+        claims: &'s mut Claims,
+        instances: &'s mut Instances,
+        task: Task,
+    ) -> Self {
+        Attempts { relations: shape_relations(search), search, claims, instances, task, sketch: None }
+    }
+
+    /// Makes the attempts until one has a result.
+    pub(super) fn run(&mut self, persistence: Persistence) -> Result<Ended, Stop> {
+        let mut plan = vec![(Attempt::Brief, BRIEF_WORK)];
+        if persistence >= Persistence::Moderate {
+            plan.push((Attempt::Instances, 2 * MODERATE_WORK));
+            plan.extend(
+                [Attempt::Directed, Attempt::Least, Attempt::Deepening]
+                    .map(|attempt| (attempt, MODERATE_WORK)),
+            );
+        }
+        if persistence == Persistence::Long {
+            plan.push((Attempt::Directed, LONG_WORK));
+        }
+
+        for (attempt, work) in plan {
+            self.search.effort.allow(work);
+            let before = self.search.effort.spent();
+            let ended = match attempt {
+                Attempt::Brief => self.briefly(),
+                Attempt::Instances => self.test(),
+                Attempt::Least => self.derive(),
+
+                Attempt::Directed | Attempt::Deepening => self.with_shapes(attempt),
+            };
+            if std::env::var("LOG").is_ok() && attempt != Attempt::Brief {
+                eprintln!(
+                    "LOG {:?} {} {attempt:?} {ended:?} {}k",
+                    self.claims.all[self.task.claim].property(),
+                    match self.claims.duty(self.task) {
+                        Duty::Step(s) => &self.search.theory.steps[*s].name,
+                        Duty::Start => "start",
+                        _ => "error",
+                    },
+                    (self.search.effort.spent() - before) / 1000
+                );
+            }
+            if let Some(ended @ (Ended::Settled | Ended::Satisfiable)) =
+                self.search.effort.unless_spent(ended)?
+            {
+                return Ok(ended);
+            }
+        }
+        Ok(Ended::Undecided)
+    }
+
+    fn briefly(&mut self) -> Result<Ended, Stop> {
+        let search = &*self.search;
+        let obligation = self.claims.obligation(search, self.task);
+        let premises = self.claims.premises(search, self.task, &obligation.formula);
+        let mut refuter = Refuter::new(&obligation, &premises, &self.claims.arithmetic, &search.effort)?;
+
+        // The structure of the first generation is the easiest to read.
+        for generation in [0, GENERATION] {
+            match refuter.run(generation)? {
+                Ok(refutation) => {
+                    self.claims.record(self.task, refutation);
+                    return Ok(Ended::Settled);
+                }
+                Err(structure) => self.sketch = Some(structure.sketch(obligation.constants().count())),
+            }
+        }
+        let is_final = refuter.is_saturated(GENERATION) && self.relations.is_empty();
+        Ok(if is_final { Ended::Satisfiable } else { Ended::Undecided })
+    }
+
+    /// Tests whether the obligation is satisfiable in one of the sampled instances.
+    fn test(&mut self) -> Result<Ended, Stop> {
+        let failure = self.claims.duty(self.task).failure();
+        let encoded = &mut self.instances.encoded;
+        for position in 0..self.search.samples.instances.len() {
+            let setting = self.search.setting(position);
+            if position == encoded.len() {
+                encoded.push(setting.effort.at_most(ENCODING_WORK, || Finite::new(setting))?);
+            }
+
+            // The assumptions may exclude an instance that has no sample.
+            if let Some(finite) = &mut encoded[position]
+                && setting.instance.count() > 0
+                && self.claims.has_counterexample(finite, setting, self.task.claim, failure, CONFLICTS)?
+            {
+                return Ok(Ended::Satisfiable);
+            }
+        }
+        Ok(Ended::Undecided)
+    }
+
+    /// Tries to exclude the error of the obligation by the other invariants alone, with one least element at a time.
+    fn derive(&mut self) -> Result<Ended, Stop> {
+        let search = &*self.search;
+        let Some(task) = self.error_task() else { return Ok(Ended::Undecided) };
+        let Duty::Error(property, case) = self.claims.duty(task) else {
+            unreachable!("it is about an error")
+        };
+
+        // An obligation of a step may assume all lemmas.
+        let obligation = self.claims.obligation(search, task);
+        let mut given = self.claims.premises(search, self.task, &obligation.formula);
+        given.retain(|premise| match premise.inference {
+            Inference::Lemma(claim) => self.claims.all[claim].property() != Some(*property),
+            Inference::Least(_) => false,
+            _ => true,
+        });
+
+        for least in least::for_error(&search.theory, case, search.properties[*property].goal.is_deadlock) {
+            let law = Premise {
+                formula: least.law(&search.theory),
+                inference: Inference::Least(least.into()),
+                price: LAW_PRICE,
+            };
+            let mut refuter = Refuter::new(&obligation, &given, &self.claims.arithmetic, &search.effort)?;
+            refuter.assume_at_once(&law);
+            let mut directed = Directed::new(refuter);
+            if let Some(Ok(refutation)) = search.effort.at_most(BRIEF_WORK, || directed.run())? {
+                self.claims.record(task, refutation);
+                return Ok(Ended::Settled);
+            }
+        }
+        Ok(Ended::Undecided)
+    }
+
+    /// Returns the obligation itself if it is about an error, or else the one for which its lemma excludes the error.
+    fn error_task(&self) -> Option<Task> {
+        let lemma = &self.claims.all[self.task.claim];
+        if !lemma.is_lemma() {
+            return Some(self.task);
+        }
+        let claim = self.claims.roots().find(|root| self.claims.all[*root].property() == lemma.property())?;
+        let mut duties = self.claims.all[claim].duties.iter();
+        let duty = duties
+            .position(|(_, steps)| steps.iter().flatten().contains(&Inference::Lemma(self.task.claim)))?;
+        Some(Task { claim, duty })
+    }
+
+    /// Alternates between the refuter and the direct engine, which proves the shape clauses that the refuter lacks.
+    fn with_shapes(&mut self, attempt: Attempt) -> Result<Ended, Stop> {
+        let Search { theory, effort, .. } = &mut *self.search;
+        let witnesses = witnesses::topological(theory, effort, &self.relations)?;
+        let topology = [&self.relations[..], &witnesses].concat();
+        loop {
+            let shape = match self.refute(attempt, &topology)? {
+                Refuted::Unless(shape) => shape,
+                Refuted::Yes(refutation) => {
+                    self.claims.record(self.task, refutation);
+                    return Ok(Ended::Settled);
+                }
+                Refuted::No(sketch) => {
+                    self.sketch = Some(sketch);
+                    return Ok(Ended::Satisfiable);
+                }
+            };
+            if !self.search.decide_shape(&shape)? {
+                self.instances.rejected.push(Pattern::new(&self.search.theory, &shape));
+            }
+            self.claims.import_clauses(self.search);
+
+            // If the shape is possible, its instance has been opened.
+            let has_opened = self.instances.encoded.len() < self.search.samples.instances.len();
+            if has_opened && self.test()? == Ended::Satisfiable {
+                return Ok(Ended::Satisfiable);
+            }
+        }
+    }
+
+    /// Runs the refuter until it lacks a shape clause. `topology` has the relations and their witness variables.
+    fn refute(&self, attempt: Attempt, topology: &[FieldId]) -> Result<Refuted, Stop> {
+        let search = &*self.search;
+        let obligation = self.claims.obligation(search, self.task);
+        let premises = self.claims.premises(search, self.task, &obligation.formula);
+        let mut refuter = Refuter::new(&obligation, &premises, &self.claims.arithmetic, &search.effort)?;
+        let parameters = obligation.constants().count();
+
+        // Clauses that say that a component exists make later refutations longer, so they come second.
+        if attempt == Attempt::Directed {
+            let structure = match Directed::new(refuter).run()? {
+                Ok(refutation) => return Ok(Refuted::Yes(refutation)),
+                Err(structure) => structure,
+            };
+            for fields in [&self.relations, topology] {
+                if let Some(shape) = self.impossible_shape(&structure, fields)? {
+                    return Ok(Refuted::Unless(shape));
+                }
+            }
+            return Ok(Refuted::No(structure.sketch(parameters)));
+        }
+
+        let mut generation = 0;
+        loop {
+            let structure = match refuter.run(generation)? {
+                Ok(refutation) => return Ok(Refuted::Yes(refutation)),
+                Err(structure) => structure,
+            };
+            let fields = if generation < GENERATION { &self.relations } else { topology };
+            if let Some(shape) = self.impossible_shape(&structure, fields)? {
+                return Ok(Refuted::Unless(shape));
+            } else if refuter.is_saturated(generation) {
+                return Ok(Refuted::No(structure.sketch(parameters)));
+            }
+            generation += 1;
+        }
+    }
+
+    fn impossible_shape(&self, structure: &Structure<'_>, fields: &[FieldId]) -> Result<Option<Cube>, Stop> {
+        if fields.is_empty() {
+            return Ok(None);
+        }
+        impossible_shape(self.search, structure, fields, &self.instances.rejected)
+    }
+}

@@ -1,0 +1,275 @@
+//! Instantiation that is directed by the goal: an element is named only if the obligation forces it to exist.
+//!
+//! Naming the target of every reference makes the structures grow exponentially with the generations. Here, each
+//! reference and each witness is first *confined* to the elements that are known, by an assumption of the solver. If
+//! that is contradictory, the oldest confinements in a minimal core are lifted. So the structures stay small, and one that
+//! no inference excludes is a finite model. This combines finite model finding (Reynolds, Tinelli, Goel and Krstić,
+//! CAV 2013) with the unfolding by cores of Suter, Köksal and Kuncak (SAS 2011).
+
+use std::ops::RangeInclusive;
+
+use itertools::Itertools;
+use paramcheck_rewriting_logic::formula::Formula;
+use paramcheck_rewriting_logic::proof::{Inference, Refutation};
+use paramcheck_rewriting_logic::theory::SortId;
+use paramcheck_rewriting_logic::threshold::{Bound, MAX_BOUNDS};
+use paramcheck_text::limits::Stop;
+
+use super::structure::{Constant, Key, Structure, Value};
+use super::{Age, LAW_DELAY, MAX_CONFLICTS, Premise, Refuter};
+use crate::preimage::Scope;
+use crate::sat::Lit;
+
+/// The generation at which a chain of elements counts as endless.
+const MAX_GENERATION: usize = 12;
+/// The number of conflicts for the attempt to remove one confinement from a core.
+const CORE_CONFLICTS: usize = 1_000;
+
+/// An expression that denotes an element.
+#[derive(Clone, Copy)]
+enum Term {
+    Reference(Key),
+    Witness(Constant),
+}
+
+/// The assumption that a term denotes one of the free constants, if it denotes anything.
+struct Confinement {
+    term: Term,
+    sort: SortId,
+    generation: usize,
+    /// The assumption; `None` if it has not been stated for the present free constants.
+    switch: Option<Lit>,
+}
+
+/// A refuter that confines its terms.
+pub(crate) struct Directed<'a> {
+    refuter: Refuter<'a>,
+    /// The constants that may denote any element.
+    free: Vec<Constant>,
+    confinements: Vec<Confinement>,
+    /// The number of places that have been considered for a confinement.
+    considered: usize,
+}
+
+impl<'a> Directed<'a> {
+    /// Takes over a refuter that has not run.
+    pub(crate) fn new(mut refuter: Refuter<'a>) -> Self {
+        refuter.ground.prefers_equality = true;
+        let free = (0..refuter.origins.len()).map(|constant| constant as Constant).collect();
+        Directed { refuter, free, confinements: Vec::new(), considered: 0 }
+    }
+
+    /// Returns a refutation, or a finite structure that no inference excludes.
+    ///
+    /// # Errors
+    /// The allowance is used up. [`Stop::Work`] also means that the elements keep growing.
+    pub(crate) fn run(&mut self) -> Result<Result<Refutation, Structure<'a>>, Stop> {
+        loop {
+            self.confine();
+            let all = (0..self.confinements.len()).collect_vec();
+            if self.solve(&all, MAX_CONFLICTS)?.ok_or(Stop::Work)? {
+                let Some(mut structure) = self.refuter.ground.structure(self.refuter.effort) else {
+                    continue;
+                };
+                structure.is_closed = true;
+                if !self.refine(&structure)? {
+                    self.refuter.effort.spend(0)?;
+                    return Ok(Err(structure));
+                }
+            } else if let core @ [oldest, ..] = &self.minimal_core(all)?[..] {
+                let generation = self.confinements[*oldest].generation;
+                for &confinement in core.iter().rev() {
+                    if self.confinements[confinement].generation == generation {
+                        self.lift(confinement)?;
+                    }
+                }
+            } else {
+                let refuter = &mut self.refuter;
+                let core =
+                    refuter.facts.iter().positions(|fact| refuter.ground.sat.has_used(fact.switch)).collect();
+                let core = refuter.reduced(core)?;
+                return Ok(Ok(refuter.refutation(core)));
+            }
+        }
+    }
+
+    /// Confines the new references, and states the assumptions that are missing.
+    fn confine(&mut self) {
+        let ground = &mut self.refuter.ground;
+        for &key in ground.places.keys().skip(self.considered) {
+            if let Some(sort) = ground.field(key).range.sort() {
+                let generation =
+                    1 + key.arguments().map(|own| ground.constant(own).generation).fold(0, usize::max);
+                self.confinements.push(Confinement {
+                    term: Term::Reference(key),
+                    sort,
+                    generation,
+                    switch: None,
+                });
+            }
+        }
+        self.considered = ground.places.len();
+        self.confinements.sort_by_key(|confinement| confinement.generation);
+
+        for Confinement { term, sort, switch, .. } in
+            self.confinements.iter_mut().filter(|it| it.switch.is_none())
+        {
+            let free =
+                self.free.iter().copied().filter(|free| ground.constant(*free).sort == *sort).collect_vec();
+            let mut cases = vec![!*switch.insert(ground.sat.fresh(false))];
+            match *term {
+                Term::Reference(key) => {
+                    cases.extend(key.arguments().map(|own| !ground.constant(own).is_present));
+                    cases.push(ground.has(key, Value::NONE));
+                    cases.extend(free.into_iter().map(|free| ground.has(key, Value::Target(free))));
+                }
+                Term::Witness(witness) => {
+                    cases.push(!ground.constant(witness).is_present);
+                    cases.extend(free.into_iter().map(|free| ground.equal(witness, free)));
+                }
+            }
+            ground.sat.add(cases);
+        }
+    }
+
+    /// Returns whether the facts and some confinements are satisfiable, or `None` after this many conflicts.
+    fn solve(&mut self, confinements: &[usize], conflicts: usize) -> Result<Option<bool>, Stop> {
+        let mut switches = self.refuter.facts.iter().map(|fact| fact.switch).collect_vec();
+        switches.extend(confinements.iter().filter_map(|at| self.confinements[*at].switch));
+        self.refuter.ground.sat.solve(&switches, conflicts, self.refuter.effort)
+    }
+
+    /// Reduces the confinements that the solver has just refuted. It tries to do without the youngest first.
+    fn minimal_core(&mut self, mut core: Vec<usize>) -> Result<Vec<usize>, Stop> {
+        self.retain_used(&mut core);
+        for dropped in core.clone().into_iter().rev() {
+            let others = core.iter().copied().filter(|other| *other != dropped).collect_vec();
+            if others.len() < core.len() && self.solve(&others, CORE_CONFLICTS)? == Some(false) {
+                core = others;
+                self.retain_used(&mut core);
+            }
+        }
+        Ok(core)
+    }
+
+    fn retain_used(&self, core: &mut Vec<usize>) {
+        core.retain(|at| {
+            self.confinements[*at].switch.is_some_and(|switch| self.refuter.ground.sat.has_used(switch))
+        });
+    }
+
+    /// Lets a term denote a new element.
+    fn lift(&mut self, confinement: usize) -> Result<(), Stop> {
+        let Confinement { term, generation, switch, .. } = self.confinements.remove(confinement);
+        if generation > MAX_GENERATION {
+            return Err(Stop::Work);
+        }
+        self.retire(switch);
+        match term {
+            Term::Witness(witness) => self.set_free(witness),
+            Term::Reference(key) => self.name_target(key, generation)?,
+        }
+        Ok(())
+    }
+
+    /// Names the target of a reference by its law. A primed reference has none, and waits for a formula that follows it.
+    fn name_target(&mut self, key: Key, generation: usize) -> Result<(), Stop> {
+        let refuter = &mut self.refuter;
+        let is_its_law = |premise: &&Premise| {
+            matches!(premise.inference, Inference::Law(_))
+                && premise.formula.atoms().any(|atom| atom.field == key.field)
+        };
+        let Some(law) = refuter.premises.iter().find(is_its_law) else { return Ok(()) };
+
+        // Each level of the law has one quantifier, and the last is the target.
+        let age = Age { generation, delay: 1 };
+        let mut number =
+            refuter.add_fact(law.inference.clone(), &[], &law.formula, &Scope::default(), age).start;
+        for argument in key.arguments() {
+            number = refuter.add_instance(number, argument).start;
+        }
+        let target = refuter.origins.len() as Constant;
+        refuter.add_witness(number)?;
+        self.set_free(target);
+        Ok(())
+    }
+
+    fn set_free(&mut self, constant: Constant) {
+        self.free.push(constant);
+        self.refuter.ground.constants[usize::from(constant)].is_confined = false;
+        for at in 0..self.confinements.len() {
+            if self.confinements[at].sort == self.refuter.ground.constant(constant).sort {
+                let stale = self.confinements[at].switch.take();
+                self.retire(stale);
+            }
+        }
+    }
+
+    fn retire(&mut self, switch: Option<Lit>) {
+        if let Some(switch) = switch {
+            self.refuter.ground.sat.add([!switch]);
+        }
+    }
+
+    /// Makes the cheapest inferences that exclude `structure`. Returns whether there are any.
+    fn refine(&mut self, structure: &Structure<'_>) -> Result<bool, Stop> {
+        let before = self.refuter.facts.len();
+        let active = self.refuter.active();
+        active.iter().for_each(|number| self.refuter.instantiate(structure, *number));
+        if self.refuter.facts.len() > before {
+            return Ok(true);
+        }
+
+        let lacking = active.into_iter().filter(|number| self.refuter.lacks_witness(structure, *number));
+        if let Some(number) = lacking.min_by_key(|number| self.refuter.quantifiers[*number].age.generation) {
+            return self.add_witness(number).map(|()| true);
+        }
+
+        // Most splits have two bounds, and need no further lemma. The search for larger ones is slow.
+        let bounds = self.refuter.needed_bounds(structure);
+        Ok(self.split(structure, &bounds, 1..=2)?
+            || self.refuter.assume(structure, 1)
+            || self.refuter.assume(structure, LAW_DELAY)
+            || self.split(structure, &bounds, 3..=MAX_BOUNDS)?)
+    }
+
+    /// Adds a split that `structure` violates, with the least of these numbers of bounds. Returns whether there is one.
+    fn split(
+        &mut self,
+        structure: &Structure<'_>,
+        needed: &[Vec<Bound>],
+        sizes: RangeInclusive<usize>,
+    ) -> Result<bool, Stop> {
+        for size in sizes {
+            if let Some(split) = self.refuter.violated_split(structure, needed, usize::MAX, size..=size)? {
+                let generation =
+                    split.bounds.iter().map(|bound| self.refuter.generation(bound)).fold(0, usize::max);
+                self.refuter.add_split(split, generation);
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Names a witness. It is confined, unless the obligation itself asks for it or it is the target of a lifted reference.
+    fn add_witness(&mut self, number: usize) -> Result<(), Stop> {
+        let witness = self.refuter.origins.len() as Constant;
+        self.refuter.add_witness(number)?;
+
+        let declared = &mut self.refuter.ground.constants[usize::from(witness)];
+        if declared.generation == 0 || matches!(self.refuter.quantifiers[number].formula, Formula::Target(..))
+        {
+            self.set_free(witness);
+        } else {
+            declared.is_confined = true;
+            let term = Term::Witness(witness);
+            self.confinements.push(Confinement {
+                term,
+                sort: declared.sort,
+                generation: declared.generation,
+                switch: None,
+            });
+        }
+        Ok(())
+    }
+}

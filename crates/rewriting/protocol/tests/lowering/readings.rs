@@ -1,0 +1,211 @@
+//! Lowering keeps the meaning of a text, and a text with two readings is rejected or gets a warning.
+
+use itertools::Itertools;
+use paramcheck_rewriting_protocol::codes::{NEVER_ASSIGNED, NEVER_READ};
+use paramcheck_rewriting_protocol::lower::load;
+
+/// Checks the codes of the diagnostics for `common` followed by each case. Unused variables do not count.
+fn assert_codes(common: &str, cases: &[(&str, &str)]) {
+    let mut wrong = Vec::new();
+    for (expected, case) in cases {
+        let mut found = load(&format!("{common} {case}")).diagnostics;
+        found.retain(|diagnostic| ![&NEVER_READ, &NEVER_ASSIGNED].contains(&diagnostic.code));
+        if found.iter().map(|diagnostic| diagnostic.code.id).unique().join(" ") != *expected {
+            wrong.push(format!("{case} {found:?}"));
+        }
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+#[test]
+fn the_block_of_an_action_cannot_update_or_assert_what_its_ports_assign() {
+    let component = "component P {
+          states a, b; init a;
+          var n, kept, row[0..1], cell[0..1]: 0..3 = 0; var s: set of 0..1 = any; var r: R = any; var peer: P = any;
+          a -go-> b { n += 1; s := {}; r.x := true; }
+          b -go-> a { for i in 0..1 { row[i] := 1; } if kept == 0 { cell[0] := 1; } }
+        }";
+    for (expected, body) in [
+        ("E1107", "{ p.n += 1; }"),
+        ("E1107", "{ p.s := p.s + {1}; }"),
+        ("E1107", "{ let old = p.n; if q.n == 0 { p.n := old; } }"),
+        ("E1107", "{ if #p.s == 0 { p.s += 1; } }"),
+        ("E1107", "{ p.r := {x: !p.r.x, y: true}; }"),
+        ("E1107", "{ p.row[1] += 1; }"),
+        ("E1107", "{ p.cell[0] += 1; }"),
+        ("E1107", "{ p.row[0] := p.row[1] + 1; }"),
+        ("E1107", "{ p.n := value(p); }"),
+        ("E1107", "{ for j in P { j.n += 1; } }"),
+        ("E1107", "{ for j in P { j.n := p.n + 1; } }"),
+        ("E1107", "{ let e = p; e.n := p.n + 1; }"),
+        ("E1107", "{ let old = p.n; q.peer.n := old; }"),
+        ("E1107", "{ p.n := q.peer.n; }"),
+        ("E1107", "{ q.n += 1; }"),
+        ("E1107", "{ p.cell[p.kept] += 1; }"),
+        ("E1107", "{ p.n := if exists j in P: j.n > 0 then 1 else 0; }"),
+        ("E1107", "when p != q | p.kept == 0 { q.n := p.n; }"),
+        ("E1107", "when p != q { q.peer.n := p.n; }"),
+        ("E1107", "{ if p != q { q.kept := 1; } else { q.n += 1; } }"),
+        ("E1107", "{ if p != q { q.kept := 1; } q.n += 1; }"),
+        ("", "{ if p == q { q.kept := 1; } else { q.n += 1; } }"),
+        ("", "{ for j in P { if j != p { j.n += 1; } } }"),
+        ("", "when p.peer != p { let e = p.peer; e.n := p.n; }"),
+        ("", "{ p.n := if forall j in P: j != p => j.n > 0 then 1 else 0; }"),
+        ("", "{ for j in P { j.cell[1] += 1; } }"),
+        ("E1107", "{ if p.n == 1 { assert false; } }"),
+        ("", "when p != q { q.n := p.n; q.r := p.r; q.kept := #p.s; }"),
+        ("E1107", "{ assert forall j in P: j.n == 0; }"),
+        ("", "when p.n == 0 { p.n := p.kept; p.s += 1; }"),
+        ("", "{ assert p.state == a & p.r.y; q.n := p.cell[1]; }"),
+    ] {
+        let action = format!("action step(q, p: P) <go(p)> {body}");
+        assert_codes(
+            "type R = {x, y: bool}; def value(p: P) = p.n; system many P;",
+            &[(expected, &format!("{component} {action}")), (expected, &format!("{action} {component}"))],
+        );
+    }
+}
+
+#[test]
+fn participants_differ_from_each_other_and_from_the_other_components() {
+    assert_codes(
+        "component P { states a; init a; var n: 0..3 = 0; a -go-> a { n += 1; } } system many P;",
+        &[
+            ("", "action f(p, q: P) <go(p) go(q)> { q.n := p.n; }"),
+            ("E1107", "action f(p, q: P) <go(p) go(q)> { let old = q.n; q.n := p.n; p.n := old; }"),
+            ("", "action f(p: P) <go(p)> { for j in other P { j.n := j.n + p.n; } }"),
+            ("", "action f(p: P) <go(p)> { if count(j in other P: j.n > 0) > 1 { p.n := 0; } }"),
+        ],
+    );
+}
+
+#[test]
+fn the_rules_for_blocks_do_not_depend_on_the_form_of_an_operand() {
+    assert_codes(
+        "component P { } system many P; var s: set of P = {}; var b, x[bool]: bool = any;",
+        &[
+            ("E1108", "action f() { for j in P { s := s + {j}; } }"),
+            ("E1108", "action f() { for j in P { s := s - {j}; } }"),
+            ("", "action f() { for j in P { s += j; } }"),
+            ("E1107", "action f() { x[!b] := true; b := x[!b]; }"),
+            ("E1107", "action f() { x[#s > 1] := true; b := x[#s > 1]; }"),
+            ("", "action f() { x[#s > 1] := true; b := x[#s <= 1]; }"),
+        ],
+    );
+}
+
+#[test]
+fn a_misspelled_value_is_never_a_declaration() {
+    assert_codes(
+        "component P { } system many P; type K = {ask, grant}; var kind: K = any; var s: set of K = {};",
+        &[
+            ("E1101", "invariant e = forall k in {ask, grnat}: kind != k;"),
+            ("E1101", "init count(k in {ask, grnat}: kind == k) == 1;"),
+            ("E1101", "action f() { for k in {ask, grnat} { s -= k; } }"),
+            ("E1101", "live e = forall k in {ask, grnat}: eventually kind == k;"),
+            ("E1101", "action f(k: {ask, grnat}) when kind == k;"),
+            ("E1101", "def f(k: {ask, grnat}) = kind == k;"),
+            ("E1103", "action f(k: {grnat}) when kind == k;"),
+            ("", "action f(k: {ask, grant}, d: {up, down}) when kind == k & d == up;"),
+            ("", "live e = forall k in {ask, grant}: eventually kind == k;"),
+            ("E1116", "live e = forall k in {ask, kind}: eventually k in s;"),
+        ],
+    );
+}
+
+#[test]
+fn a_name_has_one_meaning() {
+    assert_codes(
+        "component P { } system many P; type ballot = 0..3; var done: bool = any;",
+        &[
+            ("E1102", "var ballot: set of ballot = {};"),
+            ("E1102", "def ballot = {1};"),
+            ("E1102", "var P: set of P = {};"),
+            ("E1102", "def f(ballot: set of ballot) = exists b in ballot: b > 1;"),
+            ("E1102", "action f() { let ballot = {1}; done := exists b in ballot: b > 1; }"),
+            ("", "action f(ballot: ballot) when ballot > 1;"),
+            ("E1102", "invariant done = !done; error e = done;"),
+            ("", "invariant done = !done;"),
+            ("", "error done = done; invariant e = !done;"),
+            ("", "type K = {none, one};"),
+            ("E1102", "type K = {any, one};"),
+        ],
+    );
+}
+
+#[test]
+fn no_declaration_hides_a_built_in_name() {
+    for name in ["any", "bool", "deadlock", "false", "fault", "none", "self", "true"] {
+        for declaration in
+            ["var @: 0..1 = 0;", "const @ = 1;", "def @ = 1;", "type @ = 0..1;", "action f(@: P);"]
+        {
+            assert_codes("component P { } system many P;", &[("E1102", &declaration.replace('@', name))]);
+        }
+        assert_codes("system many P;", &[("E1102", &format!("component P {{ var {name}: 0..1 = 0; }}"))]);
+    }
+
+    let reserved = paramcheck_rewriting_model::codes::errors::RESERVED_NAME.id;
+    assert_codes(
+        "component P { states a, b; init a; } system many P; var done: bool = any;",
+        &[
+            (reserved, "live fault = a ~> b;"),
+            (reserved, "live deadlock = eventually done;"),
+            (reserved, "invariant true = done;"),
+        ],
+    );
+}
+
+#[test]
+fn a_condition_that_an_empty_range_hides_gets_a_warning() {
+    assert_codes(
+        "component P { var on: bool = any; } system many P; var s: set of P = {}; var c: bool = any;",
+        &[
+            ("W1101", "error e = exists p in s: p.on | c;"),
+            ("W1101", "error e = exists p in s: p.on => c;"),
+            ("W1101", "error e = exists p in s: forall q in P: p == q | c;"),
+            ("W1101", "error e = forall p in s: exists q in P: p != q & c;"),
+            ("W1101", "def d = exists p in s: p.on | c;"),
+            ("", "error e = (exists p in s: p.on) | c;"),
+            ("", "error e = exists p in s: (p.on | c);"),
+            ("", "error e = exists p in s: p.on & c;"),
+            ("", "error e = exists p in s: p.on | !(exists q in other P: q.on);"),
+        ],
+    );
+}
+
+#[test]
+fn other_must_be_clear_about_what_it_skips() {
+    assert_codes(
+        "component P { var on: bool = any; } system many P; type M = {from: P}; var s: set of M = {};",
+        &[
+            ("E1120", "action f(m: M) when forall j in other P: j.on;"),
+            ("E1120", "action f(p: P, m: M) { for j in other P { j.on := true; } }"),
+            ("E1120", "error e = exists m in s: count(j in other P: j.on) > 1;"),
+            ("E1120", "type V = {to: P?}; def f(v: V) = exists j in other P: j.on;"),
+            ("W1107", "action f(p, from: P) { for j in other P { j.on := true; } }"),
+            ("W1107", "var o: P = any; action f() { let p = o; p.on := exists j in other P: j.on; }"),
+            ("W1107", "def f = exists j in other P: j.on;"),
+            ("", "action f(m: M) when exists n in other s: n.from.on;"),
+            ("", "action f(p: P) when forall i in other P: exists j in other P: i.on == j.on;"),
+            ("", "error e = exists i, j in other P: i.on & j.on;"),
+        ],
+    );
+}
+
+#[test]
+fn rules_that_differ_only_in_links_or_initial_values_are_kept() {
+    let text = "component P { var on: bool = false; } link inner(a, b); link outer(a, b) = <inner(b, a)>;
+        S() <- new x, y . <outer(x, y)> (P(x), P(y)) | new u, v . <outer(u, v)> (P(u), P(v))
+          | new x, y . <outer(y, x)> (P(x), P(y)) | new x, y . <outer(y, x)> (P(x), P[on = true](y));";
+    let protocol = load(text).protocol.unwrap();
+    let rules = &protocol.architecture.rules;
+    assert_eq!(rules.iter().map(|rule| &rule.label).join(" "), "S.1 S.3 S.4");
+    for rule in rules {
+        assert!(rule.interactions.is_empty());
+        assert!(rule.links[0].arguments.iter().eq(rule.links[1].arguments.iter().rev()));
+    }
+
+    let (rule, variable) = protocol.overrides[0].atoms[0];
+    assert_eq!(rules[rule].label, "S.4");
+    assert_eq!(rules[rule].variables[variable].name, "y");
+}

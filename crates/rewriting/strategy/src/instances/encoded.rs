@@ -1,0 +1,279 @@
+//! The search of one instance for violations of safety properties, on its net if it has one.
+
+use itertools::Itertools;
+use paramcheck_dispatch::Finding;
+use paramcheck_dispatch::verifiers::Verifier;
+use paramcheck_explicit::cluster::Job;
+use paramcheck_explicit::result::Limits;
+use paramcheck_interface::{Choice, Options, Property, Reason, Unknown};
+use paramcheck_rewriting_engine::nets::system::search::{Reduction, symmetry_pays};
+use paramcheck_rewriting_engine::nets::system::trace::Trace;
+use paramcheck_rewriting_engine::system::ProtocolSystem;
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
+use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter};
+use paramcheck_text::limits::Budget;
+
+use crate::protocol::foreign::run_verifier;
+use crate::protocol::temporal::Refutation;
+use crate::protocol::{Counterexample, Searched, Violation, no_system, not_built, search};
+use crate::subject::{Invalid, Subject, net_error};
+use crate::{Status, net, protocol};
+
+/// The values of `--reduction`.
+pub const REDUCTIONS: &[Choice] = &[
+    Choice { name: "none", help: "visit every reachable state" },
+    Choice { name: "stubborn", help: "partial-order reduction by stubborn sets; preserves deadlocks only" },
+    Choice { name: "symmetry", help: "identify states that differ by a permutation of symmetric components" },
+    Choice { name: "all", help: "every reduction that is sound for the properties" },
+];
+
+/// The number of states up to which a check uses no symmetry by default, so that it reports their exact number.
+const UNREDUCED_STATES: usize = 10_000;
+
+/// A counterexample that the reference semantics has confirmed.
+#[derive(Clone, Debug)]
+pub struct Violated {
+    /// The instance.
+    pub net: Net,
+    /// The run.
+    pub run: Run,
+    /// The search that has found it, which says whether it is a shortest one.
+    pub finder: Finder,
+}
+
+impl Violated {
+    /// Wraps the result of a breadth-first search.
+    pub(crate) fn new(net: &Net, run: Run) -> Self {
+        Violated { net: net.clone(), run, finder: Finder::BreadthFirst }
+    }
+}
+
+/// A run that violates a property.
+#[derive(Clone, Debug)]
+pub enum Run {
+    /// A firing sequence of the net, in a model without variables.
+    Firings(Trace),
+    /// A finite run to an error state.
+    Steps(Counterexample),
+    /// A run that violates a temporal property.
+    Lasso(Refutation),
+}
+
+/// A kind of search.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Finder {
+    /// Breadth-first search.
+    BreadthFirst,
+    /// The same with stubborn sets, which may omit the shortest run.
+    StubbornSets,
+    /// A directed or a symbolic search.
+    Heuristic,
+    /// A random walk, in an instance that may be larger than necessary.
+    RandomWalk,
+}
+
+/// An instance as guarded commands.
+pub struct Prepared<'a> {
+    /// The layout of its variables.
+    pub instance: Instance<'a>,
+    /// The commands.
+    pub system: ProtocolSystem,
+}
+
+/// An instance in the encoding that is searched fastest.
+pub struct Encoded<'a> {
+    system: &'a System,
+    /// The net of its architecture.
+    pub net: &'a Net,
+    /// The commands, unless the net describes the whole instance.
+    pub commands: Option<Prepared<'a>>,
+}
+
+/// A safety property with its meaning.
+#[derive(Clone, Copy)]
+pub struct Wanted<'a> {
+    /// The property.
+    pub property: &'a Property,
+    /// The states that violate it.
+    pub violation: &'a Violation,
+}
+
+fn net_errors(wanted: &[Wanted<'_>]) -> Vec<NamedError> {
+    wanted.iter().map(|wanted| net_error(wanted.property, wanted.violation)).collect()
+}
+
+impl Encoded<'_> {
+    /// Whether the instance has an initial state.
+    pub fn has_initial_state(&self) -> bool {
+        self.commands.as_ref().is_none_or(|commands| commands.system.has_initial_state())
+    }
+
+    /// Whether the assumptions exclude the instance, so that it has no initial state by design.
+    pub fn is_excluded(&self) -> bool {
+        self.commands.as_ref().is_some_and(|commands| commands.instance.parameter_values().is_empty())
+    }
+
+    /// Searches for a counterexample to each property. Without properties, it visits all reachable states.
+    pub fn search(
+        &self,
+        wanted: &[Wanted<'_>],
+        reduction: Reduction,
+        limits: &Limits<'_>,
+    ) -> Searched<Violated> {
+        let Some(Prepared { instance, system }) = &self.commands else {
+            let errors = net_errors(wanted);
+            let searched = net::search(self.system, self.net, &errors, reduction, limits);
+            return searched.map(|_, firings| Ok(Violated::new(self.net, Run::Firings(firings))));
+        };
+        let violations = wanted.iter().map(|wanted| wanted.violation).collect_vec();
+        search(instance, system, &violations, reduction, limits)
+            .map(|_, steps| Ok(Violated::new(self.net, Run::Steps(steps))))
+    }
+
+    /// Like [`Encoded::search`], with the user's reductions. By default, a large instance is reduced by symmetry if
+    /// that pays.
+    pub fn search_reduced(
+        &self,
+        wanted: &[Wanted<'_>],
+        options: &Options<'_>,
+        limits: &Limits<'_>,
+    ) -> Searched<Violated> {
+        let mut reduction = reduction(options);
+        if options.reduction.is_some() || limits.max_states <= UNREDUCED_STATES {
+            return self.search(wanted, reduction, limits);
+        }
+
+        // Each process of a cluster runs this search alone, and all continue together.
+        let brief =
+            self.search(wanted, reduction, &Limits { max_states: UNREDUCED_STATES, job: None, ..*limits });
+        let is_large = brief.incomplete.as_ref().is_some_and(|limit| limit.reason == Reason::StateLimit);
+        if !is_large && limits.job.is_none() {
+            return brief;
+        }
+
+        reduction.symmetry = is_large && self.symmetry_pays(wanted, limits.budget);
+        let job = limits.job.map(|job| job.part(reduction));
+        let mut whole = self.search(wanted, reduction, &Limits { job, ..*limits });
+        // The second search may be stopped before it finds these counterexamples again.
+        for (first, second) in brief.found.into_iter().zip(&mut whole.found) {
+            if !matches!(first, Ok(Status::Unknown(_))) {
+                *second = first;
+            }
+        }
+        whole
+    }
+
+    fn symmetry_pays(&self, wanted: &[Wanted<'_>], budget: &Budget) -> bool {
+        let Some(Prepared { instance, system }) = &self.commands else {
+            let errors = net_errors(wanted);
+            let formulas = errors.iter().map(|error| &error.formula).collect_vec();
+            return symmetry_pays(self.system, self.net, &formulas, budget);
+        };
+        protocol::symmetry_pays(instance, system, &wanted.iter().map(|wanted| wanted.violation).collect_vec())
+    }
+
+    /// Decides a property on the triples of the instance. `name` is that of the model.
+    pub fn run_verifier(
+        &self,
+        verifier: &Verifier<'_>,
+        name: &str,
+        Wanted { property, violation }: Wanted<'_>,
+        budget: &Budget,
+    ) -> Finding<Violated> {
+        let Some(Prepared { instance, system }) = &self.commands else {
+            let finding = net::run_verifier(
+                verifier,
+                name,
+                self.system,
+                self.net,
+                &net_error(property, violation),
+                budget,
+            );
+            return finding.map(|firings| Ok(Violated::new(self.net, Run::Firings(firings))));
+        };
+        run_verifier(verifier, instance, system, &property.name, violation, budget)
+            .map(|steps| Ok(Violated::new(self.net, Run::Steps(steps))))
+    }
+}
+
+impl<'a> Subject<'a> {
+    /// Like [`Self::prepare`], but does not ground an instance that its net describes.
+    ///
+    /// # Errors
+    /// An `init` condition has a runtime error.
+    pub fn encode(self, net: &'a Net, limits: &Limits<'_>) -> Result<Result<Encoded<'a>, Unknown>, Invalid> {
+        let commands = if self.exact.is_some() { Ok(None) } else { self.prepare(net, limits)?.map(Some) };
+        Ok(commands.map(|commands| Encoded { system: self.architecture(), net, commands }))
+    }
+
+    /// Like [`Self::encode`], without the initial states. The result serves only [`Encoded::run_verifier`].
+    pub(crate) fn encode_steps(self, net: &'a Net, budget: &Budget) -> Result<Encoded<'a>, NotBuilt> {
+        let mut commands = None;
+        if self.exact.is_none() {
+            let instance = self.instance(net, budget)?;
+            commands = Some(Prepared {
+                system: ProtocolSystem::without_initial_states(&instance, budget)?,
+                instance,
+            });
+        }
+        Ok(Encoded { system: self.architecture(), net, commands })
+    }
+
+    /// Grounds an instance. The inner error is the limit that prevented it.
+    ///
+    /// # Errors
+    /// An `init` condition has a runtime error.
+    pub fn prepare(
+        self,
+        net: &'a Net,
+        limits: &Limits<'_>,
+    ) -> Result<Result<Prepared<'a>, Unknown>, Invalid> {
+        let instance = match self.instance(net, limits.budget) {
+            Ok(instance) => instance,
+            Err(reason) => return Ok(Err(not_built(reason))),
+        };
+        let reason = match ProtocolSystem::new(&instance, limits.max_states, limits.budget) {
+            Ok(system) => return Ok(Ok(Prepared { instance, system })),
+            Err(reason) => reason,
+        };
+        if let Some(limit) = no_system(reason, limits.max_states) {
+            return Ok(Err(limit));
+        }
+
+        // The reference semantics knows where the runtime error is.
+        let interpreter = Interpreter::new(&instance, limits.budget);
+        match interpreter.initial_states(&interpreter.partial(), &mut |_| true) {
+            Err(Halt::Fault(fault)) => Err(Invalid::InitialFault(Some(fault))),
+            _ => Err(Invalid::InitialFault(None)),
+        }
+    }
+}
+
+/// The limits of a search in one instance.
+pub fn search_limits<'a>(options: &Options<'a>, net: &Net, budget: &'a Budget) -> Limits<'a> {
+    Limits {
+        threads: options.threads,
+        max_states: options.state_limit(),
+        memory: options.memory.and_then(|bytes| usize::try_from(bytes).ok()),
+        job: options.cluster.map(|cluster| Job::of(cluster).part(net.tree())),
+        ..Limits::new(budget)
+    }
+}
+
+/// Returns the reductions that the user has chosen.
+pub fn reduction(options: &Options<'_>) -> Reduction {
+    Reduction {
+        stubborn: matches!(options.reduction, Some("stubborn" | "all")),
+        symmetry: matches!(options.reduction, Some("symmetry" | "all")),
+    }
+}
+
+/// Notifies the other processes of the cluster that this process will not join their next search.
+pub fn withdraw(options: &Options<'_>, limit: &Unknown, budget: &Budget) {
+    if let (Some(cluster), Some(stop)) = (options.cluster, limit.reason.stop()) {
+        Job::of(cluster).withdraw(stop, budget);
+    }
+}

@@ -1,0 +1,103 @@
+//! The instances of some sizes, unfolded one at a time.
+
+use std::borrow::Cow;
+use std::ops::RangeInclusive;
+
+use paramcheck_driver::text::grouped;
+use paramcheck_interface::{Reason, Unknown};
+use paramcheck_rewriting_instance::enumerate::{Trees, trees_within};
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::structure::Signature;
+use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_text::limits::Budget;
+
+use super::sizes::counts_of;
+use crate::instances::sizes::Counts;
+
+/// Some instances, in order of size.
+pub struct Enumeration<'a> {
+    system: &'a System,
+    signature: Signature,
+    single: Option<&'a Net>,
+    /// The sizes that remain to be enumerated.
+    sizes: Option<RangeInclusive<usize>>,
+    /// The required number of components of each type, if there is one.
+    counts: Option<Counts>,
+    trees: Option<Trees<'a>>,
+    /// The current size. All smaller instances have been returned.
+    pub size: usize,
+}
+
+impl<'a> Enumeration<'a> {
+    /// Lists all instances of these sizes, including those that only properties with this `signature` distinguish.
+    pub fn new(system: &'a System, sizes: RangeInclusive<usize>, signature: Signature) -> Self {
+        Enumeration {
+            system,
+            signature,
+            single: None,
+            sizes: Some(sizes),
+            counts: None,
+            trees: None,
+            size: 0,
+        }
+    }
+
+    /// Lists the instances that have as many components of each type as `tree`.
+    pub fn alike(system: &'a System, tree: &RewritingTree, signature: Signature) -> Self {
+        let counts = Some(counts_of(system, tree));
+        Enumeration { counts, ..Enumeration::new(system, tree.size()..=tree.size(), signature) }
+    }
+
+    /// Lists one instance.
+    pub fn one(system: &'a System, net: &'a Net) -> Self {
+        Enumeration {
+            single: Some(net),
+            sizes: None,
+            ..Enumeration::new(system, 0..=0, Signature::default())
+        }
+    }
+
+    /// Returns the next instance.
+    ///
+    /// # Errors
+    /// It is too large, or the budget is exhausted.
+    pub fn next(&mut self, budget: &Budget) -> Result<Option<Cow<'a, Net>>, Unknown> {
+        self.advance(budget).map_err(not_enumerated)
+    }
+
+    fn advance(&mut self, budget: &Budget) -> Result<Option<Cow<'a, Net>>, NotUnfolded> {
+        if let Some(net) = self.single.take() {
+            self.size = net.tree().size();
+            return Ok(Some(Cow::Borrowed(net)));
+        }
+
+        loop {
+            while let Some(trees) = &mut self.trees
+                && let Some(tree) = trees.next_within(budget)?
+            {
+                if self.counts.as_ref().is_none_or(|counts| *counts == counts_of(self.system, &tree)) {
+                    return Ok(Some(Cow::Owned(try_unfold(self.system, &tree, MAX_TRANSITIONS, budget)?)));
+                }
+                budget.check()?;
+            }
+
+            let Some(size) = self.sizes.as_mut().and_then(Iterator::next) else { return Ok(None) };
+            self.size = size;
+            budget.check()?;
+            self.trees = Some(trees_within(self.system, size, budget)?.distinguished_by(&self.signature));
+        }
+    }
+}
+
+/// Converts the reason why an instance was not unfolded to a result.
+pub fn not_enumerated(reason: NotUnfolded) -> Unknown {
+    match reason {
+        NotUnfolded::TooLarge => {
+            let text = format!("an instance has more than {} transitions", grouped(MAX_TRANSITIONS));
+            Unknown::new(Reason::StateLimit, text)
+        }
+        NotUnfolded::Stopped(stop) => stop.into(),
+    }
+}

@@ -1,0 +1,261 @@
+//! The sizes at which counterexamples are sought: totals for the search in order of size, and sizes per type.
+//!
+//! With several independent types, the smallest totals never include three servers, which is where a majority first
+//! differs from all servers. So [`telling_instances`] has two components of each type and three of one.
+
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+use std::rc::Rc;
+
+use itertools::Itertools;
+use paramcheck_rewriting_instance::enumerate::{smallest_size, smallest_tree};
+use paramcheck_rewriting_model::linear::{Inequality, is_infeasible};
+use paramcheck_rewriting_model::rule::{Rule, RuleId};
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_model::tree::{RewritingTree, TreeNode};
+use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_text::index::{Idx, IndexVec};
+
+/// The largest size that is considered unless the user selects it.
+pub const MAX_SIZE: usize = 1_000;
+
+/// The number of sizes beyond the smallest that the search in order of size covers at most.
+const SEARCHED_SIZES: usize = 40;
+
+/// The maximum number of rules for which the largest instance is computed. It takes quadratic time.
+const MAX_RULES: usize = 200;
+
+/// The maximum number of additions in [`derivations`].
+const MAX_WORK: usize = 2_000_000;
+
+/// The number of instances near a wanted size that are tested against the assumptions.
+const MAX_NEAR: usize = 100;
+
+/// A number of components for each component type.
+pub type Counts = Vec<usize>;
+
+/// Returns the number of components of each type in the instance of `tree`.
+pub fn counts_of(system: &System, tree: &RewritingTree) -> Counts {
+    created_by(system, tree.nodes.iter().map(|node| &system.rules[node.rule]))
+}
+
+/// Returns the components that `rules` create directly.
+pub fn created_by<'a>(system: &System, rules: impl IntoIterator<Item = &'a Rule>) -> Counts {
+    let mut counts = vec![0; system.types.len()];
+    for atom in rules.into_iter().flat_map(|rule| rule.instance_atoms()) {
+        counts[atom.component.index()] += 1;
+    }
+    counts
+}
+
+/// Returns the totals that are searched in order. The assumptions exclude all smaller instances.
+pub fn searched_sizes(protocol: &Protocol) -> RangeInclusive<usize> {
+    let system = &protocol.architecture;
+    let smallest = usize::try_from(smallest_size(system)).unwrap_or(MAX_SIZE).min(MAX_SIZE);
+    if let Some(largest) = largest_size(system) {
+        return smallest..=largest;
+    }
+
+    let first = least_admitted(protocol, &vec![1; system.types.len()]).max(smallest);
+    first..=(first + SEARCHED_SIZES).min(MAX_SIZE)
+}
+
+/// Returns the size of the largest instance, if no rule is recursive and that size is at most [`MAX_SIZE`].
+pub fn largest_size(system: &System) -> Option<usize> {
+    if system.rules.len() > MAX_RULES {
+        return None;
+    }
+
+    // Each round settles the predicates whose rules use only settled ones.
+    let mut sizes: IndexVec<_, Option<usize>> = system.predicates.iter().map(|_| None).collect();
+    for _ in system.predicates.indices() {
+        for (id, predicate) in system.predicates.enumerate() {
+            sizes[id] = predicate.rules.iter().try_fold(0, |largest: usize, &rule| {
+                let mut size = system.rules[rule].instance_atoms().count();
+                for call in system.rules[rule].predicate_atoms() {
+                    size = size.checked_add(sizes[call.predicate]?)?;
+                }
+                Some(largest.max(size))
+            });
+        }
+    }
+    sizes[system.root].filter(|size| *size <= MAX_SIZE)
+}
+
+/// Returns the inequality that the sizes, with these `weights`, sum to at most `bound`.
+fn at_most(protocol: &Protocol, weights: &[i128], bound: i128) -> Inequality {
+    let mut coefficients = vec![0; protocol.parameters.variables.len()];
+    coefficients.extend(weights.iter().map(|weight| -weight));
+    Inequality { coefficients, constant: bound }
+}
+
+/// Returns the weights that are 0, except for one type.
+fn only(system: &System, position: usize, weight: i128) -> Vec<i128> {
+    let mut weights = vec![0; system.types.len()];
+    weights[position] = weight;
+    weights
+}
+
+fn contradicts_assumptions(protocol: &Protocol, rows: &[Inequality]) -> bool {
+    protocol.parameters.conditions > 0 && is_infeasible([&protocol.parameters.assumptions[..], rows].concat())
+}
+
+/// Returns a lower bound on a weighted sum of the sizes that the assumptions allow.
+fn least_admitted(protocol: &Protocol, weights: &[i128]) -> usize {
+    let bounds = (0..MAX_SIZE as i128).collect_vec();
+    bounds.partition_point(|bound| contradicts_assumptions(protocol, &[at_most(protocol, weights, *bound)]))
+}
+
+fn is_admitted(protocol: &Protocol, counts: &[usize]) -> bool {
+    let mut rows = Vec::new();
+    for (position, &count) in counts.iter().enumerate().filter(|_| protocol.parameters.conditions > 0) {
+        for sign in [1, -1] {
+            rows.push(at_most(protocol, &only(&protocol.architecture, position, sign), sign * count as i128));
+        }
+    }
+    !contradicts_assumptions(protocol, &rows)
+}
+
+/// Returns the instances that come closest to these sizes: the least that the assumptions allow, `usual` components of
+/// each type, one more of one type, and one more of each.
+pub fn telling_instances(protocol: &Protocol, usual: usize) -> Vec<RewritingTree> {
+    let system = &protocol.architecture;
+    let is_small = smallest_size(system) < MAX_SIZE as u64 && system.types.len() < MAX_RULES;
+    let Some(smallest) = is_small.then(|| smallest_tree(system)).flatten() else { return Vec::new() };
+    let mut least = counts_of(system, &smallest);
+    for (position, count) in least.iter_mut().enumerate() {
+        *count = least_admitted(protocol, &only(system, position, 1)).max(*count);
+    }
+
+    let base = least.iter().map(|count| usual.max(*count)).collect_vec();
+    let largest = base.iter().map(|count| count + 1).collect_vec();
+    let mut wanted = vec![least, base.clone()];
+    for position in 0..base.len() {
+        let mut counts = base.clone();
+        counts[position] += 1;
+        wanted.push(counts);
+    }
+    wanted.push(largest.clone());
+
+    let existing =
+        derivations(system, |counts| counts.iter().zip(&largest).all(|(count, most)| count <= most));
+    let mut trees = Vec::new();
+    for wanted in wanted {
+        let mut near = existing.keys().k_smallest_by_key(MAX_NEAR, |counts| distance(counts, &wanted));
+        if let Some(counts) = near.find(|counts| is_admitted(protocol, counts)) {
+            let mut tree = RewritingTree { nodes: Vec::new() };
+            existing[counts].append_to(system, &mut tree);
+            trees.push(tree);
+        }
+    }
+    trees.into_iter().unique().collect()
+}
+
+/// Returns the numbers of missing and of surplus components.
+fn distance(counts: &[usize], wanted: &[usize]) -> [usize; 2] {
+    let pairs = counts.iter().zip(wanted);
+    let missing = pairs.clone().map(|(count, wanted)| wanted.saturating_sub(*count)).sum();
+    [missing, pairs.map(|(count, wanted)| count.saturating_sub(*wanted)).sum()]
+}
+
+/// Returns the most balanced sizes of an instance that has at most `total` components and satisfies the assumptions.
+pub fn balanced_counts(protocol: &Protocol, total: usize) -> Option<Counts> {
+    let existing = derivations(&protocol.architecture, |counts| counts.iter().sum::<usize>() <= total);
+    let ranked =
+        existing.into_keys().sorted_by_cached_key(|counts| counts.iter().copied().sorted().collect_vec());
+    ranked.rev().take(MAX_NEAR).find(|counts| is_admitted(protocol, counts))
+}
+
+/// A rewriting tree whose subtrees are shared.
+struct Derivation {
+    rule: RuleId,
+    children: Vec<Rc<Derivation>>,
+}
+
+impl Derivation {
+    /// Appends the nodes in preorder. Each component starts in its first initial state.
+    fn append_to(&self, system: &System, tree: &mut RewritingTree) {
+        let position = tree.nodes.len();
+        let initial = system.rules[self.rule].instance_atoms().map(|atom| atom.initial[0]).collect();
+        tree.nodes.push(TreeNode { rule: self.rule, initial, children: Vec::new() });
+
+        for child in &self.children {
+            let next = tree.nodes.len();
+            tree.nodes[position].children.push(next);
+            child.append_to(system, tree);
+        }
+    }
+}
+
+/// Returns one instance for each combination of sizes that `fits`, as a least fixpoint over the rules. Some are missing
+/// if that takes too much work.
+fn derivations(system: &System, fits: impl Fn(&[usize]) -> bool) -> BTreeMap<Counts, Rc<Derivation>> {
+    let mut tables = vec![BTreeMap::<Counts, Rc<Derivation>>::new(); system.predicates.len()];
+    let mut work = 0;
+    let mut is_changed = true;
+    'fixpoint: while std::mem::take(&mut is_changed) {
+        for (id, rule) in system.rules.enumerate() {
+            let mut sums = BTreeMap::from([(created_by(system, [rule]), Vec::new())]);
+            for call in rule.predicate_atoms() {
+                let below = &tables[call.predicate.index()];
+                work += (1 + sums.len() * below.len()) * system.types.len();
+                if work > MAX_WORK {
+                    break 'fixpoint;
+                }
+                for ((left, children), (right, child)) in
+                    std::mem::take(&mut sums).iter().cartesian_product(below)
+                {
+                    let sum = left.iter().zip(right).map(|(left, right)| left + right).collect_vec();
+                    if fits(&sum) {
+                        sums.entry(sum).or_insert_with(|| children.iter().chain([child]).cloned().collect());
+                    }
+                }
+            }
+
+            let table = &mut tables[rule.head.index()];
+            for (counts, children) in sums {
+                if fits(&counts) && !table.contains_key(&counts) {
+                    table.insert(counts, Rc::new(Derivation { rule: id, children }));
+                    is_changed = true;
+                }
+            }
+        }
+    }
+    tables.swap_remove(system.root.index())
+}
+
+#[cfg(test)]
+mod tests {
+    use paramcheck_rewriting_instance::unfold::check_tree;
+    use paramcheck_rewriting_model::lower::Constants;
+    use paramcheck_rewriting_protocol::lower::lower;
+    use paramcheck_rewriting_syntax::parse;
+
+    use super::*;
+
+    fn protocol(items: &str) -> Protocol {
+        let text = format!("component A {{ var on: bool = any; }} component B {{ }} {items}");
+        lower(&parse(&text).model, &Constants::default()).protocol.unwrap()
+    }
+
+    fn telling_sizes(items: &str) -> Vec<Counts> {
+        let protocol = protocol(items);
+        let trees = telling_instances(&protocol, 2);
+        assert!(trees.iter().all(|tree| check_tree(&protocol.architecture, tree).is_ok()));
+        trees.iter().map(|tree| counts_of(&protocol.architecture, tree)).collect()
+    }
+
+    #[test]
+    fn each_type_gets_three_components() {
+        assert_eq!(telling_sizes("system many A, many B;"), [[1, 1], [2, 2], [3, 2], [2, 3], [3, 3]]);
+        assert_eq!(telling_sizes("system A, many B;"), [[1, 1], [1, 2], [1, 3]]);
+    }
+
+    #[test]
+    fn the_sizes_satisfy_the_assumptions() {
+        let late = "system many A, many B; param T; assume #A > 7 * T & T >= 1;";
+        assert_eq!(telling_sizes(late), [[8, 1], [8, 2], [9, 2], [8, 3], [9, 3]]);
+        assert_eq!(balanced_counts(&protocol(late), 10), Some(vec![8, 2]));
+        assert_eq!(telling_sizes("system many A, many B; assume #A == #B;"), [[1, 1], [2, 2], [3, 3]]);
+    }
+}

@@ -1,0 +1,121 @@
+//! Finds out which instances have an initial state. A proof needs one that has, and must point out those that have none.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+
+use paramcheck_rewriting_certificate::premise::Start;
+use paramcheck_rewriting_instance::enumerate::most_even;
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, try_unfold};
+use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
+use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_text::limits::Budget;
+
+use crate::instances::encoded::Encoded;
+use crate::instances::enumeration::Enumeration;
+use crate::protocol::initial::initial_state;
+use crate::subject::Subject;
+
+/// The work for finding an initial state of one instance, and of any instance, in budget checks.
+const INSTANCE_WORK: u64 = 10_000;
+const TOTAL_WORK: u64 = 100_000;
+
+/// The number of instances of each size that are tried, in addition to the most balanced one.
+const TRIED_PER_SIZE: usize = 64;
+
+/// A record of which searched instances have an initial state.
+#[derive(Default)]
+pub struct Starts {
+    /// For each size, the first instance without an initial state, apart from those that the assumptions exclude.
+    pub vacuous: BTreeMap<usize, RewritingTree>,
+    /// The size of the smallest instance that has an initial state.
+    pub smallest_nonvacuous: Option<usize>,
+    /// The first initial state.
+    start: Option<Start>,
+}
+
+impl Starts {
+    /// Records an instance whose initial states have been enumerated. Instances may be repeated.
+    pub fn record(&mut self, protocol: &Protocol, encoded: &Encoded<'_>) {
+        if !encoded.is_excluded() {
+            self.note(encoded.net, encoded.has_initial_state());
+        }
+
+        let Some(commands) = encoded.commands.as_ref().filter(|_| !self.has_start(protocol)) else { return };
+        let mut state = commands.system.first_initial_state();
+        if state.is_some() && protocol.numbers.are_approximated() {
+            state = initial_state(&commands.instance, &Budget::unlimited().with_work(INSTANCE_WORK))
+                .ok()
+                .flatten();
+        }
+        self.start = state.map(|state| checked(&commands.instance, &state));
+    }
+
+    /// Records an instance, for which it asks the SAT solver.
+    ///
+    /// # Errors
+    /// The instance is too large, or the solver has no result within the budget.
+    pub fn probe(&mut self, subject: Subject<'_>, net: &Net, budget: &Budget) -> Result<(), NotBuilt> {
+        let instance = subject.instance(net, budget)?;
+        if instance.parameter_values().is_empty() {
+            return Ok(());
+        }
+
+        let state = budget.bounded(INSTANCE_WORK, |budget| initial_state(&instance, budget))?;
+        self.note(net, state.is_some());
+        if self.start.is_none() {
+            self.start = state.map(|state| checked(&instance, &state));
+        }
+        Ok(())
+    }
+
+    fn note(&mut self, net: &Net, has_initial_state: bool) {
+        let size = net.components().len();
+        if has_initial_state {
+            self.smallest_nonvacuous = self.smallest_nonvacuous.into_iter().chain([size]).min();
+        } else {
+            self.vacuous.entry(size).or_insert_with(|| net.tree().clone());
+        }
+    }
+
+    /// Searches the instances of some sizes until one has an initial state.
+    pub(crate) fn find(&mut self, subject: Subject<'_>, sizes: RangeInclusive<usize>, budget: &Budget) {
+        let system = subject.architecture();
+        let budget = &budget.with_work(TOTAL_WORK);
+        for size in sizes {
+            let mut instances = Enumeration::new(system, size..=size, subject.signature([]));
+            for tried in 0..=TRIED_PER_SIZE {
+                if self.has_start(subject.protocol) || budget.check().is_err() {
+                    return;
+                }
+
+                let next = if tried < TRIED_PER_SIZE {
+                    instances.next(budget).ok().flatten().map(Cow::into_owned)
+                } else {
+                    let balanced = most_even(system, size, budget).ok().flatten();
+                    balanced.and_then(|tree| try_unfold(system, &tree, MAX_TRANSITIONS, budget).ok())
+                };
+                if next.is_none_or(|net| self.probe(subject, &net, budget).is_err()) {
+                    break;
+                }
+            }
+        }
+    }
+
+    /// Whether an initial state is known.
+    pub fn has_start(&self, protocol: &Protocol) -> bool {
+        self.start.is_some() || Start::declared(protocol).is_some()
+    }
+
+    /// Returns an initial state that the reference semantics has confirmed, if one is known.
+    pub fn start(&self, protocol: &Protocol) -> Option<Start> {
+        self.start.clone().or_else(|| Start::declared(protocol))
+    }
+}
+
+/// Has the reference semantics confirm an initial state. That takes less work than grounding `init` did.
+fn checked(instance: &Instance<'_>, state: &State) -> Start {
+    Start::found(instance, state, &Budget::unlimited()).unwrap_or_else(|rejection| panic!("{rejection}"))
+}

@@ -1,0 +1,438 @@
+//! Searches instances in order of size. One pass serves several properties, and ends when all are decided.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use itertools::Itertools;
+use paramcheck_explicit::result::Limits;
+use paramcheck_interface::{Bug, Options, Property, PropertyId, Reason, Unknown};
+use paramcheck_rewriting_engine::nets::system::search::Reduction;
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_model::live::Strength;
+use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_protocol::model::{ActionId, Expr, ExprKind};
+use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
+use paramcheck_rewriting_protocol::semantics::Origin;
+use paramcheck_rewriting_protocol::temporal::Assumption;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::{Budget, Phase};
+use paramcheck_text::source::Span;
+
+use super::encoded::{reduction, search_limits, withdraw};
+use crate::instances::encoded::{Encoded, Finder, Prepared, Run, Violated, Wanted};
+use crate::instances::enumeration::Enumeration;
+use crate::instances::starts::Starts;
+use crate::live::strongest;
+use crate::protocol::temporal::check;
+use crate::protocol::{Found, Searched};
+use crate::subject::{Invalid, Subject, obligations};
+use crate::{Status, net};
+
+/// The number of states that preparing an instance counts as, in addition to one per command and slot.
+const INSTANCE_COST: usize = 100;
+
+/// The same for an instance that the assumptions exclude.
+const EXCLUDED_COST: usize = 10;
+
+/// The number of transitions that count as one state.
+const TRANSITIONS_PER_STATE: usize = 8;
+
+/// The default state limit for a temporal property, whose search needs more time and memory per state.
+const MAX_TEMPORAL_STATES: usize = 5_000_000;
+
+/// The result for all sizes of a property that refers to particular components.
+pub fn only_on_instances() -> Unknown {
+    Unknown::new(Reason::Unsupported, "this property can be checked only on instances; add --size")
+}
+
+/// The settings of a search.
+#[derive(Clone, Copy)]
+pub struct Sweep<'a> {
+    /// The model.
+    pub subject: Subject<'a>,
+    /// The limits and reductions.
+    pub options: Options<'a>,
+    /// Whether the user has selected the instances.
+    pub is_selected: bool,
+}
+
+/// The search for a counterexample to one property.
+#[derive(Clone)]
+pub struct Query<'a> {
+    /// The property.
+    pub property: &'a Property,
+    /// Its meaning.
+    pub goal: &'a Goal,
+    /// For a temporal property, the assumptions that have no counterexample so far, the weakest first. By default,
+    /// only the model's own assumption is tried.
+    pub assumptions: Vec<Assumption>,
+    /// The fairness levels that have been dropped from `assumptions`, each with the instance that violates it.
+    pub refuted_levels: BTreeMap<Strength, RewritingTree>,
+    /// The counterexample, or the internal error.
+    pub result: Option<Result<Violated, Bug>>,
+    /// The limit that stopped the search.
+    pub gap: Option<Unsearched>,
+    /// The first instance whose search was inconclusive. Larger ones may still have a counterexample.
+    inconclusive: Option<Unsearched>,
+    /// The states in which the property has been found to hold.
+    pub tally: Tally,
+}
+
+/// The first instance that has no verdict.
+#[derive(Clone, Debug)]
+pub struct Unsearched {
+    /// The reason.
+    pub why: Unknown,
+    /// The size of the instance.
+    pub size: usize,
+}
+
+impl<'a> Query<'a> {
+    /// Creates a query under the model's own fairness.
+    pub fn new(property: &'a Property, goal: &'a Goal) -> Self {
+        Query {
+            property,
+            goal,
+            assumptions: Vec::new(),
+            refuted_levels: BTreeMap::new(),
+            result: None,
+            gap: None,
+            inconclusive: None,
+            tally: Tally::default(),
+        }
+    }
+
+    /// Creates a query that also finds the weakest fairness that suffices.
+    pub fn with_all_levels(subject: Subject<'a>, id: PropertyId) -> Self {
+        let mut query = Query::new(&subject.properties[id.index()], &subject.goals[id.index()]);
+        if let Goal::Temporal(temporal) = query.goal {
+            query.assumptions = subject.assumptions(temporal);
+        }
+        query
+    }
+
+    /// Whether the search goes on. After a pass, this means that the property holds in all its instances.
+    pub fn is_open(&self) -> bool {
+        self.result.is_none() && self.gap.is_none()
+    }
+
+    /// Records the verdict in the instance `net`.
+    fn record(&mut self, found: Found<Violated>, net: &Net) {
+        let size = net.components().len();
+        match found {
+            Ok(Status::Proved(())) => {}
+            Ok(Status::Unknown(why)) if why.reason == Reason::Inconclusive => {
+                self.inconclusive.get_or_insert(Unsearched { why, size });
+            }
+            Ok(Status::Unknown(why)) => self.gap = Some(Unsearched { why, size }),
+            Ok(Status::Violated(violated)) => self.result = Some(Ok(violated)),
+            Err(bug) => self.result = Some(Err(bug)),
+        }
+    }
+}
+
+/// A number of states, summed over instances.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Tally {
+    /// The number of instances that satisfy the assumptions.
+    pub instances: usize,
+    /// The number of states.
+    pub states: usize,
+    /// Whether symmetric states were counted once in some instance.
+    pub is_reduced: bool,
+    /// Whether the symmetry reduction was partial in some instance.
+    pub is_partially_reduced: bool,
+    /// Whether the states of some instance were not counted.
+    pub is_incomplete: bool,
+}
+
+impl Tally {
+    fn add(&mut self, searched: &Searched<Violated>) {
+        self.instances += 1;
+        self.states += searched.states;
+        self.is_reduced |= !searched.families.is_empty();
+        self.is_partially_reduced |= searched.is_partially_reduced;
+        self.is_incomplete |= searched.incomplete.is_some();
+    }
+}
+
+/// The facts about a model that searches collect in passing.
+#[derive(Default)]
+pub struct Observations {
+    /// The initial states.
+    pub starts: Starts,
+    /// The actions that were enabled in some reachable state.
+    pub enabled: BTreeSet<ActionId>,
+}
+
+/// The statistics of a pass.
+#[derive(Default)]
+pub struct Totals {
+    /// The number of instances that satisfy the assumptions.
+    pub instances: usize,
+    /// The number of states visited.
+    pub states: usize,
+    /// The limit that kept [`Sweep::count`] from counting all states.
+    pub incomplete: Option<Unknown>,
+    /// The states, and the cost of their transitions and of preparing the instances.
+    cost: usize,
+    /// The cost of the transitions of one state, on average in the last instance.
+    branching: usize,
+    /// Whether some instance has an initial state.
+    pub has_initial_state: bool,
+    /// Whether a runtime error was reached.
+    pub has_fault: bool,
+}
+
+impl Totals {
+    /// Adds the search of one instance.
+    fn add(&mut self, searched: &Searched<Violated>, encoded: &Encoded<'_>) {
+        self.states += searched.states;
+        self.has_fault |= searched.faulty > 0;
+
+        let transitions = searched.transitions as usize / TRANSITIONS_PER_STATE;
+        let preparation = match &encoded.commands {
+            Some(Prepared { instance, system }) => system.commands.len() + instance.slots.len(),
+            None => encoded.net.member_count(),
+        };
+        self.branching = transitions / searched.states.max(1);
+        self.cost += searched.states + transitions + preparation + INSTANCE_COST;
+    }
+}
+
+impl Sweep<'_> {
+    /// Searches `instances` until every query is decided. `allowance` limits the cost of all of them together, in
+    /// states.
+    ///
+    /// # Errors
+    /// See [`Invalid`].
+    pub fn pass(
+        &self,
+        mut instances: Enumeration<'_>,
+        allowance: Option<usize>,
+        queries: &mut [Query<'_>],
+        seen: &mut Observations,
+        budget: &Budget,
+    ) -> Result<Totals, Invalid> {
+        let mut totals = Totals::default();
+        while queries.iter().any(Query::is_open) {
+            let left =
+                allowance.map(|allowance| allowance.saturating_sub(totals.cost) / (1 + totals.branching));
+            let limit = match instances.next(budget) {
+                Ok(None) => break,
+                Ok(Some(_)) if left == Some(0) => Some(Unknown::state_limit(totals.cost)),
+                Ok(Some(net)) => {
+                    let limits = search_limits(&self.options, &net, budget);
+                    let limits = Limits { max_states: left.unwrap_or(limits.max_states), ..limits };
+                    self.visit(&net, queries, &limits, &mut totals, seen)?
+                }
+                Err(limit) => Some(limit),
+            };
+
+            if let Some(why) = limit {
+                withdraw(&self.options, &why, budget);
+                for query in queries.iter_mut().filter(|query| query.is_open()) {
+                    query.gap = Some(Unsearched { why: why.clone(), size: instances.size });
+                }
+            }
+        }
+
+        for query in queries {
+            if let Some(Unsearched { why, size }) = query.inconclusive.take() {
+                query.gap = Some(Unsearched { why: query.gap.take().map_or(why, |later| later.why), size });
+            }
+        }
+        Ok(totals)
+    }
+
+    /// Like [`Sweep::pass`], but also counts all reachable states, of which there may be `allowance`.
+    ///
+    /// # Errors
+    /// See [`Invalid`].
+    pub fn count(
+        &self,
+        instances: Enumeration<'_>,
+        allowance: usize,
+        queries: &mut [Query<'_>],
+        budget: &Budget,
+    ) -> Result<Totals, Invalid> {
+        // A condition that never holds keeps the search going.
+        let never =
+            Goal::Safety(Violation::Condition(Expr::condition(ExprKind::Or(Vec::new()), Span::default())));
+        let counter = Query::new(&self.subject.properties[0], &never);
+        let mut all = queries.iter().cloned().chain([counter]).collect_vec();
+        let totals = self.pass(instances, Some(allowance), &mut all, &mut Observations::default(), budget)?;
+
+        let incomplete = all.pop().and_then(|counter| counter.gap).map(|gap| gap.why);
+        for (query, done) in queries.iter_mut().zip(all) {
+            query.result = done.result;
+            query.gap = done.gap;
+        }
+        Ok(Totals { incomplete, ..totals })
+    }
+
+    /// Checks the open queries in one instance. Returns the limit that prevented it, if any.
+    fn visit(
+        &self,
+        net: &Net,
+        queries: &mut [Query<'_>],
+        limits: &Limits<'_>,
+        totals: &mut Totals,
+        seen: &mut Observations,
+    ) -> Result<Option<Unknown>, Invalid> {
+        if self.subject.excludes(net, limits.budget) {
+            totals.cost += EXCLUDED_COST;
+            return Ok(None);
+        }
+        let encoded = &match self.subject.encode(net, limits)? {
+            Ok(encoded) => encoded,
+            Err(limit) => return Ok(Some(limit)),
+        };
+        totals.instances += 1;
+        totals.has_initial_state |= encoded.has_initial_state();
+        seen.starts.record(self.subject.protocol, encoded);
+
+        // Distributed searches come first, so that no process waits while another runs a local one.
+        limits.budget.progress.enter(Phase::Exploring);
+        let searched = self.check_safety(encoded, queries, limits);
+        if let Some(searched) = &searched {
+            totals.add(searched, encoded);
+        }
+        for query in queries.iter_mut().filter(|query| query.is_open()) {
+            if let Goal::Marking(target) = query.goal {
+                let found = net::search_marking(net, target, limits);
+                query.record(
+                    found.and_then(|found| found.try_map(|run| Ok(Violated::new(net, Run::Firings(run))))),
+                    net,
+                );
+                query.tally.is_incomplete = true;
+            }
+        }
+
+        let max_states = limits.max_states.min(self.options.max_states.unwrap_or(MAX_TEMPORAL_STATES));
+        self.check_temporal(
+            encoded,
+            searched,
+            queries,
+            &Limits { max_states, job: None, ..*limits },
+            totals,
+        )?;
+
+        for command in encoded.commands.iter().flat_map(|commands| commands.system.enabled_so_far()) {
+            seen.enabled.extend(command.origin.and_then(Origin::action));
+        }
+        for query in queries.iter().filter(|query| self.is_selected && matches!(query.result, Some(Ok(_)))) {
+            self.subject.announce_violation(query.property, limits.budget);
+        }
+        Ok(None)
+    }
+
+    /// Checks the open safety properties in one search, unless there is no need for it.
+    fn check_safety(
+        &self,
+        encoded: &Encoded<'_>,
+        queries: &mut [Query<'_>],
+        limits: &Limits<'_>,
+    ) -> Option<Searched<Violated>> {
+        let mut open = Vec::new();
+        let mut wanted = Vec::new();
+        for query in queries.iter_mut().filter(|query| query.is_open()) {
+            if let Goal::Safety(violation) = query.goal {
+                wanted.push(Wanted { property: query.property, violation });
+                open.push(query);
+            }
+        }
+
+        let searched = match self.is_selected {
+            true if wanted.is_empty() => return None,
+            true => encoded.search_reduced(&wanted, &self.options, limits),
+            // For all sizes, this search also measures the cost of the instance.
+            false => encoded.search(&wanted, reduction(&self.options), limits),
+        };
+
+        for (query, found) in open.into_iter().zip_eq(&searched.found) {
+            query.record(found.clone(), encoded.net);
+            query.tally.add(&searched);
+            if searched.is_stubborn
+                && let Some(Ok(violated)) = &mut query.result
+            {
+                violated.finder = Finder::StubbornSets;
+            }
+        }
+        Some(searched)
+    }
+
+    /// Checks the open temporal properties. `searched` is the result of [`Sweep::check_safety`].
+    fn check_temporal(
+        &self,
+        encoded: &Encoded<'_>,
+        searched: Option<Searched<Violated>>,
+        queries: &mut [Query<'_>],
+        limits: &Limits<'_>,
+        totals: &mut Totals,
+    ) -> Result<(), Invalid> {
+        let mut open = queries.iter_mut().filter(|query| query.is_open()).collect_vec();
+        open.retain(|query| matches!(query.goal, Goal::Temporal(_)));
+        let grounded;
+        let commands = match &encoded.commands {
+            _ if open.is_empty() => return Ok(()),
+            Some(commands) => Ok(commands),
+            None => {
+                grounded = self.subject.prepare(encoded.net, limits)?;
+                grounded.as_ref()
+            }
+        };
+
+        for query in &mut open {
+            let found = match (query.goal, commands) {
+                (Goal::Temporal(Temporal::Ltl(_)), _) if !self.is_selected => {
+                    Ok(Status::Unknown(only_on_instances()))
+                }
+                (_, Err(limit)) => Ok(Status::Unknown(limit.clone())),
+                (Goal::Temporal(temporal), Ok(commands)) => {
+                    self.find_lasso(query, temporal, commands, limits, totals)?
+                }
+                (Goal::Safety(_) | Goal::Marking(_), _) => unreachable!("the properties are temporal"),
+            };
+            query.record(found, encoded.net);
+        }
+
+        // A temporal search counts pairs of states, and may not reach every runtime error.
+        open.retain(|query| query.is_open());
+        if !open.is_empty() {
+            let searched = searched.filter(Searched::is_exhaustive);
+            let reachable = searched.unwrap_or_else(|| encoded.search(&[], Reduction::default(), limits));
+            totals.has_fault |= reachable.faulty > 0;
+            open.into_iter().for_each(|query| query.tally.add(&reachable));
+        }
+        Ok(())
+    }
+
+    /// Checks a temporal property under the weakest assumption that has sufficed so far.
+    fn find_lasso(
+        &self,
+        query: &mut Query<'_>,
+        temporal: &Temporal,
+        Prepared { instance, system }: &Prepared<'_>,
+        limits: &Limits<'_>,
+        totals: &mut Totals,
+    ) -> Result<Found<Violated>, Invalid> {
+        let obligations = obligations(instance, temporal)?;
+        if query.assumptions.is_empty() {
+            query.assumptions.push(self.subject.assumption(temporal));
+        }
+
+        loop {
+            let checked = check(instance, system, &obligations, &query.assumptions[0], limits);
+            totals.has_fault |= checked.has_fault;
+            if query.assumptions.len() == 1 || !matches!(checked.status, Ok(Status::Violated(_))) {
+                totals.cost += checked.states;
+                let violated = |lasso| Ok(Violated::new(instance.net, Run::Lasso(lasso)));
+                return Ok(checked.status.and_then(|status| status.try_map(violated)));
+            }
+
+            if let Assumption::PerAction(fairness) = query.assumptions.remove(0) {
+                query.refuted_levels.insert(strongest(&fairness), instance.net.tree().clone());
+            }
+        }
+    }
+}

@@ -1,0 +1,132 @@
+//! Liveness by the limits of fair runs, under the weakest fairness that suffices.
+//!
+//! The instance of each limit that the engine cannot refute is searched, since it may well have a lasso.
+
+use std::collections::VecDeque;
+
+use paramcheck_interface::Property;
+use paramcheck_rewriting_certificate::check::live::Claim;
+use paramcheck_rewriting_direct::direct::live::{Limit, LivenessOutcome};
+use paramcheck_rewriting_model::live::Fairness;
+use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_text::limits::{Budget, Phase};
+use rustc_hash::FxHashSet;
+
+use crate::Status;
+use crate::instances::encoded::Violated;
+use crate::live::{below, granted, prove_claim, strongest};
+use crate::methods::Method;
+use crate::problem::{LiveView, Problem};
+use crate::task::{Attempt, Ending, LimitProof, Obstacle, Proof, Task};
+
+/// The work for each fairness level below the granted one, in budget checks.
+const WORK_BELOW: u64 = 25_000;
+
+/// The allowance for the instance of a limit, in states.
+const STATES_PER_LIMIT: usize = 6_000;
+
+pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
+    let mut search = None;
+    Box::new(move |task, turn| match &mut search {
+        Some(search) => Search::resume(search, task, turn.budget),
+        None => search.insert(Search::new(problem, task, turn.budget)?).resume(task, turn.budget),
+    })
+}
+
+struct Search<'p, 's> {
+    problem: &'p Problem<'s>,
+    view: LiveView<'s>,
+    /// The fairness levels below the granted one that remain to be tried, the weakest first.
+    weaker: VecDeque<Fairness>,
+    /// The instances of limits in which no lasso was found.
+    searched: FxHashSet<RewritingTree>,
+}
+
+impl<'p, 's> Search<'p, 's> {
+    fn new(problem: &'p Problem<'s>, task: &Task<'_>, budget: &Budget) -> Result<Self, Ending> {
+        let view = problem.live_system(task, budget)?;
+        let mut weaker = below(problem.subject.fairness, view.declared());
+        weaker.retain(|_| !task.live_goal().is_possibility());
+        Ok(Search { problem, view, weaker: weaker.into(), searched: FxHashSet::default() })
+    }
+
+    fn resume(&mut self, task: &mut Task<'_>, budget: &Budget) -> Attempt {
+        while let Some(level) = self.weaker.front().cloned() {
+            if !task.refuted_levels.contains_key(&strongest(&level)) {
+                match budget.bounded(WORK_BELOW, |budget| self.attempt(task, &level, budget))? {
+                    Status::Proved(proof) => return Ok(Proof::Limits(proof).into()),
+                    Status::Violated(found) => {
+                        _ = task.refuted_levels.insert(strongest(&level), found.net.tree().clone())
+                    }
+                    Status::Unknown(_) => budget.check()?,
+                }
+            }
+            self.weaker.pop_front();
+        }
+
+        let granted = granted(self.problem.subject.fairness, self.view.declared());
+        match self.attempt(task, &granted, budget)? {
+            Status::Proved(proof) => Ok(Proof::Limits(proof).into()),
+            Status::Violated(found) => Ok(self
+                .problem
+                .smaller_counterexample(task, found.net.tree(), budget)?
+                .unwrap_or(found)
+                .into()),
+            Status::Unknown(limit) => {
+                task.suspects.extend(limit.as_ref().map(|limit| self.view.project(&limit.tree)));
+                task.note(Obstacle::Limits(limit.map(Box::new), self.view.product.clone()));
+                budget.check()?;
+                Err(Ending::Exhausted)
+            }
+        }
+    }
+
+    /// Runs the engine under one fairness level. An unknown result has the last limit that it could not refute.
+    fn attempt(
+        &mut self,
+        task: &mut Task<'_>,
+        level: &Fairness,
+        budget: &Budget,
+    ) -> Result<Status<LimitProof, Violated, Option<Limit>>, Ending> {
+        let Search { problem, view, searched, weaker } = self;
+        let Property { name, formula, .. } = task.property;
+
+        let mut lasso = None;
+        let is_real = &mut |limit: &Limit| {
+            let tree = view.project(&limit.tree);
+            if task.is_cleared(&tree) || searched.contains(&tree) {
+                return false;
+            }
+
+            let mut query = problem.query(task);
+            query.assumptions = vec![view.assumption(level)];
+            match problem.search_instance(&tree, query, STATES_PER_LIMIT, budget) {
+                Ok(Status::Proved(())) => task.cleared.push(tree),
+                Ok(Status::Unknown(())) => searched.extend(budget.check().is_ok().then_some(tree)),
+                Ok(Status::Violated(found)) => lasso = Some(Ok(found)),
+                Err(ending) => lasso = Some(Err(ending)),
+            }
+            lasso.is_some()
+        };
+
+        budget.progress.enter(Phase::Proving);
+        let fairness = view.fairness(level);
+        let claim = Claim {
+            system: view.system(),
+            name,
+            text: formula,
+            violation: &view.violation,
+            granted: &fairness,
+        };
+        let outcome = prove_claim(&claim, weaker.is_empty(), &problem.tuning.invariants, is_real, budget)?;
+
+        Ok(match (lasso, outcome) {
+            (Some(found), _) => Status::Violated(found?),
+            (None, LivenessOutcome::Open { limit, .. }) => Status::Unknown(limit),
+            (None, LivenessOutcome::Proved(certificate)) => {
+                let product = view.product.clone();
+                Status::Proved(LimitProof { strength: strongest(level), fairness, certificate, product })
+            }
+        })
+    }
+}

@@ -1,0 +1,94 @@
+//! Traps, mutexes and the other sets of states, by the direct engine.
+
+use paramcheck_interface::Reason;
+use paramcheck_rewriting_direct::direct::Search;
+use paramcheck_rewriting_direct::kind::InvariantKind;
+use paramcheck_rewriting_direct::strategy::InvariantChoice;
+use paramcheck_text::limits::Budget;
+
+use crate::methods::Method;
+use crate::plain::bounded_exploration::Explorer;
+use crate::problem::{Problem, SystemView};
+use crate::task::{Attempt, Ending, Obstacle, Task, require};
+use crate::{EngineChoice, Status};
+
+/// The invariants of [`linear`].
+const SMALL_LINEAR: InvariantKind = InvariantKind::Linear(3);
+
+/// Starts the search with all variables that can affect the property.
+pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
+    let mut search = None;
+    Box::new(move |task, turn| {
+        require(problem.tuning.engine == EngineChoice::Direct)?;
+        let view = problem.system(task, turn.budget)?;
+        let status = resume(&mut search, view, &problem.tuning.invariants, turn.budget)?;
+        if let Status::Unknown(unresolved) = &status {
+            task.note(Obstacle::Sets(unresolved.clone().into(), view.product.cloned()));
+        }
+        conclude(view, task, status, turn.budget)
+    })
+}
+
+/// Starts the search with only the variables that the property reads. Guards then cost nothing, unless the proof needs
+/// them.
+pub(super) fn control<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
+    let mut search = None;
+    Box::new(move |task, turn| {
+        require(problem.tuning.engine == EngineChoice::Direct)?;
+        let view = problem.control(task, turn.budget)?;
+        let status = resume(&mut search, view, &problem.tuning.invariants, turn.budget)?;
+        conclude(view, task, status, turn.budget)
+    })
+}
+
+/// Starts the search for linear invariants alone. [`start`] tries them last, so its allowances may end before.
+pub(super) fn linear<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
+    let mut search = None;
+    Box::new(move |task, turn| {
+        let has_failed =
+            |obstacle: &Obstacle| matches!(obstacle, Obstacle::Sets(sets, _) if sets.is_beyond_invariants());
+        require(problem.tuning.is_unrestricted() && !task.obstacles.iter().any(has_failed))?;
+
+        let view = problem.system(task, turn.budget)?;
+        let status = resume(&mut search, view, &InvariantChoice::only([SMALL_LINEAR]), turn.budget)?;
+        conclude(view, task, status, turn.budget)
+    })
+}
+
+/// Continues a search, or begins it.
+fn resume<'p, 's>(
+    search: &mut Option<Search<'p, 's>>,
+    view: &'p SystemView<'s>,
+    invariants: &InvariantChoice,
+    budget: &Budget,
+) -> Result<Status, Ending> {
+    let SystemView { decider, error, .. } = view;
+    let engine = decider.engine(budget)?;
+    let search = search.get_or_insert_with(|| Search::new(engine, error, invariants));
+
+    let is_known_safe = |tree: &_| decider.is_known_safe(tree, error, budget);
+    let mut explorer = Explorer::new(decider.system, error, 1, budget);
+    explorer.is_known_safe = &is_known_safe;
+
+    let outcome = search.advance(&mut explorer, budget);
+    Ok(decider.settle(error, outcome, explorer, budget, |certificate| Some(*certificate))?)
+}
+
+/// Turns a verdict on a view into the result of a turn.
+pub(super) fn conclude(
+    view: &SystemView<'_>,
+    task: &mut Task<'_>,
+    status: Status,
+    budget: &Budget,
+) -> Attempt {
+    match status {
+        Status::Proved(proved) => Ok(view.proved(proved)),
+        Status::Violated(reached) => view.violated(task, reached, budget),
+        Status::Unknown(unresolved)
+            if unresolved.why.reason == Reason::WorkLimit && budget.work.left() == 0 =>
+        {
+            Err(Ending::Paused)
+        }
+        Status::Unknown(_) => Err(Ending::Exhausted),
+    }
+}

@@ -1,0 +1,64 @@
+//! Explores the instances of the states that no set of states excludes. They can be far larger than those of the search
+//! in order of size, because the search heads for the state.
+
+use paramcheck_interface::{Reason, Unknown};
+use paramcheck_rewriting_engine::nets::sweep::ReachedError;
+use paramcheck_rewriting_engine::nets::system::Reach;
+
+use crate::methods::{Method, Turn};
+use crate::plain::bounded_exploration::Explorer;
+use crate::plain::potential_counterexamples::further;
+use crate::problem::{Problem, SystemView};
+use crate::recheck::recheck;
+use crate::task::{Ending, Obstacle};
+use crate::{EngineChoice, Tuning, Unresolved};
+
+/// The budget checks that a turn gets at least, and the number of states for which it gets another.
+const LEAST_CHECKS: u64 = 20_000;
+const STATES_PER_CHECK: u64 = 10;
+
+pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
+    Box::new(move |task, turn| {
+        let position = task.obstacles.iter().position(|obstacle| matches!(obstacle, Obstacle::Sets(..)));
+        let position = position.ok_or(Ending::Postponed)?;
+        let view = problem.system(task, turn.budget)?;
+        let Obstacle::Sets(unresolved, _) = &mut task.obstacles[position] else {
+            unreachable!("it was just found")
+        };
+
+        let states = turn.states.min(problem.tuning.max_states);
+        let reached = turn.budget.bounded(LEAST_CHECKS + states as u64 / STATES_PER_CHECK, |budget| {
+            explore(problem.tuning, view, unresolved, &Turn { budget, states, ..*turn })
+        });
+
+        let reached = reached.ok_or(Ending::Paused)?;
+        recheck(view.decider.system, &reached.net, &view.error, &reached.trace)?;
+        view.violated(task, *reached, turn.budget)
+    })
+}
+
+/// Searches for a run to the error, and records in `unresolved` which potential counterexamples are spurious.
+fn explore(
+    tuning: &Tuning,
+    view: &SystemView<'_>,
+    unresolved: &mut Unresolved,
+    turn: &Turn<'_>,
+) -> Option<Box<ReachedError>> {
+    let mut explorer = Explorer::new(view.decider.system, &view.error, 1, turn.budget);
+    let first = unresolved.potential_counterexample.as_mut()?;
+    if first.reach == Reach::Undecided {
+        first.reach = explorer.reach(&first.tree, &first.marking, turn.states).unwrap_or(Reach::Undecided);
+    }
+
+    let is_spurious = first.reach == Reach::Unreached;
+    if turn.is_last && unresolved.is_beyond_invariants() {
+        if !is_spurious {
+            unresolved.why = Unknown::new(Reason::StateLimit, "not proved within --max-states");
+        }
+        // With MONA, further queries cost far more than they gain.
+        if tuning.engine == EngineChoice::Direct {
+            unresolved.others = further(&mut explorer, unresolved, turn.states / 10);
+        }
+    }
+    explorer.reached
+}

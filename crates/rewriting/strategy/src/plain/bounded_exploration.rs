@@ -1,0 +1,350 @@
+//! Bounded exploration of concrete instances for one property. It guides the engines and checks whether their
+//! potential counterexamples are reachable.
+
+use paramcheck_explicit::breadth_first::End;
+use paramcheck_explicit::result::Limits;
+use paramcheck_rewriting_direct::firing::{Alive, Choice, InteractionFiring};
+use paramcheck_rewriting_direct::outcome::BoundedExplorer;
+use paramcheck_rewriting_direct::strategy::SHALLOW_STATES;
+use paramcheck_rewriting_engine::nets::sweep::ReachedError;
+use paramcheck_rewriting_engine::nets::system::Reach;
+use paramcheck_rewriting_engine::nets::system::search::{
+    Reduction, Until, explore_net, find_directed, reachable,
+};
+use paramcheck_rewriting_engine::nets::system::trace::Trace;
+use paramcheck_rewriting_instance::choices::Role;
+use paramcheck_rewriting_instance::enumerate::{smallest_size, trees_within};
+use paramcheck_rewriting_instance::marking::{self, Marking};
+use paramcheck_rewriting_instance::net::{Move, Net};
+use paramcheck_rewriting_instance::unfold::{NotUnfolded, check_tree, try_unfold};
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_model::tree::{RewritingTree, TreeMarking};
+use paramcheck_text::limits::{Budget, Stop};
+
+use crate::PotentialCounterexample;
+
+/// The maximum number of markings visited to find the interactions that fire.
+const ALIVE_STATES: usize = 20_000;
+/// The fixed cost of an instance, in markings.
+pub(crate) const STATES_PER_INSTANCE: usize = 20;
+/// The state limit of each strategy for deep searches, before the full limit is used.
+const NEAR_STATES: usize = 50_000;
+/// The reduction that preserves the reachability of a single error.
+const SYMMETRY: Reduction = Reduction { stubborn: false, symmetry: true };
+
+/// Explores concrete instances for one property.
+pub(crate) struct Explorer<'a> {
+    pub(crate) system: &'a System,
+    pub(crate) error: &'a NamedError,
+    threads: usize,
+    /// Whether an instance is known not to reach the error.
+    pub(crate) is_known_safe: &'a dyn Fn(&RewritingTree) -> bool,
+    pub(crate) budget: &'a Budget,
+    /// An instance that reaches the error, once one was found.
+    pub(crate) reached: Option<Box<ReachedError>>,
+    /// The last instance explored without reaching the error, and whether its exploration was exhaustive.
+    last: Option<(RewritingTree, bool)>,
+}
+
+impl<'a> Explorer<'a> {
+    pub(crate) fn new(system: &'a System, error: &'a NamedError, threads: usize, budget: &'a Budget) -> Self {
+        Explorer { system, error, threads, is_known_safe: &|_| false, budget, reached: None, last: None }
+    }
+
+    /// Checks whether the instance of `tree` reaches the error, visiting at most `max_states` states per
+    /// search. Tries a short breadth-first search, then one with symmetry reduction, then a search directed
+    /// at the error marking `target`, and finally symmetry reduction with the full limit.
+    ///
+    /// # Errors
+    /// The budget is exhausted.
+    pub(crate) fn reach(
+        &mut self,
+        tree: &RewritingTree,
+        target: &Marking,
+        max_states: usize,
+    ) -> Result<Reach, Stop> {
+        let of_whole = |whole| if whole { Reach::Unreached } else { Reach::Undecided };
+        if let Some((last, whole)) = &self.last
+            && last == tree
+            && (*whole || max_states <= SHALLOW_STATES)
+        {
+            return Ok(of_whole(*whole));
+        }
+        let net = match try_unfold(self.system, tree, usize::MAX, self.budget) {
+            Ok(net) => net,
+            Err(NotUnfolded::Stopped(stop)) => return Err(stop),
+            Err(NotUnfolded::TooLarge) => return Ok(Reach::Undecided),
+        };
+        let mut reach =
+            self.breadth_first(tree, &net, Reduction::default(), max_states.min(SHALLOW_STATES))?;
+        if reach == Reach::Undecided && self.reached.is_none() {
+            reach = self.far(tree, &net, target, max_states)?;
+        }
+        if self.reached.is_none() {
+            self.last = Some((tree.clone(), reach == Reach::Unreached));
+        }
+        Ok(reach)
+    }
+
+    /// Runs the deeper searches, after a short breadth-first search was inconclusive.
+    fn far(
+        &mut self,
+        tree: &RewritingTree,
+        net: &Net,
+        target: &Marking,
+        max_states: usize,
+    ) -> Result<Reach, Stop> {
+        let near = max_states.min(NEAR_STATES);
+        let reach = self.breadth_first(tree, net, SYMMETRY, near)?;
+        if reach != Reach::Undecided {
+            return Ok(reach);
+        }
+        let formula = &self.error.formula;
+        let found = find_directed(self.system, net, formula, target, near, self.budget)?;
+        if let Some(trace) = found.path {
+            self.found(tree, net, trace, false);
+            return Ok(Reach::Reached);
+        }
+        match found.incomplete {
+            None if found.undecided == 0 => Ok(Reach::Unreached),
+            _ if max_states > near => self.breadth_first(tree, net, SYMMETRY, max_states),
+            _ => Ok(Reach::Undecided),
+        }
+    }
+
+    /// Searches the first `max_states` markings in breadth-first order for the error.
+    fn breadth_first(
+        &mut self,
+        tree: &RewritingTree,
+        net: &Net,
+        reduction: Reduction,
+        max_states: usize,
+    ) -> Result<Reach, Stop> {
+        let limits = Limits { max_states, threads: self.threads, ..Limits::new(self.budget) };
+        let mut found =
+            explore_net(self.system, net, &[&self.error.formula], reduction, &limits, Until::Reached);
+        let reach = found.reach(0);
+        match found.errors.pop().and_then(|error| error.trace) {
+            Some(trace) => self.found(tree, net, trace, true),
+            None => {
+                if let End::Stopped(stop) = found.end {
+                    return Err(stop);
+                }
+            }
+        }
+        Ok(reach)
+    }
+
+    fn found(&mut self, tree: &RewritingTree, net: &Net, trace: Trace, is_shortest: bool) {
+        let tree = tree.clone();
+        let net = net.clone();
+        self.reached = Some(Box::new(ReachedError { tree, net, trace, is_shortest }));
+    }
+
+    /// Validates an engine's potential counterexample. Returns `None` if it is not a marking of an instance
+    /// of this system, or is known not to satisfy the error condition.
+    ///
+    /// # Errors
+    /// The budget is exhausted, including the grace period for evidence.
+    pub(crate) fn potential_counterexample(
+        &self,
+        tree: RewritingTree,
+        marking: &TreeMarking,
+    ) -> Result<Option<PotentialCounterexample>, Stop> {
+        if check_tree(self.system, &tree).is_err() {
+            return Ok(None);
+        }
+        let net = match try_unfold(self.system, &tree, usize::MAX, &self.budget.for_evidence()) {
+            Ok(net) => net,
+            Err(NotUnfolded::Stopped(stop)) => return Err(self.budget.check().err().unwrap_or(stop)),
+            // Cannot happen, because no size bound was given.
+            Err(NotUnfolded::TooLarge) => return Ok(None),
+        };
+        let Some(marking) = marking::from_tree(&net, marking) else { return Ok(None) };
+        let is_error = marking::evaluate(self.system, &net, &self.error.formula, &marking);
+        let potential_counterexample =
+            PotentialCounterexample { tree, net, marking, reach: Reach::Undecided };
+        Ok((is_error != Some(false)).then_some(potential_counterexample))
+    }
+}
+
+impl Explorer<'_> {}
+
+impl BoundedExplorer for Explorer<'_> {
+    fn confirms(&mut self, tree: &RewritingTree, marking: &TreeMarking, states: usize) -> bool {
+        if (self.is_known_safe)(tree) {
+            return false;
+        }
+        // An exhausted budget confirms nothing.
+        let Ok(Some(found)) = self.potential_counterexample(tree.clone(), marking) else { return false };
+        self.reach(tree, &found.marking, states) == Ok(Reach::Reached)
+    }
+
+    fn alive(&mut self) -> Alive {
+        let mut alive = Alive::default();
+        let mut left = ALIVE_STATES;
+        // This runs only once, and the end of a turn would leave many interactions under suspicion for good.
+        let budget = &self.budget.with_work(u64::MAX);
+        each_net(self.system, budget, |_, net| {
+            see_firings(net, &mut left, budget, &mut alive);
+            left > 0
+        });
+        alive
+    }
+}
+
+/// An explorer that only records which interactions fire. Small instances are already known not to reach the
+/// error.
+pub(crate) struct SeesFirings<'a>(Explorer<'a>);
+
+impl<'a> SeesFirings<'a> {
+    pub(crate) fn new(system: &'a System, error: &'a NamedError, budget: &'a Budget) -> Self {
+        SeesFirings(Explorer::new(system, error, 1, budget))
+    }
+}
+
+impl BoundedExplorer for SeesFirings<'_> {
+    fn alive(&mut self) -> Alive {
+        self.0.alive()
+    }
+}
+
+/// Calls `each` on the instances, smallest first, until it returns false or `budget` is exhausted. Returns
+/// the greatest size for which `each` returned true on every instance.
+pub(crate) fn each_net(
+    system: &System,
+    budget: &Budget,
+    mut each: impl FnMut(&RewritingTree, &Net) -> bool,
+) -> Option<usize> {
+    let mut sizes = Sizes::new(system);
+    let mut complete = None;
+    let mut current = None;
+    let mut visit_all = || {
+        while let Some(size) = sizes.next_within(budget).ok()? {
+            if size < sizes.smallest {
+                continue;
+            }
+            let mut trees = trees_within(system, size, budget).ok()?;
+            while let Some(tree) = trees.next_within(budget).ok()? {
+                let net = try_unfold(system, &tree, usize::MAX, budget).ok()?;
+                if current != Some(size) {
+                    complete = current.replace(size);
+                }
+                (each(&tree, &net) && budget.check().is_ok()).then_some(())?;
+            }
+        }
+        current
+    };
+    visit_all().or(complete)
+}
+
+/// The sizes to explore: from 1 until the system appears to have no larger instance.
+pub(crate) struct Sizes<'a> {
+    system: &'a System,
+    /// The size of the smallest instance.
+    smallest: usize,
+    /// The maximum number of consecutive sizes without an instance.
+    most_empty: usize,
+    /// The current number of consecutive sizes without an instance.
+    empty: usize,
+    /// The last size.
+    last: usize,
+}
+
+impl<'a> Sizes<'a> {
+    pub(crate) fn new(system: &'a System) -> Self {
+        // Consecutive instance sizes differ by at most the components that a cycle of rules adds. The search
+        // ends after a longer gap, which is sound because it claims nothing about larger sizes.
+        let atoms: usize = system.rules.iter().map(|rule| rule.instance_atoms().count()).sum();
+        let smallest = usize::try_from(smallest_size(system)).unwrap_or(usize::MAX);
+        Sizes { system, smallest, most_empty: atoms + 1, empty: 0, last: 0 }
+    }
+
+    /// Returns the next size.
+    ///
+    /// # Errors
+    /// The budget is exhausted.
+    pub(crate) fn next_within(&mut self, budget: &Budget) -> Result<Option<usize>, Stop> {
+        budget.check()?;
+        self.last += 1;
+        let is_empty = self.last < self.smallest
+            || trees_within(self.system, self.last, budget)?.next_within(budget)?.is_none();
+        self.empty = if is_empty { self.empty + 1 } else { 0 };
+        Ok((self.empty <= self.most_empty).then_some(self.last))
+    }
+}
+
+/// Adds the firings of `net` to `alive`, and returns whether the exploration was exhaustive. Decrements
+/// `left` for every marking, and for every member and enabled choice of a quantified interaction.
+pub(crate) fn see_firings(net: &Net, left: &mut usize, budget: &Budget, alive: &mut Alive) -> bool {
+    let local =
+        |local_move: &Move| (net.components()[local_move.component].component_type, local_move.transition);
+    let is_whole = reachable(net, *left, budget, |marking| {
+        *left = left.saturating_sub(1);
+        for transition in net.enabled(marking).map(|id| &net.transitions()[id]) {
+            if let Some(interaction) = transition.interaction {
+                let combination = transition.moves.iter().map(local).collect();
+                alive.insert(InteractionFiring {
+                    rule: transition.rule,
+                    interaction,
+                    combination,
+                    choice: None,
+                });
+            }
+        }
+        for roles in net.roles() {
+            let rule = roles.rule;
+            let interaction = roles.interaction;
+            let choices = roles.enabled(marking);
+            for number in 0..choices.count().min(*left) {
+                let mut own = Vec::new();
+                for (role, one) in choices.moves(number) {
+                    let (component, transition) = local(&one);
+                    if let Role::Covered(quantified) = role {
+                        let choice = Some(Choice { quantified, component, transition });
+                        alive.insert(InteractionFiring {
+                            rule,
+                            interaction,
+                            combination: Vec::new(),
+                            choice,
+                        });
+                    } else {
+                        own.push((role, (component, transition)));
+                    }
+                }
+                own.sort_by_key(|&(role, _)| role);
+                let combination = own.into_iter().map(|(_, one)| one).collect();
+                alive.insert(InteractionFiring { rule, interaction, combination, choice: None });
+            }
+            *left = left.saturating_sub(choices.count());
+        }
+    });
+    *left = left.saturating_sub(STATES_PER_INSTANCE + net.member_count());
+    is_whole && *left > 0
+}
+
+#[cfg(test)]
+mod tests {
+    use paramcheck_rewriting_model::lower::load;
+    use paramcheck_text::index::Idx;
+
+    use super::*;
+
+    #[test]
+    fn firings_of_quantified_participants_are_recorded() {
+        // No component enters c, so transitions 2 and 5 never fire.
+        let text = "component A { states a, b, c; init a; a -go-> b; a -help-> a; c -help-> a;
+                                  a -hear-> a; b -hear-> a; c -hear-> a; }
+             S() <- new x . <go(x) some help all hear> (A(x), S()) | new x . A(x);";
+        let system = load(text).system.expect("a model");
+        let alive = Explorer::new(&system, &System::deadlock(), 1, &Budget::unlimited()).alive();
+        let seen = alive.iter().map(|firing| {
+            let own: Vec<usize> = firing.combination.iter().map(|(_, one)| one.index()).collect();
+            (own, firing.choice.map(|choice| (choice.quantified, choice.transition.index())))
+        });
+        let mut seen: Vec<_> = seen.collect();
+        seen.sort();
+        assert_eq!(seen, [(vec![], Some((1, 3))), (vec![], Some((1, 4))), (vec![0, 1], None)]);
+    }
+}

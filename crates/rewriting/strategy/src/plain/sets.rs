@@ -1,0 +1,111 @@
+//! Turns the outcome of the direct engine or of MONA into a verdict. A certificate is checked, a potential
+//! counterexample is validated, and a trace is replayed.
+
+use paramcheck_interface::{Bug, Reason, Unknown};
+use paramcheck_rewriting_certificate::check;
+use paramcheck_rewriting_certificate::data::Certificate;
+use paramcheck_rewriting_direct::outcome::{MonaFailure, Outcome, Unfinished};
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_text::limits::{Budget, Phase, Stop};
+
+use crate::plain::bounded_exploration::Explorer;
+use crate::recheck::{accepted, recheck};
+use crate::{Decider, Proved, Status, Tuning, Unresolved, Verdict};
+
+impl Decider<'_> {
+    /// Runs the direct engine to its end, on an obligation of another prover.
+    pub(crate) fn decide_derived(&self, error: &NamedError, tuning: &Tuning) -> Result<Verdict, Bug> {
+        let budget = &tuning.budget;
+        let mut explorer = Explorer::new(self.system, error, 1, budget);
+        let status = match self.engine(budget) {
+            Ok(engine) => {
+                let outcome = engine.decide(error, &tuning.invariants, &mut explorer, budget);
+                self.settle(error, outcome, explorer, budget, |certificate| Some(*certificate))?
+            }
+            Err(stop) => Status::Unknown(Unresolved::because(stop)),
+        };
+        Ok(Verdict { error: error.clone(), status, allowed: tuning.invariants.clone(), queries: Vec::new() })
+    }
+
+    /// Checks a certificate. The inner error is the limit that stopped the checker, which is never one on work.
+    pub(crate) fn certify(
+        &self,
+        error: &NamedError,
+        certificate: Certificate,
+        budget: &Budget,
+    ) -> Result<Result<Proved, Stop>, Bug> {
+        budget.progress.enter(Phase::Certifying);
+        let checked = check::check(self.system, error, &certificate, &budget.with_work(u64::MAX));
+        Ok(accepted(&error.name, checked)?.map(|()| Proved::by_sets(certificate)))
+    }
+
+    /// Returns the verdict that follows from an engine's outcome. MONA's proofs have no `certificate`.
+    pub(crate) fn settle<P>(
+        &self,
+        error: &NamedError,
+        outcome: Outcome<P>,
+        explorer: Explorer<'_>,
+        budget: &Budget,
+        certificate: fn(P) -> Option<Certificate>,
+    ) -> Result<Status, Bug> {
+        if let Some(reached) = explorer.reached {
+            recheck(self.system, &reached.net, error, &reached.trace)?;
+            return Ok(Status::Violated(*reached));
+        }
+
+        let (mut unresolved, unexcluded) = match outcome {
+            Outcome::Proved { invariants, dropped, evidence } => {
+                let Some(certificate) = certificate(evidence) else {
+                    return Ok(Status::Proved(Proved { invariants, dropped, ..Proved::default() }));
+                };
+                match self.certify(error, certificate, budget)? {
+                    Ok(proved) => return Ok(Status::Proved(proved)),
+                    Err(stop) => (Unresolved { tried: invariants, ..Unresolved::because(stop) }, None),
+                }
+            }
+            Outcome::Unsettled { dropped } => {
+                (Unresolved { dropped, ..Unresolved::because(not_proved()) }, None)
+            }
+            Outcome::Unsupported(what) => {
+                let why = Unknown::new(Reason::Unsupported, format!("not supported: {what}"));
+                (Unresolved::because(why), None)
+            }
+            Outcome::Stopped { reason, potential_counterexample, tried, dropped } => {
+                (Unresolved { tried, dropped, ..unfinished(reason) }, potential_counterexample)
+            }
+            Outcome::PotentialCounterexample { tree, marking, kinds, dropped } => (
+                Unresolved { tried: kinds, dropped, ..Unresolved::because(not_proved()) },
+                Some((tree, marking)),
+            ),
+        };
+
+        // A potential counterexample is dropped if there is no time to validate it.
+        if let Some((tree, marking)) = unexcluded
+            && let Ok(validated) = explorer.potential_counterexample(tree, &marking)
+        {
+            let message =
+                format!("the engine's potential counterexample to `{}` is not an error state", error.name);
+            unresolved.potential_counterexample = Some(validated.ok_or(Bug::new(message))?);
+        }
+        Ok(Status::Unknown(unresolved))
+    }
+}
+
+/// The reason for an unknown result that more work would not change.
+pub(crate) fn not_proved() -> Unknown {
+    Unknown::new(Reason::Inconclusive, "not proved")
+}
+
+fn unfinished(reason: Unfinished) -> Unresolved {
+    let (what, subformula) = match reason {
+        Unfinished::Stopped(stop) => return Unresolved::because(stop),
+        Unfinished::Mona { what, at } => (what, at),
+    };
+    let why = match what {
+        MonaFailure::Time => Stop::Time.into(),
+        MonaFailure::Memory => Stop::Memory.into(),
+        MonaFailure::Interrupted => Stop::Interrupted.into(),
+        _ => Unknown::new(Reason::EngineFailed, format!("MONA failed: {what}")),
+    };
+    Unresolved { subformula, ..Unresolved::because(why) }
+}

@@ -1,0 +1,250 @@
+//! Vacuity detection: states mentioned by a proved property that are never entered, and interactions that
+//! never fire.
+//!
+//! The smallest instances are explored until every such state and interaction has occurred, which takes a few
+//! markings in most systems. The direct engine then tries to prove the rest unreachable, with a small work
+//! limit; its certificates are checked as usual. Anything that it does not prove is reported only for the
+//! explored sizes. The result is a [`Vacuous`], or nothing.
+//!
+//! A state that is itself an error (`#broken >= 1`) is skipped, because the verdict already states that it is
+//! never entered.
+
+use std::collections::BTreeSet;
+use std::ops::ControlFlow;
+
+use paramcheck_interface::Bug;
+use paramcheck_reference::graph::depth_first;
+use paramcheck_rewriting_certificate::check;
+use paramcheck_rewriting_certificate::data::Certificate;
+use paramcheck_rewriting_direct::direct::Direct;
+use paramcheck_rewriting_direct::firing::firings;
+use paramcheck_rewriting_direct::kind::InvariantKind;
+use paramcheck_rewriting_direct::outcome::{NoExplorer, Outcome};
+use paramcheck_rewriting_direct::strategy::InvariantChoice;
+use paramcheck_rewriting_instance::enumerate::smallest_size;
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_model::component::{StateId, TypeId};
+use paramcheck_rewriting_model::error::{Comparison, Count, ErrorFormula, NamedError};
+use paramcheck_rewriting_model::rule::{InteractionId, RuleId};
+use paramcheck_rewriting_model::system::System;
+use paramcheck_text::limits::Budget;
+
+use super::bounded_exploration::each_net;
+use crate::recheck::accepted;
+use crate::{Decider, UpTo, Vacuous};
+use mentioned::{mentioned_in, suffices};
+
+mod mentioned;
+#[cfg(test)]
+mod tests;
+
+/// The work limit of the exploration, in visits to a transition or to a component of a marking.
+const MAX_WORK: usize = 200_000;
+
+/// The fixed cost of an instance.
+const WORK_PER_INSTANCE: usize = 500;
+
+/// Systems with more rules, or with a larger smallest instance, are not explored: even the smallest instances
+/// would take longer than the proof.
+const MAX_RULES: usize = 1_000;
+const MAX_SMALLEST: u64 = 200;
+
+/// The maximum number of joins per query.
+const MAX_EFFORT: u64 = 10_000;
+
+/// The maximum number of states, and of interactions, that get a query of their own.
+const MAX_QUERIES: usize = 16;
+
+type LocalState = (TypeId, StateId);
+type Interaction = (RuleId, InteractionId);
+
+/// Checks whether the proof that `error` is unreachable looks vacuous.
+///
+/// # Errors
+/// The checker rejects a proof that a state or interaction never occurs.
+pub(crate) fn vacuous(
+    shared: &Decider<'_>,
+    error: &NamedError,
+
+    budget: &Budget,
+) -> Result<Option<Vacuous>, Bug> {
+    let system = shared.system;
+    if system.rules.len() > MAX_RULES || smallest_size(system) > MAX_SMALLEST {
+        return Ok(None);
+    }
+    let mut open = Open::new(system, &error.formula);
+    if shared.unseen(budget).is_some_and(|unseen| open.is_seen_despite(unseen)) {
+        return Ok(None);
+    }
+    let all = open.interactions.len();
+    let Some(size) = open.explore(system, budget) else { return Ok(None) };
+    if open.is_empty() {
+        return Ok(None);
+    }
+    let prover = Prover { system, engine: Direct::new(system).with_effort(MAX_EFFORT), budget };
+    let up_to = |is_proved| if is_proved { UpTo::EverySize } else { UpTo::Size(size) };
+    let states: BTreeSet<LocalState> = open.states.into_iter().flatten().collect();
+    let states: Vec<LocalState> = states.into_iter().collect();
+    let never_entered = prover.never_entered(&states)?;
+    let mut interactions = Vec::new();
+    for (position, interaction) in open.interactions.into_iter().enumerate() {
+        let is_proved = position < MAX_QUERIES && prover.never_fires(interaction)?;
+        interactions.push((interaction, up_to(is_proved)));
+    }
+    Ok(Some(Vacuous {
+        states: states.into_iter().zip(never_entered.into_iter().map(up_to)).collect(),
+        all_interactions: interactions.len() == all,
+        interactions,
+    }))
+}
+
+/// The states and interactions that have not occurred yet.
+pub(crate) struct Open {
+    /// Groups of states. A group is removed once any of its states is entered.
+    states: BTreeSet<BTreeSet<LocalState>>,
+    interactions: BTreeSet<Interaction>,
+}
+
+impl Open {
+    fn new(system: &System, formula: &ErrorFormula) -> Self {
+        let sufficient = suffices(system, formula);
+        let mentioned = mentioned_in(system, formula);
+        let mut states: BTreeSet<_> = mentioned.iter().map(|states| states - &sufficient).collect();
+        states.remove(&BTreeSet::new());
+        let reachable =
+            system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable);
+        let interactions = reachable
+            .flat_map(|(id, rule)| rule.interactions.indices().map(move |interaction| (id, interaction)));
+        Open { states, interactions: interactions.collect() }
+    }
+
+    /// All individual states and interactions that do not occur in small instances. `None` if `budget` is
+    /// exhausted.
+    pub(crate) fn of_all(system: &System, budget: &Budget) -> Option<Self> {
+        let mut open = Open::new(system, &ErrorFormula::Or(Vec::new()));
+        for (component, definition) in system.types.enumerate() {
+            open.states.extend(definition.states.indices().map(|state| BTreeSet::from([(component, state)])));
+        }
+        open.explore(system, budget);
+        budget.check().is_ok().then_some(open)
+    }
+
+    /// Whether exploration would remove every entry, given the result `unseen` of [`Open::of_all`].
+    fn is_seen_despite(&self, unseen: &Open) -> bool {
+        let is_seen = |&state: &LocalState| !unseen.states.contains(&BTreeSet::from([state]));
+        unseen.interactions.is_empty() && self.states.iter().all(|states| states.iter().any(is_seen))
+    }
+
+    fn is_empty(&self) -> bool {
+        self.states.is_empty() && self.interactions.is_empty()
+    }
+
+    /// Removes the entries that occur in small instances, until none is left or the work limit is reached.
+    /// Also removes those whose rule or component type is in no explored instance. Returns the size up to
+    /// which all instances were explored, or `None` if not even the smallest were.
+    fn explore(&mut self, system: &System, budget: &Budget) -> Option<usize> {
+        let mut left = MAX_WORK;
+
+        let mut rules = BTreeSet::new();
+        let mut types = BTreeSet::new();
+        let explored = each_net(system, budget, |tree, net| {
+            left = left.saturating_sub(WORK_PER_INSTANCE + net.member_count());
+            if left == 0 || !self.see(net, &mut left) {
+                return false;
+            }
+            rules.extend(tree.nodes.iter().map(|node| node.rule));
+            types.extend(net.components().iter().map(|component| component.component_type));
+            !self.is_empty()
+        });
+        // Keep only the entries that could have occurred with the rules and component types explored.
+        self.states.retain(|states| states.iter().all(|(component, _)| types.contains(component)));
+        self.interactions.retain(|(rule, _)| rules.contains(rule));
+        explored
+    }
+
+    /// Removes the entries that occur in `net`. Returns false if the work limit is reached.
+    fn see(&mut self, net: &Net, left: &mut usize) -> bool {
+        // Depth-first search covers more entries than breadth-first search with the same number of markings.
+        let ended = depth_first(net.initial(), |marking, each| {
+            *left = left.saturating_sub(net.components().len() + net.roles().len());
+            for (component, &state) in net.components().iter().zip(marking.iter()) {
+                self.states.retain(|states| !states.contains(&(component.component_type, state)));
+            }
+            for transition in net.steps(marking) {
+                if *left == 0 {
+                    break;
+                }
+                *left = left.saturating_sub(if net.roles().is_empty() { 1 } else { transition.moves.len() });
+                if let Some(interaction) = transition.interaction {
+                    self.interactions.remove(&(transition.rule, interaction));
+                }
+                each(transition.after(marking));
+            }
+            if self.is_empty() || *left == 0 { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        });
+        ended.is_continue() || self.is_empty()
+    }
+}
+
+/// The direct engine, followed by the certificate checker.
+struct Prover<'a> {
+    system: &'a System,
+    engine: Direct<'a>,
+    budget: &'a Budget,
+}
+
+impl Prover<'_> {
+    /// Returns, for each state, whether it is proved that no component of any instance enters the state.
+    fn never_entered(&self, states: &[LocalState]) -> Result<Vec<bool>, Bug> {
+        // Usually all or none can be proved, and one query is cheaper than several.
+        if states.is_empty() || self.is_proved(states)? {
+            return Ok(vec![true; states.len()]);
+        }
+        let alone = |(position, state): (usize, &LocalState)| {
+            Ok(states.len() > 1 && position < MAX_QUERIES && self.is_proved(std::slice::from_ref(state))?)
+        };
+        states.iter().enumerate().map(alone).collect()
+    }
+
+    /// Whether it is proved that no component of any instance enters any of these states.
+    fn is_proved(&self, states: &[LocalState]) -> Result<bool, Bug> {
+        let error = entered(states.iter().copied());
+        let invariants = simple_after(vec![InvariantKind::SIPHON]);
+        match self.engine.decide(&error, &invariants, &mut NoExplorer, self.budget) {
+            Outcome::Proved { evidence, .. } => self.is_accepted(&error, &evidence),
+            _ => Ok(false),
+        }
+    }
+
+    /// Whether it is proved that an interaction fires in no instance.
+    fn never_fires(&self, (rule, interaction): Interaction) -> Result<bool, Bug> {
+        let firings = firings(self.system, rule, interaction);
+        // Each firing needs a query.
+        if firings.len() > MAX_QUERIES {
+            return Ok(false);
+        }
+        let found = self.engine.never_fire(firings, &simple_kinds(), self.budget);
+        found.map_or(Ok(false), |(error, certificate)| self.is_accepted(&error, &certificate))
+    }
+
+    fn is_accepted(&self, error: &NamedError, certificate: &Certificate) -> Result<bool, Bug> {
+        Ok(accepted(&error.name, check::check(self.system, error, certificate, self.budget))?.is_ok())
+    }
+}
+
+/// The error condition that some component is in one of `states`.
+pub(crate) fn entered(states: impl Iterator<Item = LocalState>) -> NamedError {
+    let weights = states.map(|(component, state)| (component, state, 1)).collect();
+    let formula = ErrorFormula::Count(Count { weights, comparison: Comparison::AtLeast, bound: 1 });
+    NamedError { name: "entered".to_owned(), formula }
+}
+
+fn simple_kinds() -> Vec<InvariantKind> {
+    vec![InvariantKind::TRAP, InvariantKind::MUTEX, InvariantKind::SIPHON, InvariantKind::AtMost(1)]
+}
+
+/// The choice that tries `first`, then the simple kinds, and nothing else.
+pub(crate) fn simple_after(first: Vec<InvariantKind>) -> InvariantChoice {
+    let stages = vec![first, simple_kinds()];
+    InvariantChoice { stages, dead_interactions: false, last_resort: Vec::new(), clauses: false }
+}

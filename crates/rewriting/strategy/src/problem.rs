@@ -1,0 +1,153 @@
+//! A model with its views. Each view is built when a method first asks for it.
+//!
+//! | view | without variables | with variables |
+//! | --- | --- | --- |
+//! | instances | their nets | their guarded commands |
+//! | a system without variables | the model itself | a product |
+//! | a theory | that of its embedding | its translation, or that of the embedding of its product |
+//! | monitors | none | the model with history variables |
+//!
+//! This is the only place in the search for a proof that knows which kind of model it has.
+
+mod search;
+mod system;
+mod theory;
+
+pub(crate) use system::{LiveView, SystemView};
+pub use theory::TheoryView;
+
+use std::cell::{Cell, OnceCell, RefCell};
+use std::ops::RangeInclusive;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use paramcheck_interface::PropertyId;
+use paramcheck_rewriting_protocol::property::{Goal, Violation};
+use paramcheck_rewriting_translation::monitor::Monitor;
+use paramcheck_rewriting_translation::plain::Embedding;
+use paramcheck_rewriting_translation::product::Product;
+use paramcheck_text::index::Idx;
+
+use crate::instances::sizes::searched_sizes;
+use crate::instances::sweep::Observations;
+use crate::subject::Subject;
+use crate::task::{Ending, Obstacle, Task};
+use crate::{Decider, Tuning};
+
+/// A value that is computed once, unless the allowance ends first.
+struct Lazy<T>(OnceCell<Result<T, Ending>>);
+
+impl<T> Default for Lazy<T> {
+    fn default() -> Self {
+        Lazy(OnceCell::new())
+    }
+}
+
+impl<T> Lazy<T> {
+    fn get(&self, build: impl FnOnce() -> Result<T, Ending>) -> Result<&T, Ending> {
+        let known = match self.0.get() {
+            Some(known) => known,
+            None => match build() {
+                Err(Ending::Paused) => return Err(Ending::Paused),
+                built => self.0.get_or_init(|| built),
+            },
+        };
+        known.as_ref().map_err(Ending::clone)
+    }
+}
+
+/// The translations that the views of a [`Problem`] borrow.
+#[derive(Default)]
+pub struct Storage {
+    embedding: Lazy<Embedding>,
+    by_property: OnceCell<Vec<OnceCell<Box<Translations>>>>,
+}
+
+/// The translations for one property.
+#[derive(Default)]
+struct Translations {
+    control: Lazy<Arc<Product>>,
+    cone: Lazy<Arc<Product>>,
+    /// The embedding of `cone`.
+    embedding: Lazy<Embedding>,
+    monitors: Lazy<Vec<Monitor>>,
+}
+
+/// The views for one property.
+#[derive(Default)]
+struct Views<'s> {
+    control: Lazy<SystemView<'s>>,
+    system: Lazy<SystemView<'s>>,
+    product_theory: Lazy<TheoryView<'s>>,
+}
+
+/// A model whose properties are to be decided for all sizes.
+pub struct Problem<'s> {
+    /// The model.
+    pub subject: Subject<'s>,
+    /// The user's choices.
+    pub tuning: &'s Tuning,
+    /// The facts that the searches have collected so far.
+    pub seen: RefCell<Observations>,
+    storage: &'s Storage,
+    views: Vec<OnceCell<Box<Views<'s>>>>,
+    /// The engine for a model that is its own product. It serves all properties.
+    decider: Rc<Decider<'s>>,
+    theory: Lazy<TheoryView<'s>>,
+    sizes: OnceCell<RangeInclusive<usize>>,
+    has_sought_start: Cell<bool>,
+}
+
+impl<'s> Problem<'s> {
+    /// Creates a problem. `storage` must not have served another.
+    pub fn new(subject: Subject<'s>, tuning: &'s Tuning, storage: &'s Storage) -> Self {
+        assert!(storage.by_property.get().is_none() && storage.embedding.0.get().is_none());
+        Problem {
+            subject,
+            tuning,
+            seen: RefCell::default(),
+            storage,
+            views: subject.goals.iter().map(|_| OnceCell::new()).collect(),
+            decider: Rc::new(Decider::new(subject.architecture())),
+            theory: Lazy::default(),
+            sizes: OnceCell::new(),
+            has_sought_start: Cell::new(false),
+        }
+    }
+
+    /// Returns the totals that are searched in order.
+    pub fn sizes(&self) -> RangeInclusive<usize> {
+        self.sizes.get_or_init(|| searched_sizes(self.subject.protocol)).clone()
+    }
+
+    /// Whether a safety property is about the states of components that interact, whatever guards these have. Sets of
+    /// states usually prove it long before clauses would, so they get a head start.
+    pub(crate) fn is_architectural(&self, goal: &Goal) -> bool {
+        let Goal::Safety(Violation::Condition(error)) = goal else { return false };
+        let protocol = self.subject.protocol;
+        let reads_data =
+            error.contains(&|part| part.kind.variable().is_some_and(|variable| !protocol.is_state(variable)));
+        let has_interactions = protocol.architecture.rules.iter().any(|rule| !rule.interactions.is_empty());
+        self.subject.exact.is_some() || has_interactions && !reads_data
+    }
+
+    fn translations(&self, id: PropertyId) -> &'s Translations {
+        let all =
+            self.storage.by_property.get_or_init(|| self.views.iter().map(|_| OnceCell::new()).collect());
+        all[id.index()].get_or_init(Box::default)
+    }
+
+    fn views(&self, id: PropertyId) -> &Views<'s> {
+        self.views[id.index()].get_or_init(Box::default)
+    }
+
+    /// Returns the monitors of a liveness property, on which rankings are stated.
+    pub(crate) fn monitors(&self, task: &Task<'_>) -> Result<&'s [Monitor], Ending> {
+        crate::task::require(self.subject.exact.is_none())?;
+        let monitors = self.translations(task.id).monitors.get(|| {
+            let monitors = Monitor::all(self.subject.protocol, task.live_goal());
+            monitors.map_err(|reason| Ending::Declined(Some(Obstacle::NoMonitor(reason.to_string()))))
+        });
+        Ok(monitors?)
+    }
+}

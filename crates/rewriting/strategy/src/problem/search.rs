@@ -1,0 +1,235 @@
+//! The view of a problem as its instances: bounded searches for a counterexample.
+
+use std::ops::RangeInclusive;
+
+use paramcheck_dispatch::verifiers::Verifier;
+use paramcheck_interface::{Bug, Options, Reason, Unknown};
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, try_unfold};
+use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_protocol::model::build::truth;
+use paramcheck_rewriting_protocol::property::{Goal, Violation};
+use paramcheck_rewriting_protocol::temporal::Assumption;
+use paramcheck_text::limits::Budget;
+
+use crate::instances::encoded::{Finder, Violated, Wanted};
+use crate::instances::enumeration::Enumeration;
+use crate::instances::sizes::telling_instances;
+use crate::instances::sweep::{Query, Sweep};
+use crate::live::strongest;
+use crate::problem::Problem;
+use crate::subject::Invalid;
+use crate::task::{Ending, Task};
+use crate::{Status, Tuning};
+
+/// The budget checks that a search gets at least, and the number of states for which it gets another. They bound the
+/// work that states do not reflect, such as rejected initial values, and steps with very many outcomes.
+const LEAST_CHECKS: u64 = 3_000;
+const STATES_PER_CHECK: u64 = 8;
+
+/// The engines for an instance with too many states, each with the work that it gets per state of the allowance.
+const SYMBOLIC: [(&str, u64); 2] = [("random", 4), ("ic3", 400)];
+
+/// The allowance of [`Problem::survey`], in states.
+const SURVEY_STATES: usize = 1_000;
+
+/// The number of components of each type that most bugs need.
+pub(crate) const USUAL_COUNT: usize = 2;
+
+impl<'s> Problem<'s> {
+    /// Returns the search for a counterexample to `task`, under the fairness levels that are not refuted yet.
+    pub(crate) fn query(&self, task: &Task<'_>) -> Query<'s> {
+        let mut query = Query::with_all_levels(self.subject, task.id);
+        while let [Assumption::PerAction(weakest), _, ..] = &query.assumptions[..]
+            && task.refuted_levels.contains_key(&strongest(weakest))
+        {
+            query.assumptions.remove(0);
+        }
+        query
+    }
+
+    /// Searches `instances`, at the cost of at most this many `states`.
+    fn search(
+        &self,
+        instances: Enumeration<'_>,
+        queries: &mut [Query<'_>],
+        states: usize,
+        budget: &Budget,
+    ) -> Result<(), Invalid> {
+        // With one thread, the work ends at the same point on every machine.
+        let sweep = self.sweep(1);
+        let states = states.min(self.tuning.sweep_states());
+        let seen = &mut self.seen.borrow_mut();
+        budget.bounded(LEAST_CHECKS + states as u64 / STATES_PER_CHECK, |budget| {
+            sweep.pass(instances, Some(states), queries, seen, budget)
+        })?;
+
+        for gap in queries.iter_mut().filter_map(|query| query.gap.as_mut()) {
+            if gap.why.reason == Reason::WorkLimit {
+                gap.why = Unknown::state_limit(states);
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the settings of a search with this many `threads`.
+    pub(crate) fn sweep(&self, threads: usize) -> Sweep<'s> {
+        let Tuning { sweep_states, memory, reduction, seed, .. } = self.tuning;
+        let reduction = reduction.as_deref();
+        let options = Options {
+            max_states: *sweep_states,
+            memory: *memory,
+            reduction,
+            seed: *seed,
+            threads,
+            ..Options::default()
+        };
+        Sweep { subject: self.subject, options, is_selected: false }
+    }
+
+    /// Searches the instances whose number of components is in `sizes`.
+    pub(crate) fn search_sizes(
+        &self,
+        sizes: RangeInclusive<usize>,
+        queries: &mut [Query<'s>],
+        states: usize,
+        budget: &Budget,
+    ) -> Result<(), Invalid> {
+        let signature = self.subject.signature(queries.iter().map(|query| query.goal));
+        self.search(Enumeration::new(self.subject.architecture(), sizes, signature), queries, states, budget)
+    }
+
+    /// Returns the totals that the search for `task` has not covered yet.
+    pub(crate) fn unexplored(&self, task: &Task<'_>) -> RangeInclusive<usize> {
+        let (first, last) = self.sizes().into_inner();
+        first.max(task.explored.up_to_size + 1)..=last
+    }
+
+    /// Searches one instance. If a safety property has too many states, random runs and IC3 take over.
+    pub(crate) fn search_instance(
+        &self,
+        tree: &RewritingTree,
+        mut query: Query<'s>,
+        states: usize,
+        budget: &Budget,
+    ) -> Result<Status<(), Violated, ()>, Ending> {
+        let system = self.subject.architecture();
+        let Ok(net) = &try_unfold(system, tree, MAX_TRANSITIONS, budget) else {
+            return Ok(Status::Unknown(()));
+        };
+        self.search(Enumeration::one(system, net), std::slice::from_mut(&mut query), states, budget)?;
+        if query.is_open() {
+            return Ok(Status::Proved(()));
+        } else if let Some(violated) = query.result {
+            return Ok(Status::Violated(violated?));
+        }
+
+        let Goal::Safety(violation) = query.goal else { return Ok(Status::Unknown(())) };
+        let wanted = Wanted { property: query.property, violation };
+        let states = states.min(self.tuning.sweep_states()) as u64;
+        budget.bounded(LEAST_CHECKS + states, |budget| self.search_symbolically(net, wanted, states, budget))
+    }
+
+    fn search_symbolically(
+        &self,
+        net: &Net,
+        wanted: Wanted<'_>,
+        states: u64,
+        budget: &Budget,
+    ) -> Result<Status<(), Violated, ()>, Ending> {
+        let Ok(encoded) = self.subject.encode_steps(net, budget) else { return Ok(Status::Unknown(())) };
+        for (engine, factor) in SYMBOLIC {
+            let options = Options { max_work: Some(states.saturating_mul(factor)), ..self.sweep(1).options };
+            let verifier = Verifier::new(engine, &options).map_err(Bug::new)?;
+            match encoded.run_verifier(&verifier, self.subject.architecture().name(), wanted, budget).status?
+            {
+                Status::Proved(_) => return Ok(Status::Proved(())),
+                Status::Violated(found) => {
+                    return Ok(Status::Violated(Violated { finder: Finder::Heuristic, ..found }));
+                }
+                Status::Unknown(_) => {}
+            }
+        }
+        Ok(Status::Unknown(()))
+    }
+
+    /// Returns the instances in which bugs tend to show first, unless they are known to have none.
+    pub(crate) fn telling_instances(&self, task: &Task<'_>) -> Vec<RewritingTree> {
+        let mut trees = telling_instances(self.subject.protocol, USUAL_COUNT);
+        trees.retain(|tree| !task.is_cleared(tree));
+        trees
+    }
+
+    /// Returns the instance that the user should check next, by sizes per type.
+    pub fn next_instance(&self, task: &Task<'_>) -> Option<RewritingTree> {
+        let protocol = self.subject.protocol;
+        let explored = task.explored.up_to_size / protocol.architecture.types.len().max(1);
+        let counts = [USUAL_COUNT, USUAL_COUNT + 1, explored + 1].into_iter();
+        counts.flat_map(|count| telling_instances(protocol, count)).find(|tree| !task.is_cleared(tree))
+    }
+
+    /// Searches for a counterexample in fewer components than `tree`, or else for a shortest one in that instance.
+    pub(crate) fn smaller_counterexample(
+        &self,
+        task: &Task<'_>,
+        tree: &RewritingTree,
+        budget: &Budget,
+    ) -> Result<Option<Violated>, Ending> {
+        // The verdict is known, so this has an allowance of its own.
+        let budget = &budget.with_work(u64::MAX);
+        let states = self.tuning.sweep_states();
+
+        let mut queries = [self.query(task)];
+        self.search_sizes(*self.unexplored(task).start()..=tree.size(), &mut queries, states, budget)?;
+        let [Query { result: None, gap: Some(gap), .. }] = queries else {
+            return Ok(queries[0].result.take().transpose()?);
+        };
+
+        let mut smaller = self.telling_instances(task);
+        smaller.retain(|other| (gap.size..tree.size()).contains(&other.size()));
+        for other in &smaller {
+            let found = self.search_instance(other, self.query(task), states / 10 / smaller.len(), budget)?;
+            if let Status::Violated(violated) = found {
+                return Ok(Some(violated));
+            }
+        }
+
+        let system = self.subject.architecture();
+        let mut queries = [self.query(task)];
+        if let Ok(net) = &try_unfold(system, tree, MAX_TRANSITIONS, budget) {
+            self.search(Enumeration::one(system, net), &mut queries, states, budget)?;
+        }
+        Ok(queries[0].result.take().transpose()?)
+    }
+
+    /// Searches the smallest instances for no property, unless a method has done so. This finds an initial state, and
+    /// the runtime errors in `init`.
+    pub(crate) fn survey(&self, budget: &Budget) -> Result<(), Invalid> {
+        if !self.has_sought_start.get() && self.subject.exact.is_none() {
+            let never = Goal::Safety(Violation::Condition(truth(false)));
+            let instances =
+                Enumeration::new(self.subject.architecture(), self.sizes(), self.subject.signature([]));
+            self.search(
+                instances,
+                &mut [Query::new(&self.subject.properties[0], &never)],
+                SURVEY_STATES,
+                budget,
+            )?;
+        }
+        self.seek_start(budget);
+        Ok(())
+    }
+
+    /// Asks the SAT solver for an initial state, unless one is known. Only the first call has an effect.
+    pub(crate) fn seek_start(&self, budget: &Budget) {
+        let starts = &mut self.seen.borrow_mut().starts;
+        if !self.has_sought_start.replace(true) && !starts.has_start(self.subject.protocol) {
+            starts.find(self.subject, self.sizes(), budget);
+        }
+    }
+
+    /// Whether the search for an initial state has failed, so that a proof would be of no use.
+    pub fn lacks_start(&self) -> bool {
+        self.has_sought_start.get() && !self.seen.borrow().starts.has_start(self.subject.protocol)
+    }
+}

@@ -1,0 +1,226 @@
+//! The view of a problem as a system without variables, and the way back from its results.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use paramcheck_interface::{Bug, Unknown};
+use paramcheck_rewriting_certificate::data::Certificate;
+use paramcheck_rewriting_engine::nets::sweep::ReachedError;
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::live::Fairness;
+use paramcheck_rewriting_model::live::violation::Violation as LiveViolation;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_protocol::goal::LiveGoal;
+use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_protocol::temporal::Assumption;
+use paramcheck_rewriting_translation::product::{LiveProduct, Product, Variables};
+use paramcheck_text::limits::Budget;
+
+use crate::instances::encoded::{Finder, Run, Violated};
+use crate::plain::sets::not_proved;
+use crate::problem::Problem;
+use crate::protocol::projected;
+use crate::subject::{Subject, net_error};
+use crate::task::{Attempt, Decision, Ending, Obstacle, Proof, Task, require};
+use crate::{Decider, Proved, Status, Unresolved, Verdict};
+
+/// A safety property as an error condition of a system without variables.
+pub(crate) struct SystemView<'s> {
+    subject: Subject<'s>,
+    /// The system, with the caches of the direct engine.
+    pub(crate) decider: Rc<Decider<'s>>,
+    pub(crate) error: NamedError,
+    /// The product, unless the system is the model itself.
+    pub(crate) product: Option<&'s Arc<Product>>,
+}
+
+impl<'s> SystemView<'s> {
+    fn of_product(subject: Subject<'s>, product: &'s Arc<Product>) -> Self {
+        let decider = Rc::new(Decider::new(&product.system));
+        SystemView {
+            subject,
+            decider,
+            error: product.system.errors.as_slice()[0].clone(),
+            product: Some(product),
+        }
+    }
+
+    /// Returns the decision for a proof that has been checked.
+    pub(crate) fn proved(&self, proved: Proved) -> Decision {
+        Proof::Invariant(proved.into(), self.product.cloned()).into()
+    }
+
+    /// Checks the certificate that a prover has returned. Without one, the budget shows whether it has finished.
+    pub(crate) fn certify(&self, certificate: Option<Certificate>, budget: &Budget) -> Attempt {
+        let Some(certificate) = certificate else {
+            budget.check()?;
+            return Err(Ending::Exhausted);
+        };
+        Ok(self.proved(self.decider.certify(&self.error, certificate, budget)??))
+    }
+
+    /// Maps a firing sequence back to the model. If it is spurious, no invariant of this system implies the property.
+    pub(crate) fn violated(&self, task: &mut Task<'_>, reached: ReachedError, budget: &Budget) -> Attempt {
+        let finder = if reached.is_shortest { Finder::BreadthFirst } else { Finder::Heuristic };
+        let Some(product) = self.product else {
+            return Ok(Violated { net: reached.net, run: Run::Firings(reached.trace), finder }.into());
+        };
+
+        let protocol = self.subject.protocol;
+        match projected::counterexample(
+            protocol,
+            product,
+            task.violation(),
+            &reached,
+            &budget.for_evidence(),
+        )? {
+            Some(found) => Ok(Violated { net: found.net, run: Run::Steps(found.run), finder }.into()),
+            None if product.is_exact => {
+                let name = &task.property.name;
+                Err(Bug::new(format!("the product violates `{name}`, but its instance does not")).into())
+            }
+            None => {
+                task.suspects.push(Product::project(protocol, &reached.tree));
+                Err(Ending::Exhausted)
+            }
+        }
+    }
+}
+
+/// A liveness property of a system without variables.
+pub(crate) struct LiveView<'s> {
+    subject: Subject<'s>,
+    pub(crate) violation: LiveViolation,
+    /// The product, unless the system is the model itself.
+    pub(crate) product: Option<Arc<LiveProduct>>,
+}
+
+impl LiveView<'_> {
+    pub(crate) fn system(&self) -> &System {
+        self.product.as_ref().map_or(self.subject.architecture(), |product| &product.system)
+    }
+
+    /// Returns the declared fairness. The functions below translate the levels that derive from it.
+    pub(crate) fn declared(&self) -> &Fairness {
+        if self.product.is_some() { &self.subject.protocol.fairness } else { &self.system().fairness }
+    }
+
+    /// Returns a fairness level in terms of the system.
+    pub(crate) fn fairness(&self, level: &Fairness) -> Fairness {
+        self.product
+            .as_ref()
+            .map_or_else(|| level.clone(), |product| product.fairness(self.subject.protocol, level))
+    }
+
+    /// Returns a fairness level in terms of the model's instances.
+    pub(crate) fn assumption(&self, level: &Fairness) -> Assumption {
+        Assumption::PerAction(self.subject.exact.map_or_else(|| level.clone(), |exact| exact.fairness(level)))
+    }
+
+    /// Returns the instance of the model that corresponds to one of the system.
+    pub(crate) fn project(&self, tree: &RewritingTree) -> RewritingTree {
+        if self.product.is_some() { Product::project(self.subject.protocol, tree) } else { tree.clone() }
+    }
+}
+
+impl<'s> Problem<'s> {
+    /// Returns a safety property on a system with all variables that can affect it.
+    pub(crate) fn system(&self, task: &Task<'_>, budget: &Budget) -> Result<&SystemView<'s>, Ending> {
+        self.views(task.id).system.get(|| {
+            if self.subject.exact.is_some() {
+                let error = net_error(task.property, task.violation());
+                return Ok(SystemView {
+                    subject: self.subject,
+                    decider: self.decider.clone(),
+                    error,
+                    product: None,
+                });
+            }
+
+            let translations = self.translations(task.id);
+            let product = match translations.control.0.get() {
+                Some(Ok(control)) if !control.is_coarse => control,
+                _ => translations.cone.get(|| self.product(task, Variables::Cone, budget))?,
+            };
+            Ok(SystemView::of_product(self.subject, product))
+        })
+    }
+
+    /// Returns a safety property on a system with only the variables that it reads, if that differs from
+    /// [`Problem::system`].
+    pub(crate) fn control(&self, task: &Task<'_>, budget: &Budget) -> Result<&SystemView<'s>, Ending> {
+        self.views(task.id).control.get(|| {
+            require(self.subject.exact.is_none())?;
+            let product =
+                self.translations(task.id).control.get(|| self.product(task, Variables::Control, budget))?;
+            require(product.is_coarse)?;
+            Ok(SystemView::of_product(self.subject, product))
+        })
+    }
+
+    fn product(
+        &self,
+        task: &Task<'_>,
+        variables: Variables,
+        budget: &Budget,
+    ) -> Result<Arc<Product>, Ending> {
+        let goal = (&*task.property.name, task.violation().goal());
+        Ok(Arc::new(Product::new(self.subject.protocol, &[goal], variables, budget)?))
+    }
+
+    /// Returns a liveness property on a system without variables.
+    pub(crate) fn live_system(&self, task: &Task<'_>, budget: &Budget) -> Result<LiveView<'s>, Ending> {
+        let subject = self.subject;
+        if subject.exact.is_some() {
+            let LiveGoal::States(form) = task.live_goal() else { return Err(Ending::Declined(None)) };
+            return Ok(LiveView {
+                subject,
+                violation: form.violation(subject.architecture()),
+                product: None,
+            });
+        }
+
+        let product = LiveProduct::new(subject.protocol, task.live_goal(), budget)?;
+        Ok(LiveView { subject, violation: product.violation.clone(), product: Some(Arc::new(product)) })
+    }
+
+    /// Returns the result of a safety property in terms of nets, if these describe the model. It includes the signs
+    /// that a proof is vacuous.
+    ///
+    /// # Errors
+    /// Evidence has failed its recheck.
+    pub fn verdict_on_nets(&self, task: &Task<'_>, budget: &Budget) -> Result<Option<Verdict>, Bug> {
+        let (Goal::Safety(violation), Some(_)) = (task.goal, self.subject.exact) else { return Ok(None) };
+        let error = net_error(task.property, violation);
+
+        let status = match task.decision.clone().transpose()? {
+            Some(Decision::Proved(proof)) => {
+                let Proof::Invariant(proved, _) = *proof else { return Ok(None) };
+                let vacuous = crate::plain::vacuity::vacuous(&self.decider, &error, budget)?;
+                Status::Proved(Proved { vacuous, ..*proved })
+            }
+            Some(Decision::Violated(violated)) => {
+                let Violated { net, run: Run::Firings(trace), finder } = *violated else { return Ok(None) };
+                let is_shortest = finder == Finder::BreadthFirst;
+                Status::Violated(ReachedError { tree: net.tree().clone(), net, trace, is_shortest })
+            }
+            None => {
+                let by_sets = task.obstacles.iter().find_map(|obstacle| match obstacle {
+                    Obstacle::Sets(unresolved, _) => Some((**unresolved).clone()),
+                    _ => None,
+                });
+                let unresolved = by_sets.unwrap_or_else(|| Unresolved::because(not_proved()));
+                let why = budget.check().map_or_else(Unknown::from, |()| unresolved.why.clone());
+                let clauses = self.theory.0.get().is_some();
+                Status::Unknown(Unresolved { why, clauses, explored: task.explored, ..unresolved })
+            }
+        };
+        Ok(Some(Verdict {
+            error,
+            status,
+            allowed: self.tuning.invariants.clone(),
+            queries: task.queries.clone(),
+        }))
+    }
+}

@@ -1,0 +1,124 @@
+//! A lowered model with its properties, and the meaning that the settings give them.
+
+use paramcheck_interface::{Fairness as Level, Property};
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_instance::structure::Signature;
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::property::Component;
+use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, signature};
+use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
+use paramcheck_rewriting_protocol::semantics::Fault;
+use paramcheck_rewriting_protocol::temporal::{Assumption, Obligation};
+use paramcheck_rewriting_translation::plain::Exact;
+use paramcheck_text::limits::Budget;
+
+use crate::live::{below, granted, ltl_assumption};
+
+/// A model with its properties.
+#[derive(Clone, Copy)]
+pub struct Subject<'a> {
+    /// The lowered model, which defines the meaning.
+    pub protocol: &'a Protocol,
+    /// The correspondence between the protocol and the nets of its architecture, if the model has no variables.
+    pub exact: Option<&'a Exact>,
+    /// All properties. Those that are not checked still serve as lemmas.
+    pub properties: &'a [Property],
+    /// The meaning of each property.
+    pub goals: &'a [Goal],
+    /// The fairness level that the user has chosen, if any.
+    pub fairness: Option<Level>,
+}
+
+/// A mistake in the input that only an instance reveals.
+#[derive(Clone, Debug)]
+pub enum Invalid {
+    /// An `init` condition has a runtime error. Its details are missing if the budget is exhausted.
+    InitialFault(Option<Fault>),
+    /// An LTL property names a component that this instance lacks.
+    NoComponent(RewritingTree, Component),
+}
+
+/// Returns a safety property of a model without variables as an error condition on its nets.
+pub fn net_error(property: &Property, violation: &Violation) -> NamedError {
+    let Some(formula) = violation.formula() else {
+        unreachable!("without variables, every condition comes from a formula")
+    };
+    NamedError { name: property.name.clone(), formula }
+}
+
+impl<'a> Subject<'a> {
+    /// Returns the rewriting rules and the component types.
+    pub fn architecture(self) -> &'a System {
+        &self.protocol.architecture
+    }
+
+    /// Returns the relations of the rewriting tree that the steps and these properties test.
+    pub fn signature(self, goals: impl IntoIterator<Item = &'a Goal>) -> Signature {
+        signature(self.protocol, goals.into_iter().flat_map(Goal::conditions))
+    }
+
+    /// Lays out the instance whose architecture is `net`.
+    ///
+    /// # Errors
+    /// The instance is too large, or the budget is exhausted.
+    pub fn instance(self, net: &'a Net, budget: &Budget) -> Result<Instance<'a>, NotBuilt> {
+        match self.exact {
+            Some(exact) => exact.instance(net, budget),
+            None => Instance::new(self.protocol, net, &self.signature(self.goals), budget),
+        }
+    }
+
+    /// Whether no values of the parameters satisfy the assumptions in this instance.
+    pub fn excludes(self, net: &'a Net, budget: &Budget) -> bool {
+        self.protocol.parameters.conditions > 0
+            && self.instance(net, budget).is_ok_and(|instance| instance.parameter_values().is_empty())
+    }
+
+    /// Whether `goal` is `fault`, and holds by the types.
+    pub fn is_typed(self, goal: &Goal) -> bool {
+        matches!(goal, Goal::Safety(Violation::Fault)) && !self.protocol.can_fault()
+    }
+
+    /// Returns the fairness assumption of a property, from the declarations and the settings.
+    pub fn assumption(self, temporal: &Temporal) -> Assumption {
+        match temporal {
+            Temporal::Liveness(_) | Temporal::Response(_) => {
+                Assumption::PerAction(granted(self.fairness, &self.protocol.fairness))
+            }
+            Temporal::Ltl(_) => ltl_assumption(self.fairness, &self.protocol.fairness),
+        }
+    }
+
+    /// Returns the assumptions under which a property is checked, the weakest first. The last is [`Self::assumption`].
+    pub fn assumptions(self, temporal: &Temporal) -> Vec<Assumption> {
+        let depends_on_fairness = temporal.goal().is_some_and(|goal| !goal.is_possibility());
+        let weaker =
+            if depends_on_fairness { below(self.fairness, &self.protocol.fairness) } else { Vec::new() };
+        weaker.into_iter().map(Assumption::PerAction).chain([self.assumption(temporal)]).collect()
+    }
+
+    /// Records for the progress display that a counterexample was found, unless it may still turn out to be spurious.
+    pub fn announce_violation(self, property: &Property, budget: &Budget) {
+        if !self.protocol.numbers.are_approximated() {
+            budget.progress.record(&property.name, paramcheck_text::limits::Outcome::Violated);
+        }
+    }
+}
+
+/// Returns the obligations of a temporal property in an instance.
+///
+/// # Errors
+/// The property names a component that the instance lacks.
+pub fn obligations(instance: &Instance<'_>, temporal: &Temporal) -> Result<Vec<Obligation>, Invalid> {
+    match temporal {
+        Temporal::Liveness(live) => Ok(instance.obligations(&live.form)),
+        Temporal::Response(response) => Ok(instance.responses(response)),
+        Temporal::Ltl(ltl) => match instance.obligation(ltl) {
+            Ok(obligation) => Ok(vec![obligation]),
+            Err(missing) => Err(Invalid::NoComponent(instance.net.tree().clone(), missing)),
+        },
+    }
+}

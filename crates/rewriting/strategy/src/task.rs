@@ -1,0 +1,332 @@
+//! The progress on one property for all sizes: its proof or counterexample, or what the methods have found instead.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::sync::Arc;
+use std::time::Duration;
+
+use paramcheck_interface::{Bug, Property, PropertyId, Reason, Unknown};
+use paramcheck_rewriting_certificate::data::document::AnyProof;
+use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
+use paramcheck_rewriting_certificate::data::ranking::RankingCertificate;
+use paramcheck_rewriting_clauses::Outcomes;
+use paramcheck_rewriting_direct::direct::live::Limit;
+use paramcheck_rewriting_direct::record::QueryRecord;
+use paramcheck_rewriting_model::live::{Fairness, Strength};
+use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_protocol::goal::LiveGoal;
+use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
+use paramcheck_rewriting_protocol::temporal::Assumption;
+use paramcheck_rewriting_ranking::Gap;
+use paramcheck_rewriting_translation::monitor::Monitor;
+use paramcheck_rewriting_translation::product::{LiveProduct, NoProduct, Product};
+use paramcheck_rewriting_translation::theory::NoTheory;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::{Budget, Stop};
+
+use crate::instances::encoded::Violated;
+use crate::instances::sweep::{Query, Tally, Totals, Unsearched, only_on_instances};
+use crate::plain::sets::not_proved;
+use crate::subject::{Invalid, Subject};
+use crate::{Explored, Proved, Unresolved};
+
+/// The progress on one property.
+pub struct Task<'a> {
+    /// The position of the property in the model.
+    pub id: PropertyId,
+    /// The property.
+    pub property: &'a Property,
+    /// Its meaning.
+    pub goal: &'a Goal,
+    /// The checked evidence, or the internal error; `None` while the property is open.
+    pub decision: Option<Result<Decision, Bug>>,
+    /// The latest obstacle of each kind.
+    pub obstacles: Vec<Obstacle>,
+    /// Whether a prover still had work to do when its last allowance ended.
+    pub is_cut_short: bool,
+    /// The sizes at which no instance has a counterexample.
+    pub explored: Explored,
+    /// The limit that has ended the search in order of size.
+    pub gap: Option<Unsearched>,
+    /// Further instances that have no counterexample.
+    pub cleared: Vec<RewritingTree>,
+    /// The instances in which a prover could not exclude a violation.
+    pub suspects: Vec<RewritingTree>,
+    /// The levels below the granted fairness that do not suffice, each with an instance that shows it.
+    pub refuted_levels: BTreeMap<Strength, RewritingTree>,
+    /// The formulas that MONA has decided.
+    pub queries: Vec<QueryRecord>,
+    /// The turns so far.
+    pub log: Vec<Record>,
+    /// The time of these turns.
+    pub elapsed: Duration,
+}
+
+/// A verdict other than *unknown*, with its evidence.
+#[derive(Clone)]
+pub enum Decision {
+    /// The property holds up to the first runtime error.
+    Proved(Box<Proof>),
+    /// The property has a counterexample.
+    Violated(Box<Violated>),
+}
+
+impl From<Proof> for Decision {
+    fn from(proof: Proof) -> Self {
+        Decision::Proved(Box::new(proof))
+    }
+}
+
+impl From<Violated> for Decision {
+    fn from(violated: Violated) -> Self {
+        Decision::Violated(Box::new(violated))
+    }
+}
+
+/// A proof for all sizes. The checker has accepted its certificate, if it has one.
+#[derive(Clone)]
+pub enum Proof {
+    /// A proof of `fault`: the types leave no room for a runtime error.
+    Types,
+    /// The model has finitely many instances, and all were searched.
+    Exhaustive(Exhaustive),
+    /// An inductive invariant of the model, or else of this product.
+    Invariant(Box<Proved>, Option<Arc<Product>>),
+    /// A liveness proof by the limits of fair runs.
+    Limits(LimitProof),
+    /// A liveness proof by rankings.
+    Ranking {
+        /// The weakest fairness with a proof.
+        strength: Strength,
+        /// The certificate.
+        certificate: RankingCertificate,
+        /// The argument, as lines of text.
+        argument: Vec<String>,
+    },
+}
+
+impl Proof {
+    /// Returns the certificate. An exhaustive search and a proof by MONA have none.
+    pub fn certificate(&self) -> Option<AnyProof> {
+        match self {
+            Proof::Types => Some(AnyProof::Types),
+            Proof::Exhaustive(_) => None,
+            Proof::Invariant(proved, product) => {
+                let proof = match &proved.clauses {
+                    Some(clauses) => AnyProof::Clauses(clauses.certificate.clone().into()),
+                    None => AnyProof::Sets(proved.certificate.clone()?.into()),
+                };
+                Some(match product {
+                    Some(product) => AnyProof::Product { is_coarse: product.is_coarse, proof: proof.into() },
+                    None => proof,
+                })
+            }
+            Proof::Limits(proof) => Some(AnyProof::Liveness(proof.certificate.clone())),
+            Proof::Ranking { certificate, .. } => Some(AnyProof::Ranking(certificate.clone())),
+        }
+    }
+}
+
+/// A proof by visiting all reachable states of all instances in question.
+#[derive(Clone)]
+pub struct Exhaustive {
+    /// The number of states.
+    pub tally: Tally,
+    /// For a temporal property, the weakest assumption that suffices.
+    pub assumption: Option<Assumption>,
+    /// Whether the search also shows that no runtime error is reachable.
+    pub excludes_faults: bool,
+}
+
+impl Exhaustive {
+    /// Returns the proof of a query that is still open after a pass with these `totals`.
+    pub fn new(query: &Query<'_>, totals: &Totals) -> Self {
+        assert!(query.is_open(), "the pass has searched every instance");
+        let excludes_faults = !totals.has_fault && !query.tally.is_incomplete;
+        Exhaustive { tally: query.tally, assumption: query.assumptions.first().cloned(), excludes_faults }
+    }
+}
+
+/// A liveness proof by the limits of fair runs.
+#[derive(Clone)]
+pub struct LimitProof {
+    /// The weakest fairness with a proof.
+    pub strength: Strength,
+    /// That fairness, in terms of the system of the proof.
+    pub fairness: Fairness,
+    /// The certificate.
+    pub certificate: Box<LivenessCertificate>,
+    /// The system of the proof, unless it is the model itself.
+    pub product: Option<Arc<LiveProduct>>,
+}
+
+/// The reason why a method has found no proof.
+#[derive(Clone)]
+pub enum Obstacle {
+    /// The model has no product.
+    NoProduct(NoProduct),
+    /// The model or the property has no theory.
+    NoTheory(NoTheory),
+    /// Sets of states of the model, or else of this product, do not imply the property.
+    Sets(Box<Unresolved>, Option<Arc<Product>>),
+    /// The clause engine's results on [`Problem::translated`](crate::problem::Problem::translated), and the position of
+    /// the property among them.
+    Clauses(Rc<Outcomes>, usize),
+    /// No invariant of the model, or else of this product, excludes a limit of fair runs. The limit is missing if there
+    /// are too many kinds of infinite runs.
+    Limits(Option<Box<Limit>>, Option<Arc<LiveProduct>>),
+    /// No ranking can be stated, for this reason.
+    NoMonitor(String),
+    /// A part of the argument for this monitor is missing.
+    Ranking(Box<Monitor>, Box<Gap>),
+}
+
+/// One turn of a method, or one attempt within it.
+#[derive(Clone, Debug)]
+pub struct Record {
+    /// The name of the method, as in `sets` or `clauses/induction`.
+    pub method: String,
+    /// The work, in budget checks.
+    pub work: u64,
+    /// The outcome, in a few words.
+    pub outcome: String,
+}
+
+impl<'a> Task<'a> {
+    pub(crate) fn new(subject: Subject<'a>, id: PropertyId) -> Self {
+        Task {
+            id,
+            property: &subject.properties[id.index()],
+            goal: &subject.goals[id.index()],
+            decision: None,
+            obstacles: Vec::new(),
+            is_cut_short: false,
+            explored: Explored::default(),
+            gap: None,
+            cleared: Vec::new(),
+            suspects: Vec::new(),
+            refuted_levels: BTreeMap::new(),
+            queries: Vec::new(),
+            log: Vec::new(),
+            elapsed: Duration::ZERO,
+        }
+    }
+
+    /// Returns the states that violate the property, which must be a safety property.
+    pub(crate) fn violation(&self) -> &'a Violation {
+        let Goal::Safety(violation) = self.goal else { unreachable!("the method is for safety properties") };
+        violation
+    }
+
+    /// Returns the property, which must be a liveness property.
+    pub(crate) fn live_goal(&self) -> LiveGoal<'a> {
+        let goal = if let Goal::Temporal(temporal) = self.goal { temporal.goal() } else { None };
+        goal.unwrap_or_else(|| unreachable!("the method is for liveness properties"))
+    }
+
+    /// Records an obstacle, in place of an earlier one of its kind.
+    pub(crate) fn note(&mut self, obstacle: Obstacle) {
+        let kind = std::mem::discriminant(&obstacle);
+        match self.obstacles.iter_mut().find(|known| std::mem::discriminant(*known) == kind) {
+            Some(known) => *known = obstacle,
+            None => self.obstacles.push(obstacle),
+        }
+    }
+
+    /// Whether the instance of `tree` is known to have no counterexample.
+    pub fn is_cleared(&self, tree: &RewritingTree) -> bool {
+        tree.size() <= self.explored.up_to_size || self.cleared.contains(tree)
+    }
+
+    /// Returns the reason why the property is undecided after a run under `budget`.
+    pub fn why(&self, budget: &Budget) -> Unknown {
+        if matches!(self.goal, Goal::Temporal(Temporal::Ltl(_)) | Goal::Marking(_)) {
+            return only_on_instances();
+        } else if let Err(stop) = budget.check() {
+            return stop.into();
+        } else if self.is_cut_short {
+            return Unknown::new(
+                Reason::WorkLimit,
+                "not proved within the default allowance (--time-limit raises it)",
+            );
+        }
+
+        for obstacle in &self.obstacles {
+            if let Obstacle::Sets(unresolved, product) = obstacle
+                && (product.is_none()
+                    || matches!(unresolved.why.reason, Reason::TimeLimit | Reason::MemoryLimit))
+            {
+                return unresolved.why.clone();
+            }
+        }
+
+        // If not even the smallest instances were searched, their limit is what the user needs to know.
+        match &self.gap {
+            Some(gap) if self.explored.up_to_size == 0 || gap.why.reason != Reason::StateLimit => {
+                gap.why.clone()
+            }
+            _ => not_proved(),
+        }
+    }
+}
+
+/// The result of a method's turn on one property.
+pub(crate) type Attempt = Result<Decision, Ending>;
+
+/// The end of a turn without a decision.
+#[derive(Clone)]
+pub(crate) enum Ending {
+    /// The method has nothing to work on yet.
+    Postponed,
+    /// The allowance has ended. The method can go on in its next turn.
+    Paused,
+    /// The method has nothing left to try.
+    Exhausted,
+    /// The method does not apply. The obstacle says why, if that is of interest.
+    Declined(Option<Obstacle>),
+    /// Evidence has failed its recheck.
+    Bug(Bug),
+    /// The model cannot be checked at all.
+    Invalid(Invalid),
+}
+
+/// Declines unless `condition` holds.
+pub(crate) fn require(condition: bool) -> Result<(), Ending> {
+    if condition { Ok(()) } else { Err(Ending::Declined(None)) }
+}
+
+impl From<Stop> for Ending {
+    fn from(_: Stop) -> Self {
+        Ending::Paused
+    }
+}
+
+impl From<Bug> for Ending {
+    fn from(bug: Bug) -> Self {
+        Ending::Bug(bug)
+    }
+}
+
+impl From<Invalid> for Ending {
+    fn from(invalid: Invalid) -> Self {
+        Ending::Invalid(invalid)
+    }
+}
+
+impl From<NoProduct> for Ending {
+    fn from(reason: NoProduct) -> Self {
+        match reason {
+            NoProduct::Stopped(stop) => stop.into(),
+            _ => Ending::Declined(Some(Obstacle::NoProduct(reason))),
+        }
+    }
+}
+
+impl From<NoTheory> for Ending {
+    fn from(reason: NoTheory) -> Self {
+        match reason {
+            NoTheory::Stopped(stop) => stop.into(),
+            _ => Ending::Declined(Some(Obstacle::NoTheory(reason))),
+        }
+    }
+}

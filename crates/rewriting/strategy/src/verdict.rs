@@ -1,0 +1,171 @@
+//! The verdict on a safety property of a system without variables, with its evidence.
+
+use paramcheck_interface::{Reason, Unknown};
+use paramcheck_rewriting_certificate::data::Certificate;
+use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
+use paramcheck_rewriting_certificate::data::network::Behaviors;
+use paramcheck_rewriting_direct::firing::InteractionFiring;
+use paramcheck_rewriting_direct::kind::InvariantKind;
+use paramcheck_rewriting_direct::record::QueryRecord;
+use paramcheck_rewriting_direct::strategy::InvariantChoice;
+use paramcheck_rewriting_engine::nets::sweep::ReachedError;
+use paramcheck_rewriting_engine::nets::system::Reach;
+use paramcheck_rewriting_instance::marking::Marking;
+use paramcheck_rewriting_instance::net::Net;
+use paramcheck_rewriting_model::component::{StateId, TypeId};
+use paramcheck_rewriting_model::error::NamedError;
+use paramcheck_rewriting_model::rule::{InteractionId, RuleId};
+use paramcheck_rewriting_model::tree::RewritingTree;
+
+use crate::protocol::clauses::StatedLemmas;
+
+/// The verdict on one safety property, with its evidence.
+#[derive(Clone, Debug)]
+pub struct Verdict {
+    /// The error condition.
+    pub error: NamedError,
+    /// The result.
+    pub status: Status,
+    /// The invariants that the engine was allowed to use.
+    pub allowed: InvariantChoice,
+    /// The formulas that MONA has decided.
+    pub queries: Vec<QueryRecord>,
+}
+
+/// A verdict with its evidence, by default that of a safety property for all sizes.
+pub type Status<P = Proved, V = ReachedError, U = Unresolved> = paramcheck_dispatch::Status<P, V, U>;
+
+/// The evidence for *proved*.
+#[derive(Clone, Debug, Default)]
+pub struct Proved {
+    /// The kinds of invariants that were needed, cheapest first. Empty if no marking satisfies the error
+    /// condition.
+    pub invariants: Vec<InvariantKind>,
+    /// The number of interactions that were dropped because they provably never fire.
+    pub dropped: usize,
+    /// The proof, if it consists of clauses alone.
+    pub clauses: Option<Box<ClauseProof>>,
+    /// The certificate, accepted by `certificate::check`. `None` for a proof by clauses alone, and for one by MONA,
+    /// which cannot be rechecked.
+    pub certificate: Option<Certificate>,
+    /// Signs that the property holds vacuously, if any. They are not part of the evidence.
+    pub vacuous: Option<Vacuous>,
+}
+
+impl Proved {
+    /// The evidence of a proof by sets, with this accepted certificate.
+    pub(crate) fn by_sets(certificate: Certificate) -> Proved {
+        let kinds =
+            certificate.proofs().flat_map(|proof| &proof.sets).filter_map(|set| set.kind.parse().ok());
+        let invariants = InvariantChoice::only(kinds).kinds();
+        let dropped = certificate.dropped.len();
+        Proved { invariants, dropped, clauses: None, certificate: Some(certificate), vacuous: None }
+    }
+
+    /// Whether the proof needs clauses or lemmas.
+    pub fn uses_clauses(&self) -> bool {
+        self.clauses.is_some() || self.certificate.as_ref().is_some_and(|own| !own.lemmas.is_empty())
+    }
+
+    /// Returns the network invariant, which is empty unless it is the proof.
+    pub fn network(&self) -> &[Behaviors] {
+        self.certificate.as_ref().map_or(&[], |own| &own.network)
+    }
+}
+
+/// The details of an *unknown* verdict.
+#[derive(Clone, Debug)]
+pub struct Unresolved {
+    /// The reason why the property is undecided.
+    pub why: Unknown,
+    /// The subformula that MONA was working on when it failed.
+    pub subformula: Option<String>,
+    /// The smallest potential counterexample, if one was found.
+    pub potential_counterexample: Option<PotentialCounterexample>,
+    /// Potential counterexamples with other local states, which are sought if the first is not reached.
+    pub others: Vec<PotentialCounterexample>,
+    /// The kinds of invariants whose search finished, cheapest first.
+    pub tried: Vec<InvariantKind>,
+    /// Whether the clause engine was tried too.
+    pub clauses: bool,
+    /// The interactions that were dropped because they provably never fire.
+    pub dropped: Vec<InteractionFiring>,
+    /// The instances that were explored without reaching the error.
+    pub explored: Explored,
+}
+
+impl Unresolved {
+    /// An unknown result with only a reason.
+    pub(crate) fn because(why: impl Into<Unknown>) -> Self {
+        Unresolved {
+            why: why.into(),
+            subformula: None,
+            potential_counterexample: None,
+            others: Vec::new(),
+            tried: Vec::new(),
+            clauses: false,
+            dropped: Vec::new(),
+            explored: Explored::default(),
+        }
+    }
+
+    /// Whether the engine has tried all its invariants, and they leave a potential counterexample.
+    pub fn is_beyond_invariants(&self) -> bool {
+        matches!(self.why.reason, Reason::Inconclusive | Reason::StateLimit)
+    }
+}
+
+/// A marking that satisfies the error condition and every invariant found. It may be unreachable.
+#[derive(Clone, Debug)]
+pub struct PotentialCounterexample {
+    /// The instance's rewriting tree.
+    pub tree: RewritingTree,
+    /// The instance.
+    pub net: Net,
+    /// The marking.
+    pub marking: Marking,
+    /// Whether its instance reaches the error.
+    pub reach: Reach,
+}
+
+/// The instances that were explored exhaustively without reaching the error.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Explored {
+    /// Every instance with at most this many components.
+    pub up_to_size: usize,
+    /// The number of states visited.
+    pub states: usize,
+}
+
+/// A proof by clauses alone.
+#[derive(Clone, Debug)]
+pub struct ClauseProof {
+    /// The certificate, which the checker has accepted.
+    pub certificate: ClauseCertificate,
+    /// The number of clauses and lemmas that this property needs.
+    pub size: usize,
+    /// The clauses, as lines of text in the model's language.
+    pub invariant: Vec<String>,
+    /// The model's own invariants that the proof uses.
+    pub stated: Option<StatedLemmas>,
+}
+
+/// The sizes for which a state or interaction is known never to occur.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum UpTo {
+    /// All instances with at most this many components, by exploration.
+    Size(usize),
+    /// All instances, by a proof of the direct engine.
+    EverySize,
+}
+
+/// The signs that a property holds vacuously. At least one list is nonempty.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Vacuous {
+    /// The states that the error condition mentions and no component enters, in ascending order.
+    pub states: Vec<((TypeId, StateId), UpTo)>,
+    /// Interactions that never fire, ascending.
+    pub interactions: Vec<((RuleId, InteractionId), UpTo)>,
+    /// Whether these are all interactions that the system has.
+    pub all_interactions: bool,
+}
