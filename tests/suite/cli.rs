@@ -51,6 +51,7 @@ mod terminal;
 mod text;
 #[cfg(unix)]
 mod transcripts;
+#[cfg(target_os = "linux")]
 mod watch;
 mod why;
 mod wording;

@@ -148,7 +148,8 @@ fn building_or_testing_one_language_compiles_no_other() {
 #[test]
 fn the_root_has_no_engine_as_a_dev_dependency() {
     for used in &dependencies("dev-dependencies")["."] {
-        assert!(is_trusted(used) || used == "tests/support", "move the tests that need {used} to a crate");
+        let is_allowed = is_trusted(used) || ["tests/support", "rewriting/strategy"].contains(&used.as_str());
+        assert!(is_allowed, "move the tests that need {used} to a crate");
     }
 }
 

@@ -82,8 +82,10 @@ fn forgeries(trace: &Trace) -> Vec<(&'static str, Trace)> {
         forge("a repeated witness", &|trace| trace.witnesses.push(first.clone()));
         forge("witnesses without a property", &|trace| trace.property = None);
     }
-    forge("an initial value", &|trace| trace.initial[0] = value());
-    forge("a missing variable", &|trace| drop((trace.variables.pop(), trace.initial.pop())));
+    if !trace.variables.is_empty() {
+        forge("an initial value", &|trace| trace.initial[0] = value());
+        forge("a missing variable", &|trace| drop((trace.variables.pop(), trace.initial.pop())));
+    }
     forge("an empty cycle", &|trace| trace.end = End::Loop { from: trace.steps.len() });
     forge("a runtime error", &|trace| trace.end = End::Fault { message: "forged".to_owned() });
     for position in [0, trace.steps.len().saturating_sub(1)].into_iter().filter(|_| !trace.steps.is_empty()) {
