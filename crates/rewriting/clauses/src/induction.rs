@@ -8,6 +8,7 @@
 //! This file does the bookkeeping. `written` works on the obligations without guesses, and `infer` with them.
 //! `counterexample` explains a failure.
 
+mod aliases;
 mod atoms;
 mod counterexample;
 mod finite;
@@ -197,7 +198,7 @@ impl Claims {
                     claims.add_lemma(
                         search,
                         Source::Property(position),
-                        theory.normalized(&case.negated(), &[]),
+                        aliases::resolved(theory, &case.negated()),
                     );
                 }
             }

@@ -55,6 +55,11 @@ pub fn embed(system: &System, errors: &[&ErrorFormula]) -> Option<Embedding> {
     regrouped.or_else(|| Builder::build(system, &Layout::unchanged(system), errors))
 }
 
+/// Whether the embedding of a system with these rules may merge several component types into one.
+pub fn has_groups(system: &System) -> bool {
+    Layout::regrouped(system).is_some_and(|layout| layout.groups.len() < system.types.len())
+}
+
 /// A variable that holds a state, or one digit of its number.
 pub(crate) struct Digit {
     pub(crate) variable: VariableId,

@@ -22,6 +22,8 @@ use crate::sat::Lit;
 
 /// The generation at which a chain of elements counts as endless.
 const MAX_GENERATION: usize = 12;
+/// The number of confined witnesses beyond which further premises come before further witnesses.
+const MANY_WITNESSES: usize = 12;
 /// The number of conflicts for the attempt to remove one confinement from a core.
 const CORE_CONFLICTS: usize = 1_000;
 
@@ -220,6 +222,11 @@ impl<'a> Directed<'a> {
             return Ok(true);
         }
 
+        // A premise that asks for many witnesses must not keep the others waiting.
+        if self.refuter.origins.len() > self.free.len() + MANY_WITNESSES && self.refuter.assume(structure, 1)
+        {
+            return Ok(true);
+        }
         let lacking = active.into_iter().filter(|number| self.refuter.lacks_witness(structure, *number));
         if let Some(number) = lacking.min_by_key(|number| self.refuter.quantifiers[*number].age.generation) {
             return self.add_witness(number).map(|()| true);

@@ -14,6 +14,7 @@ use paramcheck_rewriting_instance::unfold::{MAX_TRANSITIONS, try_unfold};
 use paramcheck_rewriting_logic::proof;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_translation::plain::has_groups;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use crate::instances::encoded::{Finder, Run, Violated};
@@ -35,11 +36,13 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
     })
 }
 
-/// Starts the search on the embedding of the product, if the model or the property has no theory.
+/// Starts the search on the embedding of the product, if the model or the property has no theory, or if the embedding
+/// merges component types.
 pub(super) fn embedded<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
     let mut search = None;
     Box::new(move |task, turn| {
-        require(task.obstacles.iter().any(|obstacle| matches!(obstacle, Obstacle::NoTheory(_))))?;
+        let lacks_theory = task.obstacles.iter().any(|obstacle| matches!(obstacle, Obstacle::NoTheory(_)));
+        require(lacks_theory || has_groups(&problem.subject.protocol.architecture))?;
         let view = problem.product_theory(task, turn.budget)?;
         let search = search.get_or_insert_with(|| Search::new(problem, view));
         search.resume(std::slice::from_mut(task), &[0], turn)?.remove(0)

@@ -12,7 +12,7 @@ use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_protocol::goal::Goal;
 use paramcheck_rewriting_protocol::model::build::{all, any, exists, not};
-use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind};
 use paramcheck_rewriting_ranking::{Gap, Hints, Samples, conjecture};
 use paramcheck_rewriting_translation::monitor::{Condition, Monitor};
 use paramcheck_rewriting_translation::theory::NoTheory;
@@ -210,10 +210,7 @@ impl<'a> RankingProver<'a> {
                 }
             })
             .collect_vec();
-        let mut generated = Vec::from_iter(self.without_premise());
-        if self.hints.needs_all_actions {
-            generated.extend(self.blocked_wait(obligations, translation.protocol));
-        }
+        let generated = self.without_premise();
 
         let mut claims = Vec::new();
         for ((obligation, source), goal) in obligations.all.iter().zip(&sources).zip(goals) {
@@ -228,7 +225,7 @@ impl<'a> RankingProver<'a> {
             .properties
             .iter()
             .map(|invariant| (invariant.name.as_str(), &invariant.error));
-        for (name, error) in declared.chain(generated.iter().map(|error| ("a lemma about waits", error))) {
+        for (name, error) in declared.chain(generated.iter().map(|error| ("the premise of a wait", error))) {
             let source = Goal::Condition(error);
             if let Some(goal) = translation.goal(source).ok().filter(|goal| !goal.is_deadlock) {
                 let property = Property { source, goal, is_wanted: false, is_obligation: false };
@@ -251,15 +248,6 @@ impl<'a> RankingProver<'a> {
             part.mentions(|_| true) && steps.iter().all(|step| !step.affects(&condition))
         });
         (!rigid.is_empty()).then(|| exists(&has_begun.names, all([has_waited.clone(), not(all(rigid))])))
-    }
-
-    /// Returns the condition that no helpful action is enabled during a wait, with the guards of the probes written out.
-    /// Unlike the obligation, its negation can be a part of an inductive invariant.
-    fn blocked_wait(&self, obligations: &Obligations, probed: &Protocol) -> Option<Expr> {
-        let waits = obligations.all.iter().find(|obligation| obligation.lemma.is_none())?;
-        let probes = probed.actions.iter().skip(self.monitor.protocol.actions.len());
-        let disabled = probes.map(|probe| not(exists(&probe.parameters, probe.body.guard.clone())));
-        Some(all([waits.error.clone()].into_iter().chain(disabled)))
     }
 
     /// Adds the last state of each counterexample to the samples. Returns whether there was one.

@@ -24,8 +24,8 @@ use super::layout::{Cell, STARTED, compared_sort};
 use super::projection::{Assumed, FRESH};
 use super::rules::is_region;
 use paramcheck_rewriting_protocol::model::{
-    ActionId, Arithmetic, Domain, Expr, ExprKind, Initial, Local, LocalId, NONE, Place, PortTransitionId,
-    Quantifier, Relation, Statement, Type,
+    ActionId, Arithmetic, Arrow, Domain, Expr, ExprKind, Initial, Local, LocalId, NONE, Place,
+    PortTransition, PortTransitionId, Quantifier, Relation, Statement, Type,
 };
 
 /// The hidden component.
@@ -595,12 +595,24 @@ impl<'r, 'a> Run<'r, 'a> {
         }
     }
 
+    /// Requires a component to be in a source of `arrow`. The guard begins with that test, but would try each state in turn.
+    fn require_source(&mut self, who: usize, arrow: &Arrow) -> Running<()> {
+        let splitter = &*self.splitter;
+        let Group { ty, rows } = &mut self.named[who];
+        rows.retain(|row| {
+            arrow.from.contains(&splitter.layout.control_state(*ty, splitter.valuation(*ty, row.from)))
+        });
+        require(!rows.is_empty())
+    }
+
     /// Takes a transition of each of these components on its port. A fault counts only if all of them are ready.
     fn take_ports(&mut self, takers: &[Taker]) -> Running<()> {
         let protocol = self.splitter.layout.protocol;
         let mut blocks = Vec::new();
         for &Taker { who, ref transitions } in takers {
-            let body = &protocol.port_transitions[transitions[self.choose(transitions.len())?]].body;
+            let PortTransition { arrow, body, .. } =
+                &protocol.port_transitions[transitions[self.choose(transitions.len())?]];
+            self.require_source(who, arrow)?;
             self.locals.insert(LocalId::new(0), who as i64);
             blocks.push(match self.satisfy(&body.guard, true) {
                 Err(Exit::Fault) => Err(Exit::Fault),
@@ -653,6 +665,9 @@ impl<'r, 'a> Run<'r, 'a> {
             takers.push(Taker { who, transitions });
         }
         require(takers.iter().map(|taker| taker.who).all_unique())?;
+        if let Some(arrow) = &action.arrow {
+            self.require_source(arguments[&LocalId::new(0)] as usize, arrow)?;
+        }
         self.satisfy(&action.body.guard, true)?;
         self.take_ports(&takers)?;
         self.locals = arguments;

@@ -54,7 +54,11 @@ pub(super) fn result(model: &dyn Model, property: &str) -> CheckResult {
 
 pub(super) fn certificate(text: &str, property: &str) -> ClauseCertificate {
     let model = load(&source(text));
-    let result = result(&*model, property);
+    let skip = Some("counter,control,sets,embedded,lemmas,network,linear");
+    let options = Options { max_states: Some(1), skip, ..Options::default() };
+    let results = check_with_defaults(&*model, &named(&*model, property), &options, &Budget::unlimited());
+    let result = results.unwrap().remove(0);
+
     let document: Document =
         serde_json::from_str(&model.family().unwrap().certificate(&result).unwrap()).unwrap();
     let AnyProof::Clauses(certificate) = document.proof.unwrap_or(document.fault) else {

@@ -35,7 +35,7 @@ pub(super) enum Persistence {
 }
 
 /// The result of an attempt.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Ended {
     /// The obligation is refuted, or its property no longer relies on it.
     Settled,
@@ -44,7 +44,7 @@ pub(super) enum Ended {
     Undecided,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 enum Attempt {
     Brief,
     /// The search for a counterexample in the sampled instances.
@@ -111,7 +111,6 @@ impl<'s, 'a> Attempts<'s, 'a> {
 
         for (attempt, work) in plan {
             self.search.effort.allow(work);
-            let before = self.search.effort.spent();
             let ended = match attempt {
                 Attempt::Brief => self.briefly(),
                 Attempt::Instances => self.test(),
@@ -119,18 +118,6 @@ impl<'s, 'a> Attempts<'s, 'a> {
 
                 Attempt::Directed | Attempt::Deepening => self.with_shapes(attempt),
             };
-            if std::env::var("LOG").is_ok() && attempt != Attempt::Brief {
-                eprintln!(
-                    "LOG {:?} {} {attempt:?} {ended:?} {}k",
-                    self.claims.all[self.task.claim].property(),
-                    match self.claims.duty(self.task) {
-                        Duty::Step(s) => &self.search.theory.steps[*s].name,
-                        Duty::Start => "start",
-                        _ => "error",
-                    },
-                    (self.search.effort.spent() - before) / 1000
-                );
-            }
             if let Some(ended @ (Ended::Settled | Ended::Satisfiable)) =
                 self.search.effort.unless_spent(ended)?
             {
@@ -146,7 +133,7 @@ impl<'s, 'a> Attempts<'s, 'a> {
         let premises = self.claims.premises(search, self.task, &obligation.formula);
         let mut refuter = Refuter::new(&obligation, &premises, &self.claims.arithmetic, &search.effort)?;
 
-        // The structure of the first generation is the easiest to read.
+        // If the work runs out, the structure of the first generation remains as a sketch.
         for generation in [0, GENERATION] {
             match refuter.run(generation)? {
                 Ok(refutation) => {
