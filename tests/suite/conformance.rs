@@ -136,6 +136,7 @@ groups! {
     induction: "tests/cases/rewriting/", ["induction"];
     translations: "tests/cases/rewriting/", ["translations"];
     variables: "tests/cases/rewriting/", ["variables"];
+    inference: "tests/cases/rewriting/", ["inference", "relational"];
     quorums: "tests/cases/rewriting/", ["quorums"];
     strategy: "tests/cases/rewriting/", ["strategy", "searches"];
     cubicle: "tests/cases/rewriting/", ["cubicle", "cubicle-numbers"];

@@ -7,14 +7,12 @@
 use itertools::Itertools;
 use paramcheck_rewriting_logic::cube::{MAX_ELEMENTS, element, position};
 use paramcheck_rewriting_logic::formula::{FALSE, Formula, Name};
-use paramcheck_rewriting_logic::theory::{FieldId, Meaning, SortId, Theory};
+use paramcheck_rewriting_logic::theory::{FieldId, MAX_ARITY, Meaning, SortId, Theory};
 use paramcheck_rewriting_logic::threshold::{Count, Threshold};
 
 use crate::cube::Cube;
 use crate::witnesses::names;
 
-/// The maximum number of free names of an atom.
-const MAX_ANCHORS: usize = 3;
 /// The maximum number of subformulas of an atom.
 const MAX_SIZE: usize = 40;
 
@@ -68,7 +66,7 @@ pub(crate) fn define(theory: &mut Theory, formula: &Formula, scope: &[(Name, Sor
     }
 
     let mut free = free_names(formula);
-    if free.len() > MAX_ANCHORS || formula.subformulas().count() > MAX_SIZE {
+    if free.len() > MAX_ARITY || formula.subformulas().count() > MAX_SIZE {
         return None;
     }
     let anchors = free.iter().map(|name| sort_in(scope, *name)).collect_vec();

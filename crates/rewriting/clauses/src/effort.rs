@@ -123,7 +123,6 @@ impl Effort {
         self.count(units);
         if self.spent.get() - self.checked.get() >= UNITS_PER_CHECK {
             self.checked.set(self.spent.get());
-            crate::SPENT.set(self.spent.get()); // TEMP
             self.budget.check()?;
         }
         if self.spent.get() > self.limit.get() { Err(Stop::Work) } else { Ok(()) }

@@ -97,7 +97,7 @@ struct Claim {
     formula: Formula,
     /// The obligations. Their refutations name claims and clauses by their positions in [`Claims`].
     duties: Vec<(Duty, Option<Refutation>)>,
-    /// The number of small instances that are known to have no counterexample.
+    /// The number of small instances that need not be screened for a counterexample again.
     tested: usize,
     is_dropped: bool,
 }

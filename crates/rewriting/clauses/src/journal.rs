@@ -81,9 +81,6 @@ impl Journal {
     }
 
     pub(crate) fn skips(&self, name: &str) -> bool {
-        if std::env::var("K_SKIP").is_ok_and(|all| all.split(',').any(|it| it == name)) {
-            return true;
-        } // TEMP
         self.skipped.iter().any(|skipped| skipped == name)
     }
 
@@ -103,13 +100,6 @@ impl Journal {
     ) {
         let Journal { spent, open, .. } = *self;
         self.begin(search, endings);
-        crate::trace!(
-            1,
-            "J {name} {} {} {is_finished} guesses {}",
-            (self.spent - spent) / 1000,
-            open - self.open,
-            search.guesses
-        );
 
         let entry = self.entries.entry(name).or_default();
         entry.units += self.spent - spent;

@@ -167,33 +167,3 @@ impl Default for Options {
 pub fn method(proof: &Proof) -> &'static str {
     if proof.induction.is_some() { "induction" } else { "backward search" }
 }
-
-// TEMP
-pub(crate) fn knob(name: &str, usual: u64) -> u64 {
-    std::env::var(format!("K_{name}")).ok().and_then(|it| it.parse().ok()).unwrap_or(usual)
-}
-macro_rules! trace {
-    ($level:expr, $($all:tt)*) => { if $crate::knob("T", 0) >= $level { eprintln!("{} {}", std::fs::read_to_string("/proc/self/stat").unwrap().split(' ').nth(13).unwrap(), format!($($all)*)) } };
-}
-pub(crate) use trace;
-
-thread_local! { pub(crate) static SPENT: std::cell::Cell<u64> = const { std::cell::Cell::new(0) }; }
-pub(crate) struct Timer(&'static str, u64, u64);
-fn cpu() -> u64 {
-    if knob("T", 0) < 2 {
-        return 0;
-    }
-    std::fs::read_to_string("/proc/self/stat").unwrap().split(' ').nth(13).unwrap().parse().unwrap()
-}
-impl Timer {
-    pub(crate) fn new(name: &'static str, _: &effort::Effort) -> Timer {
-        Timer(name, SPENT.get(), cpu())
-    }
-}
-impl Drop for Timer {
-    fn drop(&mut self) {
-        if knob("T", 0) >= 2 {
-            eprintln!("T {} {} {}", self.0, SPENT.get().saturating_sub(self.1), cpu() - self.2);
-        }
-    }
-}

@@ -105,7 +105,6 @@ impl<'a> Samples<'a> {
         if tree.size() > MAX_ELEMENTS || self.instances.iter().any(|known| known.net.tree() == tree) {
             return Ok(false);
         }
-        let _t = crate::Timer::new("open", effort);
         let Some(mut instance) = Sampled::new(self.translation, tree, &self.signature, effort)? else {
             return Ok(false);
         };

@@ -182,7 +182,7 @@ pub(crate) struct Search<'a> {
     is_stale: bool,
     /// The current attempt, with the work that it has left.
     attempt: Attempt,
-    pub(crate) guesses: usize,
+    guesses: usize,
     /// The step whose guard was ignored, for each ghost of the attempt that comes from a reachable sample.
     pub(crate) forced: Vec<StepId>,
 }

@@ -78,11 +78,7 @@ impl<'a> Prover<'a> {
             Goal::Condition(error) => Some(error),
             Goal::Fault => None,
         });
-        let samples = Samples::new(
-            translation,
-            signature(translation.protocol, conditions),
-            options.seed + crate::knob("SEED", 0),
-        );
+        let samples = Samples::new(translation, signature(translation.protocol, conditions), options.seed);
         Prover {
             endings: vec![None; properties.len()],
             diagnoses: vec![None; properties.len()],
@@ -204,7 +200,8 @@ impl<'a> Prover<'a> {
                 spent.saturating_sub(HEAD_START) / ADVANTAGE + spent.saturating_sub(LONG_SEARCH)
             }
             Prospect::Uncertain => spent.saturating_sub(HEAD_START),
-            Prospect::Poor => spent * crate::knob("POOR", ADVANTAGE),
+            Prospect::Poor if spent < MIN_SLICE => 0,
+            Prospect::Poor => (spent + 2 * MIN_SLICE) * ADVANTAGE,
         };
         let is_behind = self.inference_work + MIN_SLICE <= share || !self.can_run(Method::Backward);
 

@@ -60,6 +60,11 @@ pub fn has_groups(system: &System) -> bool {
     Layout::regrouped(system).is_some_and(|layout| layout.groups.len() < system.types.len())
 }
 
+/// Whether [`embed`] regroups the components if `error` comes first. Deadlocks and positions then have no counterpart.
+pub fn is_regrouped(system: &System, error: &ErrorFormula) -> bool {
+    Layout::regrouped(system).is_some_and(|layout| Builder::build(system, &layout, &[error]).is_some())
+}
+
 /// A variable that holds a state, or one digit of its number.
 pub(crate) struct Digit {
     pub(crate) variable: VariableId,

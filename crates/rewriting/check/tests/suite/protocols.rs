@@ -7,6 +7,7 @@ mod differential;
 mod export;
 mod generator;
 mod induction;
+mod inference;
 mod known;
 mod meaning;
 mod metamorphic;

@@ -13,7 +13,10 @@ use paramcheck_rewriting_logic::theory::{FieldId, Meaning, Range, SortId, Step, 
 use paramcheck_rewriting_logic::threshold::{Count, Threshold};
 
 use super::views::{Derived, Polarity};
+use crate::cover::Cover;
+use crate::cube::{Cube, Literal, Pattern, Place, WIDE_ARITY};
 use crate::defined::{conjuncts, define, definition, free_names, sort_in};
+use crate::samples::Among;
 use crate::search::Search;
 use crate::witnesses;
 
@@ -21,13 +24,18 @@ use crate::witnesses;
 const MAX_COUNTS: usize = 12;
 /// The maximum number of atoms from one source.
 const MAX_ATOMS: usize = 40;
+/// The maximum number of free names of an atom.
+const MAX_ANCHORS: usize = 3;
 
 /// Names with their sorts.
 type Scope = [(Name, SortId)];
 
-/// The derived fields for the first round of guesses, and for a round with all of them.
+/// Growing sets of derived fields, for successive rounds. A needless field invites guesses that are hard to prove.
 pub(super) struct Atoms {
+    /// The counts, the quorums, the premises of the properties, and the atoms about identifiers.
     pub(super) first: Vec<Derived>,
+    /// These, and the simplest claims that some component exists.
+    pub(super) existential: Vec<Derived>,
     pub(super) all: Vec<Derived>,
 }
 
@@ -47,13 +55,12 @@ pub(super) fn propose(search: &mut Search<'_>, ordered: &[SortId]) -> Atoms {
     let counts = model.fields.indices().filter(|field| model.fields[*field].is_threshold()).collect_vec();
     let mut generator = Generator { model, theory: &mut search.theory, found: counts.clone(), taken: 0 };
 
-    // The counts, and the quantified parts of the properties.
+    // The counts, and the premises of the properties.
     let mut first = generator.take(usize::MAX, Polarity::Both);
     counts.iter().for_each(|count| generator.vary_count(*count));
     first.extend(generator.take(MAX_COUNTS, Polarity::Both));
-    for property in search.properties.iter().filter(|property| property.is_invariant()) {
-        generator.error_parts(&property.goal.condition, &[]);
-    }
+    let invariants = search.properties.iter().filter(|property| property.is_invariant());
+    invariants.clone().for_each(|property| generator.error_parts(&property.goal.condition, &[], true));
     first.extend(generator.take(MAX_ATOMS, Polarity::Both));
 
     // A decision implies that it has had a quorum, and that its rivals can no longer get one.
@@ -66,22 +73,68 @@ pub(super) fn propose(search: &mut Search<'_>, ordered: &[SortId]) -> Atoms {
     model.fields.indices().for_each(|field| generator.applications(field, ordered));
     first.extend(generator.take(MAX_ATOMS, Polarity::Both));
 
-    let mut all = first.iter().map(|atom| Derived { polarity: Polarity::Both, ..*atom }).collect_vec();
+    let mut existential = first.clone();
     ordered.iter().for_each(|sort| generator.ends(*sort));
-    model.steps.iter().for_each(|step| generator.guard_parts(step, false));
-    all.extend(generator.take(MAX_ATOMS, Polarity::Both));
-    model.fields.indices().for_each(|field| generator.projections(field, true));
-    model.steps.iter().for_each(|step| generator.guard_projections(step));
-    all.extend(generator.take(MAX_ATOMS, Polarity::Both));
-
-    // To deny one of these, a clause needs just one more element.
     model.fields.indices().for_each(|field| generator.projections(field, false));
+    existential.extend(generator.take(MAX_ATOMS, Polarity::Claimed));
     for (field, owner, mask) in witnesses::templates(translation).into_iter().flat_map(|template| template.0)
     {
         generator.holders(owner, &Atom::new(field, [element(0)]).within(mask));
     }
+    existential.extend(generator.take(MAX_ATOMS, Polarity::Claimed));
+
+    // At last, the first atoms may have either value, and any quantified part of the model counts.
+    let mut all = existential.clone();
+    all[..first.len()].iter_mut().for_each(|atom| atom.polarity = Polarity::Both);
+    invariants.for_each(|property| generator.error_parts(&property.goal.condition, &[], false));
+    model.steps.iter().for_each(|step| generator.guard_parts(step, false));
+    all.extend(generator.take(MAX_ATOMS, Polarity::Both));
+    model.fields.indices().for_each(|field| generator.projections(field, true));
+    model.steps.iter().for_each(|step| generator.guard_projections(step));
     all.extend(generator.take(MAX_ATOMS, Polarity::Claimed));
-    Atoms { first, all }
+    Atoms { first, existential, all }
+}
+
+/// Generalizes a guess about the cells of wide arrays: it hides each index that makes no difference to the samples. A cube
+/// says which of its elements are equal, so an irrelevant field of a message would otherwise multiply the clauses.
+pub(super) fn projected(search: &mut Search<'_>, cube: Cube, rejected: &[Pattern]) -> Cube {
+    let Search { theory, samples, effort, .. } = search;
+    let mut best = cube.clone();
+    let mut current = cube.clone();
+
+    for cell in cube.literals.iter().filter(|literal| literal.mask == TRUE).map(|literal| literal.place) {
+        let field = &theory.fields[cell.field()];
+        let is_array = matches!(field.meaning, Meaning::Variable { .. }) && field.range == Range::boolean();
+        if !is_array || field.arguments.len() < WIDE_ARITY {
+            continue;
+        }
+        let scope = elements(field.arguments.iter().flatten().copied());
+        let is_set = Atom::new(cell.field(), (0..scope.len()).map(element)).within(TRUE);
+
+        let mut hidden = Vec::new();
+        let mut replaced = cell;
+        for &index in &scope {
+            let more = [&hidden[..], &[index]].concat();
+            let Some(atom) = define(theory, &hiding(&more, is_set.clone()), &scope) else { continue };
+            let kept = cell.arguments().zip(&scope).filter(|(_, index)| !more.contains(index));
+            let place = Place::new(theory, atom, kept.map(|(argument, _)| argument));
+
+            let mut wider = current.filtered(|literal| literal.place != replaced);
+            if !wider.restrict(theory, Literal { place, mask: TRUE }) {
+                continue;
+            }
+            let used = wider.literals.iter().flat_map(|literal| literal.elements()).sorted().dedup();
+            let guess = wider.select(theory, &used.collect_vec());
+            let is_rejected = rejected.iter().any(|pattern| Cover::includes(pattern, &guess, effort));
+            if !is_rejected && !samples.intersect(theory, &guess, Among::All, effort) {
+                best = guess;
+                current = wider;
+                hidden = more;
+                replaced = place;
+            }
+        }
+    }
+    best
 }
 
 /// Returns the outermost quantifiers and targets of a formula.
@@ -138,6 +191,7 @@ impl Generator<'_> {
 
     fn add(&mut self, formula: &Formula, scope: &Scope) {
         if self.found.len() - self.taken < MAX_ATOMS
+            && free_names(formula).len() <= MAX_ANCHORS
             && let Some(field) = define(self.theory, formula, scope)
         {
             self.note(field);
@@ -174,7 +228,7 @@ impl Generator<'_> {
     fn applications(&mut self, id: FieldId, ordered: &[SortId]) {
         let field = &self.model.fields[id];
         let (&[Some(owner)], Some(sort)) = (&field.arguments[..], field.range.sort()) else { return };
-        if owner == sort || !ordered.contains(&sort) || crate::knob("APP", 1) == 0 {
+        if owner == sort || !ordered.contains(&sort) {
             return;
         }
         let [first, second] = [0, 1].map(element);
@@ -202,16 +256,17 @@ impl Generator<'_> {
     }
 
     /// Adds the universal parts of an error condition. In the property, they say that something exists, or are a premise.
-    fn error_parts(&mut self, formula: &Formula, scope: &Scope) {
-        match formula {
-            Formula::And(parts) | Formula::Or(parts) => {
-                parts.iter().for_each(|part| self.error_parts(part, scope))
-            }
-            Formula::Test(..) | Formula::Same(..) => {}
-            Formula::Forall(..) => self.add(formula, scope),
-            Formula::Exists(..) if self.is_rigid(formula) => self.add(formula, scope),
-            Formula::Exists(name, _, body) | Formula::Target(name, _, body) => {
-                self.error_parts(body, &[scope, &[(*name, self.model.bound_sort(formula))]].concat());
+    /// If `needs_rigid`, only the parts that no step changes count.
+    fn error_parts(&mut self, formula: &Formula, scope: &Scope, needs_rigid: bool) {
+        for part in quantified_parts(formula) {
+            match part {
+                _ if self.is_rigid(part) => self.add(part, scope),
+                Formula::Exists(name, _, body) | Formula::Target(name, _, body) => {
+                    let inner = [scope, &[(*name, self.model.bound_sort(part))]].concat();
+                    self.error_parts(body, &inner, needs_rigid);
+                }
+                _ if needs_rigid => {}
+                _ => self.add(part, scope),
             }
         }
     }
@@ -321,7 +376,7 @@ impl Generator<'_> {
             if field.range.sort().is_none() {
                 self.add(&hiding(&scope, is_set), &scope);
             }
-        } else if scope.len() >= 3 {
+        } else if scope.len() >= WIDE_ARITY {
             self.project_on_each(&is_set, &scope);
         }
     }
@@ -329,7 +384,7 @@ impl Generator<'_> {
     /// Adds the claims that a step with many parameters is enabled for a certain value of one of them.
     fn guard_projections(&mut self, step: &Step) {
         let is_plain = conjuncts(&step.guard).iter().all(|part| part.parts().is_empty());
-        if is_plain && free_names(&step.guard).len() >= 3 {
+        if is_plain && free_names(&step.guard).len() >= WIDE_ARITY {
             self.project_on_each(&step.guard, &step.parameters);
         }
     }

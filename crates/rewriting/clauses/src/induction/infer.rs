@@ -13,15 +13,18 @@ pub(crate) use rounds::Inferrer;
 use super::finite::Finite;
 use super::topology::impossible_shape;
 use super::views::{Unwanted, Views};
-use super::{Claim, Claims, Duty, Endings, Failure, GENERATION, Source, Task, lemmas_of};
+use super::{Claim, Claims, Duty, Endings, Failure, GENERATION, Source, Task, atoms, lemmas_of};
 use crate::cube::{Cube, Pattern};
 use crate::defined;
-use crate::refute::Refuter;
+use crate::refute::{Directed, Refuter};
 use crate::samples::{Hit, Standing};
 use crate::search::Search;
 
 /// The ratio of the other work to that of the walks. It doubles whenever they refute no guess.
 const PATIENCE: u64 = 2;
+/// The work after which a new claim is tested in no further instance. With counts, a failed refutation costs more.
+const SCREENING_WORK: u64 = 200_000;
+const COUNT_SCREENING_WORK: u64 = 1_000_000;
 /// The number of setbacks at which a guess is given up.
 const MAX_SETBACKS: usize = 2;
 
@@ -66,10 +69,9 @@ pub(super) struct Prover<'s, 'a> {
 }
 
 impl Prover<'_, '_> {
-    /// Refutes an obligation, or adds a guess or a shape clause, or drops a claim.
-    fn work_on(&mut self, task: Task) -> Result<(), Stop> {
-        let failure = self.claims.duty(task).failure();
-        let screened = match *self.claims.duty(task) {
+    /// Tests a new claim in the smallest instances, and learns from a counterexample. Returns whether there is one.
+    fn screen(&mut self, task: Task) -> Result<bool, Stop> {
+        let failures = match *self.claims.duty(task) {
             Duty::Error(position, _) if self.search.properties[position].is_invariant() => &[][..],
             Duty::Error(..) => &[Failure::Allowed],
             Duty::Start => &[Failure::Initial],
@@ -77,36 +79,45 @@ impl Prover<'_, '_> {
         };
 
         // Most claims that fail do so in a small instance. In a large one, the solver is often slower than the refuter.
-        let screening =
-            if self.search.has_counts() { crate::knob("SCRC", 1000) } else { crate::knob("SCR", 200) } * 1000;
-        let end = self.search.effort.spent() + screening;
-        let tested = self.claims.all[task.claim].tested;
-        for encoded in tested..self.encoded.len() {
-            for &failure in screened {
+        let work = if self.search.has_counts() { COUNT_SCREENING_WORK } else { SCREENING_WORK };
+        let end = self.search.effort.spent() + work;
+        for encoded in self.claims.all[task.claim].tested..self.encoded.len() {
+            for &failure in failures {
                 if self.has_counterexample(encoded, task.claim, failure, CONFLICTS[0])? {
-                    return self.learn(encoded, task.claim, failure);
+                    self.learn(encoded, task.claim, failure)?;
+                    return Ok(true);
                 }
             }
             self.claims.all[task.claim].tested += 1;
             if self.search.effort.spent() > end {
-                self.claims.all[task.claim].tested = self.encoded.len();
                 break;
             }
         }
+        self.claims.all[task.claim].tested = self.encoded.len();
+        Ok(false)
+    }
+
+    /// Refutes an obligation, or adds a guess or a shape clause, or drops a claim.
+    fn work_on(&mut self, task: Task) -> Result<(), Stop> {
+        if self.screen(task)? {
+            return Ok(());
+        }
+
+        let failure = self.claims.duty(task).failure();
         let brief = self.refute(task, &BRIEF)?;
         // A concrete state gives a better guess than a structure, which has no derived fields.
         let has_failed = matches!(brief, Refuted::With(_) | Refuted::No);
 
-        if has_failed && self.test(task.claim, failure, CONFLICTS[1])?
+        if has_failed && self.test(task, failure, CONFLICTS[1])?
             || self.advance(task, brief)?
-            || self.test(task.claim, failure, CONFLICTS[2])?
+            || self.test(task, failure, CONFLICTS[2])?
         {
             return Ok(());
         }
 
         // A wrong guess may hide the counterexample.
         let count = self.claims.lemmas().count();
-        if self.course.patience <= 4 * PATIENCE && crate::knob("REWALK", 1) == 1 {
+        if self.course.patience <= 4 * PATIENCE {
             self.walk()?;
         }
         if self.claims.lemmas().count() < count {
@@ -120,14 +131,42 @@ impl Prover<'_, '_> {
         Ok(())
     }
 
-    /// Looks for a counterexample in all instances, and learns from it. Returns whether there is one.
-    fn test(&mut self, claim: usize, failure: Failure, conflicts: usize) -> Result<bool, Stop> {
+    /// Looks for a counterexample in all instances, and learns from it. If that is slow, there is probably none, so
+    /// the directed refuter gets a turn. Returns whether either has succeeded.
+    fn test(&mut self, task: Task, failure: Failure, conflicts: usize) -> Result<bool, Stop> {
+        let claim = task.claim;
+        let before = self.search.effort.spent();
+        let mut turn = Some(before + BRIEF.work);
         for encoded in 0..self.encoded.len() {
             if self.has_counterexample(encoded, claim, failure, conflicts)? {
                 return self.learn(encoded, claim, failure).map(|()| true);
             }
+            if turn.take_if(|due| self.search.effort.spent() > *due).is_some()
+                && self.refute_directed(task)?
+            {
+                return Ok(true);
+            }
+
+            // With counts, each further component multiplies the work of the solver.
+            if self.search.has_counts() && self.search.effort.spent() - before > LONG.work / 2 {
+                break;
+            }
         }
         Ok(false)
+    }
+
+    /// Runs the directed refuter, and returns whether it has refuted the obligation.
+    fn refute_directed(&mut self, task: Task) -> Result<bool, Stop> {
+        let search = &*self.search;
+        let obligation = self.claims.obligation(search, task);
+        let premises = self.claims.premises(search, task, &obligation.formula);
+        let refuter = Refuter::new(&obligation, &premises, &self.claims.arithmetic, &search.effort)?;
+        let Some(Ok(refutation)) = search.effort.at_most(LONG.work / 2, || Directed::new(refuter).run())?
+        else {
+            return Ok(false);
+        };
+        self.claims.record(task, refutation);
+        Ok(true)
     }
 
     /// Acts on a result of the refuter. Returns whether that has made progress.
@@ -142,14 +181,13 @@ impl Prover<'_, '_> {
                 self.encode_instances()?;
                 self.purge();
             }
-            Refuted::With(cube) => return Ok(self.guess(cube)),
+            Refuted::With(cube) => return Ok(self.guess_projected(cube)),
             Refuted::No => return Ok(false),
         }
         Ok(true)
     }
 
     fn refute(&mut self, task: Task, limits: &Limits) -> Result<Refuted, Stop> {
-        let _t = crate::Timer::new("refute", &self.search.effort);
         let search = &*self.search;
         let obligation = self.claims.obligation(search, task);
         let premises = self.claims.premises(search, task, &obligation.formula);
@@ -194,11 +232,12 @@ impl Prover<'_, '_> {
     fn learn(&mut self, encoded: usize, claim: usize, failure: Failure) -> Result<(), Stop> {
         if failure == Failure::Initial {
             self.adopt(encoded, Time::Before, Standing::Initial)?;
-        } else if self.exclude(encoded)? {
+        } else if let Some(cube) = self.separate(encoded)?
+            && self.guess_projected(cube)
+        {
             return Ok(());
         } else if self.claims.all[claim].property().is_none() {
             // No clause excludes the first state, so no inductive set of clauses excludes the second.
-            crate::trace!(2, "ghost {claim}");
             self.adopt(encoded, Time::After, Standing::Ghost)?;
         }
         self.purge();
@@ -210,13 +249,22 @@ impl Prover<'_, '_> {
 
     /// Tries to add a guess that excludes the first state of the last model of an instance.
     pub(super) fn exclude(&mut self, encoded: usize) -> Result<bool, Stop> {
+        Ok(self.separate(encoded)?.is_some_and(|cube| self.guess(cube)))
+    }
+
+    /// Returns a cube that contains the first state of the last model of an instance, and no sample.
+    fn separate(&mut self, encoded: usize) -> Result<Option<Cube>, Stop> {
         let Some(Hit { instance, sample, .. }) = self.adopt(encoded, Time::Before, Standing::Unlisted)?
         else {
-            return Ok(false);
+            return Ok(None);
         };
-        let cube =
-            self.views.separate(self.search, Unwanted::Sample { instance, sample }, &self.course.rejected)?;
-        Ok(cube.is_some_and(|cube| self.guess(cube)))
+        self.views.separate(self.search, Unwanted::Sample { instance, sample }, &self.course.rejected)
+    }
+
+    /// Like [`Prover::guess`], for the most general projection of `cube`.
+    fn guess_projected(&mut self, cube: Cube) -> bool {
+        let cube = atoms::projected(self.search, cube, &self.course.rejected);
+        self.guess(cube)
     }
 
     /// Adds the guess that no reachable state is in `cube`. Returns whether it is new.
@@ -224,16 +272,6 @@ impl Prover<'_, '_> {
         let formula = defined::clause(&self.search.theory, &cube);
         let is_new = self.claims.lemmas().all(|(_, lemma)| lemma.formula != formula);
         if is_new {
-            crate::trace!(
-                2,
-                "guess {} {:?}",
-                self.claims.all.len(),
-                crate::print::Printer {
-                    translation: self.search.samples.translation,
-                    theory: &self.search.theory
-                }
-                .invariants([&cube.export()])
-            );
             let pattern = Box::new(Pattern::new(&self.search.theory, &cube));
             self.claims.add_lemma(self.search, Source::Guess(cube, pattern), formula);
         }
@@ -243,7 +281,6 @@ impl Prover<'_, '_> {
     /// Rejects a claim that has neither a counterexample nor a proof. It may need an induction along a chain. So may a
     /// guess that keeps relying on such claims, and there are many variants of them to try.
     fn give_up(&mut self, claim: usize) {
-        crate::trace!(2, "give up {claim}");
         let relies = |other: &Claim| {
             other.property().is_none() && other.refutations().flat_map(lemmas_of).contains(&claim)
         };
@@ -260,7 +297,6 @@ impl Prover<'_, '_> {
 
     /// Drops a claim, and prevents that it is guessed again.
     fn reject(&mut self, claim: usize) {
-        crate::trace!(2, "reject {claim}");
         if let Source::Guess(_, pattern) = &self.claims.all[claim].source {
             self.course.rejected.push(Pattern::clone(pattern));
         }

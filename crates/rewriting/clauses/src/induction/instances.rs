@@ -183,7 +183,6 @@ fn shrunk(mut sizes: Sizes) -> Sizes {
 
 /// Returns the trees whose sizes are closest to the wanted ones, the smallest first.
 pub(super) fn trees(search: &Search<'_>) -> Result<Vec<RewritingTree>, Stop> {
-    let _t = crate::Timer::new("trees", &search.effort);
     let system = &*search.theory.architecture;
     let budget = &search.effort.budget;
     let profiles = profiles(search);

@@ -16,7 +16,7 @@ use paramcheck_text::limits::Stop;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use crate::cover::Cover;
-use crate::cube::{Cube, Element, Elements, Literal, Pattern, Place, SortedElement, set_of};
+use crate::cube::{Cube, Element, Elements, Literal, Pattern, Place, SortedElement, WIDE_ARITY, set_of};
 use crate::defined::{alternates, definition, is_defined};
 use crate::effort::Effort;
 use crate::preimage::Scope;
@@ -33,8 +33,7 @@ const PENALTY: usize = 2;
 const ARBITRARY: u8 = u8::MAX;
 /// The number of elements of a structure that are examined.
 const MAX_EXAMINED: usize = 9;
-/// The number of indices from which an array is wide, and the number of its true cells that are examined.
-const WIDE_ARITY: usize = 3;
+/// The number of true cells of wide arrays that are examined.
 const MAX_CELLS: usize = 8;
 
 /// The views of an unwanted state, each with the costs that a cube for it may have.
@@ -77,14 +76,14 @@ pub(super) enum Polarity {
 }
 
 /// A count or a defined atom that guesses may use.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct Derived {
     pub(super) field: FieldId,
     pub(super) polarity: Polarity,
 }
 
 /// The clauses that may be guessed.
-#[derive(Clone, Default)]
+#[derive(Clone, Default, PartialEq, Eq)]
 pub(super) struct Template {
     /// The variables and the relations.
     pub(super) fields: Vec<FieldId>,
@@ -153,7 +152,6 @@ impl Views {
         state: Unwanted<'_>,
         rejected: &[Pattern],
     ) -> Result<Option<Cube>, Stop> {
-        let _t = crate::Timer::new("separate", &search.effort);
         let Template { max_elements, max_literals, .. } = self.template;
         let elements = state.elements(search);
         let may_derive = self.has_derived() && matches!(state, Unwanted::Sample { .. });

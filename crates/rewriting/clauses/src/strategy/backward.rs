@@ -13,7 +13,7 @@ use paramcheck_rewriting_protocol::model::Domain;
 use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_text::limits::Stop;
 
-use crate::cube::Cube;
+use crate::cube::{Cube, WIDE_ARITY};
 use crate::defined::alternates;
 use crate::journal::{self, Journal};
 use crate::search::{Attempt, Ending, Search};
@@ -62,12 +62,14 @@ enum Stage {
     Witness,
     /// The deadlocks, with more and more witness variables.
     Deadlock,
+    /// The same with little work, so that an easy deadlock need not wait for a hard invariant.
+    EarlyDeadlock,
 }
 
 const SHORT_AGENDA: &[Stage] = &[Stage::Joint, Stage::Narrow(2), Stage::Deadlock];
 const FULL_AGENDA: &[Stage] = &[
     Stage::Joint,
-    Stage::Deadlock,
+    Stage::EarlyDeadlock,
     Stage::Walk(0),
     Stage::Long(GROWTH),
     Stage::Separate,
@@ -85,7 +87,7 @@ impl Stage {
             Stage::Separate => journal::BACKWARD_SEPARATE,
             Stage::Narrow(_) => journal::BACKWARD_NARROW,
             Stage::Witness => journal::BACKWARD_WITNESS,
-            Stage::Deadlock => journal::BACKWARD_DEADLOCK,
+            Stage::Deadlock | Stage::EarlyDeadlock => journal::BACKWARD_DEADLOCK,
         }
     }
 }
@@ -113,7 +115,7 @@ pub(super) enum Prospect {
 impl Prospect {
     fn of(theory: &Theory) -> Prospect {
         let mut assigned = theory.steps.iter().flat_map(|step| step.updates.keys());
-        let has_wide_array = assigned.any(|field| theory.fields[*field].arguments.len() >= 3);
+        let has_wide_array = assigned.any(|field| theory.fields[*field].arguments.len() >= WIDE_ARITY);
         if has_wide_array || alternates(&theory.axiom()) { Prospect::Poor } else { Prospect::Good }
     }
 }
@@ -208,13 +210,19 @@ impl Backward {
         endings: &[Option<Ending>],
     ) -> Result<(), Stop> {
         let invariants = open(search, endings, false);
-        let positions =
-            if stage == Stage::Deadlock { open(search, endings, true) } else { invariants.clone() };
+        let positions = if matches!(stage, Stage::Deadlock | Stage::EarlyDeadlock) {
+            open(search, endings, true)
+        } else {
+            invariants.clone()
+        };
         let is_useless = match stage {
             Stage::Walk(_) | Stage::Long(_) => !self.needs_work,
             // Only a new lemma can make a difference.
             Stage::Deadlock => self.open_at_deadlocks.replace(invariants.len()) == Some(invariants.len()),
-            Stage::Joint | Stage::Separate | Stage::Narrow(_) | Stage::Witness => false,
+            // These would repeat the next attempt, or the first one.
+            Stage::EarlyDeadlock => invariants.is_empty(),
+            Stage::Separate => invariants.len() == 1 && self.witnesses.is_empty(),
+            Stage::Joint | Stage::Narrow(_) | Stage::Witness => false,
         };
         if positions.is_empty() || is_useless {
             return Ok(());
@@ -252,7 +260,10 @@ impl Backward {
                 vec![Attempt { max_width, is_bounded: true, max_work, ..usual }]
             }
             Stage::Witness => self.witness_attempts(search, &usual)?,
-            Stage::Deadlock => self.deadlock_attempts(search, &invariants, &usual)?,
+            Stage::Deadlock | Stage::EarlyDeadlock => {
+                let max_work = if stage == Stage::Deadlock { 5 * SHORT_WORK } else { SHORT_WORK / 10 };
+                self.deadlock_attempts(search, &invariants, &Attempt { max_work, ..usual })?
+            }
         };
 
         let together = if stage == Stage::Separate { 1 } else { positions.len() };
@@ -331,12 +342,7 @@ impl Backward {
         let mut attempts = Vec::new();
         for added in [Vec::new(), structural, candidates, both].into_iter().unique() {
             let witnesses = [&base[..], &added].concat();
-            attempts.push(Attempt {
-                witnesses,
-                max_guesses: DEADLOCK_GUESSES,
-                max_work: 5 * SHORT_WORK,
-                ..*usual
-            });
+            attempts.push(Attempt { witnesses, max_guesses: DEADLOCK_GUESSES, ..*usual });
         }
         if self.is_short {
             attempts.truncate(2);
@@ -369,12 +375,6 @@ impl Backward {
             if let Obstacle::Blocked(steps) = obstacle {
                 self.blocked.extend(steps);
             }
-            crate::trace!(
-                1,
-                "obstacle {:.30} witnesses {}",
-                format!("{obstacle:?}"),
-                job.attempt.witnesses.len()
-            );
             self.obstacles.push(obstacle.clone());
             endings[position].get_or_insert(ending);
         }

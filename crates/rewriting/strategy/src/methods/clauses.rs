@@ -37,12 +37,14 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
 }
 
 /// Starts the search on the embedding of the product, if the model or the property has no theory, or if the embedding
-/// merges component types.
+/// merges component types. A plain model gets here for the properties that its regrouped theory cannot express.
 pub(super) fn embedded<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
     let mut search = None;
     Box::new(move |task, turn| {
         let lacks_theory = task.obstacles.iter().any(|obstacle| matches!(obstacle, Obstacle::NoTheory(_)));
-        require(lacks_theory || has_groups(&problem.subject.protocol.architecture))?;
+        require(problem.tuning.uses_clauses())?;
+        let is_plain = problem.subject.exact.is_some();
+        require(lacks_theory || is_plain || has_groups(&problem.subject.protocol.architecture))?;
         let view = problem.product_theory(task, turn.budget)?;
         let search = search.get_or_insert_with(|| Search::new(problem, view));
         search.resume(std::slice::from_mut(task), &[0], turn)?.remove(0)

@@ -12,7 +12,7 @@ use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_protocol::goal;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::property::Goal;
-use paramcheck_rewriting_translation::plain::{Embedding, embed};
+use paramcheck_rewriting_translation::plain::{Embedding, embed, is_regrouped};
 use paramcheck_rewriting_translation::product::Product;
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 use paramcheck_text::index::Idx;
@@ -84,33 +84,32 @@ impl<'s> Problem<'s> {
     pub(crate) fn theory(&self, wanted: &[PropertyId], budget: &Budget) -> Result<&TheoryView<'s>, Ending> {
         self.theory.get(|| {
             let subject = self.subject;
-            let mut safety = Vec::new();
-            for (position, goal) in subject.goals.iter().enumerate() {
-                if let Goal::Safety(violation) = goal {
-                    safety.push((PropertyId::new(position), violation));
-                }
-            }
-
             if subject.exact.is_none() {
-                let sources = safety.into_iter().map(|(id, violation)| (id, violation.goal())).collect();
+                let mut sources = Vec::new();
+                for (position, goal) in subject.goals.iter().enumerate() {
+                    if let Goal::Safety(violation) = goal {
+                        sources.push((PropertyId::new(position), violation.goal()));
+                    }
+                }
                 return TheoryView::new(subject, subject.protocol, sources, wanted, budget);
             }
 
-            let mut errors = Vec::new();
-            for (id, violation) in safety {
-                if errors.len() < MAX_LEMMAS || wanted.contains(&id) {
-                    errors.push((id, net_error(&subject.properties[id.index()], violation)));
-                }
+            // A certificate refers to the embedding for its own property. So the first property must not prevent the
+            // regrouping for the others. One that has no counterpart then gets a theory of its own.
+            let system = subject.architecture();
+            let mut errors = self.net_errors(wanted);
+            if let Some(first) = errors.iter().position(|(_, error)| is_regrouped(system, &error.formula)) {
+                errors[..=first].rotate_right(1);
             }
-            self.embedded(&self.storage.embedding, subject.architecture(), &errors, wanted, budget)
+            self.embedded(&self.storage.embedding, system, &errors, wanted, budget)
         })
     }
 
-    /// Returns the theory of the embedding of a property's product, if the model is not its own product.
+    /// Returns the theory of the embedding of a property's product, unless that is the theory of the model.
     pub(crate) fn product_theory(&self, task: &Task<'_>, budget: &Budget) -> Result<&TheoryView<'s>, Ending> {
         self.views(task.id).product_theory.get(|| {
             let view = self.system(task, budget)?;
-            let product = view.product.ok_or(Ending::Declined(None))?;
+            let Some(product) = view.product else { return self.ungrouped_theory(task, budget) };
 
             let storage = &self.translations(task.id).embedding;
             let theory = self.embedded(
@@ -122,6 +121,38 @@ impl<'s> Problem<'s> {
             )?;
             Ok(TheoryView { product: Some(product), ..theory })
         })
+    }
+
+    /// Returns the theory for a property of a model without variables that the regrouped theory cannot express.
+    fn ungrouped_theory(&self, task: &Task<'_>, budget: &Budget) -> Result<TheoryView<'s>, Ending> {
+        let is_covered = self.theory(&[task.id], budget).is_ok_and(|joint| joint.position(task.id).is_ok());
+        if is_covered {
+            return Err(Ending::Declined(None));
+        }
+
+        let mut errors = self.net_errors(&[task.id]);
+        errors.sort_by_key(|(id, _)| *id != task.id);
+        self.embedded(
+            &self.translations(task.id).embedding,
+            self.subject.architecture(),
+            &errors,
+            &[task.id],
+            budget,
+        )
+    }
+
+    /// Returns the `wanted` errors of a model without variables, and others that may serve as lemmas.
+    fn net_errors(&self, wanted: &[PropertyId]) -> Vec<(PropertyId, NamedError)> {
+        let mut errors = Vec::new();
+        for (position, goal) in self.subject.goals.iter().enumerate() {
+            let id = PropertyId::new(position);
+            if let Goal::Safety(violation) = goal
+                && (errors.len() < MAX_LEMMAS || wanted.contains(&id))
+            {
+                errors.push((id, net_error(&self.subject.properties[position], violation)));
+            }
+        }
+        errors
     }
 
     /// Returns the theory of a system without variables. Its obstacles are of no interest, since they are about a

@@ -22,7 +22,7 @@ use super::product::certify;
 use super::{load, nets, sized, source, try_load};
 use crate::suite::support::random::protocol::{Fragment, protocol};
 
-fn read(name: &str) -> String {
+pub(super) fn read(name: &str) -> String {
     corpus::read(&format!("tests/cases/rewriting/{name}.rws")).text
 }
 
@@ -31,7 +31,7 @@ fn decide(text: &str, property: &str) -> CheckResult {
 }
 
 /// Returns the output of `--why` for a property that must be proved.
-fn why(text: &str, property: &str) -> String {
+pub(super) fn why(text: &str, property: &str) -> String {
     let model = load(&source(text));
     let result = result(&*model, property);
     assert_eq!(result.verdict(), Verdict::Proved, "{result:#?}");

@@ -35,6 +35,8 @@ enum Phase {
     #[default]
     Planning,
     Sampling,
+    /// The first long walks are due in the instance at this position.
+    Walking(usize),
     /// The round with the template at this position begins.
     Beginning(usize),
     Round(usize),
@@ -144,7 +146,11 @@ impl<'a> Inferrer<'a> {
             self.course.phase = Phase::Beginning(0);
         }
         let ran = self.with_prover(search, endings, |prover| prover.run());
-        self.claims.conclude(search, endings);
+
+        // An easy property need not wait for the end of the round. The end of a turn must leave no trace, though.
+        if ran.is_err() || search.effort.is_pause_due() {
+            self.claims.conclude(search, endings);
+        }
         journal.record(INFERENCE, self.course.phase == Phase::Finished, search, endings);
         ran
     }
@@ -195,6 +201,11 @@ impl Prover<'_, '_> {
                 self.plan()
             }
             Phase::Sampling => self.sample_next(),
+            Phase::Walking(instance) if instance < self.search.samples.instances.len() => {
+                self.course.phase = Phase::Walking(instance + 1);
+                self.walk_in(instance)
+            }
+            Phase::Walking(_) => self.begin_round(0),
             Phase::Beginning(round) => self.begin_round(round),
             Phase::Round(round) => {
                 self.course.phase = Phase::Beginning(round + 1);
@@ -243,21 +254,25 @@ impl Prover<'_, '_> {
             max_elements: if has_wide_array { 5 } else { 4 },
             max_literals: 4,
         };
-        let with_projections = Template { derived: atoms.all, ..first.clone() };
-        let larger = Template { max_elements: 5, max_literals: 6, ..first.clone() };
-        vec![first, with_projections, larger]
+        let mut templates = vec![
+            first.clone(),
+            Template { derived: atoms.existential, ..first.clone() },
+            Template { derived: atoms.all, ..first.clone() },
+            Template { max_elements: 5, max_literals: 6, ..first },
+        ];
+        templates.dedup();
+        templates
     }
 
-    /// Opens the next small instance. After the last one, walks in all of them.
+    /// Opens the next small instance, if there is one.
     fn sample_next(&mut self) -> Result<(), Stop> {
         let is_small =
             |tree: &RewritingTree| instances::commands(&self.search.theory, tree) <= MAX_EARLY_COMMANDS;
         let Some(tree) =
             self.course.trees.iter().position(is_small).and_then(|next| self.course.trees.remove(next))
         else {
-            self.course.phase = Phase::Beginning(0);
-            self.encode_instances()?;
-            return self.walk();
+            self.course.phase = Phase::Walking(0);
+            return self.encode_instances();
         };
         self.open(&tree)
     }
@@ -288,7 +303,6 @@ impl Prover<'_, '_> {
 
         // The properties get another chance. The guesses that have survived are kept.
         if let Some(template) = self.course.templates.get(round) {
-            crate::trace!(1, "round {round} at {}", self.search.effort.spent() / 1000);
             self.course.phase = Phase::Round(round);
             self.course.work_left = self.course.round_work;
             self.search.samples.forget_ghosts();
@@ -325,7 +339,7 @@ impl Prover<'_, '_> {
 
     fn diagnoses(&mut self) -> Result<Vec<Option<Diagnosis>>, Stop> {
         self.search.effort.allow(DIAGNOSIS_WORK);
-        while matches!(self.course.phase, Phase::Planning | Phase::Sampling) {
+        while matches!(self.course.phase, Phase::Planning | Phase::Sampling | Phase::Walking(_)) {
             let proceeded = self.proceed();
             if self.search.effort.unless_spent(proceeded)?.is_none() {
                 break;

@@ -20,23 +20,27 @@ const WALKS: usize = 3;
 const MAX_SUSPECTS: usize = 20;
 
 impl Prover<'_, '_> {
-    /// Adds samples, and drops the guesses that they refute.
-    pub(super) fn walk(&mut self) -> Result<(), Stop> {
-        let _t = crate::Timer::new("walk", &self.search.effort);
+    /// Adds samples to the instance at this position, and postpones the next walks in proportion to that work.
+    pub(super) fn walk_in(&mut self, instance: usize) -> Result<(), Stop> {
         let ordered = instances::ordered_sorts(self.search);
         let Search { samples, effort, .. } = &mut *self.search;
         let before = effort.spent();
-        for instance in &mut samples.instances {
-            instance.swarm(
-                samples.translation,
-                &ordered,
-                2 * crate::knob("STEPS", STEPS as u64) as usize,
-                &mut samples.random,
-                effort,
-            )?;
+
+        let instance = &mut samples.instances[instance];
+        instance.swarm(samples.translation, &ordered, 2 * STEPS, &mut samples.random, effort)?;
+        instance.explore(samples.translation, STEPS, &mut samples.random, effort)?;
+
+        self.course.until_walk += self.course.patience * (1 + effort.spent() - before);
+        Ok(())
+    }
+
+    /// Adds samples to all instances, and drops the guesses that they refute.
+    pub(super) fn walk(&mut self) -> Result<(), Stop> {
+        self.course.until_walk = self.course.patience;
+        for instance in 0..self.search.samples.instances.len() {
+            self.walk_in(instance)?;
         }
-        samples.explore(|_| crate::knob("STEPS", STEPS as u64) as usize, effort)?;
-        self.course.until_walk = self.course.patience * (1 + effort.spent() - before);
+
         let count = self.claims.lemmas().count();
         self.purge();
         self.course.patience =
@@ -46,7 +50,6 @@ impl Prover<'_, '_> {
 
     /// Encodes the new instances. The solver finds an initial state where random choices have not.
     pub(in crate::induction) fn encode_instances(&mut self) -> Result<(), Stop> {
-        let _t = crate::Timer::new("encode", &self.search.effort);
         let Search { theory, samples, effort, .. } = &mut *self.search;
         for (position, instance) in samples.instances.iter_mut().enumerate().skip(self.course.considered) {
             self.course.considered = position + 1;
@@ -61,13 +64,6 @@ impl Prover<'_, '_> {
                     effort,
                 )?;
             }
-            crate::trace!(
-                2,
-                "instance {:?} {} commands {}",
-                instance.members.iter().map(|it| it.count_ones()).collect_vec(),
-                instance.count(),
-                instance.system.commands.len()
-            );
             if instance.count() > 0 {
                 self.encoded.push(Encoded { instance: position, finite });
             }
@@ -78,7 +74,6 @@ impl Prover<'_, '_> {
 
     /// Ends the properties that a reachable sample violates.
     pub(super) fn find_violations(&mut self) -> Result<(), Stop> {
-        let _t = crate::Timer::new("viol", &self.search.effort);
         let Search { theory, samples, effort, .. } = &*self.search;
         for (instance, sampled) in
             samples.instances.iter().enumerate().sorted_by_key(|(_, sampled)| sampled.size())
@@ -109,7 +104,6 @@ impl Prover<'_, '_> {
         failure: Failure,
         conflicts: usize,
     ) -> Result<bool, Stop> {
-        let _t = crate::Timer::new("sat", &self.search.effort);
         let Encoded { instance, finite } = &mut self.encoded[encoded];
         self.claims.has_counterexample(finite, self.search.setting(*instance), claim, failure, conflicts)
     }
@@ -121,7 +115,6 @@ impl Prover<'_, '_> {
         time: Time,
         standing: Standing,
     ) -> Result<Option<Hit>, Stop> {
-        let _t = crate::Timer::new("adopt", &self.search.effort);
         let Search { samples, effort, .. } = &mut *self.search;
         let Encoded { instance, finite } = &self.encoded[encoded];
         let sampled = &mut samples.instances[*instance];
@@ -146,7 +139,6 @@ impl Prover<'_, '_> {
                 matches!(&lemma.source, Source::Guess(_, pattern) if instance.contains(theory, pattern, &rows, effort))
             });
             for claim in refuted.map(|(position, _)| position).collect_vec() {
-                crate::trace!(2, "purged {claim}");
                 self.claims.drop(claim);
             }
         }

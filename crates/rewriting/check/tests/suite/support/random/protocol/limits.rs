@@ -79,7 +79,7 @@ impl Limit {
             Limit::Values => 64,
             Limit::Intervals => 20,
             Limit::ControlStates => 65,
-            Limit::Arity => 5,
+            Limit::Arity => 9,
             Limit::Assignments => 101,
             Limit::Lets => 101,
             Limit::Unrolling => 2_000,
