@@ -57,8 +57,8 @@ struct Search<'p, 's> {
     prover: ClauseProver<'p>,
     /// The positions of the claims whose decision the prover knows.
     decided: BTreeSet<usize>,
-    /// The number of the prover's attempts that are in the logs.
-    logged: usize,
+    /// The totals of the prover's attempts after its last turn.
+    logged: Vec<clauses::Record>,
     /// The numbers for the names of printed clauses.
     numbers: std::ops::RangeFrom<usize>,
 }
@@ -71,7 +71,7 @@ impl<'p, 's> Search<'p, 's> {
         let prover = ClauseProver::new(&view.translation, &view.skeleton, &view.claims, options);
 
         let numbers = unused_numbers(problem.subject.properties.iter().map(|property| &*property.name));
-        Search { problem, view, prover, decided: BTreeSet::new(), logged: 0, numbers }
+        Search { problem, view, prover, decided: BTreeSet::new(), logged: Vec::new(), numbers }
     }
 
     fn resume(
@@ -110,7 +110,7 @@ impl<'p, 's> Search<'p, 's> {
                 }),
             );
         }
-        self.logged = outcomes.attempts.len();
+        self.logged.clone_from(&outcomes.attempts);
         Ok(attempts)
     }
 
@@ -123,7 +123,12 @@ impl<'p, 's> Search<'p, 's> {
         certificate: Option<Result<ClauseCertificate, Stop>>,
         turn: &Turn<'_>,
     ) -> Attempt {
-        for attempt in &outcomes.attempts[self.logged..] {
+        for total in outcomes.attempts.iter().filter(|total| !self.logged.contains(total)) {
+            let mut attempt = total.clone();
+            if let Some(earlier) = self.logged.iter().find(|earlier| earlier.name == total.name) {
+                attempt.work -= earlier.work;
+                attempt.outcome.decided -= earlier.outcome.decided;
+            }
             let method = format!("clauses/{}", attempt.name);
             task.log.push(Record { method, work: attempt.work, outcome: attempt.outcome.to_string() });
         }
