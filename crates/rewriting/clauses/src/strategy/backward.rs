@@ -54,8 +54,6 @@ enum Stage {
     Walk(usize),
     /// If it has run out of work: the same attempt, with this multiple of its limits.
     Long(usize),
-    /// Each invariant alone, so that a hard one does not take the work that an easy one needs.
-    Separate,
     /// Only clauses of at most this width.
     Narrow(usize),
     /// One further witness variable at a time.
@@ -72,7 +70,6 @@ const FULL_AGENDA: &[Stage] = &[
     Stage::EarlyDeadlock,
     Stage::Walk(0),
     Stage::Long(GROWTH),
-    Stage::Separate,
     Stage::Narrow(2),
     Stage::Narrow(3),
     Stage::Witness,
@@ -84,7 +81,6 @@ impl Stage {
         match self {
             Stage::Joint => journal::BACKWARD,
             Stage::Walk(_) | Stage::Long(_) => journal::BACKWARD_LONG,
-            Stage::Separate => journal::BACKWARD_SEPARATE,
             Stage::Narrow(_) => journal::BACKWARD_NARROW,
             Stage::Witness => journal::BACKWARD_WITNESS,
             Stage::Deadlock | Stage::EarlyDeadlock => journal::BACKWARD_DEADLOCK,
@@ -219,9 +215,8 @@ impl Backward {
             Stage::Walk(_) | Stage::Long(_) => !self.needs_work,
             // Only a new lemma can make a difference.
             Stage::Deadlock => self.open_at_deadlocks.replace(invariants.len()) == Some(invariants.len()),
-            // These would repeat the next attempt, or the first one.
+            // The full attempts would come next.
             Stage::EarlyDeadlock => invariants.is_empty(),
-            Stage::Separate => invariants.len() == 1 && self.witnesses.is_empty(),
             Stage::Joint | Stage::Narrow(_) | Stage::Witness => false,
         };
         if positions.is_empty() || is_useless {
@@ -236,8 +231,7 @@ impl Backward {
             max_width: max_width(search)?,
             ..Attempt::default()
         };
-        if !usual.witnesses.is_empty() || matches!(stage, Stage::Separate | Stage::Narrow(_) | Stage::Witness)
-        {
+        if !usual.witnesses.is_empty() || matches!(stage, Stage::Narrow(_) | Stage::Witness) {
             self.prospect = self.prospect.max(Prospect::Uncertain);
         }
 
@@ -254,7 +248,6 @@ impl Backward {
                     ..usual
                 }]
             }
-            Stage::Separate => vec![Attempt { witnesses: Vec::new(), max_work: SHORT_WORK, ..usual }],
             Stage::Narrow(max_width) => {
                 let max_work = SHORT_WORK.max(usual.max_work / 4);
                 vec![Attempt { max_width, is_bounded: true, max_work, ..usual }]
@@ -266,9 +259,8 @@ impl Backward {
             }
         };
 
-        let together = if stage == Stage::Separate { 1 } else { positions.len() };
-        for (attempt, positions) in attempts.into_iter().cartesian_product(positions.chunks(together)) {
-            self.jobs.push_back(Job { stage, positions: positions.to_vec(), attempt });
+        for attempt in attempts {
+            self.jobs.push_back(Job { stage, positions: positions.clone(), attempt });
         }
         Ok(())
     }
