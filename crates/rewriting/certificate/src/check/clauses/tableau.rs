@@ -8,7 +8,7 @@ use std::rc::Rc;
 use itertools::Itertools;
 use paramcheck_rewriting_logic::cube::{Cube, position};
 use paramcheck_rewriting_logic::formula::{Atom, FALSE, Formula, Mask, Name, TRUE, Update, Values};
-use paramcheck_rewriting_logic::theory::{FieldId, SortId, Step, Theory};
+use paramcheck_rewriting_logic::theory::{FieldId, MAX_ARITY, SortId, Step, Theory};
 use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
@@ -21,7 +21,8 @@ const MAX_ELEMENTS: usize = 60;
 const MAX_CASES: usize = 200_000;
 
 /// A field at some elements, which are packed into one byte each. The unused arguments are 0.
-pub(super) type Place = (FieldId, u32);
+pub(super) type Place = (FieldId, u64);
+const _: () = assert!(MAX_ARITY <= size_of::<u64>(), "different places must not be packed alike");
 
 /// The claim that the value of a place is in a mask.
 pub(super) type Fact = (Place, Mask);
@@ -96,11 +97,11 @@ impl Branch {
 
 /// Returns the place of a binary field.
 pub(super) fn pair(field: FieldId, first: u8, second: u8) -> Place {
-    (field, u32::from_le_bytes([first, second, 0, 0]))
+    (field, u16::from_le_bytes([first, second]).into())
 }
 
 fn place(atom: &Atom, element: impl Fn(Name) -> usize) -> Place {
-    (atom.field, atom.arguments.iter().rfold(0, |packed, name| packed << 8 | element(*name) as u32))
+    (atom.field, atom.arguments.iter().rfold(0, |packed, name| packed << 8 | element(*name) as u64))
 }
 
 impl Tableau<'_> {

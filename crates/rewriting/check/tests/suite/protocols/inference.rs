@@ -9,6 +9,7 @@ use paramcheck_rewriting_strategy::protocol::clauses::{Claim, ClauseProver, Sear
 use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_text::limits::Budget;
 
+use super::clauses::{certificate, rejection};
 use super::induction::{read, why};
 
 /// Runs `task` with a prover for the declared properties of a model.
@@ -191,5 +192,32 @@ fn the_smallest_instances_that_the_assumptions_allow_are_sampled() {
         );
         let searched = search(&text, Options::default());
         assert!(matches!(searched.outcomes.outcomes[0], Outcome::Violated { .. }), "{assumptions}");
+    }
+}
+
+#[test]
+fn the_checker_distinguishes_cells_by_each_of_eight_indices() {
+    let model = |indices: [&str; 8]| {
+        format!(
+            "component P {{}}
+            var cell[P, P, P, P, P, P, P, P]: bool = false;
+            var armed, failed: bool = false;
+            action mark(x: P) {{ cell[x, x, x, x, x, x, x, x] := true; }}
+            action arm(x, y: P) when cell[x, x, x, x, x, x, x, x] & !cell[{}] {{ armed := true; }}
+            action fail() when armed {{ failed := true; }}
+            system P, P;
+            invariant safe = !failed;",
+            indices.join(", ")
+        )
+    };
+    let correct = model(["x"; 8]);
+    let certificate = certificate(&correct, "safe");
+    assert!(certificate.induction.is_none(), "the proof must consist of clauses");
+    assert_eq!(rejection(&correct, &certificate), None);
+
+    for position in 0..8 {
+        let mut indices = ["x"; 8];
+        indices[position] = "y";
+        assert!(rejection(&model(indices), &certificate).is_some(), "index {position}");
     }
 }
