@@ -4,8 +4,6 @@
 //! gets an equal share of the remaining time. A group that times out is retried with the time that the other
 //! groups did not use. Within a group, a hard property can hold up the joint search, so a part of the group's time
 //! is reserved for checking the undecided properties one by one. Advice for unknown results is computed last.
-//!
-//! For all sizes, every group first gets a little work, so that a hard property does not delay the easy ones.
 
 mod engines;
 mod slice;
@@ -30,9 +28,6 @@ pub const ALL_ENGINES: &str = "all";
 
 /// The time slices of [`Order::FastestFirst`], in milliseconds.
 const SLICES_MS: [u64; 3] = [40, 400, 2_000];
-
-/// The work of a group's first attempt for all sizes, in budget checks.
-const BRIEF_WORK: u64 = 20_000;
 
 /// The receiver of the results that an engine has before it returns.
 type Report<'a> = &'a mut dyn FnMut(PropertyId, CheckResult);
@@ -111,12 +106,6 @@ pub fn check(
         for length in SLICES_MS {
             groups = run.run_slices(groups, Duration::from_millis(length))?;
         }
-    } else if model.family().is_some()
-        && plan.engines.is_empty()
-        && options.cluster.is_none()
-        && model.properties().iter().any(|property| property.group > 0)
-    {
-        groups = run.run_briefly(groups)?;
     }
     run.share_time(&groups)?;
     run.results.advise_unknown();
@@ -244,35 +233,6 @@ impl Run<'_, '_> {
                     results?.into_iter().for_each(|(id, decided)| self.results.finish(id, decided, count))
                 }
                 None => open.push(group),
-            }
-        }
-        Ok(open)
-    }
-
-    /// Gives each group [`BRIEF_WORK`]. Returns the groups that need more. Their work is discarded, so no result depends
-    /// on this limit.
-    fn run_briefly(&mut self, groups: Vec<Group>) -> Result<Vec<Group>, Failure> {
-        let mut open = Vec::new();
-        let count = groups.len();
-        for (position, group) in groups.into_iter().enumerate() {
-            let left = open.len() + count - position;
-            // The last open group cannot delay any other.
-            if left == 1 || self.budget.check().is_err() {
-                open.push(group);
-                continue;
-            }
-            let (results, is_cut) = self.share(left).bounded(BRIEF_WORK, |budget| {
-                (self.decide(&group, budget), budget.check() == Err(Stop::Work))
-            });
-            let results = results?;
-            let is_limited =
-                |result: &CheckResult| is_cut || matches!(result.stop(), Some(Stop::Work | Stop::Time));
-            if self.budget.check().is_ok()
-                && results.iter().any(|(_, decided)| decided.as_ref().is_ok_and(is_limited))
-            {
-                open.push(group);
-            } else {
-                results.into_iter().for_each(|(id, decided)| self.results.finish(id, decided, left));
             }
         }
         Ok(open)

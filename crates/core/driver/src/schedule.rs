@@ -2,7 +2,7 @@
 //!
 //! The limits count work and not time, so the same input always gives the same result. The tables are next to their
 //! methods: in `check::strategy` for one finite system, in `paramcheck_dispatch::counting` for `explore`, and in
-//! `paramcheck_rewriting_strategy::order` for all sizes.
+//! `paramcheck_rewriting_strategy::methods` for all sizes.
 
 use std::ops::ControlFlow;
 

@@ -38,7 +38,7 @@ pub struct InvariantChoice {
 }
 
 impl Default for InvariantChoice {
-    /// Tries the cheapest invariants first: traps; siphons; mutexes; traps and mutexes; these with siphons
+    /// Tries the cheapest invariants first: traps; mutexes; traps and mutexes; these with siphons
     /// and at-most-one sets; all kinds up to bound 2 with parity. Then come dead interactions, and finally
     /// weighted sets and clauses.
     fn default() -> Self {
@@ -54,7 +54,6 @@ impl InvariantChoice {
         InvariantChoice {
             stages: vec![
                 vec![Kind::TRAP],
-                vec![Kind::SIPHON],
                 vec![Kind::MUTEX],
                 vec![Kind::TRAP, Kind::MUTEX],
                 simple,
@@ -73,6 +72,13 @@ impl InvariantChoice {
             dead_interactions: false,
             last_resort: Vec::new(),
             clauses: false,
+        }
+    }
+
+    /// Removes a kind from all attempts.
+    pub fn remove(&mut self, kind: InvariantKind) {
+        for kinds in self.stages.iter_mut().chain([&mut self.last_resort]) {
+            kinds.retain(|other| *other != kind);
         }
     }
 

@@ -51,7 +51,7 @@ pub(crate) const TABLE: &[Row] = &[
     Row::prover("lemmas",     Safety,   Each(lemmas::start),       [    0,      0,  3_000,  12_000,  60_000,    0]),
     Row::prover("network",    Safety,   Each(network::start),      [    0,      0,      0,  10_000,       0,    0]),
     Row::prover("linear",     Safety,   Each(sets::linear),        [    0,      0,  8_000,  15_000,  45_000,    0]),
-    Row::search("sizes",      All,      Each(sizes::start),        [    0,      0,      0,  60_000,       0, FULL]),
+    Row::search("sizes",      All,      Each(sizes::start),        [    0,      0, 20_000,  80_000,       0, FULL]),
 ];
 
 /// A method that works on one property. A closure is one, and its captured variables are its state.

@@ -26,10 +26,12 @@ const USUAL_SIZE: usize = 200;
 /// The receiver of a decision, as soon as it is known. It gets all tasks, and the position of the decided one.
 pub type Report<'r, 's> = &'r mut dyn FnMut(&[Task<'s>], usize);
 
-/// Returns the names of all that [`Tuning::skipped`] can skip: the methods, and the attempts of the clause engine.
+/// Returns the names of all that [`Tuning::skipped`] can skip: methods, attempts of the clause engine, and kinds of sets.
 pub fn method_names() -> Vec<String> {
     let attempts = paramcheck_rewriting_clauses::ATTEMPTS.iter().map(|name| format!("clauses/{name}"));
-    TABLE.iter().map(|row| row.name.to_owned()).chain(attempts).collect()
+    let choice = crate::InvariantChoice::default();
+    let kinds = choice.kinds().into_iter().chain(choice.last_resort).map(|kind| format!("sets/{kind}"));
+    TABLE.iter().map(|row| row.name.to_owned()).chain(attempts).chain(kinds).collect()
 }
 
 /// Decides the properties `ids` for all sizes, and returns one task for each. If `budget` is exhausted, these have the

@@ -90,12 +90,19 @@ impl Tuning {
     /// # Errors
     /// The list of invariants is invalid.
     pub fn new(options: &Options<'_>) -> Result<Self, Failure> {
+        let mut invariants = options.invariants.map(parse_invariants).transpose()?.unwrap_or_default();
+        let skipped: Vec<_> =
+            options.skip.iter().flat_map(|list| list.split(',')).map(str::to_owned).collect();
+        for kind in skipped.iter().filter_map(|name| name.strip_prefix("sets/")?.parse().ok()) {
+            invariants.remove(kind);
+        }
+
         Ok(Tuning {
-            invariants: options.invariants.map(parse_invariants).transpose()?.unwrap_or_default(),
+            invariants,
             network: options.invariants.is_none_or(names_network),
             has_chosen_invariants: options.invariants.is_some(),
             uses_all_time: options.uses_all_time,
-            skipped: options.skip.iter().flat_map(|list| list.split(',')).map(str::to_owned).collect(),
+            skipped,
             seed: options.seed,
             sweep_states: options.max_states,
             reduction: options.reduction.map(str::to_owned),

@@ -37,19 +37,16 @@ fn query(kinds: &[InvariantKind], effort: u64) -> String {
 fn the_default_table() {
     assert_snapshot!(print(&InvariantChoice::default().attempts()), @r"
     prove with trap; 100000 joins
-    prove with siphon; 100000 joins
     prove with mutex; 100000 joins
     prove with trap, mutex; 100000 joins
     prove with trap, mutex, siphon, at-most-one; 100000 joins
     prove with trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2; 100000 joins
     prove with trap; 2000000 joins
-    prove with siphon; 2000000 joins
     prove with mutex; 2000000 joins
     prove with trap, mutex; 2000000 joins
     prove with trap, mutex, siphon, at-most-one; 2000000 joins
     prove with trap, mutex, siphon, at-most-one, parity, at-least:2, exactly:2, at-most:2; 2000000 joins
     prove with trap; any effort
-    prove with siphon; any effort
     prove with mutex; any effort
     prove with trap, mutex; any effort
     prove with trap, mutex, siphon, at-most-one; any effort
@@ -92,7 +89,6 @@ fn the_tables_for_formulas() {
     assert_snapshot!(print(&InvariantChoice::default().attempts_by_formulas()), @r"
     prove without any invariant
     prove with trap; any effort
-    prove with siphon; any effort
     prove with mutex; any effort
     prove with trap, mutex; any effort
     prove with trap, mutex, siphon, at-most-one; any effort

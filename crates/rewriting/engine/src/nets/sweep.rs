@@ -80,7 +80,6 @@ pub struct Sweep<'a> {
     /// The trees that are left of the current size.
     trees: Option<Trees<'a>>,
     sizes: Vec<SizeTotal>,
-    extra_work: usize,
     end: Option<End>,
 }
 
@@ -104,7 +103,6 @@ impl<'a> Sweep<'a> {
             remaining: sizes,
             trees: None,
             sizes: Vec::new(),
-            extra_work: 0,
             end: None,
         }
     }
@@ -148,12 +146,6 @@ impl<'a> Sweep<'a> {
     /// The number of markings found in all instances.
     pub fn states(&self) -> usize {
         self.sizes.iter().map(|size| size.states).sum()
-    }
-
-    /// The work that the number of markings does not reflect: the members and steps of instances with
-    /// quantified interactions, and the components of all markings if errors are structural.
-    pub fn extra_work(&self) -> usize {
-        self.extra_work
     }
 
     /// Explores the next instance. Returns `None` if the sweep has ended, or if a limit was reached before
@@ -206,12 +198,6 @@ impl<'a> Sweep<'a> {
                 }
             }
             self.left = self.left.saturating_sub(found.states);
-            if !net.roles().is_empty() {
-                self.extra_work += net.member_count() + found.transitions as usize;
-            }
-            if !self.signature.is_empty() {
-                self.extra_work += found.states * net.components().len();
-            }
             size.add(&found);
             return Ok(Some(ExploredInstance { tree, net, found }));
         }

@@ -17,7 +17,7 @@ use crate::ground::{Command, Effect, Values};
 const GAP: i64 = 1 << 40;
 
 /// The number of tries between two checks of the budget.
-const TRIES_PER_CHECK: usize = 1 << 12;
+const TRIES_PER_CHECK: usize = 1 << 8;
 
 /// The buffers of one thread.
 #[derive(Clone, Default)]

@@ -5,6 +5,7 @@ use itertools::Itertools;
 use paramcheck_rewriting_model::tree::RewritingTree;
 
 use crate::Status;
+use crate::instances::encoded::Finder;
 use crate::methods::Method;
 use crate::problem::Problem;
 use crate::task::{Ending, require};
@@ -25,6 +26,7 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
         let states = turn.states.min(problem.tuning.sweep_states()) / trees.len().max(LEAST_SHARES);
         for tree in trees {
             match problem.search_instance(&tree, problem.query(task), states, turn.budget)? {
+                Status::Violated(found) if found.finder != Finder::BreadthFirst => return Ok(found.into()),
                 Status::Violated(found) => {
                     return Ok(problem
                         .smaller_counterexample(task, &tree, turn.budget)?

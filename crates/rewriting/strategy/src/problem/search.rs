@@ -28,7 +28,10 @@ const LEAST_CHECKS: u64 = 3_000;
 const STATES_PER_CHECK: u64 = 8;
 
 /// The engines for an instance with too many states, each with the work that it gets per state of the allowance.
-const SYMBOLIC: [(&str, u64); 2] = [("random", 4), ("ic3", 400)];
+const SYMBOLIC: [(&str, u64); 2] = [("random", 4), ("ic3", 200)];
+
+/// The default allowance of each search for a smaller counterexample, in states.
+const SHORTENING_STATES: usize = 50_000;
 
 /// The allowance of [`Problem::survey`], in states.
 const SURVEY_STATES: usize = 1_000;
@@ -177,7 +180,7 @@ impl<'s> Problem<'s> {
     ) -> Result<Option<Violated>, Ending> {
         // The verdict is known, so this has an allowance of its own.
         let budget = &budget.with_work(u64::MAX);
-        let states = self.tuning.sweep_states();
+        let states = self.tuning.sweep_states.unwrap_or(SHORTENING_STATES);
 
         let mut queries = [self.query(task)];
         self.search_sizes(*self.unexplored(task).start()..=tree.size(), &mut queries, states, budget)?;
@@ -188,7 +191,7 @@ impl<'s> Problem<'s> {
         let mut smaller = self.telling_instances(task);
         smaller.retain(|other| (gap.size..tree.size()).contains(&other.size()));
         for other in &smaller {
-            let found = self.search_instance(other, self.query(task), states / 10 / smaller.len(), budget)?;
+            let found = self.search_instance(other, self.query(task), states / 5 / smaller.len(), budget)?;
             if let Status::Violated(violated) = found {
                 return Ok(Some(violated));
             }
