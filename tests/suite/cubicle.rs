@@ -203,16 +203,16 @@ fn initial_states_with_a_value_that_is_no_process_are_kept_or_declined() {
     }
 }
 
-/// In the cases with a restriction, a further value of type `proc` would enable `t`.
+/// In all cases but the last, a further value of type `proc` would enable `t`. There, `-p` could notice it.
 #[test]
 fn a_proof_states_its_restriction_on_values_that_are_no_process() {
     let folder = folder("cubicle-restriction");
     for (init, guard, count) in [
-        ("X <> z && Y <> X", "forall_other j. j <> Y", Some("at most one")),
-        ("X <> z", "Y <> X && away(Y)", Some("at most one")),
-        ("Y <> X", "not (exists j. j = Y)", Some("no")),
-        ("X = z", "Y <> X", Some("no")),
-        ("X <> z && Y <> X", "Y = X", None),
+        ("X <> z && Y <> X", "forall_other j. j <> Y", "at most one"),
+        ("X <> z", "Y <> X && away(Y)", "at most one"),
+        ("Y <> X", "not (exists j. j = Y)", "no"),
+        ("X = z", "Y <> X", "no"),
+        ("X <> z && Y <> X", "Y = X", "at most one"),
     ] {
         let text = format!(
             "var X : proc  var Y : proc  var F : bool  predicate away (p) {{ forall j. j <> p }}
@@ -222,7 +222,7 @@ fn a_proof_states_its_restriction_on_values_that_are_no_process() {
         let result = listed(&[&file(&folder, "restricted.cub", text), "--size", "1..2"], "results").remove(0);
         assert_eq!(result["verdict"], "proved", "{init}");
 
-        let expected = count.map(|count| format!("{count} `proc` value outside the instance"));
-        assert_eq!(result["scope"]["symbolic"]["assumptions"][0].as_str(), expected.as_deref(), "{init}");
+        let expected = format!("{count} `proc` value outside the instance");
+        assert_eq!(result["scope"]["symbolic"]["assumptions"][0], expected, "{init}");
     }
 }

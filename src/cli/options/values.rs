@@ -57,8 +57,12 @@ pub(super) fn parse_denied(text: &str) -> Result<Denied, String> {
 
 /// Parses a duration in seconds.
 pub(in crate::cli) fn parse_seconds(text: &str) -> Result<Duration, String> {
-    let seconds: f64 = text.parse().map_err(|_| "give a number of seconds, as in 30 or 0.5")?;
-    if seconds.is_nan() || seconds < 0.0 {
+    let seconds: f64 = text
+        .parse()
+        .ok()
+        .filter(|seconds: &f64| !seconds.is_nan())
+        .ok_or("give a number of seconds, as in 30 or 0.5")?;
+    if seconds < 0.0 {
         return Err("the number of seconds cannot be negative".to_owned());
     }
     Duration::try_from_secs_f64(seconds).map_err(|_| "the duration is too long".to_owned())

@@ -17,7 +17,9 @@ fn there_are_few_commands_and_each_option_has_one_definition() {
     assert!((10..=16).contains(&listed), "{listed} commands");
     let mut options = BTreeMap::new();
     for command in program.get_subcommands() {
-        for option in command.get_arguments().filter(|option| !option.is_positional()) {
+        for option in
+            command.get_arguments().filter(|option| !option.is_positional() && !option.is_hide_set())
+        {
             assert!(option.get_help().is_some(), "{option:?} has no help");
             // It names a tool that reads the output, not one that is run.
             if command.get_name() == "emit" && option.get_id() == "engine" {

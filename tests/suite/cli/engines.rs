@@ -97,7 +97,9 @@ mod with_mona {
             groups.join(" <b(x) b(y)> forbid "),
             groups.join(" & ")
         );
-        let ask = |engine| run_with(&["-q", "-", "--error", "wide", "--engine", engine], &model);
+        let ask = |engine| {
+            run_with(&["-q", "-", "--error", "wide", "--skip", "exhaustive", "--engine", engine], &model)
+        };
         assert!(ask("direct").output_of(3).contains("not supported"));
         for engine in scale::every(3, 1, ["all", "mona", "direct,mona"]) {
             assert!(ask(engine).output_of(0).contains("invariant, by MONA"), "{engine}");
@@ -116,7 +118,8 @@ mod with_mona {
         let text = run(&[&call[..], &["--verbose"]].concat()).output_beside_warnings(0);
         assert!(text.contains("lost, with trap and mutex invariants: unsatisfiable ("), "{text}");
         let document = document(&run(&[&call[..], &["--json"]].concat()), 0);
-        let last = &document["results"][0]["details"].as_array().unwrap().last().unwrap()["value"];
+        let details = document["results"][0]["details"].as_array().unwrap();
+        let last = &details.iter().rfind(|detail| detail["key"] != "attempts").unwrap()["value"];
         assert!(last["result"] == "unsatisfiable" && last["automata"].as_u64() > Some(10), "{last}");
     }
 

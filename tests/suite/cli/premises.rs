@@ -212,3 +212,22 @@ fn slow_both_checkers_accept_the_certificates_of_the_examples() {
     }
     assert!(count > 100, "{count}");
 }
+
+#[test]
+fn a_liveness_proof_on_the_control_product_is_checked_against_that_product() {
+    let text =
+        "component P { states a, b; init a; var n: 0..3 = any; a -> b when n < 2; a -> b when n >= 2; }
+        system many P; fair weak *; live stops = terminates;";
+    let folder = folder("premises-control");
+    let model = file(&folder, "model.rws", text);
+    let path = file(&folder, "proof.json", "");
+    assert_eq!(run(&[&model, "-p", "stops", "--skip", "limits,ranking", "--certificate", &path]).code, 0);
+    assert_eq!(certify(&model, &path)[0].code, 0);
+
+    let endless = file(&folder, "endless.rws", text.replace("b when n >= 2", "a when n >= 2"));
+    assert_eq!(certify(&endless, &path)[0].code, 1);
+
+    let mut forged = read_json(&path);
+    assert_eq!(std::mem::replace(&mut forged["proof"]["coarse"], json!(false)), true);
+    assert_eq!(certify(&model, &file(&folder, "forged.json", forged.to_string()))[0].code, 1);
+}

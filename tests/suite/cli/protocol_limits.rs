@@ -96,7 +96,7 @@ fn huge_choices_end_at_a_limit() {
 #[test]
 fn a_limit_in_the_smallest_instance_is_named_for_all_sizes() {
     let text = format!("{HEADER}var m[0..65535], n[0..65535]: bool = false; action s();");
-    let run = run_with(&["-", "--language", "rewriting", "--quiet"], text);
+    let run = run_with(&["-", "--language", "rewriting", "--quiet", "--invariants", "clauses"], text);
     assert!(run.code == 3 && run.output.contains("too many variables"), "{run:?}");
 }
 
@@ -106,8 +106,8 @@ fn instances_that_are_too_large_to_search_are_not_said_to_lack_initial_states() 
     let text = format!("component P {{ var on: bool = any; }} L0() <- new x . (P(x)); {rules} system L10;");
     let run = run_with(&["-", "--language", "rewriting", "--quiet"], text);
     assert!(
-        run.code == 3
-            && run.output.starts_with("unknown   deadlock")
+        run.code == 1
+            && run.output.starts_with("violated  deadlock")
             && !run.errors.contains("initial state"),
         "{run:?}"
     );

@@ -178,23 +178,29 @@ impl Subject<'_> {
         }
 
         let goal = temporal.goal().ok_or_else(|| wrong_kind(name))?;
-        match proof {
-            AnyProof::Ranking(rankings) => ranking::check(protocol, goal, &self.granted(), rankings, budget),
-            AnyProof::Liveness(limits) => {
-                let product = LiveProduct::new(protocol, goal, budget).map_err(no_product)?;
-                let claim = live::Claim {
-                    system: &product.system,
-                    name,
-                    text: temporal.text(),
-                    violation: &product.violation,
-                    granted: &product.fairness(protocol, &self.granted()),
-                };
-                live::check_claim(&claim, limits, budget)
+        let (product, limits) = match proof {
+            AnyProof::Ranking(rankings) => {
+                return ranking::check(protocol, goal, &self.granted(), rankings, budget);
+            }
+            AnyProof::Liveness(limits) => (LiveProduct::new(protocol, goal, budget), limits),
+            AnyProof::Product { is_coarse: true, proof } => {
+                let AnyProof::Liveness(limits) = &**proof else { return Err(wrong_kind(name)) };
+                (LiveProduct::control(protocol, goal, budget), limits)
             }
             AnyProof::Types | AnyProof::Sets(_) | AnyProof::Clauses(_) | AnyProof::Product { .. } => {
-                Err(wrong_kind(name))
+                return Err(wrong_kind(name));
             }
-        }
+        };
+
+        let product = product.map_err(no_product)?;
+        let claim = live::Claim {
+            system: &product.system,
+            name,
+            text: temporal.text(),
+            violation: &product.violation,
+            granted: &product.fairness(protocol, &self.granted()),
+        };
+        live::check_claim(&claim, limits, budget)
     }
 }
 

@@ -22,6 +22,7 @@ mod written;
 pub use counterexample::{Counterexample, Diagnosis, Impasse, Moment};
 use finite::Finite;
 pub(crate) use infer::Inferrer;
+pub(crate) use instances::largest_array;
 use itertools::Itertools;
 use paramcheck_rewriting_logic::formula::Formula;
 use paramcheck_rewriting_logic::obligation::Obligation;

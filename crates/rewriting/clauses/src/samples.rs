@@ -28,12 +28,16 @@ use paramcheck_text::random::Random;
 
 use crate::cube::{Cube, Elements, Pattern, bits};
 use crate::effort::Effort;
+use crate::induction::largest_array;
 
 /// The maximum number of instances of one size that are opened together.
 const MAX_TREES: usize = 16;
 
 /// The maximum number of instances.
 const MAX_INSTANCES: usize = 80;
+
+/// The maximum number of cells of one array in an instance.
+const MAX_CELLS: usize = 5_000;
 
 /// The number of rows that are searched together. Most cubes that contain a sample contain an early one.
 const CHUNK: usize = 128;
@@ -102,7 +106,9 @@ impl<'a> Samples<'a> {
 
     /// Opens the instance of `tree`, unless it is open or too large. Returns whether it is new.
     pub(crate) fn open(&mut self, tree: &RewritingTree, effort: &Effort) -> Result<bool, Stop> {
-        if tree.size() > MAX_ELEMENTS || self.instances.iter().any(|known| known.net.tree() == tree) {
+        let is_too_large =
+            tree.size() > MAX_ELEMENTS || largest_array(&self.translation.theory, tree) > MAX_CELLS;
+        if is_too_large || self.instances.iter().any(|known| known.net.tree() == tree) {
             return Ok(false);
         }
         let Some(mut instance) = Sampled::new(self.translation, tree, &self.signature, effort)? else {

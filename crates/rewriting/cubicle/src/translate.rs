@@ -100,8 +100,6 @@ struct Translator<'a> {
     outsider: Option<&'a Ident>,
     /// Whether some variable gets an arbitrary value of type `proc`.
     chooses_processes: bool,
-    /// Whether a quantifier or `init` may keep a further, idle process out of a run.
-    may_exclude_idle_process: bool,
     /// A comparison of processes by order.
     order: Option<Span>,
     /// An array index that may be the value of a variable, and hence the outsider.

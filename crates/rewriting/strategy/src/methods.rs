@@ -37,21 +37,22 @@ pub(crate) const FULL: u64 = u64::MAX;
 pub(crate) const TABLE: &[Row] = &[
     Row::search("instances",  Safety,   Joint(instances::safety),  [    0,  3_000,      0,  30_000,       0, FULL]),
     Row::search("lassos",     Liveness, Each(instances::liveness), [    0,  1_500,      0,  10_000,       0, FULL]),
-    Row::prover("types",      Safety,   Each(types::start),        [    0,   FULL,      0,       0,       0,    0]),
+    Row::prover("types",      Safety,   Each(types::start),        [    0,   FULL,      0,       0,       0, FULL]),
     Row::prover("mona",       Safety,   Each(mona::start),         [ FULL,   FULL,      0,       0,       0,    0]),
     Row::prover("counter",    Safety,   Each(counter::start),      [    0,  3_000,      0,  30_000, 100_000,    0]),
     Row::prover("clauses",    Safety,   Joint(clauses::start),     [    0,    200,    800,   4_000,  25_000,    0]),
-    Row::prover("control",    Safety,   Each(sets::control),       [2_000,  1_500,  8_000,  30_000, 100_000,    0]),
-    Row::prover("sets",       Safety,   Each(sets::start),         [2_000,  1_500,  8_000,  30_000, 160_000,    0]),
+    Row::prover("control",    Safety,   Each(sets::control),       [2_000,  1_500, 30_000,  40_000,  70_000,    0]),
+    Row::prover("sets",       Safety,   Each(sets::start),         [2_000,  1_500, 30_000,  60_000, 110_000,    0]),
     Row::prover("limits",     Liveness, Each(limits::start),       [    0,  2_000, 12_000,  40_000, 200_000,    0]),
     Row::prover("ranking",    Liveness, Each(ranking::start),      [    0,  2_000,  6_000,  25_000,  80_000,    0]),
+    Row::prover("projection", Liveness, Each(limits::control),     [    0, 12_000, 40_000,       0, 200_000,    0]),
     Row::search("exhaustive", All,      Joint(exhaustive::start),  [    0, 30_000,      0, 500_000,       0, FULL]),
     Row::search("suspects",   Safety,   Each(suspects::start),     [    0,      0, 50_000,       0,       0, FULL]),
     Row::prover("embedded",   Safety,   Each(clauses::embedded),   [    0,    200,    800,   4_000,  10_000,    0]),
     Row::prover("lemmas",     Safety,   Each(lemmas::start),       [    0,      0,  3_000,  12_000,  60_000,    0]),
     Row::prover("network",    Safety,   Each(network::start),      [    0,      0,      0,  10_000,       0,    0]),
-    Row::prover("linear",     Safety,   Each(sets::linear),        [    0,      0,  8_000,  15_000,  45_000,    0]),
-    Row::search("sizes",      All,      Each(sizes::start),        [    0,      0, 20_000,  80_000,       0, FULL]),
+    Row::prover("linear",     Safety,   Each(sets::linear),        [    0,      0, 15_000,  30_000,  25_000,    0]),
+    Row::search("sizes",      All,      Each(sizes::start),        [    0,      0,      0,  80_000,       0, FULL]),
 ];
 
 /// A method that works on one property. A closure is one, and its captured variables are its state.

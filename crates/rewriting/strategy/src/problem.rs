@@ -13,6 +13,7 @@ mod search;
 mod system;
 mod theory;
 
+pub(crate) use search::checks_for;
 pub(crate) use system::{LiveView, SystemView};
 pub use theory::TheoryView;
 

@@ -94,10 +94,6 @@ fn turns(problem: &Problem<'_>) -> Vec<schedule::Turn<Slot>> {
                     largest.saturating_mul(scale).saturating_mul(2 << (round - ROUNDS))
                 }
             };
-            let allowance = std::env::var(format!("A_{}", row.name))
-                .ok()
-                .and_then(|v| v.split(',').nth(round)?.parse().ok())
-                .unwrap_or(allowance); // KNOB
             if allowance > 0 && !problem.tuning.skipped.iter().any(|name| name == row.name) {
                 let work = (allowance < FULL).then_some(allowance);
                 turns.push(schedule::Turn { method: Slot { row: position, round }, work });
@@ -183,11 +179,7 @@ impl Scheduler<'_, '_, '_> {
             task.log.push(Record {
                 method: TABLE[row].name.to_owned(),
                 work: cost.work,
-                outcome: if std::env::var("A_T").is_ok() {
-                    format!("{outcome} {}", cost.time.as_millis())
-                } else {
-                    outcome.to_owned()
-                },
+                outcome: outcome.to_owned(),
             });
         }
 

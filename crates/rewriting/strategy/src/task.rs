@@ -121,7 +121,11 @@ impl Proof {
                     None => proof,
                 })
             }
-            Proof::Limits(proof) => Some(AnyProof::Liveness(proof.certificate.clone())),
+            Proof::Limits(LimitProof { certificate, product, .. }) => {
+                let proof = AnyProof::Liveness(certificate.clone());
+                let is_coarse = product.as_ref().is_some_and(|product| product.is_coarse);
+                Some(if is_coarse { AnyProof::Product { is_coarse, proof: proof.into() } } else { proof })
+            }
             Proof::Ranking { certificate, .. } => Some(AnyProof::Ranking(certificate.clone())),
         }
     }

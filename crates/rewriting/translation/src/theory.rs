@@ -45,6 +45,9 @@ pub(crate) const MAX_VALUES: usize = 64;
 /// The maximum number of fields, and of steps.
 const MAX_ITEMS: usize = 2_000;
 
+/// The maximum number of components in a link or an interaction. Facts about it take time exponential in that number.
+const MAX_LINK_ARITY: usize = 4;
+
 /// The reason why a protocol or a property has no translation.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoTheory {
@@ -265,10 +268,11 @@ impl<'a> Translation<'a> {
     }
 
     fn add_field(&mut self, mut field: Field) -> Translated<FieldId> {
+        let max_arity = if matches!(field.meaning, Meaning::Bound(_)) { MAX_LINK_ARITY } else { MAX_ARITY };
         if self.theory.fields.len() == MAX_ITEMS {
             return unsupported("the model has too many variables and relations");
-        } else if field.arguments.len() > MAX_ARITY {
-            return unsupported(format!("`{}` relates more than {MAX_ARITY} components", field.name));
+        } else if field.arguments.len() > max_arity {
+            return unsupported(format!("`{}` relates more than {max_arity} components", field.name));
         }
         while self.theory.fields.iter().any(|other| other.name == field.name) {
             field.name.push('\'');
@@ -321,7 +325,9 @@ impl<'a> Translation<'a> {
         }
 
         // A wider link has no field, so `literal` declines the conditions that depend on it.
-        for (id, link) in system.links.enumerate().filter(|(_, link)| (1..=MAX_ARITY).contains(&link.arity)) {
+        for (id, link) in
+            system.links.enumerate().filter(|(_, link)| (1..=MAX_LINK_ARITY).contains(&link.arity))
+        {
             let mut uses = Uses::new();
             for (rule, definition) in system.rules.enumerate() {
                 uses.extend(definition.applications(id).map(|arguments| (rule, arguments.to_vec())));

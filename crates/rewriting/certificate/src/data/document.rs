@@ -43,12 +43,12 @@ pub enum AnyProof {
     Sets(Box<Certificate>),
     /// A safety proof by clauses.
     Clauses(Box<ClauseCertificate>),
-    /// A safety proof about a product, which is a system without variables.
+    /// A proof about a product, which is a system without variables.
     Product {
         /// Whether that is the control product, rather than the one over the cone of influence.
         #[serde(rename = "coarse")]
         is_coarse: bool,
-        /// The proof, by sets or by clauses.
+        /// The proof, by sets or by clauses. For the control product, it may also be by limits.
         proof: Box<AnyProof>,
     },
     /// A liveness proof by the limits of fair runs.

@@ -69,12 +69,9 @@ fn without_command(text: impl Into<String>) -> Advice {
 }
 
 fn after_limit(stop: Stop) -> Option<Advice> {
-    let fewer = "fewer kinds of invariants (`--invariants trap,mutex`)";
     match stop {
-        Stop::Time => Some(without_command(format!("raise `--time-limit`, or try {fewer}"))),
-        Stop::Memory => {
-            Some(without_command(format!("raise `--memory-limit`, lower `--max-states`, or try {fewer}")))
-        }
+        Stop::Time => Some(without_command("raise `--time-limit`")),
+        Stop::Memory => Some(without_command("raise `--memory-limit`, or lower `--max-states`")),
         Stop::Interrupted | Stop::Work | Stop::Lost => None,
     }
 }

@@ -283,7 +283,9 @@ fn validation(model: &RewritingModel, results: &[CheckResult], budget: &Budget) 
             Goal::Temporal(temporal) => {
                 let Some(goal) = temporal.goal() else { continue };
                 properties.monitored.extend(Monitored::new(&model.protocol, name, goal));
-                if let Ok(product) = LiveProduct::new(&model.protocol, goal, budget) {
+                let products = [LiveProduct::new, LiveProduct::control]
+                    .map(|build| build(&model.protocol, goal, budget));
+                for product in products.into_iter().flatten() {
                     properties.liveness.push(Projected { name, goal, product });
                 }
             }

@@ -49,20 +49,25 @@ pub(super) fn after_search(
 
     if starts.smallest_nonvacuous.is_none_or(|smallest| smallest > size) {
         let mut advice = Vec::new();
-        if starts.smallest_nonvacuous.is_none() && !starts.vacuous.is_empty() {
+        if !starts.vacuous.is_empty() {
             why.text +=
                 &format!("; no instance with {} has an initial state", sizes::of_range(system, &covered));
+        }
+        if !starts.vacuous.is_empty() && starts.smallest_nonvacuous.is_none() {
             advice.push(Advice {
-                text: "select a larger instance with --size".to_owned(),
+                text:
+                    "check that the `init` conditions are consistent, or select a larger instance with --size"
+                        .to_owned(),
                 command: Vec::new(),
             });
         }
         return CheckResult { advice, ..model.result(property, goal, why.into()) };
     }
 
-    // Every instance within some sizes per type is also within their total.
+    // Every instance within some sizes per type is also within their total. But all those may lack an initial state.
+    let balanced = || balanced_counts(&model.protocol, size).filter(|_| starts.vacuous.is_empty());
     let is_from_smallest = model.selected.is_none() || *covered.start() <= 1;
-    let bound = match sizes::per_type(system, size).or_else(|| balanced_counts(&model.protocol, size)) {
+    let bound = match sizes::per_type(system, size).or_else(balanced) {
         Some(counts) if is_from_smallest => sizes::up_to_counts(system, &counts),
         None if is_from_smallest => sizes::up_to(system, size),
         _ => sizes::of_range(system, &covered),
@@ -95,8 +100,7 @@ pub(super) fn result(
     }
 
     let explored = std::mem::take(&mut result.details);
-    let beyond = task.cleared.iter().filter(|tree| tree.size() > task.explored.up_to_size);
-    if let Some(largest) = beyond.max_by_key(|tree| tree.size())
+    if let Some(largest) = problem.largest_cleared(task, budget)
         && let paramcheck_interface::Status::Unknown { unknown } = &mut result.status
     {
         let start = if explored.is_empty() { "; no counterexample" } else { ", nor" };
@@ -127,7 +131,8 @@ fn next_sizes(
     budget: &Budget,
 ) -> Option<Advice> {
     let system = &model.core.system;
-    let explored = task.explored.up_to_size.max(problem.sizes().start() - 1);
+    let smallest = problem.seen.borrow().starts.smallest_nonvacuous.unwrap_or(*problem.sizes().start());
+    let explored = task.explored.up_to_size.max(smallest.saturating_sub(1));
     let size = nearest_sizes(system, explored, MAX_GAP, budget).ok()?.1?;
 
     let (components, argument) = if sizes::per_type(system, size + 1).is_some() {

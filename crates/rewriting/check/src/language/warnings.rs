@@ -42,6 +42,9 @@ const STATES: usize = 1_000;
 const PROBED_SIZES: [usize; 4] = [5, 9, 17, 33];
 const PROBE_WORK: u64 = 2_000;
 
+/// The maximum number of `init` conditions that a warning points to.
+const MAX_CONDITIONS: usize = 8;
+
 /// Returns the warnings that the proof of the property `id` is vacuous, wholly or in part.
 pub(super) fn vacuous_proof(
     model: &RewritingModel,
@@ -172,9 +175,11 @@ pub(super) fn idle_actions(
     }
 
     let scope = if model.selected.is_some() { "the selected instances" } else { "any instance" };
+    let until = if model.protocol.can_fault() { ", barring runtime errors" } else { "" };
     let mut warnings = Vec::new();
     for Action { name, span, .. } in idle {
-        let warning = Diagnostic::new(&NEVER_FIRED, format!("`{name}` never fires in {scope}"), *span, "");
+        let warning =
+            Diagnostic::new(&NEVER_FIRED, format!("`{name}` never fires in {scope}{until}"), *span, "");
         warnings.push(warning.help("check its guard: the properties may hold vacuously"));
     }
     warnings
@@ -236,7 +241,13 @@ pub(super) fn vacuous_instance(model: &RewritingModel, starts: &Starts) -> Optio
         more => format!("the search found such instances of {} too", plural(more, "larger size")),
     };
     let help = "every property holds there vacuously; `init` only selects among the declared initial values";
-    Some(Diagnostic::new(&VACUOUS_INSTANCE, message, model.initial_span(), label).help(help))
+    let mut warning = Diagnostic::new(&VACUOUS_INSTANCE, message, model.initial_span(), label).help(help);
+
+    let conditions = &model.protocol.initial[model.protocol.parameters.conditions..];
+    for span in conditions.iter().map(|condition| condition.span).dedup().take(MAX_CONDITIONS).skip(1) {
+        warning = warning.label(span, "this must hold too");
+    }
+    Some(warning)
 }
 
 /// Warns about an `init` that seems to bound the size, beyond the instances that the search has seen.

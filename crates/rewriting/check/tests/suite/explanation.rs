@@ -127,7 +127,8 @@ fn explanations_of_structural_errors_are_true_and_sufficient() {
 fn a_proof_by_cases_is_explained_by_the_invariants_of_all_cases() {
     let system = support::case("invariants/depots.rws");
     let error = system.error_named("overloaded").expect("it is defined");
-    let found = explained(&system, &error, &InvariantChoice::default()).expect("it is proved");
+    let sets = InvariantChoice { clauses: false, ..InvariantChoice::default() };
+    let found = explained(&system, &error, &sets).expect("it is proved");
     assert_eq!(found.explanation.reason.sets.len(), 4);
     assert!(assert_true(&system, &found, "depots") > 0);
     assert_excludes(&system, &error, &found, "depots");

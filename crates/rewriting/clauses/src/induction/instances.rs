@@ -129,10 +129,27 @@ fn profiles(search: &Search<'_>) -> Vec<Sizes> {
         }
     }
 
+    // A clause may hold by accident in the smallest instance that the axioms allow, so each type also gets one more.
+    if let Some(least) = least_by_axioms(search) {
+        all.extend(
+            unbalanced(sorts.len(), 0, 1)
+                .map(|added| least.iter().zip(added).map(|(size, added)| size + added).collect()),
+        );
+        all.push(least.iter().map(|size| size + 1).collect());
+    }
+
     // One instance must also allow for a fault, where the parameters bound the faults.
     let mut allowed = all.iter().map(|sizes| raised(theory, sizes, 0)).collect_vec();
     allowed.push(raised(theory, &all[0], 1));
     allowed.into_iter().map(shrunk).unique().collect()
+}
+
+/// Returns the sizes of the first instance with a sample, if `init` has excluded smaller ones.
+fn least_by_axioms(search: &Search<'_>) -> Option<Sizes> {
+    let instances = &search.samples.instances;
+    let first = instances.iter().position(|instance| instance.count() > 0)?;
+    let sizes = |position: usize| sizes_of(&search.theory, instances[position].net.tree());
+    (0..first).any(|earlier| is_allowed(&search.theory, &sizes(earlier), 0)).then(|| sizes(first))
 }
 
 /// Returns the sizes in which one of the types has `many` components, and the others have `few`. In the last,
@@ -225,6 +242,17 @@ pub(super) fn commands(theory: &Theory, tree: &RewritingTree) -> usize {
         total = total.saturating_add(choices.fold(1, usize::saturating_mul));
     }
     total
+}
+
+/// Returns the greatest number of cells that a variable has in an instance.
+pub(crate) fn largest_array(theory: &Theory, tree: &RewritingTree) -> usize {
+    let sizes = sizes_of(theory, tree);
+    let mut largest = 0;
+    for field in theory.fields.iter().filter(|field| matches!(field.meaning, Meaning::Variable { .. })) {
+        let lengths = field.arguments.iter().flatten().filter_map(|sort| sizes.get(sort.index()).copied());
+        largest = largest.max(lengths.fold(1, usize::saturating_mul));
+    }
+    largest
 }
 
 fn distance(left: &[usize], right: &[usize]) -> usize {

@@ -9,7 +9,7 @@ use paramcheck_rewriting_logic::theory::{Field, Range, SortId, Theory};
 use paramcheck_text::index::IndexVec;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
-use super::structure::{Constant, Key, Structure, Value};
+use super::structure::{Constant, Key, Structure, Value, WIDE};
 use crate::cube::bits;
 use crate::effort::Effort;
 use crate::preimage::Scope;
@@ -175,6 +175,7 @@ impl<'a> Ground<'a> {
             values: values?,
             frontier: Vec::new(),
             is_closed: false,
+            has_wide_field: self.theory.fields.iter().any(|field| field.arguments.len() >= WIDE),
         })
     }
 

@@ -19,6 +19,9 @@ pub(crate) type Constant = u8;
 /// The filler for the arguments that a field does not have.
 const UNUSED: Constant = Constant::MAX;
 
+/// The arity from which quantifiers follow the known values of a field, rather than try all its arguments.
+pub(super) const WIDE: usize = 5;
+
 /// A possibly primed field at some constants.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) struct Key {
@@ -99,6 +102,8 @@ pub(crate) struct Structure<'a> {
     pub(super) frontier: Vec<Constant>,
     /// Whether a reference that no ground formula mentions points to the oldest element, rather than to an unnamed one.
     pub(super) is_closed: bool,
+    /// Whether some field is [`WIDE`].
+    pub(super) has_wide_field: bool,
 }
 
 impl Structure<'_> {
@@ -218,6 +223,16 @@ impl Structure<'_> {
             }
             // Nested quantifiers take exponential time. The caller stops too, so the result does not matter.
             _ if self.effort.spend(0).is_err() => true,
+            Formula::Forall(..)
+                if self.has_wide_field && self.is_settled(true, formula, scope, &mut Vec::new()) =>
+            {
+                true
+            }
+            Formula::Exists(..)
+                if self.has_wide_field && self.is_settled(false, formula, scope, &mut Vec::new()) =>
+            {
+                false
+            }
             Formula::Target(name, _, body)
             | Formula::Exists(name, _, body)
             | Formula::Forall(name, _, body) => {
@@ -228,6 +243,46 @@ impl Structure<'_> {
                 };
                 if matches!(formula, Formula::Forall(..)) { range.all(holds) } else { range.any(holds) }
             }
+        }
+    }
+
+    /// Whether a formula is known to have this `truth` for all values of the `open` names. Most places of a wide field have
+    /// their default value.
+    fn is_settled(&self, truth: bool, formula: &Formula, scope: &mut Scope, open: &mut Vec<Name>) -> bool {
+        match (formula, truth) {
+            (Formula::Forall(name, _, body), true) | (Formula::Exists(name, _, body), false) => {
+                open.push(*name);
+                let is_decided = self.is_settled(truth, body, scope, open);
+                open.pop();
+                is_decided
+            }
+            (Formula::Or(parts), true) | (Formula::And(parts), false) => {
+                parts.iter().any(|part| self.is_settled(truth, part, scope, open))
+            }
+            (Formula::And(parts) | Formula::Or(parts), _) => {
+                parts.iter().all(|part| self.is_settled(truth, part, scope, open))
+            }
+            (Formula::Same(left, right, _), _) if !open.contains(left) && !open.contains(right) => {
+                self.holds(formula, scope) == truth
+            }
+            (Formula::Test(atom, _), _) if self.field(atom).is_threshold() => false,
+            (Formula::Test(atom, values), _)
+                if !atom.arguments.iter().chain(&values.names).any(|name| open.contains(name)) =>
+            {
+                self.holds(formula, scope) == truth
+            }
+            (Formula::Test(atom, values), _) if atom.arguments.len() >= WIDE => {
+                let Value::Bit(bit) = Value::default_of(self.field(atom)) else { return false };
+                let passes = (values.mask >> bit & 1 == 1) != values.is_complement;
+
+                self.effort.count(self.values.len() / 4);
+                let fits = |(name, constant): (&Name, Constant)| {
+                    open.contains(name) || self.element(*name, scope) == constant
+                };
+                let mut known = self.values.keys().filter(|key| key.field == atom.field);
+                passes == truth && !known.any(|key| atom.arguments.iter().zip(key.arguments()).all(fits))
+            }
+            _ => false,
         }
     }
 

@@ -41,6 +41,9 @@ const MAX_TRANSITIONS: usize = 100_000;
 /// The maximum number of successors of one state that are listed.
 const MAX_SUCCESSORS: usize = 400;
 
+/// The maximum number of values of one variable that a draw tries.
+const MAX_OPTIONS: usize = 1_024;
+
 /// The number of steps of one walk.
 const WALK: usize = 30;
 
@@ -707,7 +710,7 @@ impl Sampled {
                 .collect_vec();
             effort.spend(10 * self.owners.len())?;
             let drawn = effort.metered(INTERPRETER_CHECK_COST, |budget| {
-                draw(&Interpreter::new(&instance, budget), &wanted, order.len(), is_initial, random)
+                draw(&Interpreter::new(&instance, budget), &wanted, order.len(), is_initial, random, effort)
             });
             match drawn {
                 Err(Halt::Stopped(stop)) if stop != Stop::Work => return Err(stop),
@@ -738,6 +741,7 @@ fn draw(
     ranks: usize,
     is_initial: bool,
     random: &mut Random,
+    effort: &Effort,
 ) -> Result<Option<State>, Halt> {
     let instance = interpreter.instance;
     let mut state =
@@ -766,6 +770,8 @@ fn draw(
         };
         options.retain(|value| wanted.is_none_or(|(slot, mask)| mask & bit(slot, *value) != 0));
         shuffle(&mut options, random);
+        effort.count(10 * options.len().saturating_sub(MAX_OPTIONS));
+        options.truncate(MAX_OPTIONS);
         loop {
             let Some(value) = options.pop() else { return Ok(None) };
             state[id] = value;

@@ -14,6 +14,9 @@ use crate::search::Search;
 /// The number of instances up to which an architecture counts as having few shapes, like a ring.
 const FEW_INSTANCES: usize = 5;
 
+/// The work after which no further size is tried for a first sample.
+const FIRST_SAMPLE_WORK: u64 = 30_000_000;
+
 /// Sets the relations of `search`, and opens instances that tell them apart. Returns whether there is a sample.
 pub(super) fn prepare(search: &mut Search<'_>, depth: Depth) -> Result<bool, Stop> {
     search.relations = tested_relations(search);
@@ -69,7 +72,8 @@ fn open_instances(search: &mut Search<'_>, has_links: bool) -> Result<(), Stop> 
         };
         // The assumptions may exclude the smallest instances.
         let has_sample = samples.instances.iter().any(|instance| instance.count() > 0);
-        if has_sample && samples.size >= wanted || !samples.grow(effort)? {
+        let is_enough = if has_sample { samples.size >= wanted } else { effort.spent() > FIRST_SAMPLE_WORK };
+        if is_enough || !samples.grow(effort)? {
             return Ok(());
         }
     }

@@ -313,7 +313,6 @@ impl<'a> Translator<'a> {
             build::processes(self.bind_all(scope, &written.names, std::iter::repeat(Sort::PROC))?);
         let mut restrictions = build::distinct(&binder.names);
         scope.uses_other |= written.is_other;
-        self.may_exclude_idle_process = true;
         if written.is_other && !scope.excluded.is_empty() {
             // `other` excludes every process in scope, but `forall_other` only the parameters.
             binder.is_other = outer == scope.excluded.len() && !scope.is_definition;

@@ -9,8 +9,8 @@
 //! In every other case, `none` represents the outsider. That is exact for one shared variable, and anything more is
 //! declined.
 //!
-//! Apart from that, an arbitrary value of type `proc` is a process. This loses no error if a further outsider could join
-//! the instance and stay idle. A quantifier may notice such a process, so verdicts then state the restriction.
+//! Apart from that, an arbitrary value of type `proc` is a process. A quantifier, an index or `deadlock` could notice a
+//! further outsider, so verdicts state the restriction.
 
 use paramcheck_text::comparison::Comparison;
 use paramcheck_text::reading::Ident;
@@ -72,7 +72,6 @@ impl<'a> Translator<'a> {
             return Ok(());
         }
 
-        self.may_exclude_idle_process |= !constraints.is_empty();
         for Constraint { formula, variables } in constraints {
             if Literal::of(formula, parameters).is_some_and(|literal| literal.is_equation) {
                 continue;
@@ -92,11 +91,10 @@ impl<'a> Translator<'a> {
         Ok(())
     }
 
-    /// Describes the restriction on outsiders, unless the file's properties cannot depend on it.
+    /// Describes the restriction on outsiders, if the file has arbitrary values of type `proc`.
     pub(super) fn restriction(&self) -> Option<String> {
         let count = if self.outsider.is_some() { "at most one" } else { "no" };
-        let may_matter = self.chooses_processes && self.may_exclude_idle_process;
-        may_matter.then(|| format!("{count} `proc` value outside the instance"))
+        self.chooses_processes.then(|| format!("{count} `proc` value outside the instance"))
     }
 }
 

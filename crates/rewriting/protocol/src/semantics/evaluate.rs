@@ -122,6 +122,12 @@ impl<'a> Evaluator<'a> {
             // Evaluating nested comparisons again would take exponential time.
             ExprKind::If(_) => Err(Halt::Unset),
             _ => match (self.value(expression), &expression.ty.domain) {
+                (Err(Halt::Unset), Domain::Range { .. })
+                    if expression
+                        .contains(&|part| self.interpreter.instance.protocol.has_own_fault(part)) =>
+                {
+                    Err(Halt::Unset)
+                }
                 (Err(Halt::Unset), Domain::Bool) => Ok(0..=1),
                 (Err(Halt::Unset), Domain::Range { low, high }) => Ok(*low..=*high),
                 (value, _) => value.map(|value| value..=value),

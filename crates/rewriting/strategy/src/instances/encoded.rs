@@ -49,6 +49,14 @@ impl Violated {
     pub(crate) fn new(net: &Net, run: Run) -> Self {
         Violated { net: net.clone(), run, finder: Finder::BreadthFirst }
     }
+
+    /// Records that only the instances with fewer than `size` components are known to have no counterexample.
+    pub(crate) fn beyond(mut self, size: usize) -> Violated {
+        if self.finder == Finder::BreadthFirst && self.net.tree().size() > size {
+            self.finder = Finder::SingleInstance;
+        }
+        self
+    }
 }
 
 /// A run that violates a property.
@@ -67,6 +75,8 @@ pub enum Run {
 pub enum Finder {
     /// Breadth-first search.
     BreadthFirst,
+    /// The same in one instance, although smaller ones have not all been searched.
+    SingleInstance,
     /// The same with stubborn sets, which may omit the shortest run.
     StubbornSets,
     /// A directed or a symbolic search.
@@ -143,7 +153,11 @@ impl Encoded<'_> {
     ) -> Searched<Violated> {
         let mut reduction = reduction(options);
         if options.reduction.is_some() || limits.max_states <= UNREDUCED_STATES {
-            return self.search(wanted, reduction, limits);
+            return self.search(
+                wanted,
+                reduction,
+                &Limits { job: limits.job.map(|job| job.part(reduction)), ..*limits },
+            );
         }
 
         // Each process of a cluster runs this search alone, and all continue together.
@@ -157,6 +171,10 @@ impl Encoded<'_> {
         reduction.symmetry = is_large && self.symmetry_pays(wanted, limits.budget);
         let job = limits.job.map(|job| job.part(reduction));
         let mut whole = self.search(wanted, reduction, &Limits { job, ..*limits });
+        if limits.job.is_some() {
+            return whole;
+        }
+
         // The second search may be stopped before it finds these counterexamples again.
         for (first, second) in brief.found.into_iter().zip(&mut whole.found) {
             if !matches!(first, Ok(Status::Unknown(_))) {

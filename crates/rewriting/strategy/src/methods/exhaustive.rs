@@ -4,8 +4,8 @@ use itertools::Itertools;
 
 use crate::instances::enumeration::Enumeration;
 use crate::instances::sizes::largest_size;
-use crate::methods::JointMethod;
-use crate::problem::Problem;
+use crate::methods::{FULL, JointMethod};
+use crate::problem::{Problem, checks_for};
 use crate::task::{Decision, Ending, Exhaustive, Proof, require};
 
 pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
@@ -18,10 +18,14 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> JointMethod<'p, 's> {
         let mut queries = due.iter().map(|position| problem.query(&tasks[*position])).collect_vec();
         let signature = subject.signature(queries.iter().map(|query| query.goal));
         let instances = Enumeration::new(subject.architecture(), problem.sizes(), signature);
-        let sweep = problem.sweep(problem.tuning.threads);
+
+        // With one thread, the work ends at the same point on every machine.
+        let sweep = problem.sweep(if turn.is_last { problem.tuning.threads } else { 1 });
         let allowance = (!turn.is_last).then_some(turn.states.min(sweep.options.state_limit()));
-        let totals =
-            sweep.pass(instances, allowance, &mut queries, &mut problem.seen.borrow_mut(), turn.budget)?;
+        let seen = &mut problem.seen.borrow_mut();
+        let totals = turn.budget.bounded(allowance.map_or(FULL, checks_for), |budget| {
+            sweep.pass(instances, allowance, &mut queries, seen, budget)
+        })?;
 
         let mut attempts = Vec::new();
         for query in queries {

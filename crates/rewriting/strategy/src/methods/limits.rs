@@ -9,6 +9,7 @@ use paramcheck_rewriting_certificate::check::live::Claim;
 use paramcheck_rewriting_direct::direct::live::{Limit, LivenessOutcome};
 use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_translation::product::Variables;
 use paramcheck_text::limits::{Budget, Phase};
 use rustc_hash::FxHashSet;
 
@@ -25,11 +26,21 @@ const WORK_BELOW: u64 = 25_000;
 /// The allowance for the instance of a limit, in states.
 const STATES_PER_LIMIT: usize = 6_000;
 
+/// Starts the search with all variables that can affect the property.
 pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
+    start_with(problem, Variables::Cone)
+}
+
+/// Starts the search with only the variables that the property reads.
+pub(super) fn control<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
+    start_with(problem, Variables::Control)
+}
+
+fn start_with<'p, 's>(problem: &'p Problem<'s>, variables: Variables) -> Method<'p, 's> {
     let mut search = None;
     Box::new(move |task, turn| match &mut search {
         Some(search) => Search::resume(search, task, turn.budget),
-        None => search.insert(Search::new(problem, task, turn.budget)?).resume(task, turn.budget),
+        None => search.insert(Search::new(problem, task, variables, turn.budget)?).resume(task, turn.budget),
     })
 }
 
@@ -43,8 +54,13 @@ struct Search<'p, 's> {
 }
 
 impl<'p, 's> Search<'p, 's> {
-    fn new(problem: &'p Problem<'s>, task: &Task<'_>, budget: &Budget) -> Result<Self, Ending> {
-        let view = problem.live_system(task, budget)?;
+    fn new(
+        problem: &'p Problem<'s>,
+        task: &Task<'_>,
+        variables: Variables,
+        budget: &Budget,
+    ) -> Result<Self, Ending> {
+        let view = problem.live_system(task, variables, budget)?;
         let mut weaker = below(problem.subject.fairness, view.declared());
         weaker.retain(|_| !task.live_goal().is_possibility());
         Ok(Search { problem, view, weaker: weaker.into(), searched: FxHashSet::default() })
@@ -67,14 +83,13 @@ impl<'p, 's> Search<'p, 's> {
         let granted = granted(self.problem.subject.fairness, self.view.declared());
         match self.attempt(task, &granted, budget)? {
             Status::Proved(proof) => Ok(Proof::Limits(proof).into()),
-            Status::Violated(found) => Ok(self
-                .problem
-                .smaller_counterexample(task, found.net.tree(), budget)?
-                .unwrap_or(found)
-                .into()),
+            Status::Violated(found) => Ok(self.problem.shortened(task, found, budget)?.into()),
             Status::Unknown(limit) => {
-                task.suspects.extend(limit.as_ref().map(|limit| self.view.project(&limit.tree)));
-                task.note(Obstacle::Limits(limit.map(Box::new), self.view.product.clone()));
+                // The limits of a coarse product are mostly spurious.
+                if self.view.product.as_ref().is_none_or(|product| !product.is_coarse) {
+                    task.suspects.extend(limit.as_ref().map(|limit| self.view.project(&limit.tree)));
+                    task.note(Obstacle::Limits(limit.map(Box::new), self.view.product.clone()));
+                }
                 budget.check()?;
                 Err(Ending::Exhausted)
             }

@@ -42,6 +42,6 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
         if let Status::Unknown(unresolved) = &status {
             task.note(Obstacle::Sets(unresolved.clone().into(), view.product.cloned()));
         }
-        conclude(view, task, status, budget)
+        conclude(problem, view, task, status, budget)
     })
 }

@@ -25,7 +25,7 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
         if let Status::Unknown(unresolved) = &status {
             task.note(Obstacle::Sets(unresolved.clone().into(), view.product.cloned()));
         }
-        conclude(view, task, status, turn.budget)
+        conclude(problem, view, task, status, turn.budget)
     })
 }
 
@@ -37,7 +37,7 @@ pub(super) fn control<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
         require(problem.tuning.engine == EngineChoice::Direct)?;
         let view = problem.control(task, turn.budget)?;
         let status = resume(&mut search, view, &problem.tuning.invariants, turn.budget)?;
-        conclude(view, task, status, turn.budget)
+        conclude(problem, view, task, status, turn.budget)
     })
 }
 
@@ -51,7 +51,7 @@ pub(super) fn linear<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
 
         let view = problem.system(task, turn.budget)?;
         let status = resume(&mut search, view, &InvariantChoice::only([SMALL_LINEAR]), turn.budget)?;
-        conclude(view, task, status, turn.budget)
+        conclude(problem, view, task, status, turn.budget)
     })
 }
 
@@ -76,6 +76,7 @@ fn resume<'p, 's>(
 
 /// Turns a verdict on a view into the result of a turn.
 pub(super) fn conclude(
+    problem: &Problem<'_>,
     view: &SystemView<'_>,
     task: &mut Task<'_>,
     status: Status,
@@ -83,7 +84,7 @@ pub(super) fn conclude(
 ) -> Attempt {
     match status {
         Status::Proved(proved) => Ok(view.proved(proved)),
-        Status::Violated(reached) => view.violated(task, reached, budget),
+        Status::Violated(reached) => view.violated(problem, task, reached, budget),
         Status::Unknown(unresolved)
             if unresolved.why.reason == Reason::WorkLimit && budget.work.left() == 0 =>
         {

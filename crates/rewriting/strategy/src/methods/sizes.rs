@@ -8,18 +8,17 @@ use crate::Status;
 use crate::instances::encoded::Finder;
 use crate::methods::Method;
 use crate::problem::Problem;
-use crate::task::{Ending, require};
+use crate::task::Ending;
 
 /// The number of instances that share an allowance, at least. Each may need three engines.
 const LEAST_SHARES: usize = 3;
 
 pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
     Box::new(move |task, turn| {
-        require(!problem.lacks_start())?;
         let mut trees = problem.telling_instances(task);
         trees.extend(task.suspects.iter().filter(|tree| !task.is_cleared(tree)).cloned());
         let trees = trees.into_iter().unique().sorted_by_key(RewritingTree::size).collect_vec();
-        if trees.is_empty() {
+        if trees.is_empty() || problem.lacks_start() {
             return Err(Ending::Postponed);
         }
 
@@ -27,12 +26,7 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
         for tree in trees {
             match problem.search_instance(&tree, problem.query(task), states, turn.budget)? {
                 Status::Violated(found) if found.finder != Finder::BreadthFirst => return Ok(found.into()),
-                Status::Violated(found) => {
-                    return Ok(problem
-                        .smaller_counterexample(task, &tree, turn.budget)?
-                        .unwrap_or(found)
-                        .into());
-                }
+                Status::Violated(found) => return Ok(problem.shortened(task, found, turn.budget)?.into()),
                 Status::Proved(()) => task.cleared.push(tree),
                 Status::Unknown(()) => {}
             }

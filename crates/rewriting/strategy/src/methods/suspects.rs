@@ -33,7 +33,7 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
 
         let reached = reached.ok_or(Ending::Paused)?;
         recheck(view.decider.system, &reached.net, &view.error, &reached.trace)?;
-        view.violated(task, *reached, turn.budget)
+        view.violated(problem, task, *reached, turn.budget)
     })
 }
 

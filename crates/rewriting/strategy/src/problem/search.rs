@@ -2,6 +2,7 @@
 
 use std::ops::RangeInclusive;
 
+use itertools::Itertools;
 use paramcheck_dispatch::verifiers::Verifier;
 use paramcheck_interface::{Bug, Options, Reason, Unknown};
 use paramcheck_rewriting_instance::net::Net;
@@ -15,6 +16,7 @@ use paramcheck_text::limits::Budget;
 use crate::instances::encoded::{Finder, Violated, Wanted};
 use crate::instances::enumeration::Enumeration;
 use crate::instances::sizes::telling_instances;
+use crate::instances::starts::Starts;
 use crate::instances::sweep::{Query, Sweep};
 use crate::live::strongest;
 use crate::problem::Problem;
@@ -38,6 +40,11 @@ const SURVEY_STATES: usize = 1_000;
 
 /// The number of components of each type that most bugs need.
 pub(crate) const USUAL_COUNT: usize = 2;
+
+/// Returns the budget checks for a search of this many `states`.
+pub(crate) fn checks_for(states: usize) -> u64 {
+    LEAST_CHECKS + states as u64 / STATES_PER_CHECK
+}
 
 impl<'s> Problem<'s> {
     /// Returns the search for a counterexample to `task`, under the fairness levels that are not refuted yet.
@@ -63,7 +70,7 @@ impl<'s> Problem<'s> {
         let sweep = self.sweep(1);
         let states = states.min(self.tuning.sweep_states());
         let seen = &mut self.seen.borrow_mut();
-        budget.bounded(LEAST_CHECKS + states as u64 / STATES_PER_CHECK, |budget| {
+        budget.bounded(checks_for(states), |budget| {
             sweep.pass(instances, Some(states), queries, seen, budget)
         })?;
 
@@ -171,6 +178,17 @@ impl<'s> Problem<'s> {
         counts.flat_map(|count| telling_instances(protocol, count)).find(|tree| !task.is_cleared(tree))
     }
 
+    /// Returns the best counterexample within reach, which may be the one that was `found`.
+    pub(crate) fn shortened(
+        &self,
+        task: &Task<'_>,
+        found: Violated,
+        budget: &Budget,
+    ) -> Result<Violated, Ending> {
+        let smaller = self.smaller_counterexample(task, found.net.tree(), budget)?;
+        Ok(smaller.unwrap_or_else(|| found.beyond(*self.unexplored(task).start())))
+    }
+
     /// Searches for a counterexample in fewer components than `tree`, or else for a shortest one in that instance.
     pub(crate) fn smaller_counterexample(
         &self,
@@ -193,7 +211,7 @@ impl<'s> Problem<'s> {
         for other in &smaller {
             let found = self.search_instance(other, self.query(task), states / 5 / smaller.len(), budget)?;
             if let Status::Violated(violated) = found {
-                return Ok(Some(violated));
+                return Ok(Some(violated.beyond(gap.size)));
             }
         }
 
@@ -202,7 +220,7 @@ impl<'s> Problem<'s> {
         if let Ok(net) = &try_unfold(system, tree, MAX_TRANSITIONS, budget) {
             self.search(Enumeration::one(system, net), &mut queries, states, budget)?;
         }
-        Ok(queries[0].result.take().transpose()?)
+        Ok(queries[0].result.take().transpose()?.map(|violated| violated.beyond(gap.size)))
     }
 
     /// Searches the smallest instances for no property, unless a method has done so. This finds an initial state, and
@@ -221,6 +239,20 @@ impl<'s> Problem<'s> {
         }
         self.seek_start(budget);
         Ok(())
+    }
+
+    /// Returns the largest instance that has an initial state but no counterexample, beyond the search in order of size.
+    pub fn largest_cleared<'t>(&self, task: &'t Task<'_>, budget: &Budget) -> Option<&'t RewritingTree> {
+        let budget = &budget.for_evidence();
+        let beyond = task.cleared.iter().filter(|tree| tree.size() > task.explored.up_to_size);
+        for tree in beyond.sorted_by_key(|tree| tree.size()).rev() {
+            let net = try_unfold(self.subject.architecture(), tree, MAX_TRANSITIONS, budget).ok()?;
+            let mut starts = Starts::default();
+            if starts.probe(self.subject, &net, budget).is_ok() && starts.smallest_nonvacuous.is_some() {
+                return Some(tree);
+            }
+        }
+        None
     }
 
     /// Asks the SAT solver for an initial state, unless one is known. Only the first call has an effect.

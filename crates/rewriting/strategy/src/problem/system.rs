@@ -61,8 +61,15 @@ impl<'s> SystemView<'s> {
     }
 
     /// Maps a firing sequence back to the model. If it is spurious, no invariant of this system implies the property.
-    pub(crate) fn violated(&self, task: &mut Task<'_>, reached: ReachedError, budget: &Budget) -> Attempt {
-        let finder = if reached.is_shortest { Finder::BreadthFirst } else { Finder::Heuristic };
+    pub(crate) fn violated(
+        &self,
+        problem: &Problem<'_>,
+        task: &mut Task<'_>,
+        reached: ReachedError,
+        budget: &Budget,
+    ) -> Attempt {
+        let is_exact = self.product.is_none_or(|product| product.is_exact);
+        let finder = if reached.is_shortest && is_exact { Finder::BreadthFirst } else { Finder::Heuristic };
         let Some(product) = self.product else {
             return Ok(Violated { net: reached.net, run: Run::Firings(reached.trace), finder }.into());
         };
@@ -75,7 +82,10 @@ impl<'s> SystemView<'s> {
             &reached,
             &budget.for_evidence(),
         )? {
-            Some(found) => Ok(Violated { net: found.net, run: Run::Steps(found.run), finder }.into()),
+            Some(found) => {
+                let found = Violated { net: found.net, run: Run::Steps(found.run), finder };
+                Ok(if is_exact { found } else { problem.shortened(task, found, budget)? }.into())
+            }
             None if product.is_exact => {
                 let name = &task.property.name;
                 Err(Bug::new(format!("the product violates `{name}`, but its instance does not")).into())
@@ -169,10 +179,16 @@ impl<'s> Problem<'s> {
         Ok(Arc::new(Product::new(self.subject.protocol, &[goal], variables, budget)?))
     }
 
-    /// Returns a liveness property on a system without variables.
-    pub(crate) fn live_system(&self, task: &Task<'_>, budget: &Budget) -> Result<LiveView<'s>, Ending> {
+    /// Returns a liveness property on a system without variables. [`Variables::Control`] is declined if it omits none.
+    pub(crate) fn live_system(
+        &self,
+        task: &Task<'_>,
+        variables: Variables,
+        budget: &Budget,
+    ) -> Result<LiveView<'s>, Ending> {
         let subject = self.subject;
         if subject.exact.is_some() {
+            require(variables != Variables::Control)?;
             let LiveGoal::States(form) = task.live_goal() else { return Err(Ending::Declined(None)) };
             return Ok(LiveView {
                 subject,
@@ -181,7 +197,13 @@ impl<'s> Problem<'s> {
             });
         }
 
-        let product = LiveProduct::new(subject.protocol, task.live_goal(), budget)?;
+        let product = if variables == Variables::Control {
+            let control = LiveProduct::control(subject.protocol, task.live_goal(), budget);
+            budget.check()?;
+            control.map_err(|_| Ending::Declined(None))?
+        } else {
+            LiveProduct::new(subject.protocol, task.live_goal(), budget)?
+        };
         Ok(LiveView { subject, violation: product.violation.clone(), product: Some(Arc::new(product)) })
     }
 

@@ -22,7 +22,6 @@ pub fn initial_state(instance: &Instance<'_>, budget: &Budget) -> Result<Option<
     let command = ground::initial(instance, budget)?;
     let mut ranges = vec![0..=0; instance.slots.len()];
     let mut conjuncts = command.guard;
-    conjuncts.push(not(command.fault));
     for choice in &command.choices {
         let id = VariableId::new(ranges.len());
         ranges.push(match &choice.values {
@@ -37,8 +36,15 @@ pub fn initial_state(instance: &Instance<'_>, budget: &Budget) -> Result<Option<
             }
         });
     }
-    let Some(solution) = paramcheck_symbolic::solve(&ranges, all(conjuncts), budget)? else {
-        return Ok(None);
+
+    let guard = all(conjuncts);
+    let has_fault = command.fault != Expression::Constant(0);
+    let Some(solution) =
+        paramcheck_symbolic::solve(&ranges, all([guard.clone(), not(command.fault)]), budget)?
+    else {
+        // A runtime error in `init` does not show that the instance has no initial state.
+        let is_inconclusive = has_fault && paramcheck_symbolic::solve(&ranges, guard, budget)?.is_some();
+        return if is_inconclusive { Err(Stop::Work.into()) } else { Ok(None) };
     };
 
     let mut state = State::new();

@@ -84,8 +84,10 @@ impl<'a> Layout<'a> {
             (homes, _) => {
                 let what = if homes.len() == 1 {
                     "holds a reference per component"
-                } else {
+                } else if homes.len() == 2 {
                     "relates two components"
+                } else {
+                    "relates several components"
                 };
                 return Err(NoProduct::Unsupported(format!("the variable `{}` {what}", variable.name)));
             }

@@ -39,6 +39,8 @@ pub struct LiveProduct {
     pub is_partial: bool,
     /// The variables that the product omits although they can affect the property.
     pub omitted: Vec<VariableId>,
+    /// Whether it is the result of [`LiveProduct::control`].
+    pub is_coarse: bool,
     pub(crate) encoding: Encoding,
     origins: Vec<Origin>,
     /// Whether the product ignores `each` in the interactions of rules.
@@ -70,6 +72,22 @@ impl LiveProduct {
                 .unwrap_or(best);
         }
         Ok(best)
+    }
+
+    /// Builds the control product, which has only the states and the variables that the goal reads.
+    ///
+    /// # Errors
+    /// As for [`LiveProduct::new`], or no variable can be omitted.
+    pub fn control(
+        protocol: &Protocol,
+        goal: LiveGoal<'_>,
+        budget: &Budget,
+    ) -> Result<LiveProduct, NoProduct> {
+        let omitted = LiveProduct::omissible(protocol, goal, budget)?;
+        if omitted.is_empty() {
+            return Err(NoProduct::Unsupported("no variable can be omitted".to_owned()));
+        }
+        Ok(LiveProduct { is_coarse: true, ..LiveProduct::omitting(protocol, goal, &omitted, budget)? })
     }
 
     /// Returns the variables that a product can omit, beginning with those that are most likely to matter.
@@ -141,6 +159,7 @@ impl LiveProduct {
             violation,
             is_partial,
             omitted: omitted.to_vec(),
+            is_coarse: false,
             encoding,
             origins,
             drops_each,

@@ -39,7 +39,9 @@ pub(super) fn candidates(
     let reads = |condition: &Expr, id: VariableId| condition.mentions(|variable| variable == id);
     let optional =
         cone.iter().copied().filter(|id| !protocol.is_state(*id) && !goals.iter().any(|it| reads(it, *id)));
-    optional.sorted_by_key(|id| protocol.bodies().filter(|body| !reads(&body.guard, *id)).count()).collect()
+    optional
+        .sorted_by_cached_key(|id| protocol.bodies().filter(|body| !reads(&body.guard, *id)).count())
+        .collect()
 }
 
 impl Run<'_, '_> {

@@ -211,7 +211,7 @@ fn valid_models_have_every_kind_of_node_and_exceed_every_limit() {
     assert!(missing.is_empty(), "never generated: {missing:?}");
     for limit in [
         "64 states",
-        "relates more than 8",
+        "relates more than",
         "8 components",
         "assignments",
         "`let`",
@@ -239,7 +239,7 @@ fn exceeds(protocol: &Protocol, limit: Limit) -> bool {
         Limit::Values => Translation::new(protocol, budget)
             .is_ok_and(|translation| translation.abstracted().contains(&variable("big"))),
         Limit::ControlStates => has_no_theory("64 states"),
-        Limit::Arity => has_no_theory("relates more than 8"),
+        Limit::Arity => has_no_theory("relates more than"),
         Limit::Assignments => has_no_theory("too many assignments"),
         Limit::Lets => has_no_theory("too many `let`"),
         // Two values of the parameter would get a step each.
