@@ -31,7 +31,8 @@ fn check_page(name: &str, text: &str) {
 fn the_page_of_commands_is_current() {
     let mut program = paramcheck::cli::definition(ALL).disable_help_subcommand(true);
     // The page is the same with and without the feature `distributed`.
-    program = program.mut_subcommands(|command| command.mut_args(|option| option.hide(false)));
+    let reveal = |option: clap::Arg| if option.get_id() == "skip" { option } else { option.hide(false) };
+    program = program.mut_subcommands(|command| command.mut_args(reveal));
     program.build();
     let mut text = "# Commands\n\nThis page shows `paramcheck COMMAND --help` for each command. `check` is the default \
                     command.\nFor an introduction by task, see [the command line](../guides/command-line.md).\n\

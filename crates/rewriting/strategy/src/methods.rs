@@ -49,8 +49,8 @@ pub(crate) const TABLE: &[Row] = &[
     Row::search("exhaustive", All,      Joint(exhaustive::start),  [    0, 30_000,      0, 500_000,       0, FULL]),
     Row::search("suspects",   Safety,   Each(suspects::start),     [    0,      0, 50_000,       0,       0, FULL]),
     Row::prover("embedded",   Safety,   Each(clauses::embedded),   [    0,    200,    800,   4_000,  10_000,    0]),
-    Row::prover("lemmas",     Safety,   Each(lemmas::start),       [    0,      0,  3_000,  12_000,  60_000,    0]),
-    Row::prover("network",    Safety,   Each(network::start),      [    0,      0,      0,  10_000,       0,    0]),
+    Row::prover("lemmas",     Safety,   Each(lemmas::start),       [    0,      0,  3_000,  12_000, 200_000,    0]),
+    Row::prover("network",    Safety,   Each(network::start),      [    0,      0,    300,  10_000,       0,    0]),
     Row::prover("linear",     Safety,   Each(sets::linear),        [    0,      0, 15_000,  30_000,  25_000,    0]),
     Row::search("sizes",      All,      Each(sizes::start),        [    0,      0,      0,  80_000,       0, FULL]),
 ];

@@ -44,7 +44,7 @@ pub(super) fn advise(
         all.push(advice);
     } else if lacks_clauses && (beyond_invariants.is_some() || evidence.limit.is_some()) {
         all.push(advisor.default_invariants());
-    } else if unexcluded.is_none_or(|state| state.reach == Reach::Unreached) {
+    } else if evidence.limit.is_none() && unexcluded.is_none_or(|state| state.reach == Reach::Unreached) {
         all.extend(evidence.next_sizes.clone());
     }
     all.extend(unexcluded.map(|state| advisor.inspect(state)));

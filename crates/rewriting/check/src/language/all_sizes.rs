@@ -51,7 +51,8 @@ impl Engine for AllSizes<'_> {
                 |task: &Task<'_>| task.decision.is_none() && task.property.inclusion != Inclusion::IfViolated;
             if let Ok(result) = results.entry(task.id).or_insert(self.result(problem, task, budget)) {
                 let provisional = Provisional::new(result.clone(), self.support(problem, task));
-                report(Early { id: task.id, provisional, may_be_shown: tasks.iter().any(remains) });
+                let may_be_shown = tasks.iter().any(remains) && !problem.lacks_start();
+                report(Early { id: task.id, provisional, may_be_shown });
             }
         });
         let tasks = solved.map_err(|invalid| model.failure(invalid))?;

@@ -97,8 +97,7 @@ pub(super) fn conclude(
 
     // Without an initial state, even `false` is an invariant.
     let Some(start) = support.start else {
-        let unknown = Unknown::new(Reason::Inconclusive, "not proved, because no initial state was found");
-        return Ok(withdrawn(result, unknown));
+        return Ok(withdrawn(result, super::unknown::no_start()));
     };
 
     // A runtime error hides the runs that go on after it.

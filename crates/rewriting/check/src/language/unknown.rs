@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use itertools::Itertools;
-use paramcheck_interface::{Advice, CheckResult, Detail, Property, Unknown};
+use paramcheck_interface::{Advice, CheckResult, Detail, Property, Reason, Unknown};
 use paramcheck_rewriting_direct::direct::live::Limit;
 use paramcheck_rewriting_engine::nets::system::Reach;
 use paramcheck_rewriting_instance::enumerate::nearest_sizes;
@@ -31,6 +31,11 @@ const MAX_RECURRING: usize = 12;
 
 /// The maximum distance between the explored sizes and a suggested larger size.
 const MAX_GAP: usize = 64;
+
+/// The reason why nothing is proved without an initial state.
+pub(super) fn no_start() -> Unknown {
+    Unknown::new(Reason::Inconclusive, "not proved, because no initial state was found")
+}
 
 /// Returns the result for a property that has no counterexample in the instances of the `covered` sizes.
 pub(super) fn after_search(
@@ -87,14 +92,15 @@ pub(super) fn result(
 ) -> CheckResult {
     let system = &model.core.system;
     let covered = *problem.sizes().start()..=task.explored.up_to_size;
-    let mut result = after_search(
-        model,
-        task.property,
-        task.goal,
-        task.why(budget),
-        covered,
-        &problem.seen.borrow().starts,
-    );
+    let mut why = task.why(budget);
+    if problem.lacks_start()
+        && !problem.seen.borrow().starts.vacuous.is_empty()
+        && why.reason == Reason::StateLimit
+    {
+        why = no_start();
+    }
+    let mut result =
+        after_search(model, task.property, task.goal, why, covered, &problem.seen.borrow().starts);
     if problem.lacks_start() {
         return result;
     }

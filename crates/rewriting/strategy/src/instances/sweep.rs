@@ -207,16 +207,29 @@ impl Sweep<'_> {
     /// See [`Invalid`].
     pub fn pass(
         &self,
-        mut instances: Enumeration<'_>,
+        instances: Enumeration<'_>,
         allowance: Option<usize>,
+        queries: &mut [Query<'_>],
+        seen: &mut Observations,
+        budget: &Budget,
+    ) -> Result<Totals, Invalid> {
+        let states_left =
+            |totals: &Totals| Some(allowance?.saturating_sub(totals.cost) / (1 + totals.branching));
+        self.run(instances, &states_left, queries, seen, budget)
+    }
+
+    /// Searches `instances` while there are `states_left`. Without that limit, each instance has the one of the options.
+    fn run(
+        &self,
+        mut instances: Enumeration<'_>,
+        states_left: &dyn Fn(&Totals) -> Option<usize>,
         queries: &mut [Query<'_>],
         seen: &mut Observations,
         budget: &Budget,
     ) -> Result<Totals, Invalid> {
         let mut totals = Totals::default();
         while queries.iter().any(Query::is_open) {
-            let left =
-                allowance.map(|allowance| allowance.saturating_sub(totals.cost) / (1 + totals.branching));
+            let left = states_left(&totals);
             let limit = match instances.next(budget) {
                 Ok(None) => break,
                 Ok(Some(_)) if left == Some(0) => Some(Unknown::state_limit(totals.cost)),
@@ -260,7 +273,8 @@ impl Sweep<'_> {
             Goal::Safety(Violation::Condition(Expr::condition(ExprKind::Or(Vec::new()), Span::default())));
         let counter = Query::new(&self.subject.properties[0], &never);
         let mut all = queries.iter().cloned().chain([counter]).collect_vec();
-        let totals = self.pass(instances, Some(allowance), &mut all, &mut Observations::default(), budget)?;
+        let states_left = |totals: &Totals| Some(allowance.saturating_sub(totals.states));
+        let totals = self.run(instances, &states_left, &mut all, &mut Observations::default(), budget)?;
 
         let incomplete = all.pop().and_then(|counter| counter.gap).map(|gap| gap.why);
         for (query, done) in queries.iter_mut().zip(all) {

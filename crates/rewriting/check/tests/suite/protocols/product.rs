@@ -494,7 +494,11 @@ fn a_certificate_holds_for_its_model_and_property_only() {
 fn an_error_of_the_product_gets_a_trace_of_the_protocol() {
     let text = "var n: 0..4 = 0; component P { states a, b; init a; a -> b when n < 4 { n := n + 1; } }
         system many P; error full = n == 4;";
-    let result = check_one(&*load(&source(text)), "full", 100).unwrap();
+    let model = load(&source(text));
+    let id = PropertyId::new(model.properties().iter().position(|property| property.name == "full").unwrap());
+    let options =
+        Options { invariants: Some("trap,mutex"), skip: Some("instances,sizes"), ..Options::default() };
+    let result = check_with_defaults(&*model, &[id], &options, &Budget::unlimited()).unwrap().remove(0);
     assert!(matches!(result.scope.extent, Extent::Instance { size: 4, .. }), "{result:?}");
     assert_eq!(result.trace().unwrap().steps.len(), 4);
 }
