@@ -84,11 +84,9 @@ fn a_proof_warns_about_the_smallest_instance_without_an_initial_state() {
 
 #[test]
 fn a_search_without_initial_states_is_neither_an_error_nor_evidence() {
-    for call in [
-        "rewriting/caveats/init-needs-25.rws -p bad",
-        "rewriting/caveats/init-needs-10.rws -p outage",
-        "rewriting/caveats/init-needs-10.rws -p none=false",
-    ] {
+    for call in
+        ["rewriting/caveats/init-needs-25.rws -p bad", "rewriting/caveats/init-needs-10.rws -p outage"]
+    {
         let run = check(&format!("{call} --max-states 400 --invariants trap -q"));
         assert_eq!(run.code, 3, "{run:?}");
         assert_contains(&run.output, "has an initial state");

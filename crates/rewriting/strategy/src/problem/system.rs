@@ -25,6 +25,9 @@ use crate::subject::{Subject, net_error};
 use crate::task::{Attempt, Decision, Ending, Obstacle, Proof, Task, require};
 use crate::{Decider, Proved, Status, Unresolved, Verdict};
 
+/// The work for mapping a run of an inexact product back to the model, in budget checks.
+const MAPPING_WORK: u64 = 2_000;
+
 /// A safety property as an error condition of a system without variables.
 pub(crate) struct SystemView<'s> {
     subject: Subject<'s>,
@@ -74,14 +77,11 @@ impl<'s> SystemView<'s> {
             return Ok(Violated { net: reached.net, run: Run::Firings(reached.trace), finder }.into());
         };
 
+        // Only an exact product guarantees that the search for the model's run succeeds.
         let protocol = self.subject.protocol;
-        match projected::counterexample(
-            protocol,
-            product,
-            task.violation(),
-            &reached,
-            &budget.for_evidence(),
-        )? {
+        let mapping = &budget.for_evidence().with_work(if is_exact { u64::MAX } else { MAPPING_WORK });
+        let mapped = projected::counterexample(protocol, product, task.violation(), &reached, mapping);
+        match if mapping.work.left() == 0 { None } else { mapped? } {
             Some(found) => {
                 let found = Violated { net: found.net, run: Run::Steps(found.run), finder };
                 Ok(if is_exact { found } else { problem.shortened(task, found, budget)? }.into())
