@@ -13,7 +13,7 @@ use std::time::Duration;
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Args, ColorChoice, FromArgMatches, ValueHint};
 use itertools::Itertools;
-use paramcheck_interface::{Choice, Fairness, Info, Options, Schedule, Selection, Template};
+use paramcheck_interface::{Bounds, Choice, Fairness, Info, Options, Schedule, Selection, Template};
 
 pub(super) use self::values::{Denied, parse_count, parse_seconds};
 use super::host::Machine;
@@ -220,6 +220,10 @@ pub(super) struct ScopeOptions {
     /// Select the instance with this rewriting tree, as in 'Ring.1(Chain.2^3(Chain.1))'
     #[arg(long, value_name = "TERM", conflicts_with = "max_size", help_heading = SCOPE)]
     tree: Option<String>,
+    /// The greatest natural number and length in the selected instances, or as in Term=4,nat=1 (default: 3)
+    #[arg(long, value_name = "N", value_parser = values::parse_bounds, help_heading = SCOPE)]
+    #[arg(allow_negative_numbers = true)]
+    bound: Option<Bounds>,
     /// A state of the instance, as in 'Phil#1=eat, Fork#2=busy'; other components are in their initial state
     #[arg(long, value_name = "STATE", help_heading = SCOPE)]
     pub marking: Option<String>,
@@ -228,11 +232,24 @@ pub(super) struct ScopeOptions {
 impl ScopeOptions {
     /// Whether the command line selects instances or a state.
     pub(super) fn is_given(&self) -> bool {
-        self.size.is_some() || self.up_to.max_size.is_some() || self.tree.is_some() || self.marking.is_some()
+        self.size.is_some()
+            || self.up_to.max_size.is_some()
+            || self.tree.is_some()
+            || self.bound.is_some()
+            || self.marking.is_some()
     }
 
     /// Returns the selected instances, if any.
     pub(super) fn selection(&self) -> Result<Option<Selection>, super::Error> {
+        let instances = self.instances()?;
+        Ok(match self.bound.clone() {
+            Some(bounds) => Some(Selection::Bounded { instances: instances.map(Box::new), bounds }),
+            None => instances,
+        })
+    }
+
+    /// Like [`Self::selection`], but ignores `--bound`.
+    fn instances(&self) -> Result<Option<Selection>, super::Error> {
         Ok(match (&self.size, self.instance) {
             (Some(Selection::Sizes(sizes)), Some(number)) if sizes.start() == sizes.end() => {
                 Some(Selection::Numbered { size: *sizes.start(), number })

@@ -142,6 +142,7 @@ groups! {
     cubicle: "tests/cases/rewriting/", ["cubicle", "cubicle-numbers"];
     lemmas: "tests/cases/rewriting/", ["lemmas", "invariants"];
     rankings: "tests/cases/rewriting/", ["rankings"];
+    unbounded: "tests/cases/rewriting/", ["unbounded"];
     caveats: "tests/cases/rewriting/", ["caveats", "premises", "commands", "syntax"];
     processes: "tests/cases/ccs/", ["models"];
     labs_examples: "tests/cases/labs", ["", "/examples"];

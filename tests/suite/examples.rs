@@ -18,7 +18,13 @@ const MAX_COLUMNS: usize = 80;
 /// The maximum number of lines of an example.
 const MAX_LINES: usize = 80;
 /// The published protocols that have more.
-const LONG: [&str; 2] = ["variables/german.rws", "variables/flash.rws"];
+const LONG: [&str; 5] = [
+    "variables/raft.rws",
+    "variables/multi-paxos.rws",
+    "variables/lamport-mutex.rws",
+    "variables/german.rws",
+    "variables/flash.rws",
+];
 
 fn examples() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("examples")

@@ -7,7 +7,7 @@ syntax keyword rwsDeclaration component states init final link error critical sy
 syntax keyword rwsControl new forbid ν
 syntax keyword rwsFormula wsks ex1 ex2 all1 all2 in notin sub
 syntax keyword rwsConstant deadlock forbidden true false none self
-syntax keyword rwsType bool
+syntax keyword rwsType bool nat
 syntax match rwsNumber /\<\d\+\>/
 syntax match rwsPort /-\zs[A-Za-z_][A-Za-z0-9_']*\ze->/
 syntax match rwsState /#\zs[A-Za-z_][A-Za-z0-9_'.]*/
@@ -25,7 +25,7 @@ syntax match rwsControl /\<\%(with\|forall\|exists\|for\|let\|other\|many\|by\)\
 syntax match rwsControl /\<\%(when\|assume\|assert\|if\|then\|else\)\ze\%(\s\+[A-Za-z0-9_(!#{]\|\s*$\)/
 syntax match rwsControl /\%(\<system\s\+\)\@20<=\%(line\|ring\|star\|tree\)\ze\s\+[A-Za-z_]/
 syntax match rwsControl /\<count\ze(\%(\s*\k\+\s*,\)*\s*\k\+\s\+in\>/
-syntax match rwsType /\<set\s\+of\>/
+syntax match rwsType /\<se[tq]\s\+of\>/
 syntax match rwsConstant /\%(=\s*\)\@20<=any\>/
 syntax match rwsOperator /\~>\|<-\|->\|<\?=>\|[-+<>=:!]=\|\.\.\|[#<>|&!+*%?]/
 syntax match rwsComment /\/\/.*$/ contains=rwsTodo

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use itertools::Itertools;
 use paramcheck_driver::codes;
-use paramcheck_interface::{Fairness, Schedule, Selection};
+use paramcheck_interface::{Bounds, Fairness, Schedule, Selection};
 use paramcheck_text::diagnostic::{Code, Severity};
 use paramcheck_text::nearest::nearest;
 
@@ -89,26 +89,34 @@ pub(super) fn parse_size(text: &str) -> Result<usize, String> {
     parse_up_to(text, MAX_SIZE, "; --tree selects a larger instance")
 }
 
-/// Parses `Server=3,Client=2`.
-fn parse_sizes_per_type(text: &str) -> Result<Selection, String> {
+/// Parses a number for each of some types, as in the `example`.
+fn parse_per_type(text: &str, example: &str) -> Result<BTreeMap<String, usize>, String> {
     let mut sizes = BTreeMap::new();
     for entry in text.split(',') {
         let parsed = entry
             .split_once('=')
             .and_then(|(name, size)| Some((name.trim(), parse_count(size.trim()).ok()?)));
         let Some((name, size)) = parsed.filter(|(name, size)| !name.is_empty() && *size <= MAX_SIZE) else {
-            return Err(format!("give each type a whole number up to {MAX_SIZE}, as in Server=3,Client=2"));
+            return Err(format!("give each type a whole number up to {MAX_SIZE}, as in {example}"));
         };
         if sizes.insert(name.to_owned(), size).is_some() {
             return Err("give each type only once".to_owned());
         }
     }
-    Ok(Selection::PerType(sizes))
+    Ok(sizes)
+}
+
+pub(super) fn parse_bounds(text: &str) -> Result<Bounds, String> {
+    if text.contains('=') {
+        return parse_per_type(text, "Term=4,nat=1").map(Bounds::PerType);
+    }
+    let hint = "give a whole number, or one for each type, as in Term=4,nat=1";
+    parse_count(text).map(Bounds::All).map_err(|_| hint.to_owned())
 }
 
 pub(super) fn parse_sizes(text: &str) -> Result<Selection, String> {
     if text.contains('=') {
-        return parse_sizes_per_type(text);
+        return parse_per_type(text, "Server=3,Client=2").map(Selection::PerType);
     }
     let (first, last) = text.split_once("..").unwrap_or((text, text));
     let sizes = parse_size(first)?..=parse_size(last)?;

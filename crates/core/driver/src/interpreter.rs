@@ -328,6 +328,9 @@ impl<'a> Interpreter<'a> {
             self.violated()?.into_iter().map(|id| printable::escape(&self.properties[id.index()].name));
         let mut text = violated.map(|name| format!("  violated: {name}\n")).join("");
         match self.simulator.end()? {
+            End::Open if self.simulator.enabled(0..0)?.count == 0 => {
+                return Ok(text + "  no step is enabled within the bounds; --bound raises them\n");
+            }
             End::Open => {}
             End::Loop { from } => text += &format!("  the cycle closes here; `goto {from}` repeats it\n"),
             end => return Ok(format!("{text}  {}\n", text::end(&end))),

@@ -188,7 +188,7 @@ fn final_branch<S: Semantics>(
 /// Classifies `state` as the end of a run: open, terminated, deadlocked or faulty.
 pub(crate) fn end_in<S: Semantics>(semantics: &mut S, state: &S::State) -> Result<End, Halt> {
     match semantics.enabled(state, 0..0) {
-        Ok(enabled) if enabled.count > 0 => Ok(End::Open),
+        Ok(enabled) if enabled.count > 0 || semantics.may_lack_steps(state)? => Ok(End::Open),
         Ok(_) if semantics.is_terminated(state) => Ok(End::Terminated),
         Ok(_) => Ok(End::Deadlock),
         Err(Halt::Fault(message)) => Ok(End::Fault { message }),

@@ -13,7 +13,7 @@ mod wrap;
 pub use bindings::{Binding, join_records};
 use itertools::Itertools;
 use paramcheck_interface::{
-    Assumption, CheckResult, CheckedBy, Detail, Explanation, Extent, Fairness, Kind, Schedule, Scope,
+    Assumption, Bound, CheckResult, CheckedBy, Detail, Explanation, Extent, Fairness, Kind, Schedule, Scope,
     StateSpace, Status, Symbolic, Verdict,
 };
 use paramcheck_text::printable;
@@ -175,6 +175,7 @@ pub fn scope(scope: &Scope) -> String {
     let settings = &scope.settings;
     let parameters = settings.parameters.iter().map(|(name, value)| format!("{name}={value}")).join(" ");
     let extent = match &scope.extent {
+        _ if !scope.bounds.is_empty() => Some(bounded_extent(scope)),
         Extent::AllSizes if settings.replicated.is_empty() => Some("for all sizes".to_owned()),
         Extent::AllSizes => Some(format!("for any number of {}", settings.replicated.iter().join(" and "))),
         Extent::Sizes { components, .. } => Some(format!("for all instances with {components}")),
@@ -197,6 +198,27 @@ pub fn scope(scope: &Scope) -> String {
     parts.extend(scope.max_steps.map(|steps| format!("within {}", plural(steps, "step"))));
     parts.extend(scope.assumption.map(|own| assumption(own).to_owned()));
     parts.join(", ")
+}
+
+/// Formats the extent of a result about a model with infinite types.
+fn bounded_extent(scope: &Scope) -> String {
+    let bounds = &scope.bounds;
+    match &scope.extent {
+        Extent::AllSizes => format!("for {}", with_bounds("all sizes", bounds)),
+        Extent::Instance { components, .. } => format!("with {}", with_bounds(components, bounds)),
+        Extent::Sizes { components, .. } if !components.is_empty() => {
+            format!("for all instances with {components}, in runs with {}", with_bounds("", bounds))
+        }
+        Extent::Sizes { .. } | Extent::System => format!("in runs with {}", with_bounds("", bounds)),
+    }
+}
+
+/// Appends bounds to a list of components, which may be empty: `3 Node, Term up to 2 and nat up to 1`.
+pub fn with_bounds(components: &str, bounds: &[Bound]) -> String {
+    let Some((last, others)) = bounds.split_last() else { return components.to_owned() };
+    let mut items = Vec::from_iter((!components.is_empty()).then(|| components.replace(" and ", ", ")));
+    items.extend(others.iter().map(Bound::to_string));
+    if items.is_empty() { last.to_string() } else { format!("{} and {last}", items.join(", ")) }
 }
 
 fn assumption(assumption: Assumption) -> &'static str {
@@ -233,8 +255,10 @@ fn symbolic(scope: &Scope) -> String {
 /// Formats the counts of a state space as one line, followed by its details.
 pub fn state_space(space: &StateSpace, style: &Style) -> String {
     let system = match &space.scope.extent {
-        Extent::Instance { instance, components, .. } if style.verbose => format!("{components}, {instance}"),
-        Extent::Instance { components, .. } => components.clone(),
+        Extent::Instance { instance, components, .. } if style.verbose => {
+            format!("{}, {instance}", with_bounds(components, &space.scope.bounds))
+        }
+        Extent::Instance { components, .. } => with_bounds(components, &space.scope.bounds),
         _ => scope(&space.scope),
     };
     let count =

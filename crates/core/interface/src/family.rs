@@ -88,6 +88,22 @@ pub enum Selection {
     },
     /// The instance with this rewriting tree, as in `Ring.1(Chain.2(Chain.1))`.
     Tree(String),
+    /// Instances of a model with infinite types, under other bounds than the default ones.
+    Bounded {
+        /// The instances. They may be omitted if the model has only one size.
+        instances: Option<Box<Selection>>,
+        /// The bounds.
+        bounds: Bounds,
+    },
+}
+
+/// Bounds on infinite types: the greatest natural number, or the number of opaque values.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Bounds {
+    /// The same bound for all types.
+    All(usize),
+    /// The bounds of some types, by name. The others keep their default.
+    PerType(BTreeMap<String, usize>),
 }
 
 /// The result of [`Family::instances`].

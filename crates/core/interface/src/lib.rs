@@ -21,8 +21,9 @@ mod trace;
 
 pub use failure::{Bug, Failure};
 pub use family::{
-    Certified, Comparison, Crosscheck, Emulated, Explanation, Family, Grown, GrownNode, Growth, Instance,
-    Instances, Invariant, InvariantMember, OfferedRule, ProverVerdict, Selection, SizeCount, Validation,
+    Bounds, Certified, Comparison, Crosscheck, Emulated, Explanation, Family, Grown, GrownNode, Growth,
+    Instance, Instances, Invariant, InvariantMember, OfferedRule, ProverVerdict, Selection, SizeCount,
+    Validation,
 };
 pub use language::{Choice, Info, Language, LanguageOption, Loaded, Needs, Output, Template};
 pub use model::{
@@ -31,8 +32,8 @@ pub use model::{
 };
 pub use options::{DEFAULT_MAX_STATES, Options, states_per_turn};
 pub use result::{
-    Advice, Assumption, CheckResult, CheckedBy, Detail, EngineRun, Extent, Proof, Reason, Scope, Status,
-    Symbolic, Unknown, Verdict,
+    Advice, Assumption, Bound, CheckResult, CheckedBy, Detail, EngineRun, Extent, Proof, Reason, Scope,
+    Status, Symbolic, Unknown, Verdict,
 };
 pub use semantics::{Enabled, Halt, Mismatch, Run, Semantics, Simulator, Start, Truth};
 pub use settings::{Fairness, Schedule, Settings};

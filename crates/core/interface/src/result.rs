@@ -2,6 +2,7 @@
 
 use std::any::Any;
 use std::collections::BTreeMap;
+use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -171,6 +172,33 @@ pub struct Scope {
     /// The values of the symbolic parameters, if the model has `param` or `assume`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub symbolic: Option<Symbolic>,
+    /// The infinite types that instances bound. The result covers the runs whose values are within these bounds.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub bounds: Vec<Bound>,
+}
+
+/// The values of an infinite type that a result covers.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(inline)]
+pub struct Bound {
+    /// The name of the type.
+    pub name: String,
+    /// Whether its values are natural numbers. Otherwise they are opaque.
+    pub is_natural: bool,
+    /// The greatest number, or the number of opaque values; absent if the type is unbounded.
+    pub max: Option<usize>,
+}
+
+impl fmt::Display for Bound {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let name = &self.name;
+        match self.max {
+            None => write!(formatter, "unbounded {name}"),
+            Some(max) if self.is_natural => write!(formatter, "{name} up to {max}"),
+            Some(1) => write!(formatter, "1 value of {name}"),
+            Some(max) => write!(formatter, "{max} values of {name}"),
+        }
+    }
 }
 
 /// The values that a result covers, of those symbolic parameters that the settings do not fix.
@@ -208,7 +236,14 @@ pub enum Assumption {
 impl Scope {
     /// Creates the scope of all runs of `extent` under `settings`.
     pub fn new(extent: Extent, settings: &Settings) -> Self {
-        Scope { extent, settings: settings.clone(), max_steps: None, assumption: None, symbolic: None }
+        Scope {
+            extent,
+            settings: settings.clone(),
+            max_steps: None,
+            assumption: None,
+            symbolic: None,
+            bounds: Vec::new(),
+        }
     }
 }
 

@@ -75,6 +75,11 @@ pub trait Semantics {
         false
     }
 
+    /// Whether the bounds on infinite types may hide a step from a state, which is then not the end of a run.
+    fn may_lack_steps(&self, _state: &Self::State) -> Result<bool, Halt> {
+        Ok(false)
+    }
+
     /// Whether the runtime error `message` occurs in a state: while its steps are computed or taken, or while a
     /// property is evaluated in it.
     fn has_fault(&mut self, state: &Self::State, message: &str) -> Result<bool, Halt> {

@@ -81,6 +81,9 @@ pub struct Variable {
     /// The control states that pictures distinguish by color, in the order of the palette.
     #[serde(skip)]
     pub colors: Arc<[String]>,
+    /// Whether the value is a queue or a set whose elements a sequence chart follows as messages.
+    #[serde(skip)]
+    pub is_channel: bool,
 }
 
 /// Compares only the fields that a trace file stores.

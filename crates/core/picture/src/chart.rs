@@ -4,6 +4,7 @@
 //! variables share the leftmost lifeline. The chart omits the middle of a long trace and, in a large system,
 //! the agents that take no step. This module extracts a [`Chart`] from a trace; [`render`] draws it.
 
+mod messages;
 mod render;
 
 use std::collections::{BTreeMap, BTreeSet};

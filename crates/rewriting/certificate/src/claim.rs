@@ -169,7 +169,12 @@ impl Subject<'_> {
         proof: &AnyProof,
         budget: &Budget,
     ) -> Result<(), Rejection> {
+        // Every run of an instance may end at its bounds, although the model goes on forever.
         let protocol = self.protocol;
+        if protocol.has_passive_types() {
+            return Err(inapplicable("the proof rules for liveness assume that every instance is finite"));
+        }
+
         if self.is_plain {
             let (AnyProof::Liveness(limits), Temporal::Liveness(property)) = (proof, temporal) else {
                 return Err(wrong_kind(name));

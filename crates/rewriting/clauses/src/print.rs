@@ -4,6 +4,7 @@
 
 mod comparisons;
 mod counts;
+mod numbers;
 mod state;
 
 use std::ops::RangeFrom;
@@ -103,12 +104,15 @@ impl Printer<'_> {
         });
         let (clauses, shapes): (Vec<_>, Vec<_>) =
             proof.clauses.iter().chain(inferred).partition(|cube| self.has_variable(cube));
+        let (clauses, encoded): (Vec<_>, Vec<_>) =
+            clauses.into_iter().partition(|cube| !self.depends_on_bounds(cube));
         let (expressible, others): (Vec<_>, Vec<_>) =
             clauses.into_iter().partition(|cube| self.is_expressible(cube));
         let numbered = self.invariants(expressible).into_iter().zip(numbers);
         let mut lines =
             numbered.map(|(text, number)| format!("invariant why{number} = {text};")).collect_vec();
         lines.extend(self.invariants(others).into_iter().map(|text| format!("// {text}")));
+        lines.extend(self.invariants(encoded).into_iter().map(|text| format!("// not pastable: {text}")));
         let conjunction = if lines.is_empty() { "uses" } else { "and" };
         let noun = if shapes.len() == 1 { "clause" } else { "clauses" };
         lines.extend((!shapes.is_empty()).then(|| {
@@ -138,6 +142,7 @@ impl Printer<'_> {
     pub fn has_variable(&self, cube: &Cube) -> bool {
         cube.literals.iter().any(|(atom, _)| match &self.theory.fields[atom.field].meaning {
             Meaning::Witness(cubes) => cubes.iter().any(|cube| self.has_variable(cube)),
+            _ if self.arithmetic(atom.field).is_some() => false,
             meaning => matches!(meaning, Meaning::Variable { .. } | Meaning::Threshold(_)),
         })
     }
@@ -274,6 +279,11 @@ impl Printer<'_> {
                     ),
                 }
             }
+            _ if values.mask == NONE
+                && let Some(text) = self.missing_neighbor(atom, values, names) =>
+            {
+                text
+            }
             (Meaning::Variable { .. }, &Range::Reference { is_optional, .. }) => {
                 let place = self.place(atom, names);
                 let targets = values.names.iter().map(|name| names[position(*name)].as_str());
@@ -322,7 +332,7 @@ impl Printer<'_> {
             .filter(|pair| !is_separated(*pair))
             .map(|[x, y]| Text::compare(&names[x], ["!=", "=="], &names[y]));
         distinct
-            .chain(cube.literals.iter().filter_map(|(atom, values)| self.literal(atom, values, names, used)))
+            .chain(cube.literals.iter().filter_map(|literal| self.literal_of(cube, literal, names, used)))
             .collect()
     }
 

@@ -281,7 +281,7 @@ impl<'a> Prover<'a> {
         let mut count = 0;
         for samples in self.inferrer.iter().map(Inferrer::samples).chain([&self.search.samples]) {
             enabled.extend(samples.instances.iter().flat_map(|instance| instance.enabled_actions()));
-            size = size.max(samples.size);
+            size = size.max(samples.user_size());
             count = count.max(samples.instances.iter().map(|instance| instance.count()).sum());
         }
 

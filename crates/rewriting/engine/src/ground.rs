@@ -15,11 +15,13 @@ pub use logic::{all, any, not};
 use paramcheck_emulation::expression::terms::{FALSE, TRUE, is, number, variable};
 use paramcheck_emulation::expression::{Expression, VariableId};
 use paramcheck_rewriting_instance::net::ComponentId;
+use paramcheck_rewriting_model::error::structure::Relation::Left;
 use paramcheck_rewriting_protocol::instance::{
     Instance, NotBuilt, Participant, SlotId, component, reference,
 };
 use paramcheck_rewriting_protocol::model::{
-    Action, Body, Domain, Expr, Initial, PortTransitionId, SortId, Statement, Type,
+    Action, Body, Domain, Expr, ExprKind, Initial, PortTransitionId, Protocol, Relation, SortId, Statement,
+    Type,
 };
 use paramcheck_rewriting_protocol::semantics::Origin;
 use paramcheck_text::index::Idx;
@@ -83,6 +85,7 @@ impl Values {
     pub fn of(instance: &Instance<'_>, ty: &Type) -> Values {
         match ty.domain {
             Domain::Range { low, high } => Values::Range(low, high),
+            Domain::Subset(ref member) => Values::Range(0, instance.subsets(member) - 1),
             Domain::Sort(sort) => Values::Sort { sort, is_optional: ty.is_optional },
             _ => Values::Listed(instance.values(ty).collect()),
         }
@@ -110,6 +113,12 @@ pub struct ErrorCondition {
 /// Returns the variable of a slot.
 pub fn slot_variable(slot: SlotId) -> VariableId {
     VariableId::new(slot.index())
+}
+
+/// Whether `expression` is the order of two natural numbers of the same type.
+pub(crate) fn compares_numbers(protocol: &Protocol, expression: &Expr) -> bool {
+    let ExprKind::Related(Relation::Tree(Left), both) = &expression.kind else { return false };
+    protocol.natural(&both[0].ty).is_some() && both[0].ty.domain == both[1].ty.domain
 }
 
 /// Returns the commands of all actions, then those of all interactions. Commands that are never enabled may be left
@@ -175,14 +184,18 @@ pub fn error_condition(
     Ok(ErrorCondition { if_live: ground(FALSE)?, if_dead: ground(not(is_final(instance)))? })
 }
 
-/// Returns the condition under which a run may end: every component is in a final state, or `final when` holds.
+/// Returns the condition under which a state without steps does not count as a deadlock: every component is in a final
+/// state, `final when` holds, or the bounds may hide a step.
 ///
 /// # Errors
 /// The condition is too large, or the budget is exhausted.
 pub fn is_terminated(instance: &Instance<'_>, budget: &Budget) -> Result<Expression, NotBuilt> {
-    let Some(condition) = &instance.protocol.termination else { return Ok(is_final(instance)) };
-    let Term { value, fault } = Grounder::new(instance, budget).term(condition)?;
-    Ok(any([is_final(instance), all([value, not(fault)])]))
+    let mut reasons = vec![is_final(instance)];
+    for condition in instance.protocol.termination.iter().chain(&instance.protocol.passive.open) {
+        let Term { value, fault } = Grounder::new(instance, budget).term(condition)?;
+        reasons.push(all([value, not(fault)]));
+    }
+    Ok(any(reasons))
 }
 
 /// Returns the condition that every component is in a final state.
@@ -368,7 +381,7 @@ impl Grounder<'_> {
                     };
                     effects.extend(self.select(place, &address, set, conditional)?.into_iter().flatten());
                 }
-                Statement::Fail(_) => faults.push(TRUE),
+                Statement::Fail(..) => faults.push(TRUE),
                 Statement::Let(local, value) => {
                     let Term { value, fault } = self.term(value)?;
                     if is_deeper(&value, MAX_LET_DEPTH) {

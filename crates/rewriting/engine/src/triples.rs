@@ -306,10 +306,18 @@ impl Encoder<'_> {
         const PER_LINE: usize = 6;
         let instance = self.instance;
         let mut text = "values:    none = -1, false = 0, true = 1\n".to_owned();
-        let components = instance.net.components().iter().map(|component| &component.name);
+        let components =
+            instance.net.components().enumerate().map(|(id, component)| match instance.is_number(id) {
+                true => format!(
+                    "{} {}",
+                    instance.protocol.architecture.types[component.component_type].name,
+                    instance.ordinal(id)
+                ),
+                false => component.name.clone(),
+            });
         let has_references = instance.protocol.variables.iter().any(|own| own.ty.component().is_some());
         let components = components.filter(|_| has_references).enumerate();
-        let entries = instance.protocol.symbols.iter().enumerate().chain(components);
+        let entries = instance.protocol.symbols.iter().cloned().enumerate().chain(components);
         for line in &entries.map(|(value, name)| format!("{name} = {value}")).chunks(PER_LINE) {
             text += &format!("           {}\n", line.format(", "));
         }

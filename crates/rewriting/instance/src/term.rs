@@ -10,6 +10,8 @@
 //! The terms in parentheses rewrite the rule's predicate atoms, also in source order. A rule whose only
 //! predicate atom calls its own predicate can be repeated: `C.2^3(t)` is `C.2(C.2(C.2(t)))`.
 //!
+//! If the model has infinite types, their bounds follow the whole term: `System.1(Part0.1) with Term=4,nat=1`.
+//!
 //! [`parse_term`] is the inverse of [`print_term`]. Neither is recursive, so trees may be as deep as memory
 //! allows.
 
@@ -25,10 +27,18 @@ pub use parse::parse_term;
 
 /// The maximum number of nodes, and of components, that [`parse_term`] accepts.
 pub(crate) const MAX_TERM_SIZE: usize = 1_000_000;
+/// The separator between a term and its bounds.
+const WITH: &str = " with ";
 
 /// The term of `tree`, a rewriting tree of `system`. A rule repeated along a path with the same initial
 /// states, as in a long chain, is written once with its number of repetitions.
 pub fn print_term(system: &System, tree: &RewritingTree) -> String {
+    let term = print_tree(system, &system.strip_bounds(tree));
+    if system.bounded.is_empty() { term } else { term + WITH + &system.bounds_text(&system.bounds(tree)) }
+}
+
+/// The term of `tree`, without bounds.
+fn print_tree(system: &System, tree: &RewritingTree) -> String {
     let mut text = String::new();
     // An explicit stack of the items left to write, because trees may be deep.
     enum Item {

@@ -97,6 +97,7 @@ pub(crate) fn system(
         .collect();
     System {
         reordered_duplicate: None,
+        bounded: Vec::new(),
         links: Default::default(),
         definitions: Vec::new(),
         lives: Vec::new(),

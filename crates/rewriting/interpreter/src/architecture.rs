@@ -84,6 +84,8 @@ struct Site<'a> {
 #[derive(Default)]
 pub(crate) struct Architecture<'a> {
     pub(crate) components: Vec<Component<'a>>,
+    /// The number of values of each infinite type that the instance bounds.
+    pub(crate) capacities: BTreeMap<&'a str, i64>,
     /// The applications of links, each with its arguments.
     pub(crate) links: BTreeSet<(&'a str, Vec<usize>)>,
     /// The participants of each interaction, for each choice of its `some` participants.

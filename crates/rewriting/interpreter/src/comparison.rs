@@ -5,6 +5,7 @@
 //! reachable. The others are arbitrary, and stand for the states that only larger instances reach.
 
 mod decoding;
+mod exploration;
 mod properties;
 mod steps;
 
@@ -14,6 +15,7 @@ use std::fmt;
 use itertools::Itertools;
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_instance::unfold::{NotUnfolded, try_unfold};
+use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State, signature};
 use paramcheck_rewriting_protocol::model::{Initial, Protocol, SafetyKind};
@@ -27,6 +29,7 @@ use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::random::Random;
 
 use self::decoding::Decoder;
+pub use self::exploration::Exploration;
 use crate::declarations::Declarations;
 use crate::state::Interpreter;
 use crate::value::{MAX_CHOICES, canonical};
@@ -43,6 +46,9 @@ const MAX_SUCCESSORS_PER_STATE: usize = 100;
 
 /// The number of initial states from which runs are sampled.
 const INITIAL_STATES: usize = 3;
+
+/// The bounds of the instances, from the smallest size on.
+const BOUNDS: [usize; 4] = [3, 2, 1, 0];
 
 /// A model before and after lowering.
 pub struct Lowering<'a> {
@@ -128,9 +134,12 @@ impl Lowering<'_> {
 
         let mut coverage = Coverage::default();
         let mut used_rules = BTreeSet::new();
-        for tree in trees(system, budget).map_err(Failure::Stopped)? {
+        for tree in instances(system, budget).map_err(Failure::Stopped)? {
             let earlier = coverage.states;
-            let outcome = self.compare_instance(&declarations, &tree, states, budget, &mut coverage);
+            let outcome = self.with_instance(&declarations, &tree, budget, |mut pair, properties| {
+                coverage.attempt("the set of initial states", pair.renewed().compare_initial_states())?;
+                pair.sample(properties, states, &mut coverage)
+            });
             coverage.attempt("some instances", outcome).map_err(|exit| match exit {
                 Exit::Mismatch(problem) => Failure::Mismatch(format!(
                     "in the instance {}, the lowered model {problem}",
@@ -192,14 +201,14 @@ impl Lowering<'_> {
         (syntax, formulas)
     }
 
-    fn compare_instance(
+    /// Builds the instance of `tree` on both sides, and calls `run` on it.
+    fn with_instance<T>(
         &self,
         declarations: &Declarations<'_>,
         tree: &RewritingTree,
-        states: usize,
         budget: &Budget,
-        coverage: &mut Coverage,
-    ) -> Compared {
+        run: impl for<'p> FnOnce(Pair<'p>, &BTreeMap<&'p str, &'p Goal>) -> Compared<T>,
+    ) -> Compared<T> {
         let net =
             try_unfold(&self.protocol.architecture, tree, MAX_TRANSITIONS, budget).map_err(|reason| {
                 match reason {
@@ -223,12 +232,19 @@ impl Lowering<'_> {
         let architecture = decoding::architecture(declarations, &instance)?;
         let written = Interpreter::new(declarations, architecture, greatest + 1, budget)?;
         let decoder = Decoder::new(&written, &instance)?;
-        let mut pair =
-            Pair { written, lowered: semantics::Interpreter::new(&instance, budget), decoder, budget };
-
-        coverage.attempt("the set of initial states", pair.renewed().compare_initial_states())?;
-        pair.sample(&self.properties, states, coverage)
+        let lowered = semantics::Interpreter::new(&instance, budget);
+        run(Pair { written, lowered, decoder, budget }, &self.properties)
     }
+}
+
+/// Returns the instances to compare. Their bounds vary, since the encoding treats the last numbers specially.
+fn instances(system: &System, budget: &Budget) -> Result<Vec<RewritingTree>, Stop> {
+    if system.bounded.is_empty() {
+        return trees(system, budget);
+    }
+    let own = trees(&system.without_bounds(), budget)?;
+    let pairs = own.iter().cycle().zip(BOUNDS.iter().cycle()).take(own.len().max(BOUNDS.len()));
+    Ok(pairs.map(|(tree, bound)| system.with_bounds(tree.clone(), &system.bounds_from(*bound))).collect())
 }
 
 /// Lets each component of a system without variables start in every state that its atom allows.
@@ -324,7 +340,7 @@ impl<'a> Pair<'a> {
                 _ => *random.choose(&instance.values(ty).take(MAX_CHOICES).chain(unbounded).collect_vec())?,
             });
         }
-        Some(self.lowered.spread(&state))
+        Some(self.lowered.spread(&self.decoder.normalized(state)))
     }
 
     /// Compares everything about one state, and returns its successors. Removes the properties that are too large.
@@ -340,6 +356,7 @@ impl<'a> Pair<'a> {
             outcome => coverage.attempt("some steps", outcome)?,
         };
         coverage.states += usize::from(targets.is_some());
+        coverage.attempt("the steps beyond the bounds", self.renewed().compare_bounds(state))?;
         coverage.attempt("`init`", self.renewed().compare_init(state))?;
 
         for (name, property) in properties.clone() {

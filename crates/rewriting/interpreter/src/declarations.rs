@@ -14,7 +14,7 @@ use paramcheck_rewriting_syntax::ast::{
 };
 use paramcheck_text::reading::Ident;
 
-use crate::value::{Sort, Type};
+use crate::value::{MAX_CHOICES, NAT, Sort, Type};
 use crate::{Halt, Outcome, TOO_LARGE, undefined};
 
 /// The declarations of a text. Lists are in source order.
@@ -159,7 +159,7 @@ impl<'a> Declarations<'a> {
             Item::Type(definition) => {
                 self.types.insert(text(&definition.name), &definition.body);
                 match &definition.body {
-                    TypeBody::Opaque | TypeBody::Ordered => {}
+                    TypeBody::Opaque | TypeBody::Ordered | TypeBody::Natural => {}
                     TypeBody::Alias(ty) => self.add_symbols(ty),
                     TypeBody::Record(all) => all.iter().for_each(|fields| self.add_symbols(&fields.domain)),
                 }
@@ -253,8 +253,8 @@ impl<'a> Declarations<'a> {
     fn add_symbols(&mut self, ty: &'a data::Type) {
         match ty {
             data::Type::Enumeration(names) => self.symbols.extend(names.iter().map(text)),
-            data::Type::Set(member) => self.add_symbols(member),
-            data::Type::Named(_) | data::Type::Range(_) | data::Type::Members(_) => {}
+            data::Type::Set(member) | data::Type::Sequence(member) => self.add_symbols(member),
+            data::Type::Named(_) | data::Type::Range(_) | data::Type::Members(_) | data::Type::Below(..) => {}
         }
     }
 
@@ -270,6 +270,30 @@ impl<'a> Declarations<'a> {
             variables.declared.iter().any(|declared| declared.name.text == name)
                 && self.ty(&variables.domain).is_ok_and(|ty| ty.has_set())
         })
+    }
+
+    /// Whether some component type has an array with this name.
+    pub(crate) fn may_be_array(&self, name: &str) -> bool {
+        let mut all =
+            self.components.values().flat_map(|ty| &ty.variables).flat_map(|variables| &variables.declared);
+        all.any(|declared| declared.name.text == name && !declared.indices.is_empty())
+    }
+
+    /// Returns the sum of the absolute constants in all guards and definitions, or more than can be enumerated.
+    pub(crate) fn guard_constants(&self) -> i64 {
+        let transitions = self.components.values().flat_map(|ty| &ty.transitions);
+        let mut open: Vec<_> = transitions.filter_map(|transition| transition.guard).collect();
+        open.extend(self.actions.iter().flat_map(|action| &action.behavior.guard));
+        open.extend(self.definitions.values().map(|definition| &definition.body));
+
+        let mut sum = 0;
+        while let Some(expression) = open.pop() {
+            match self.constant(expression) {
+                Ok(value) => sum += value.saturating_abs().min(MAX_CHOICES as i64),
+                Err(_) => open.extend(expression.operands()),
+            }
+        }
+        sum
     }
 
     fn constant(&self, expression: &Expression) -> Outcome<i64> {
@@ -295,8 +319,9 @@ impl<'a> Declarations<'a> {
                 Ok(Type::Range(self.constant(&bounds[0])?, self.constant(&bounds[1])?))
             }
             data::Type::Enumeration(names) => Ok(Type::Enumeration(names.iter().map(text).collect())),
+            data::Type::Sequence(element) => Ok(Type::Sequence(Box::new(self.ty(element)?))),
             data::Type::Set(member) => Ok(Type::Set(Box::new(self.ty(member)?))),
-            data::Type::Members(_) => unreachable!("only a binder ranges over a set"),
+            data::Type::Members(_) | data::Type::Below(..) => unreachable!("only a binder ranges over a set"),
         }
     }
 
@@ -310,6 +335,7 @@ impl<'a> Declarations<'a> {
         match self.types.get(name) {
             Some(TypeBody::Opaque) => Ok(Type::Data(Sort { name, is_ordered: false })),
             Some(TypeBody::Ordered) => Ok(Type::Data(Sort { name, is_ordered: true })),
+            Some(TypeBody::Natural) => Ok(Type::Natural(name)),
             Some(TypeBody::Alias(ty)) => self.ty(ty),
             Some(TypeBody::Record(written)) => {
                 let mut fields = Vec::new();
@@ -321,6 +347,7 @@ impl<'a> Declarations<'a> {
             }
             None if self.components.contains_key(name) => Ok(Type::Component(name)),
             None if name == "bool" => Ok(Type::Bool),
+            None if name == NAT => Ok(Type::Natural(NAT)),
             None => Err(undefined("type", name)),
         }
     }
@@ -329,7 +356,7 @@ impl<'a> Declarations<'a> {
     pub(crate) fn signature(&self, written: &'a [Parameters]) -> Outcome<Vec<(&'a str, Type<'a>)>> {
         let mut parameters = Vec::new();
         for group in written {
-            let ty = self.ty(&group.domain)?;
+            let ty = self.optional_type(&group.domain, group.is_optional)?;
             parameters.extend(group.names.iter().map(|name| (text(name), ty.clone())));
         }
         Ok(parameters)

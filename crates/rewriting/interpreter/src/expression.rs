@@ -11,7 +11,7 @@ use paramcheck_text::reading::Ident;
 
 use crate::declarations::text;
 use crate::state::{Interpreter, Variable};
-use crate::value::{Type, Value};
+use crate::value::{MARGIN, Type, Value, limited};
 use crate::{Halt, Outcome, TOO_LARGE, undefined};
 
 /// The maximum depth of an evaluation, through all definitions and properties that it uses.
@@ -25,6 +25,8 @@ pub(crate) struct Scope<'a, 's> {
     owner: Option<usize>,
     /// The local names, the innermost last.
     pub(crate) bindings: Vec<Binding<'a>>,
+    /// The number of values beyond its bound over which an infinite type ranges.
+    pub(crate) margin: i64,
     depth: usize,
 }
 
@@ -51,7 +53,7 @@ impl<'a, 's> Scope<'a, 's> {
         state: &'s [Value<'a>],
         owner: Option<usize>,
     ) -> Self {
-        Scope { interpreter, state, owner, bindings: Vec::new(), depth: 0 }
+        Scope { interpreter, state, owner, bindings: Vec::new(), margin: MARGIN, depth: 0 }
     }
 
     /// Returns the scope of a top-level declaration that is used here.
@@ -103,7 +105,7 @@ impl<'a, 's> Scope<'a, 's> {
     /// Whether an expression that has a runtime error may be a set, or a record whose fields are evaluated separately.
     pub(crate) fn may_be_compound(&self, expression: &Expression) -> bool {
         match &expression.kind {
-            Kind::Set(_) | Kind::Record(_) => true,
+            Kind::Set(_) | Kind::Filter(..) | Kind::Record(_) => true,
             Kind::Name(name) | Kind::Field(_, name) => self.interpreter.declarations.may_be_set(text(name)),
             Kind::Index(inner, _) | Kind::Parenthesized(inner) => self.may_be_compound(inner),
             Kind::If(operands) => operands[1..].iter().any(|branch| self.may_be_compound(branch)),
@@ -114,7 +116,7 @@ impl<'a, 's> Scope<'a, 's> {
         }
     }
 
-    fn values(&mut self, expressions: &'a [Expression]) -> Outcome<Vec<Value<'a>>> {
+    pub(crate) fn values(&mut self, expressions: &'a [Expression]) -> Outcome<Vec<Value<'a>>> {
         expressions.iter().map(|expression| self.value(expression)).collect()
     }
 
@@ -124,12 +126,13 @@ impl<'a, 's> Scope<'a, 's> {
             Kind::Number(number) => Ok(Value::Integer(*number)),
             Kind::Name(name) => self.named(text(name)),
             Kind::Field(base, name) => self.value(base).and_then(|base| self.field(base, text(name))),
-            Kind::Index(array, indices) => {
-                self.element(array, indices).map(|element| self.state[element].clone())
-            }
+            Kind::Index(base, indices) => self.indexed(base, indices),
             Kind::Parenthesized(inner) => self.value(inner),
             Kind::Call(name, arguments) => match self.interpreter.declarations.definitions.get(text(name)) {
                 Some(definition) => self.call(definition, arguments),
+                None if !self.interpreter.declarations.links.contains_key(text(name)) => {
+                    function(text(name), self.values(arguments)?)
+                }
                 None => self.relation(arguments, |all| Ok(architecture.links.contains(&(text(name), all)))),
             },
             Kind::Closure(link, arguments) => {
@@ -139,9 +142,11 @@ impl<'a, 's> Scope<'a, 's> {
             Kind::Set(members) => {
                 self.values(members).map(|members| Value::Set(members.into_iter().collect()))
             }
+            Kind::Filter(binder, condition) => self.filter(binder, condition),
+            Kind::Sequence(elements) => self.values(elements).map(Value::Sequence),
             Kind::Record(fields) => self.record(fields),
             Kind::In(operands) => {
-                let members = self.value(&operands[1])?.members()?;
+                let members = self.value(&operands[1])?.elements()?;
                 match self.value(&operands[0]) {
                     // `x in {}` does not evaluate `x`.
                     Err(Halt::Fault) if members.is_empty() => Err(deferred_fault()),
@@ -149,7 +154,7 @@ impl<'a, 's> Scope<'a, 's> {
                 }
             }
             Kind::Count(term) => self.count(term).map(Value::Integer),
-            Kind::Size(set) => Ok(Value::Integer(self.value(set)?.members()?.len() as i64)),
+            Kind::Size(set) => Ok(Value::Integer(self.value(set)?.elements()?.len() as i64)),
             Kind::Cardinality(binder, body) => self.tally(binder, body, true).map(Value::Integer),
             Kind::Quantified(Quantifier::Forall, binder, body) => {
                 Ok(Value::Bool(self.tally(binder, body, false)? == 0))
@@ -201,6 +206,17 @@ impl<'a, 's> Scope<'a, 's> {
         test(values.iter().map(Value::component).try_collect()?).map(Value::Bool)
     }
 
+    fn filter(&mut self, binder: &'a Binder, condition: &'a Expression) -> Outcome<Value<'a>> {
+        let mut members = BTreeSet::new();
+        self.for_each(binder, &mut |scope| {
+            if scope.holds(condition)? {
+                members.insert(scope.named(text(&binder.names[0]))?);
+            }
+            Ok(())
+        })?;
+        Ok(Value::Set(members))
+    }
+
     fn record(&mut self, fields: &'a [data::NamedValue]) -> Outcome<Value<'a>> {
         let mut record = BTreeMap::new();
         for field in fields {
@@ -237,6 +253,11 @@ impl<'a, 's> Scope<'a, 's> {
             _ if self.interpreter.declarations.symbols.contains(name) => Ok(Value::Symbol(name)),
             ("none", _) if !self.interpreter.declarations.conditions.contains_key(name) => Ok(Value::None),
             ("self", Some(owner)) => Ok(Value::Component(owner)),
+            _ if !self.interpreter.declarations.conditions.contains_key(name)
+                && let Ok(ty) = self.interpreter.declarations.named_type(name) =>
+            {
+                Ok(Value::Set(self.values_of(&ty)?.into_iter().collect()))
+            }
             _ => self.condition_named(name).map(Value::Bool),
         }
     }
@@ -252,17 +273,31 @@ impl<'a, 's> Scope<'a, 's> {
         }
     }
 
-    /// Returns the position of `variable[indices]` in the state.
-    pub(crate) fn element(&mut self, variable: &'a Expression, indices: &'a [Expression]) -> Outcome<usize> {
-        let variable = match &variable.kind {
-            Kind::Name(name) => self.variable(text(name)).ok_or_else(|| undefined("variable", text(name)))?,
-            Kind::Field(owner, name) => {
-                Variable { owner: Some(self.value(owner)?.component()?), name: text(name) }
+    /// Returns the array that an expression names, if it names one.
+    pub(crate) fn array(&mut self, expression: &'a Expression) -> Outcome<Option<Variable<'a>>> {
+        let variable = match &expression.kind {
+            Kind::Name(name) if self.local(text(name)).is_none() => self.variable(text(name)),
+            Kind::Field(owner, name) if self.interpreter.declarations.may_be_array(text(name)) => {
+                match self.value(owner)? {
+                    Value::Record(_) => None,
+                    owner => Some(Variable { owner: Some(owner.component()?), name: text(name) }),
+                }
             }
-            Kind::Parenthesized(inner) => return self.element(inner, indices),
-            _ => return Err(Halt::Undefined("an expression that is used as a variable".to_owned())),
+            Kind::Parenthesized(inner) => return self.array(inner),
+            _ => None,
         };
-        self.interpreter.element(variable, &self.values(indices)?)
+        Ok(variable.filter(|variable| self.interpreter.arrays.contains_key(variable)))
+    }
+
+    /// Evaluates an element of an array or of a sequence.
+    fn indexed(&mut self, base: &'a Expression, indices: &'a [Expression]) -> Outcome<Value<'a>> {
+        if let Some(array) = self.array(base)? {
+            let place = self.interpreter.place(array, &self.values(indices)?)?;
+            return Ok(self.interpreter.read(&place, self.state).clone());
+        }
+        let mut elements = self.value(base)?.elements()?;
+        let position = self.value(&indices[0])?.position(elements.len())?;
+        Ok(elements.swap_remove(position))
     }
 
     fn call(&mut self, definition: &'a Definition, arguments: &'a [Expression]) -> Outcome<Value<'a>> {
@@ -274,19 +309,19 @@ impl<'a, 's> Scope<'a, 's> {
         callee.value(&definition.body)
     }
 
-    /// Evaluates `#a` or `#a.b`, which is the size of a set, of a state or of a component type.
+    /// Evaluates `#a` or `#a.b`, which is the size of a set, a sequence, a state or a component type.
     pub(crate) fn count(&mut self, term: &'a CountTerm) -> Outcome<i64> {
         let first = term.component.as_ref().unwrap_or(&term.state);
         let members = match (self.declared(text(first)).transpose()?, &term.component) {
-            (Some(Value::Set(members)), None) => members,
+            (Some(collection @ (Value::Set(_) | Value::Sequence(_))), None) => collection.elements()?,
             (Some(Value::None), Some(_)) if self.interpreter.has_empty_type() => return Err(deferred_fault()),
             (Some(base @ (Value::Record(_) | Value::Component(_) | Value::None)), Some(_)) => {
-                self.field(base, text(&term.state))?.members()?
+                self.field(base, text(&term.state))?.elements()?
             }
             (None, Some(_)) if let Some(owner) = self.owner.filter(|_| first.text == "self") => {
-                self.field(Value::Component(owner), text(&term.state))?.members()?
+                self.field(Value::Component(owner), text(&term.state))?.elements()?
             }
-            _ => self.components_in(term.component.as_ref(), &term.state)?,
+            _ => Vec::from_iter(self.components_in(term.component.as_ref(), &term.state)?),
         };
         Ok(members.len() as i64)
     }
@@ -311,26 +346,37 @@ impl<'a, 's> Scope<'a, 's> {
         self.choose(&binder.names, &range, binder.is_other, each)
     }
 
-    fn range(&mut self, domain: &'a data::Type) -> Outcome<BTreeSet<Value<'a>>> {
+    fn range(&mut self, domain: &'a data::Type) -> Outcome<Vec<Value<'a>>> {
         match domain {
-            data::Type::Members(set) => self.value(set)?.members(),
+            data::Type::Members(collection) => self.value(collection)?.elements(),
+            data::Type::Below(comparison, bound) => {
+                let end = self.value(bound)?.integer()? + i64::from(*comparison == Comparison::AtMost);
+                limited((0..end).map(Value::Integer))
+            }
             data::Type::Named(name)
-                if let Some(Value::Set(members)) = self.declared(text(name)).transpose()? =>
+                if let Some(collection @ (Value::Set(_) | Value::Sequence(_))) =
+                    self.declared(text(name)).transpose()? =>
             {
-                Ok(members)
+                collection.elements()
             }
-            data::Type::Named(_) | data::Type::Range(_) | data::Type::Enumeration(_) | data::Type::Set(_) => {
-                let ty = self.interpreter.declarations.ty(domain)?;
-                Ok(ty.values(&self.interpreter.architecture, &[])?.into_iter().collect())
-            }
+            data::Type::Named(_)
+            | data::Type::Range(_)
+            | data::Type::Enumeration(_)
+            | data::Type::Set(_)
+            | data::Type::Sequence(_) => self.values_of(&self.interpreter.declarations.ty(domain)?),
         }
+    }
+
+    fn values_of(&self, ty: &Type<'a>) -> Outcome<Vec<Value<'a>>> {
+        let values = ty.values(self.interpreter.architecture.universe(self.margin), &[])?;
+        Ok(values.into_iter().sorted().dedup().collect())
     }
 
     /// Calls `each` with every way to bind `names` to values of `range`.
     pub(crate) fn choose(
         &mut self,
         names: &'a [Ident],
-        range: &BTreeSet<Value<'a>>,
+        range: &[Value<'a>],
         is_other: bool,
         each: &mut dyn FnMut(&mut Self) -> Outcome<()>,
     ) -> Outcome<()> {
@@ -355,7 +401,11 @@ impl<'a, 's> Scope<'a, 's> {
         let ty = Type::Component(self.interpreter.architecture.components[component].ty.name);
         any(&self.bindings, |binding| match &binding.role {
             Role::Let => Ok(false),
-            Role::Argument(declared) if *declared != ty => Ok(false),
+            Role::Argument(declared)
+                if *declared != ty && *declared != Type::Optional(Box::new(ty.clone())) =>
+            {
+                Ok(false)
+            }
             Role::Chosen | Role::Argument(_) => Ok(binding.value.clone()? == Value::Component(component)),
         })
     }
@@ -380,6 +430,25 @@ pub(crate) fn any<T>(
     Ok(false)
 }
 
+/// Applies a built-in function.
+pub(crate) fn function<'a>(name: &str, arguments: Vec<Value<'a>>) -> Outcome<Value<'a>> {
+    let result = match (name, &arguments[..]) {
+        ("min", _) => arguments.into_iter().min(),
+        ("max", _) => arguments.into_iter().max(),
+        ("head", [Value::Sequence(all)]) => all.first().cloned(),
+        ("last", [Value::Sequence(all)]) => all.last().cloned(),
+        ("tail", [Value::Sequence(all)]) => all.split_first().map(|(_, rest)| Value::Sequence(rest.to_vec())),
+        ("append", [Value::Sequence(all), new]) => {
+            Some(Value::Sequence(all.iter().chain([new]).cloned().collect()))
+        }
+        ("take", [Value::Sequence(all), Value::Integer(count)]) => usize::try_from(*count)
+            .ok()
+            .map(|count| Value::Sequence(all.iter().take(count).cloned().collect())),
+        _ => return Err(undefined("function", name)),
+    };
+    result.ok_or(Halt::Fault)
+}
+
 pub(crate) fn arithmetic<'a>(operator: Arithmetic, left: Value<'a>, right: Value<'a>) -> Outcome<Value<'a>> {
     match (operator, left) {
         (Arithmetic::Add, Value::Set(left)) => Ok(Value::Set(&left | &right.members()?)),
@@ -392,6 +461,7 @@ pub(crate) fn arithmetic<'a>(operator: Arithmetic, left: Value<'a>, right: Value
 pub(crate) fn compare<'a>(comparison: Comparison, left: &Value<'a>, right: &Value<'a>) -> bool {
     let (is_at_most, is_at_least) = match (left, right) {
         (Value::Set(left), Value::Set(right)) => (left.is_subset(right), left.is_superset(right)),
+        (Value::Sequence(left), Value::Sequence(right)) => (right.starts_with(left), left.starts_with(right)),
         _ => (left <= right, left >= right),
     };
     match comparison {

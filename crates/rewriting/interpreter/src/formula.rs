@@ -150,7 +150,7 @@ impl<'a> Scope<'a, '_> {
     fn quantified(&mut self, quantified: &'a WsksQuantified) -> Outcome<bool> {
         let components = self.interpreter.architecture.all().map(Value::Component);
         let range = match quantified.quantifier.order {
-            Order::First => components.collect(),
+            Order::First => components.collect_vec(),
             Order::Second => {
                 limited(components.powerset().map(|members| Value::Set(members.into_iter().collect())))?
             }
@@ -159,7 +159,7 @@ impl<'a> Scope<'a, '_> {
         // A witness satisfies the body of `ex`, or falsifies that of `all`.
         let is_universal = quantified.quantifier.is_universal;
         let mut has_witness = false;
-        self.choose(&quantified.variables, &range.into_iter().collect(), false, &mut |scope| {
+        self.choose(&quantified.variables, &range, false, &mut |scope| {
             has_witness = has_witness || scope.formula(&quantified.body)? != is_universal;
             Ok(())
         })?;

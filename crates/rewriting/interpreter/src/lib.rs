@@ -15,6 +15,9 @@
 //! | `step` | actions, transitions, interactions and deadlocks |
 //! | `liveness` | the state predicates of liveness properties |
 //!
+//! Natural numbers are integers, and sequences are lists. The bounds of an instance play no part in computing a value.
+//! They only limit the enumeration of an infinite type, and select the steps whose results are kept.
+//!
 //! These modules must not use the lowered model: write new cases from the language reference. They check no types,
 //! because they only see texts that lowering has accepted.
 

@@ -33,12 +33,20 @@ pub(crate) struct Element<'a> {
     pub(crate) ty: Type<'a>,
 }
 
-/// An element, or a field of the record in it.
+/// An element, or a part of the record or the sequence in it.
 #[derive(Clone, PartialEq)]
 pub(crate) struct Place<'a> {
     element: usize,
-    fields: Vec<&'a str>,
+    /// Whether an index exceeds its bound. Then the place has its initial value, which is that of `element`.
+    is_beyond: bool,
+    path: Vec<Selector<'a>>,
     pub(crate) ty: Type<'a>,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Selector<'a> {
+    Field(&'a str),
+    Position(usize),
 }
 
 /// A change to a place. A record is changed field by field.
@@ -61,6 +69,10 @@ pub(crate) struct Interpreter<'a> {
     pub(crate) elements: Vec<Element<'a>>,
     /// The elements of each variable, by their indices.
     variables: BTreeMap<Variable<'a>, BTreeMap<Vec<Value<'a>>, usize>>,
+    /// The index types of each array.
+    pub(crate) arrays: BTreeMap<Variable<'a>, Vec<Type<'a>>>,
+    /// The initial value of each element that has only one.
+    untouched: State<'a>,
     /// The initial values, with one write to each place that is not a record.
     initial: Vec<Write<'a>>,
     pub(crate) budget: Budget,
@@ -72,35 +84,39 @@ impl<'a> Place<'a> {
         if let Type::Record(fields) = &self.ty
             && let Some((_, ty)) = fields.iter().find(|(own, _)| *own == name)
         {
-            return Ok(Place {
-                element: self.element,
-                fields: [&self.fields[..], &[name]].concat(),
-                ty: ty.clone(),
-            });
+            return Ok(self.part(Selector::Field(name), ty));
         }
         Err(undefined("field", name))
     }
 
-    pub(crate) fn read<'s>(&self, state: &'s [Value<'a>]) -> &'s Value<'a> {
-        let mut value = &state[self.element];
-        for name in &self.fields {
-            let Value::Record(fields) = value else { unreachable!("only a record has fields") };
-            value = &fields[name];
-        }
-        value
+    /// Returns the place of an element of this sequence.
+    pub(crate) fn at(&self, position: usize) -> Place<'a> {
+        let Type::Sequence(ty) = &self.ty else { unreachable!("only a sequence has positions") };
+        self.part(Selector::Position(position), ty)
+    }
+
+    fn part(&self, selector: Selector<'a>, ty: &Type<'a>) -> Place<'a> {
+        Place { path: [&self.path[..], &[selector]].concat(), ty: ty.clone(), ..*self }
     }
 
     /// Stores a value. While an initial state is built, this creates the records around it.
-    fn store(&self, state: &mut State<'a>, new: Value<'a>) {
+    fn store(&self, state: &mut State<'a>, new: Value<'a>) -> Outcome<()> {
         let mut value = &mut state[self.element];
-        for name in &self.fields {
+        for selector in &self.path {
             if *value == Value::None {
                 *value = Value::Record(BTreeMap::new());
             }
-            let Value::Record(fields) = value else { unreachable!("only a record has fields") };
-            value = fields.entry(name).or_insert(Value::None);
+            value = match (value, *selector) {
+                (Value::Record(fields), Selector::Field(name)) => fields.entry(name).or_insert(Value::None),
+                (Value::Sequence(elements), Selector::Position(position)) => {
+                    let removed = || Halt::Undefined("an assignment to a removed element".to_owned());
+                    elements.get_mut(position).ok_or_else(removed)?
+                }
+                _ => unreachable!("a place has the type of its value"),
+            };
         }
         *value = new;
+        Ok(())
     }
 }
 
@@ -117,6 +133,8 @@ impl<'a> Interpreter<'a> {
             architecture,
             elements: Vec::new(),
             variables: BTreeMap::new(),
+            arrays: BTreeMap::new(),
+            untouched: Vec::new(),
             initial: Vec::new(),
             budget: budget.clone(),
             operations: Cell::new(0),
@@ -137,6 +155,15 @@ impl<'a> Interpreter<'a> {
                 interpreter.declare(Some(owner), variables)?;
             }
         }
+
+        interpreter.untouched = vec![Value::None; interpreter.elements.len()];
+        for Write { place, effect } in &interpreter.initial {
+            if let Effect::OneOf(values) = effect
+                && let [only] = &values[..]
+            {
+                place.store(&mut interpreter.untouched, only.clone())?;
+            }
+        }
         Ok(interpreter)
     }
 
@@ -144,7 +171,7 @@ impl<'a> Interpreter<'a> {
         let element = self.elements.len();
         self.variables.entry(variable).or_default().insert(indices.clone(), element);
         self.elements.push(Element { variable, indices, ty: ty.clone() });
-        Place { element, fields: Vec::new(), ty }
+        Place { element, is_beyond: false, path: Vec::new(), ty }
     }
 
     fn declare_state(&mut self, owner: usize) {
@@ -173,7 +200,10 @@ impl<'a> Interpreter<'a> {
             // An array over a type without components has no elements.
             self.variables.entry(Variable { owner, name }).or_default();
             let types: Vec<_> = declared.indices.iter().map(|ty| self.declarations.ty(ty)).try_collect()?;
-            for indices in tuples(&types, &self.architecture, &[])? {
+            if !types.is_empty() {
+                self.arrays.insert(Variable { owner, name }, types.clone());
+            }
+            for indices in tuples(&types, self.architecture.universe(0), &[])? {
                 let place = self.add(Variable { owner, name }, indices, ty.clone());
                 let mut writes = Vec::new();
                 Scope::new(self, &[], owner).assign(place, initial, &mut writes)?;
@@ -207,8 +237,63 @@ impl<'a> Interpreter<'a> {
         elements.get(indices).copied().ok_or(Halt::Fault)
     }
 
-    pub(crate) fn place(&self, element: usize) -> Place<'a> {
-        Place { element, fields: Vec::new(), ty: self.elements[element].ty.clone() }
+    /// Like [`Interpreter::element`], but the indices may exceed their bounds.
+    pub(crate) fn place(&self, variable: Variable<'a>, indices: &[Value<'a>]) -> Outcome<Place<'a>> {
+        let mut within = indices.to_vec();
+        for (ty, index) in self.arrays.get(&variable).into_iter().flatten().zip(&mut within) {
+            if !self.architecture.fits(ty, index)
+                && let Value::Integer(number) | Value::Opaque(_, number) = index
+            {
+                *number = 0;
+            }
+        }
+
+        let element = self.element(variable, &within)?;
+        Ok(Place {
+            element,
+            is_beyond: within != indices,
+            path: Vec::new(),
+            ty: self.elements[element].ty.clone(),
+        })
+    }
+
+    pub(crate) fn read<'s>(&'s self, place: &Place<'a>, state: &'s [Value<'a>]) -> &'s Value<'a> {
+        let mut value = if place.is_beyond { &self.untouched[place.element] } else { &state[place.element] };
+        for selector in &place.path {
+            value = match (value, selector) {
+                (Value::Record(fields), Selector::Field(name)) => &fields[name],
+                (Value::Sequence(elements), Selector::Position(position)) => &elements[*position],
+                _ => unreachable!("a place has the type of its value"),
+            };
+        }
+        value
+    }
+
+    /// Whether a write stores a value, or uses an index, that exceeds the bounds.
+    pub(crate) fn exceeds_bounds(&self, Write { place, effect }: &Write<'a>) -> bool {
+        let fits = |value: &Value<'a>| self.architecture.fits(&place.ty, value);
+        let singleton = |member: &Value<'a>| Value::Set([member.clone()].into());
+        match effect {
+            Effect::Any => place.is_beyond,
+            Effect::OneOf(values) => place.is_beyond || !values.iter().all(fits),
+            Effect::Insert(members) => {
+                members.iter().any(|member| place.is_beyond || !fits(&singleton(member)))
+            }
+            Effect::Remove(members) => {
+                place.is_beyond
+                    && members.iter().map(singleton).any(|own| place.ty.contains(&own) && fits(&own))
+            }
+        }
+    }
+
+    /// Whether a write chooses among more values than the instance has.
+    pub(crate) fn is_free(&self, Write { place, effect }: &Write<'a>) -> bool {
+        let ty = if let Type::Optional(inner) = &place.ty { inner } else { &place.ty };
+        match (effect, ty) {
+            (Effect::Any, Type::Natural(_)) => true,
+            (Effect::Any, Type::Data(sort)) => self.architecture.capacities.contains_key(sort.name),
+            _ => false,
+        }
     }
 
     /// Returns the state of a component, if its type has states.
@@ -232,19 +317,21 @@ impl<'a> Interpreter<'a> {
         let mut targets = vec![source.to_vec()];
         for (position, Write { place, effect }) in writes.iter().enumerate() {
             let mut later = writes[position + 1..].iter().filter(|later| later.place == *place);
-            if later.any(|later| matches!(later.effect, Effect::OneOf(_) | Effect::Any)) {
+            if place.is_beyond || later.any(|later| matches!(later.effect, Effect::OneOf(_) | Effect::Any)) {
                 continue;
             }
 
             for target in std::mem::take(&mut targets) {
                 let values = match effect {
                     Effect::OneOf(values) => values.clone(),
-                    Effect::Any => place.ty.values(&self.architecture, &[source, arguments, &target])?,
+                    Effect::Any => {
+                        place.ty.values(self.architecture.universe(0), &[source, arguments, &target])?
+                    }
                     Effect::Insert(members) => {
-                        vec![Value::Set(&place.read(&target).clone().members()? | members)]
+                        vec![Value::Set(&self.read(place, &target).clone().members()? | members)]
                     }
                     Effect::Remove(members) => {
-                        vec![Value::Set(&place.read(&target).clone().members()? - members)]
+                        vec![Value::Set(&self.read(place, &target).clone().members()? - members)]
                     }
                 };
                 if targets.len() + values.len() > MAX_CHOICES {
@@ -252,7 +339,7 @@ impl<'a> Interpreter<'a> {
                 }
                 for (mut target, value) in std::iter::repeat_n(target, values.len()).zip(values) {
                     self.tick()?;
-                    place.store(&mut target, value);
+                    place.store(&mut target, value)?;
                     targets.push(target);
                 }
             }
@@ -273,7 +360,7 @@ impl<'a> Interpreter<'a> {
 
     pub(crate) fn is_initial(&self, state: &[Value<'a>]) -> Outcome<bool> {
         for Write { place, effect } in &self.initial {
-            if matches!(effect, Effect::OneOf(values) if !values.contains(place.read(state))) {
+            if matches!(effect, Effect::OneOf(values) if !values.contains(self.read(place, state))) {
                 return Ok(false);
             }
         }

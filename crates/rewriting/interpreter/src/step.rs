@@ -7,16 +7,18 @@ use paramcheck_rewriting_syntax::ast::data::{Action, Arithmetic, Block, Expressi
 
 use crate::architecture::Participant;
 use crate::declarations::{Transition, text};
-use crate::expression::{Binding, Role, Scope, any, arithmetic, deferred_fault};
+use crate::expression::{Binding, Role, Scope, any, arithmetic, deferred_fault, function};
 use crate::state::{Effect, Interpreter, Place, State, Variable, Write};
-use crate::value::{Type, Value, limited, tuples};
-use crate::{Halt, Outcome, unless_fault};
+use crate::value::{MARGIN, Type, Value, limited, tuples};
+use crate::{Halt, Outcome, undefined, unless_fault};
 
 /// An enabled step with its outcomes.
 pub(crate) struct Step<'a> {
     pub(crate) label: Label<'a>,
-    /// The possible next states, of which there is at least one; `None` for a runtime error.
+    /// The possible next states within the bounds; `None` for a runtime error.
     pub(crate) targets: Option<Vec<State<'a>>>,
+    /// Whether an argument or some outcome exceeds the bounds. Only then can the list of targets be empty.
+    pub(crate) exceeds_bounds: bool,
 }
 
 /// The identity of a step.
@@ -34,13 +36,14 @@ pub(crate) struct Label<'a> {
 struct Steps<'a, 's> {
     interpreter: &'s Interpreter<'a>,
     state: &'s [Value<'a>],
+    margin: i64,
     found: Vec<Step<'a>>,
 }
 
 impl<'a> Interpreter<'a> {
-    /// Returns the steps that are enabled or have a runtime error.
-    pub(crate) fn steps(&self, state: &[Value<'a>]) -> Outcome<Vec<Step<'a>>> {
-        let mut steps = Steps { interpreter: self, state, found: Vec::new() };
+    /// Returns the steps that are enabled or have a runtime error. Arguments exceed their bounds by at most `margin`.
+    pub(crate) fn steps(&self, state: &[Value<'a>], margin: i64) -> Outcome<Vec<Step<'a>>> {
+        let mut steps = Steps { interpreter: self, state, margin, found: Vec::new() };
         for action in &self.declarations.actions {
             steps.add_action(action)?;
         }
@@ -55,12 +58,22 @@ impl<'a> Interpreter<'a> {
         Ok(steps.found)
     }
 
+    /// Whether some step satisfies `test`. Greater and greater arguments are tried, until they exceed all constants.
+    pub(crate) fn has_step(&self, state: &[Value<'a>], test: impl Fn(&Step<'a>) -> bool) -> Outcome<bool> {
+        let mut margins = vec![0];
+        if !self.architecture.capacities.is_empty() {
+            margins.extend([MARGIN, 2 * MARGIN + self.declarations.guard_constants()]);
+        }
+        any(margins, |margin| Ok(self.steps(state, margin)?.iter().any(&test)))
+    }
+
     pub(crate) fn is_deadlock(&self, state: &[Value<'a>]) -> Outcome<bool> {
         let are_all_final = self.architecture.all().all(|component| {
             let finals = &self.architecture.components[component].ty.finals;
             self.state_of(component, state).is_some_and(|own| finals.iter().any(|set| set.contains(own)))
         });
-        if are_all_final || !self.steps(state)?.is_empty() {
+        let has_ended = are_all_final && !self.architecture.components.is_empty();
+        if has_ended || self.has_step(state, |_| true)? {
             return Ok(false);
         }
 
@@ -80,7 +93,11 @@ impl<'a, 's> Steps<'a, 's> {
     }
 
     fn arguments(&self, parameters: &[(&'a str, Type<'a>)]) -> Outcome<Vec<Vec<Value<'a>>>> {
-        tuples(parameters.iter().map(|(_, ty)| ty), &self.interpreter.architecture, &[self.state])
+        tuples(
+            parameters.iter().map(|(_, ty)| ty),
+            self.interpreter.architecture.universe(self.margin),
+            &[self.state],
+        )
     }
 
     fn add_action(&mut self, action: &'a Action) -> Outcome<()> {
@@ -161,14 +178,23 @@ impl<'a, 's> Steps<'a, 's> {
     }
 
     fn add(&mut self, label: &Label<'a>, writes: Outcome<Vec<Write<'a>>>) -> Outcome<()> {
-        self.interpreter.tick()?;
-        let targets = unless_fault(
-            writes.and_then(|writes| self.interpreter.apply(&writes, self.state, &label.arguments)),
-        )?;
-        // A step that chooses from a type without values is not enabled.
-        if targets.as_ref().is_none_or(|targets| !targets.is_empty()) {
-            self.found.push(Step { label: label.clone(), targets });
+        let interpreter = self.interpreter;
+        interpreter.tick()?;
+        let mut arguments = label.parameters.iter().zip(&label.arguments);
+        let has_large_argument = arguments.any(|((_, ty), value)| !interpreter.architecture.fits(ty, value));
+        let mut step = Step { label: label.clone(), targets: None, exceeds_bounds: has_large_argument };
+
+        if let Some(writes) = unless_fault(writes)? {
+            // A step that chooses from a type without values is not enabled.
+            let targets = interpreter.apply(&writes, self.state, &label.arguments)?;
+            if targets.is_empty() {
+                return Ok(());
+            }
+            let is_cut = has_large_argument || writes.iter().any(|write| interpreter.exceeds_bounds(write));
+            step.exceeds_bounds = is_cut || writes.iter().any(|write| interpreter.is_free(write));
+            step.targets = Some(if is_cut { Vec::new() } else { targets });
         }
+        self.found.push(step);
         Ok(())
     }
 }
@@ -188,8 +214,8 @@ impl<'a> Scope<'a, '_> {
 
         let mut writes = Vec::new();
         if let Some(target) = transition.to {
-            let element = self.interpreter.element(Variable { owner: Some(owner), name: "state" }, &[])?;
-            store(self.interpreter.place(element), Value::Symbol(target), &mut writes)?;
+            let place = self.interpreter.place(Variable { owner: Some(owner), name: "state" }, &[])?;
+            store(place, Value::Symbol(target), &mut writes)?;
         }
         self.run(transition.block, &mut writes)?;
         Ok(writes)
@@ -206,6 +232,12 @@ impl<'a> Scope<'a, '_> {
 
     fn execute(&mut self, statement: &'a StatementKind, writes: &mut Vec<Write<'a>>) -> Outcome<()> {
         match statement {
+            StatementKind::Assign(sides) if let Some(array) = self.array(&sides[0]).transpose() => {
+                match array.and_then(|array| self.copy(array, &sides[1], writes)) {
+                    Err(Halt::Fault) if self.interpreter.has_empty_type() => Err(deferred_fault()),
+                    outcome => outcome,
+                }
+            }
             StatementKind::Assign(sides) => match self.place(&sides[0]) {
                 Err(Halt::Fault) if self.interpreter.has_empty_type() && self.may_be_compound(&sides[0]) => {
                     Err(deferred_fault())
@@ -244,12 +276,46 @@ impl<'a> Scope<'a, '_> {
     fn place(&mut self, target: &'a Expression) -> Outcome<Place<'a>> {
         match &target.kind {
             Kind::Parenthesized(inner) => self.place(inner),
-            Kind::Field(base, name) if matches!(self.value(base)?, Value::Record(_)) => {
-                self.place(base)?.field(text(name))
+            Kind::Name(name) => {
+                let variable = self.variable(text(name)).ok_or_else(|| undefined("variable", text(name)))?;
+                self.interpreter.place(variable, &[])
             }
-            Kind::Index(array, indices) => Ok(self.interpreter.place(self.element(array, indices)?)),
-            _ => Ok(self.interpreter.place(self.element(target, &[])?)),
+            Kind::Field(base, name) => match self.value(base)? {
+                Value::Record(_) => self.place(base)?.field(text(name)),
+                owner => self
+                    .interpreter
+                    .place(Variable { owner: Some(owner.component()?), name: text(name) }, &[]),
+            },
+            Kind::Index(base, indices) => {
+                if let Some(array) = self.array(base)? {
+                    return self.interpreter.place(array, &self.values(indices)?);
+                }
+                let length = self.value(base)?.elements()?.len();
+                Ok(self.place(base)?.at(self.value(&indices[0])?.position(length)?))
+            }
+            _ => Err(Halt::Undefined("an expression that is used as a variable".to_owned())),
         }
+    }
+
+    /// Appends the writes that copy the array `source`. Beyond the bounds, the two arrays may already agree.
+    fn copy(
+        &mut self,
+        target: Variable<'a>,
+        source: &'a Expression,
+        writes: &mut Vec<Write<'a>>,
+    ) -> Outcome<()> {
+        let interpreter = self.interpreter;
+        let source = self.array(source)?.ok_or_else(|| undefined("value of the array", target.name))?;
+        let types = &interpreter.arrays[&target];
+        for indices in tuples(types, interpreter.architecture.universe(MARGIN), &[])? {
+            let place = interpreter.place(target, &indices)?;
+            let value = interpreter.read(&interpreter.place(source, &indices)?, self.state);
+            let fits = types.iter().zip(&indices).all(|(ty, index)| interpreter.architecture.fits(ty, index));
+            if fits || value != interpreter.read(&place, self.state) {
+                store(place, value.clone(), writes)?;
+            }
+        }
+        Ok(())
     }
 
     /// Appends the writes of `place := source`, where the source or some of its fields may be `any`.
@@ -287,7 +353,10 @@ impl<'a> Scope<'a, '_> {
         writes: &mut Vec<Write<'a>>,
     ) -> Outcome<()> {
         let Type::Set(member) = &place.ty else {
-            let value = arithmetic(operator, place.read(self.state).clone(), operand)?;
+            let value = match self.interpreter.read(&place, self.state).clone() {
+                sequence @ Value::Sequence(_) => function("append", vec![sequence, operand])?,
+                number => arithmetic(operator, number, operand)?,
+            };
             return store(place, value, writes);
         };
 

@@ -13,6 +13,12 @@ pub(crate) const MAX_CHOICES: usize = 4_096;
 /// The distance of a new least or greatest value of a sort from those in use.
 const GAP: i64 = 1 << 32;
 
+/// The number of values beyond a bound that stand for all the remaining values of an infinite type.
+pub(crate) const MARGIN: i64 = 2;
+
+/// The type of lengths and positions.
+pub(crate) const NAT: &str = "nat";
+
 /// A value. Integers and ordered values compare as in the language, with `none` first.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Value<'a> {
@@ -27,6 +33,9 @@ pub(crate) enum Value<'a> {
     Data(Sort<'a>, i64),
     Record(BTreeMap<&'a str, Value<'a>>),
     Set(BTreeSet<Value<'a>>),
+    Sequence(Vec<Value<'a>>),
+    /// A value of an opaque type that the instance bounds. Unlike [`Value::Data`], it is never renamed.
+    Opaque(&'a str, i64),
 }
 
 /// An opaque or ordered type.
@@ -48,6 +57,42 @@ pub(crate) enum Type<'a> {
     /// The fields, in the order of their declaration.
     Record(Vec<(&'a str, Type<'a>)>),
     Set(Box<Type<'a>>),
+    Sequence(Box<Type<'a>>),
+    /// The natural numbers, under this name.
+    Natural(&'a str),
+}
+
+/// The values that an enumeration lists.
+#[derive(Clone, Copy)]
+pub(crate) struct Universe<'a, 'u> {
+    pub(crate) architecture: &'u Architecture<'a>,
+    /// The number of values beyond each bound.
+    pub(crate) margin: i64,
+}
+
+impl<'a> Architecture<'a> {
+    /// Returns the values of this instance, and `margin` more of each type that it bounds.
+    pub(crate) fn universe(&self, margin: i64) -> Universe<'a, '_> {
+        Universe { architecture: self, margin }
+    }
+
+    /// Whether all numbers, lengths and opaque values in a value of `ty` are within the bounds.
+    pub(crate) fn fits(&self, ty: &Type<'a>, value: &Value<'a>) -> bool {
+        match (ty, value) {
+            (Type::Natural(name), Value::Integer(number)) | (_, Value::Opaque(name, number)) => {
+                *number < self.capacities[name]
+            }
+            (Type::Record(types), Value::Record(fields)) => {
+                types.iter().all(|(name, ty)| self.fits(ty, &fields[name]))
+            }
+            (Type::Set(ty), Value::Set(members)) => members.iter().all(|member| self.fits(ty, member)),
+            (Type::Sequence(ty), Value::Sequence(elements)) => {
+                (elements.len() as i64) < self.capacities[NAT]
+                    && elements.iter().all(|element| self.fits(ty, element))
+            }
+            _ => true,
+        }
+    }
 }
 
 impl<'a> Value<'a> {
@@ -68,6 +113,16 @@ impl<'a> Value<'a> {
         if let Value::Set(members) = self { Ok(members) } else { Err(self.misused("a set")) }
     }
 
+    /// Returns the elements of a sequence, or the members of a set.
+    pub(crate) fn elements(self) -> Outcome<Vec<Value<'a>>> {
+        if let Value::Sequence(elements) = self { Ok(elements) } else { self.members().map(Vec::from_iter) }
+    }
+
+    /// Returns this number as a position in a sequence of this `length`. Any other number is a runtime error.
+    pub(crate) fn position(self, length: usize) -> Outcome<usize> {
+        usize::try_from(self.integer()?).ok().filter(|position| *position < length).ok_or(Halt::Fault)
+    }
+
     /// Returns the component that a reference denotes. Following `none` is a runtime error.
     pub(crate) fn component(&self) -> Outcome<usize> {
         match self {
@@ -82,8 +137,9 @@ impl<'a> Value<'a> {
         match self {
             Value::Data(sort, number) => each(*sort, number),
             Value::Record(fields) => fields.values_mut().for_each(|field| field.visit_data(each)),
-            // The members of a set are finite values.
-            Value::Set(_) => {}
+            Value::Sequence(elements) => elements.iter_mut().for_each(|element| element.visit_data(each)),
+            // The instance bounds every opaque type that occurs in a member.
+            Value::Set(_) | Value::Opaque(..) => {}
             Value::None | Value::Bool(_) | Value::Integer(_) | Value::Symbol(_) | Value::Component(_) => {}
         }
     }
@@ -127,7 +183,14 @@ impl<'a> Type<'a> {
             }
             Type::Enumeration(names) => matches!(value, Value::Symbol(name) if names.contains(name)),
             Type::Component(_) => matches!(value, Value::Component(_)),
-            Type::Data(sort) => matches!(value, Value::Data(own, _) if own == sort),
+            Type::Data(sort) => {
+                matches!(value, Value::Data(Sort { name, .. }, _) | Value::Opaque(name, _) if *name == sort.name)
+            }
+            Type::Natural(_) => matches!(value, Value::Integer(0..)),
+            Type::Sequence(ty) => {
+                let Value::Sequence(elements) = value else { return false };
+                elements.iter().all(|element| ty.contains(element))
+            }
             Type::Optional(inner) => *value == Value::None || inner.contains(value),
             Type::Record(fields) => {
                 let Value::Record(values) = value else { return false };
@@ -143,25 +206,31 @@ impl<'a> Type<'a> {
     /// Returns all values of the type, up to a renaming of opaque and ordered values that preserves those in `known`.
     pub(crate) fn values(
         &self,
-        architecture: &Architecture<'a>,
+        universe: Universe<'a, '_>,
         known: &[&[Value<'a>]],
     ) -> Outcome<Vec<Value<'a>>> {
+        let Universe { architecture, margin } = universe;
         match self {
             Type::Bool => Ok(vec![Value::Bool(false), Value::Bool(true)]),
             Type::Range(low, high) => limited((*low..=*high).map(Value::Integer)),
             Type::Enumeration(names) => limited(names.iter().copied().map(Value::Symbol)),
             Type::Component(name) => limited(architecture.of_type(name).map(Value::Component)),
-            Type::Data(sort) => sort.values(known),
-            Type::Optional(inner) => {
-                limited([Value::None].into_iter().chain(inner.values(architecture, known)?))
-            }
+            Type::Data(sort) => match architecture.capacities.get(sort.name) {
+                Some(capacity) => {
+                    limited((0..capacity + margin).map(|number| Value::Opaque(sort.name, number)))
+                }
+                None => sort.values(known),
+            },
+            Type::Natural(name) => limited((0..architecture.capacities[name] + margin).map(Value::Integer)),
+            Type::Sequence(_) => Err(Halt::Undefined("the choice of a sequence".to_owned())),
+            Type::Optional(inner) => limited([Value::None].into_iter().chain(inner.values(universe, known)?)),
             Type::Record(fields) => {
                 let names = fields.iter().map(|(name, _)| *name);
-                let rows = tuples(fields.iter().map(|(_, ty)| ty), architecture, known)?;
+                let rows = tuples(fields.iter().map(|(_, ty)| ty), universe, known)?;
                 limited(rows.into_iter().map(|row| Value::Record(names.clone().zip(row).collect())))
             }
             Type::Set(member) => {
-                let subsets = member.values(architecture, known)?.into_iter().powerset();
+                let subsets = member.values(universe, known)?.into_iter().powerset();
                 limited(subsets.map(|members| Value::Set(members.into_iter().collect())))
             }
         }
@@ -191,12 +260,12 @@ impl<'a> Sort<'a> {
 /// Returns every way to choose one of the [values](Type::values) of each type.
 pub(crate) fn tuples<'a: 't, 't>(
     types: impl IntoIterator<Item = &'t Type<'a>>,
-    architecture: &Architecture<'a>,
+    universe: Universe<'a, '_>,
     known: &[&[Value<'a>]],
 ) -> Outcome<Vec<Vec<Value<'a>>>> {
     let mut rows = vec![Vec::new()];
     for ty in types {
-        rows = extended(rows, |row| ty.values(architecture, &[known, &[row]].concat()))?;
+        rows = extended(rows, |row| ty.values(universe, &[known, &[row]].concat()))?;
     }
     Ok(rows)
 }

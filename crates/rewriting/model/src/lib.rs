@@ -38,6 +38,7 @@
 /// Rust. The second will remain supported.
 pub const EXTENSIONS: [&str; 2] = ["rws", "rs"];
 
+pub mod bounds;
 pub mod codes;
 pub mod component;
 pub mod error;

@@ -2,6 +2,7 @@
 
 use paramcheck_text::index::IndexVec;
 
+use crate::bounds::BoundedType;
 use crate::component::{ComponentType, PortId, StateId, TypeId};
 use crate::error::{ErrorFormula, ErrorId, NamedError};
 use crate::live::{Fairness, NamedLiveness};
@@ -41,6 +42,8 @@ pub struct System {
     /// The label of a rule that was dropped as a duplicate even though its atoms are in a different order. If
     /// this is set, properties must not refer to the order of components.
     pub reordered_duplicate: Option<String>,
+    /// The component types that stand for infinite types of values. Only the architecture of a protocol has any.
+    pub bounded: Vec<BoundedType>,
 }
 
 impl System {

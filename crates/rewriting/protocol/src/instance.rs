@@ -19,7 +19,8 @@ use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::model::{
-    Domain, Expr, ExprKind, Initial, LinkId, NONE, Override, Protocol, Relation, Type, VariableId,
+    Domain, Expr, ExprKind, Initial, LinkId, MAX_SUBSET, NONE, Override, Protocol, Relation, Type,
+    VariableId, subset_members,
 };
 
 define_index! {
@@ -64,7 +65,7 @@ pub struct Slot {
     pub owner: Option<ComponentId>,
     /// The indices of the array element.
     pub indices: Vec<i64>,
-    /// The initial values. They are never [`Initial::Owner`].
+    /// The initial values. They are [`Initial::Any`] or [`Initial::OneOf`].
     pub initial: Initial,
 }
 
@@ -140,7 +141,7 @@ pub fn signature<'a>(protocol: &'a Protocol, conditions: impl IntoIterator<Item 
         _ => {}
     };
     protocol.visit(&mut note);
-    conditions.into_iter().for_each(|condition| condition.visit(&mut note));
+    conditions.into_iter().chain(&protocol.passive.open).for_each(|condition| condition.visit(&mut note));
     let mut signature = Signature::of(formulas);
     signature.relations.extend(relations);
     signature
@@ -195,6 +196,9 @@ impl<'a> Instance<'a> {
             tree: Relations::new(system, net, signature),
             closures: system.links.iter().map(|_| OnceLock::new()).collect(),
         };
+        if protocol.chosen_subsets().any(|member| instance.values(member).count() > MAX_SUBSET) {
+            return Err(NotBuilt::TooLarge("subsets for a parameter"));
+        }
         instance.bound_parameters()?;
         instance.add_interactions();
         let overrides = instance.read_rules();
@@ -287,6 +291,17 @@ impl<'a> Instance<'a> {
     ) -> Result<(), NotBuilt> {
         let initial = match (initial, owner) {
             (Initial::Owner, Some(owner)) => Initial::OneOf(vec![reference(owner)]),
+            (Initial::Number(number), _) => {
+                let value = self.values(&self.protocol.variables[variable].ty).nth(*number);
+                Initial::OneOf(vec![
+                    value.unwrap_or_else(|| unreachable!("every instance has the initial values")),
+                ])
+            }
+            (Initial::Neighbor(distance), Some(owner)) => {
+                let neighbor = self.ordinal(owner).checked_add_signed(*distance);
+                let neighbor = neighbor.and_then(|number| self.members[self.type_of(owner)].get(number));
+                Initial::OneOf(vec![neighbor.copied().unwrap_or(NONE)])
+            }
             _ => initial.clone(),
         };
         let dimensions = self.protocol.variables[variable]
@@ -309,6 +324,11 @@ impl<'a> Instance<'a> {
         self.net.components()[component].component_type
     }
 
+    /// Returns the position of a component among those of its type. That of a natural number is its value.
+    pub fn ordinal(&self, component: ComponentId) -> usize {
+        self.members[self.type_of(component)].partition_point(|other| *other < reference(component))
+    }
+
     /// Returns the type of a slot's values.
     pub fn slot_type(&self, slot: SlotId) -> &Type {
         &self.types[self.slots[slot].variable]
@@ -322,9 +342,21 @@ impl<'a> Instance<'a> {
             Domain::Range { low, high } => (*low..*high + 1, &[][..]),
             Domain::Enumeration(values) => (0..0, &values[..]),
             Domain::Component(component) => (0..0, &self.members[*component][..]),
+            Domain::Subset(member) => (0..self.subsets(member), &[][..]),
             Domain::Sort(_) | Domain::Empty => (0..0, &[][..]),
         };
         ty.is_optional.then_some(NONE).into_iter().chain(range).chain(listed.iter().copied())
+    }
+
+    /// Returns the number of subsets of a type.
+    pub fn subsets(&self, member: &Type) -> i64 {
+        1 << self.values(member).count()
+    }
+
+    /// Returns the members of a value of a [`Domain::Subset`].
+    pub fn members_of(&self, ty: &Type, mask: i64) -> Vec<i64> {
+        let Some(member) = ty.member() else { unreachable!("only a subset has members") };
+        subset_members(mask, self.values(member)).collect()
     }
 
     /// Returns the slot of a variable or an array element, or `None` if an index is outside its type.

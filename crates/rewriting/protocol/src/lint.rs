@@ -66,6 +66,9 @@ pub(crate) fn declarations(model: &Model, protocol: &Protocol) -> Vec<Diagnostic
 
     let mut report = Vec::from_iter(unused_fairness(model));
     for (id, variable) in protocol.variables.enumerate().filter(|(id, _)| !protocol.is_state(*id)) {
+        if protocol.is_arithmetic(id) || protocol.length_of(id).is_some() {
+            continue;
+        }
         let warning = |code, what| {
             Diagnostic::new(code, format!("variable `{}` is never {what}", variable.name), variable.span, "")
         };
@@ -73,7 +76,8 @@ pub(crate) fn declarations(model: &Model, protocol: &Protocol) -> Vec<Diagnostic
             report.push(
                 warning(&codes::NEVER_READ, "read").help("use it in a guard or a property, or remove it"),
             );
-        } else if !varying.contains(&id) && matches!(variable.initial, Initial::OneOf(_)) {
+        } else if !varying.contains(&id) && matches!(variable.initial, Initial::OneOf(_) | Initial::Number(_))
+        {
             report.push(
                 warning(&codes::NEVER_ASSIGNED, "assigned")
                     .help("assign it in a step, or replace it by a constant"),

@@ -3,9 +3,10 @@
 //! 1. `architecture` removes all data from the tree, and the crate `model` lowers the rest.
 //! 2. `declarations` builds the symbol tables, the `types` and the variables.
 //! 3. `steps` lowers initial values, actions, transitions and properties, using `statement` and `expression`.
-//!    Records and sets exist only during this pass; see `value`. `assumptions` then analyzes the parameters, and
+//!    Records, sets and sequences exist only during this pass; see `value`. `assumptions` then analyzes the parameters, and
 //!    `temporal` lowers the fairness declarations.
 //! 4. The module `lint` of this crate adds warnings.
+//! 5. `encoding` expresses natural numbers by the components that `passive` has added to the architecture.
 //!
 //! Lowering translates each construct by its definition, and leaves optimization to the engines.
 //!
@@ -13,14 +14,20 @@
 
 pub(crate) mod architecture;
 mod assumptions;
+mod binders;
 mod counts;
 mod declarations;
+mod encoding;
 pub(crate) mod expression;
 mod faults;
+mod filters;
+mod numbers;
 mod operators;
+mod passive;
 mod places;
+mod sequences;
 mod sets;
-mod statement;
+pub(crate) mod statement;
 mod steps;
 mod temporal;
 mod transfers;
@@ -38,6 +45,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
+pub use sequences::FUNCTIONS;
 pub use temporal::{lower_ltl, lower_response};
 
 use crate::lint;
@@ -144,22 +152,32 @@ pub fn lower_safety(
 ) -> Result<(Safety, Vec<Diagnostic>), Diagnostic> {
     let mut scope = Scope::new(protocol);
     let lowered = steps::safety(&mut scope, safety)?;
-    Ok((Safety { span: None, ..lowered }, scope.warnings))
+    let error =
+        encoding::error(protocol, &lowered.error).map_err(|error| relocated(error, safety.body.span))?;
+    Ok((Safety { span: None, error, ..lowered }, scope.warnings))
+}
+
+/// Moves a diagnostic to the property at `span`, because it may point into a definition in another text.
+fn relocated(error: Diagnostic, span: Span) -> Diagnostic {
+    Diagnostic { help: error.help, ..Diagnostic::new(error.code, error.message, span, "") }
 }
 
 fn passes(model: &ast::Model, constants: &Constants, report: &mut Vec<Diagnostic>) -> Option<Protocol> {
     let is_valid = |report: &[Diagnostic]| !report.iter().any(Diagnostic::is_error);
-    let model = expand_shape(model).map_err(|error| report.push(error)).ok()?;
-    let architecture = architecture::lower(&model);
+    let written = expand_shape(model).map_err(|error| report.push(error)).ok()?;
+    let extension = passive::Extension::new(&written).map_err(|error| report.push(error)).ok()?;
+    let model = extension.model();
+    let architecture = extension.architecture(&model);
     report.extend(lint::architecture(&model, architecture.diagnostics));
 
-    let mut protocol = declarations::declare(&model, architecture.system?, constants, report);
+    let mut protocol = declarations::declare(&model, architecture.system?, &extension, constants, report);
     is_valid(report).then(|| steps::check_definitions(&model, &protocol, report))?;
     is_valid(report).then(|| steps::lower(&model, &mut protocol, report))?;
+    is_valid(report).then(|| report.extend(extension.admit_initial_values(&mut protocol).err()))?;
     is_valid(report).then(|| report.extend(assumptions::lower(&model, &mut protocol).err()))?;
     protocol.fairness = is_valid(report).then(|| temporal::fairness(&model, &protocol, report))?;
     for written in items!(model, Response) {
-        match lower_response(&protocol, written) {
+        match temporal::ideal_response(&protocol, written) {
             Ok((response, warnings)) => {
                 protocol.responses.push(Response { span: Some(written.span), ..response });
                 report.extend(warnings);
@@ -167,7 +185,10 @@ fn passes(model: &ast::Model, constants: &Constants, report: &mut Vec<Diagnostic
             Err(error) => report.push(error),
         }
     }
-    is_valid(report).then(|| report.extend(lint::declarations(&model, &protocol)))?;
+
+    let warnings = is_valid(report).then(|| lint::declarations(&model, &protocol))?;
+    encoding::protocol(&mut protocol).map_err(|error| report.push(error)).ok()?;
+    report.extend(warnings);
     Some(protocol)
 }
 

@@ -5,7 +5,9 @@
 
 pub mod build;
 mod expression;
+mod faults;
 pub(crate) mod notation;
+pub mod passive;
 pub mod plain;
 mod types;
 
@@ -22,7 +24,7 @@ pub use paramcheck_rewriting_syntax::ast::data::{Arithmetic, Quantifier, SafetyK
 use paramcheck_text::define_index;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::source::Span;
-pub use types::{Domain, MAX_COUNT, NONE, Type};
+pub use types::{Domain, MAX_COUNT, MAX_SUBSET, NONE, Type, subset_members};
 
 define_index! {
     /// A variable, shared or of a component type.
@@ -66,6 +68,8 @@ pub struct Protocol {
     pub termination: Option<Expr>,
     /// The numbers that ordered types stand for. Only an importer sets them.
     pub numbers: crate::numbers::Numbers,
+    /// The types of natural numbers, and the opaque types that are indices.
+    pub passive: passive::Passive,
     /// The symbolic parameters and the assumptions.
     pub parameters: Parameters,
     /// The declared safety properties, in source order.
@@ -130,6 +134,10 @@ pub enum Initial {
     OneOf(Vec<i64>),
     /// The component that has the variable.
     Owner,
+    /// This natural number.
+    Number(usize),
+    /// The natural number at this distance from the one that has the variable, or `none` if the instance lacks it.
+    Neighbor(isize),
 }
 
 /// The states of a component type.
@@ -259,13 +267,12 @@ impl Protocol {
         self.initial.iter().chain(&self.termination).for_each(|condition| condition.visit(each));
     }
 
-    /// Returns the error condition `deadlock`, which excludes the states that satisfy `final when`.
+    /// Returns the error condition `deadlock`, which excludes the states that satisfy `final when`, and those in
+    /// which a step is [cut](passive::Passive::cut).
     pub fn deadlock(&self) -> Expr {
-        let is_stuck = Expr::condition(ExprKind::Deadlock, Span::default());
-        match self.termination.clone() {
-            Some(is_over) => Expr::all(vec![is_stuck, is_over.negated()], Span::default()),
-            None => is_stuck,
-        }
+        let mut conjuncts = vec![Expr::condition(ExprKind::Deadlock, Span::default())];
+        conjuncts.extend(self.passive.cut.iter().chain(&self.termination).cloned().map(Expr::negated));
+        Expr::all(conjuncts, Span::default())
     }
 
     /// Whether the types leave room for a fault in some step. If not, the property `fault` holds for all sizes.
@@ -293,7 +300,7 @@ impl Protocol {
                 let ty = &self.variables[place.variable].ty;
                 self.is_unsafe(place) || value.as_ref().is_some_and(|value| !ty.includes(&value.ty))
             }
-            Statement::Fail(_) => true,
+            Statement::Fail(..) => true,
             Statement::Let(..) | Statement::If(..) | Statement::For(..) => false,
         }
     }

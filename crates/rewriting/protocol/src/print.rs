@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 
-use crate::model::notation::DataType;
+use crate::model::notation::{DataType, Elements};
 use crate::model::{ActionId, Domain, Protocol, Type, VariableId};
 
 /// Formats indices in brackets, unless there are none.
@@ -34,6 +34,7 @@ impl Protocol {
             }
             Domain::Component(component) => self.architecture.types[*component].name.clone(),
             Domain::Sort(sort) => self.sorts[*sort].name.clone(),
+            Domain::Subset(member) => format!("set of {}", self.type_name(member)),
             Domain::Empty => return "none".to_owned(),
         };
         if ty.is_optional { name + "?" } else { name }
@@ -56,12 +57,20 @@ impl Protocol {
                 ty.text(&mut ty.leaves().into_iter().map(|(_, leaf)| self.data_type_name(leaf)))
             }
             DataType::Set(Some(member)) => format!("set of {}", self.data_type_name(member)),
+            DataType::Sequence(Some(element)) => format!("seq of {}", self.data_type_name(element)),
+            DataType::Sequence(None) => "[]".to_owned(),
             DataType::Set(None) => "{}".to_owned(),
         }
     }
 
     /// Formats the scalar or the set that `indices` select, as in `log[i].term`.
     pub(crate) fn part_text(&self, variable: VariableId, indices: &[String]) -> String {
+        if let Some(length) = self.length_of(variable) {
+            let Elements { ty, cells } = &self.names.notation.sequences[&length];
+            let (path, _) = &ty.leaves()[cells.iter().take_while(|cell| **cell != variable).count()];
+            let (outer, position) = indices.split_at(indices.len() - 1);
+            return format!("{}{}{path}", self.part_text(length, outer), subscript(position));
+        }
         match self.names.notation.parts.get(&variable) {
             Some(part) => format!("{}{}{}", part.name, subscript(&indices[..part.dimensions]), part.path),
             None => format!("{}{}", self.variables[variable].name, subscript(indices)),
@@ -77,9 +86,30 @@ impl Protocol {
     /// Formats a read of `variable` as in a model, given the text of its owner and of all its indices: `n.log[i].term`,
     /// or `{src: a, dst: b} in net` for a [set](Protocol::is_set).
     pub fn place_text(&self, variable: VariableId, owner: Option<&str>, indices: &[String]) -> String {
+        match (self.natural(&self.variables[variable].ty), owner) {
+            (Some(natural), None) if variable == natural.zero => return "0".to_owned(),
+            (Some(natural), Some(number)) if variable == natural.up => return format!("{number} + 1"),
+            (Some(natural), Some(number)) if variable == natural.down => return format!("{number} - 1"),
+            _ => {}
+        }
+
         let member = self.member_text(variable, indices).map(|member| member + " in ");
+        let length = self.cells(variable).map(|_| "#".to_owned());
         let owner = owner.map(|owner| format!("{owner}."));
-        member.into_iter().chain(owner).chain([self.part_text(variable, indices)]).collect()
+        member.into_iter().chain(length).chain(owner).chain([self.part_text(variable, indices)]).collect()
+    }
+
+    /// Whether only the encoding of numbers and sequences has `variable`.
+    pub fn is_auxiliary(&self, variable: VariableId) -> bool {
+        self.is_arithmetic(variable) || self.length_of(variable).is_some()
+    }
+
+    /// Formats the type of a variable's values. The length of a sequence stands for the sequence.
+    pub fn value_type_name(&self, variable: VariableId) -> String {
+        match self.names.notation.sequences.get(&variable) {
+            Some(elements) => format!("seq of {}", self.data_type_name(&elements.ty)),
+            None => self.type_name(&self.variables[variable].ty),
+        }
     }
 
     /// Groups the texts of an action's arguments into records. Returns the name and the text of each written parameter.

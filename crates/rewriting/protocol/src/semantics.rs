@@ -9,6 +9,7 @@ mod disabled;
 mod entries;
 mod evaluate;
 mod names;
+mod open;
 
 use std::borrow::Cow;
 use std::cell::Cell;

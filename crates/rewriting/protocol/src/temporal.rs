@@ -94,6 +94,13 @@ pub struct Label {
     pub transitions: Vec<Option<PortTransitionId>>,
 }
 
+impl Label {
+    /// Returns the arguments that are the user's components. Fairness does not distinguish the values that a step chooses.
+    fn actors(&self, instance: &Instance<'_>) -> Vec<ComponentId> {
+        self.arguments.iter().copied().filter(|argument| !instance.is_passive(*argument)).collect()
+    }
+}
+
 /// A part of a temporal property, in one instance.
 #[derive(Clone, Debug)]
 pub struct Obligation {
@@ -178,9 +185,10 @@ pub fn action_of(fairness: &Fairness, instance: &Instance<'_>, label: &Label) ->
     match label.origin {
         Origin::Action(id) => {
             let divides = |ty, port| protocol.divides(id, ty, port);
-            let unit = match fairness.union_of(Subject::Action(id.index())).zip(label.arguments.first()) {
+            let actors = label.actors(instance);
+            let unit = match fairness.union_of(Subject::Action(id.index())).zip(actors.first()) {
                 Some((union, first)) => Unit::Union(union, *first, None),
-                None => Unit::Action(id, label.arguments.clone(), divided(usize::MAX, &divides)),
+                None => Unit::Action(id, actors, divided(usize::MAX, &divides)),
             };
             (unit, fairness.of(protocol.subjects(id)))
         }
@@ -213,8 +221,10 @@ impl Assumption {
     pub fn units(&self, instance: &Instance<'_>, label: &Label) -> Vec<(Unit, Strength)> {
         match self {
             Assumption::PerComponent(strength) => {
-                let components =
-                    label.arguments.iter().copied().chain(label.participants.iter().map(|own| own.component));
+                let components = label
+                    .actors(instance)
+                    .into_iter()
+                    .chain(label.participants.iter().map(|own| own.component));
                 components.unique().map(|component| (Unit::Component(component), *strength)).collect()
             }
             Assumption::PerAction(fairness) => vec![action_of(fairness, instance, label)],
@@ -315,7 +325,10 @@ impl Instance<'_> {
                 Formula::Atom(Atom::Condition(body))
             };
             let to = bound(response.to.clone().negated()).negated();
-            let first = response.locals.first().filter(|local| local.ty.component().is_some());
+            let first = response
+                .locals
+                .first()
+                .filter(|local| local.ty.component().is_some() && !self.protocol.is_passive(&local.ty));
             Obligation {
                 component: first.and_then(|_| component(values[0])),
                 demand: match &response.from {
@@ -380,6 +393,15 @@ impl Atom {
                 kind == other_kind && selector == other_selector
             }
             _ => false,
+        }
+    }
+
+    /// Whether the atom depends on which steps are enabled.
+    pub fn reads_guards(&self) -> bool {
+        match self {
+            Atom::Condition(condition) => condition.reads_guards(),
+            Atom::Step(kind, _) => *kind == Kind::State,
+            Atom::State(..) => false,
         }
     }
 

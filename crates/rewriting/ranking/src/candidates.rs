@@ -42,7 +42,7 @@ fn finite_values(ty: &Type) -> Vec<Expr> {
         Domain::Bool => vec![0, 1],
         Domain::Range { low, high } => (*low..=*high).take(MAX_VALUES).collect(),
         Domain::Enumeration(symbols) => symbols.iter().copied().take(MAX_VALUES).collect(),
-        Domain::Component(_) | Domain::Sort(_) | Domain::Empty => Vec::new(),
+        Domain::Component(_) | Domain::Sort(_) | Domain::Subset(_) | Domain::Empty => Vec::new(),
     };
     values.into_iter().map(|value| constant(value, ty)).collect()
 }
@@ -84,7 +84,7 @@ fn value_tests(Template { names, body }: &Template) -> Vec<Template> {
             let target = add_name(&mut names, body.ty.domain.clone().into());
             tests.push(Template { names, body: equal(body.clone(), target) });
         }
-        Domain::Sort(_) | Domain::Empty => {}
+        Domain::Sort(_) | Domain::Subset(_) | Domain::Empty => {}
     }
     tests
 }

@@ -97,7 +97,9 @@ impl Printer<'_> {
             ExprKind::Sum(binder, body) => (format!("count({})", self.bound(binder, body)?), Level::Operand),
             ExprKind::Size(ty) => (format!("#{}", protocol.architecture.types[*ty].name), Level::Operand),
             ExprKind::Related(relation, arguments) => self.relation(*relation, arguments)?,
-            ExprKind::Count(_) | ExprKind::Formula(_) | ExprKind::Deadlock => return None,
+            ExprKind::Member(_) | ExprKind::Count(_) | ExprKind::Formula(_) | ExprKind::Deadlock => {
+                return None;
+            }
         })
     }
 

@@ -4,6 +4,7 @@
 //! the steps their arguments and keeps the identity of opaque and ordered values. A run that the reference semantics
 //! cannot follow, or that does not end in a violation, is an internal error. Proofs are not rechecked.
 
+pub mod bounds;
 pub mod clauses;
 pub mod cycle;
 pub mod foreign;
@@ -151,6 +152,19 @@ pub fn incomplete(reason: Incomplete, max_states: usize) -> Unknown {
 /// Searches for a shortest counterexample to each property. Without properties, it visits all reachable states.
 /// The only reduction that applies is symmetry.
 pub fn search(
+    instance: &Instance<'_>,
+    system: &ProtocolSystem,
+    violations: &[&Violation],
+    reduction: Reduction,
+    limits: &Limits<'_>,
+) -> Searched {
+    bounds::without_doubtful(instance.protocol, violations, |violations| {
+        search_within_bounds(instance, system, violations, reduction, limits)
+    })
+}
+
+/// Like [`search`], but a counterexample may end in a state that is a deadlock only because of the bounds.
+fn search_within_bounds(
     instance: &Instance<'_>,
     system: &ProtocolSystem,
     violations: &[&Violation],

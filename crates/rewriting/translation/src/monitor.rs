@@ -278,6 +278,10 @@ impl Monitor {
     /// # Errors
     /// A condition of the protocol or the property has no translation.
     pub fn all(protocol: &Protocol, goal: LiveGoal<'_>) -> Result<Vec<Monitor>, Inexpressible> {
+        // A ranking needs finite instances, and would take a bound for the end of a run.
+        if protocol.has_passive_types() {
+            return Err(Inexpressible);
+        }
         waits(protocol, goal).iter().map(|wait| Monitor::new(protocol, goal, wait)).collect()
     }
 

@@ -125,6 +125,7 @@ impl<'a> Builder<'a> {
             variables: own.variables.clone(),
             states: states.collect(),
             termination: None,
+            passive: Default::default(),
             numbers: Numbers::default(),
             parameters: Default::default(),
             overrides: overrides.collect(),

@@ -13,6 +13,7 @@ mod counts;
 mod expression;
 mod interactions;
 mod intervals;
+mod numbers;
 mod steps;
 mod tables;
 mod tuples;
@@ -109,7 +110,9 @@ impl Source {
                 values.iter().fold(0, |mask, value| mask | self.mask(Interval::point(*value)))
             }
             Initial::OneOf(values) if values[..] == [NONE] => formula::NONE,
-            Initial::OneOf(_) | Initial::Any | Initial::Owner => range.all(),
+            Initial::OneOf(_) | Initial::Any | Initial::Owner | Initial::Number(_) | Initial::Neighbor(_) => {
+                range.all()
+            }
         }
     }
 
@@ -162,6 +165,7 @@ fn finite_values(ty: &Type, limit: usize) -> Option<Vec<i64>> {
         Domain::Bool => vec![0, 1],
         Domain::Range { low, high } => (*low..=*high).take(limit + 1).collect(),
         Domain::Enumeration(values) => values.to_vec(),
+        Domain::Subset(member) => (0..1 << finite_values(member, limit)?.len()).collect(),
         Domain::Component(_) | Domain::Sort(_) | Domain::Empty => return None,
     };
     (values.len() <= limit).then_some(values)
@@ -184,10 +188,11 @@ impl<'a> Translation<'a> {
         // Parameters are not fields, and the theory already has the assumptions about them.
         let mut initial = Vec::new();
         for variable in protocol.variables.indices() {
-            if !protocol.parameters.variables.contains(&variable) {
+            if !protocol.parameters.variables.contains(&variable) && !numbers::is_unused(protocol, variable) {
                 translation.declare_variable(variable, &mut initial)?;
             }
         }
+        initial.extend(translation.arithmetic_axioms());
         for condition in &protocol.initial[protocol.parameters.conditions..] {
             let condition = translation.condition(condition)?;
             // An instance with a fault here is an error of the model, which must not be hidden.
@@ -432,12 +437,13 @@ impl<'a> Translation<'a> {
     /// Returns the formula that a field has one of these initial values, for all arguments of these sorts.
     fn starts_among(&mut self, field: FieldId, sorts: &[theory::SortId], options: &[&Initial]) -> Formula {
         let atom = Atom::new(field, sorts.iter().map(|_| self.fresh()));
-        let range = &self.theory.fields[field].range;
+        let range = &self.theory.fields[field].range.clone();
         let mut cases = Vec::new();
         for option in options {
             let mask = self.sources[&field].initial_mask(range, option);
             cases.push(match option {
                 Initial::Owner => atom.points_to(atom.arguments[0]),
+                Initial::Number(number) => self.is_number(&atom, *number),
                 _ if mask == range.all() => Formula::constant(true),
                 _ => atom.within(mask),
             });

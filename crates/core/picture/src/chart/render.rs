@@ -3,11 +3,12 @@
 use itertools::Itertools;
 use paramcheck_interface::{End, Event, Form};
 
+use super::messages::{Message, messages};
 use super::{Chart, Lifeline, LocalState, MAX_LINE, Move, Row, violation};
 use crate::canvas::{Anchor, Canvas, corner_radius};
 use crate::font::{self, Font};
 use crate::geometry::{Area, Curve, Point, point};
-use crate::palette::{self, FAINT, INK, MARK, WHITE};
+use crate::palette::{self, FAINT, INK, MARK, REFERENCE, WHITE};
 use crate::{key, plural};
 
 const ROW_HEIGHT: f64 = 44.0;
@@ -34,6 +35,9 @@ impl Chart<'_> {
             if let Some(head) = heads[agent] {
                 self.draw_lifeline(&mut canvas, agent, head);
             }
+        }
+        for message in messages(self.trace) {
+            self.draw_message(&mut canvas, &heads, &message);
         }
         for (number, row) in self.rows.iter().enumerate() {
             match row.event {
@@ -152,6 +156,28 @@ impl Chart<'_> {
                 draw_state(canvas, state, point(x + INDENT, y + 14.0));
             }
         }
+        canvas.end();
+    }
+
+    /// Returns the point at which the first agent of a step acts, unless the step is omitted.
+    fn point_of(&self, heads: &Heads, step: usize) -> Option<Point> {
+        let row = self.rows.iter().position(|row| row.event.is_some() && row.steps.start == step)?;
+        let &(x, _) = positioned(heads, &self.rows[row]).first()?;
+        Some(point(x, self.row_y(row)))
+    }
+
+    /// Draws an arrow from the step that sends a message to the step that takes it.
+    fn draw_message(&self, canvas: &mut Canvas, heads: &Heads, message: &Message<'_>) {
+        let [Some(from), Some(to)] = [message.sent, message.taken].map(|step| self.point_of(heads, step))
+        else {
+            return;
+        };
+
+        // An arrow along one lifeline bends to the left, where there is no text.
+        let bend = if (from.x - to.x).abs() < LIFELINE { 5.0 * LIFELINE } else { 0.0 };
+        let [from, to] = [from, to].map(|center| Area::new(center, point(2.0 * LIFELINE, 2.0 * LIFELINE)));
+        canvas.begin("message", message.text);
+        canvas.arrow(Curve::between(from, to, bend), 1.2, REFERENCE);
         canvas.end();
     }
 

@@ -340,6 +340,9 @@ impl Family for Agents {
         Ok(Box::new(match (which, marking) {
             (Selection::Typical, None) => self.typical()?,
             (Selection::Tree(name), None) => self.with_name(name)?.model,
+            (Selection::Bounded { .. }, _) => {
+                return Err(self.needs_numbers("--bound does not apply to R-CHECK"));
+            }
             _ => return Err(self.needs_numbers("--size, --max-size and --marking do not apply to R-CHECK")),
         }))
     }

@@ -235,6 +235,7 @@ impl<'a> Search<'a> {
                 }
                 values.extend((*low..*high).take(MAX_VALUES.isqrt()));
             }
+            Domain::Subset(_) => unreachable!("no variable is a subset"),
             Domain::Empty => {}
         }
         values.into_iter().filter(|value| variable.ty.contains(*value)).unique().collect()
@@ -293,7 +294,11 @@ impl<'a> Search<'a> {
                 operands.and_then(|(left, right)| self.compare(*comparison, &left, &right)).map(i64::from)
             }
 
-            ExprKind::Related(..) | ExprKind::Count(_) | ExprKind::Formula(_) | ExprKind::Deadlock => {
+            ExprKind::Member(_)
+            | ExprKind::Related(..)
+            | ExprKind::Count(_)
+            | ExprKind::Formula(_)
+            | ExprKind::Deadlock => {
                 for operand in expression.operands() {
                     self.value(operand)?;
                 }
@@ -397,7 +402,11 @@ impl<'a> Search<'a> {
                 (*low..=*high).collect()
             }
             Domain::Component(component) if !ty.is_optional => return self.components(*component),
-            Domain::Range { .. } | Domain::Component(_) | Domain::Sort(_) | Domain::Empty => {
+            Domain::Range { .. }
+            | Domain::Component(_)
+            | Domain::Sort(_)
+            | Domain::Subset(_)
+            | Domain::Empty => {
                 return Err(Abandoned);
             }
         };
@@ -503,6 +512,8 @@ impl Pattern {
     fn is_allowed_by(self, initial: &Initial) -> bool {
         match initial {
             Initial::Any => true,
+            Initial::Number(number) => *number == 0 && matches!(self, Pattern::Constant(FIRST)),
+            Initial::Neighbor(_) => false,
             Initial::Owner => matches!(self, Pattern::Argument(0)),
             Initial::OneOf(values) => match self {
                 Pattern::Constant(value) => values.contains(&value),

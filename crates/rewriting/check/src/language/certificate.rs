@@ -69,6 +69,7 @@ pub(super) fn certify(
         start: Some(claim.start),
         may_exclude_instances: claim.may_exclude_instances,
         excludes_faults: true,
+        has_all_runs: false,
     };
     Ok(Certified::Accepted(Box::new(conclude(model, Provisional::new(result, support), None)?)))
 }

@@ -141,7 +141,7 @@ impl Family for RewritingModel {
         } else {
             &self.core.source.text
         };
-        grow::grow(&self.core.system, text, partial, budget)
+        grow::grow(&self.core.system.without_bounds(), text, partial, budget)
     }
 
     fn certificate(&self, result: &CheckResult) -> Option<String> {

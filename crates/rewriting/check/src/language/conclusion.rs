@@ -12,6 +12,7 @@ use paramcheck_interface::{
 use paramcheck_rewriting_certificate::data::document::AnyProof;
 use paramcheck_rewriting_certificate::premise::{Start, every_instance_starts};
 use paramcheck_rewriting_protocol::lower::FAULT;
+use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_strategy::instances::starts::Starts;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::{Budget, Outcome};
@@ -40,6 +41,8 @@ pub(super) struct Support {
     pub(super) may_exclude_instances: bool,
     /// Whether the proof also shows that no runtime error is reachable, as an exhaustive search can.
     pub(super) excludes_faults: bool,
+    /// Whether a search has shown that the bounds on infinite types exclude no run of the model.
+    pub(super) has_all_runs: bool,
 }
 
 /// The instances of a scope that have been recorded.
@@ -59,7 +62,12 @@ impl Support {
             && !protocol.numbers.are_approximated();
         let all_start = starts.vacuous.is_empty()
             && (has_seen_all || *model.every_instance_starts.get_or_init(|| every_instance_starts(protocol)));
-        Support { start: starts.start(protocol), may_exclude_instances: !all_start, excludes_faults: false }
+        Support {
+            start: starts.start(protocol),
+            may_exclude_instances: !all_start,
+            excludes_faults: false,
+            has_all_runs: false,
+        }
     }
 }
 
@@ -99,6 +107,18 @@ pub(super) fn conclude(
     let Some(start) = support.start else {
         return Ok(withdrawn(result, super::unknown::no_start()));
     };
+
+    // A run that never reaches its goal may leave every bound.
+    let id =
+        model.find(&result.property.name).ok_or_else(|| Bug::new("a proof is about an unknown property"))?;
+    if let (_, Goal::Temporal(temporal)) = model.get(id)?
+        && model.protocol.has_passive_types()
+        && !support.has_all_runs
+    {
+        let text = "not proved, because runs may exceed the bounds; no counterexample was found";
+        result.scope.settings.fairness = model.stated_fairness(temporal);
+        return Ok(withdrawn(result, Unknown::new(Reason::Bounded, text)));
+    }
 
     // A runtime error hides the runs that go on after it.
     let mut fault_certificate = (!model.protocol.can_fault()).then_some(AnyProof::Types);
@@ -154,7 +174,7 @@ fn up_to_fault(model: &RewritingModel, proved: CheckResult, fault: &CheckResult)
         result.details.push(Detail::new("fault", [&lines[..], &fault.remarks].concat().join("\n")));
     }
     let mut command = ["check", "--property", FAULT].map(str::to_owned).to_vec();
-    command.extend(model.selected.iter().flat_map(|selected| selected.option(&model.core.system)));
+    command.extend(model.selected.iter().flat_map(|selected| selected.options(&model.core.system)));
     result.advice.push(Advice { text: hint.to_owned(), command });
     result
 }

@@ -5,7 +5,7 @@ mod emulation;
 mod firing;
 
 use itertools::Itertools;
-use paramcheck_driver::text::{plural, qualified_verdict};
+use paramcheck_driver::text::{plural, qualified_verdict, with_bounds};
 use paramcheck_interface::{
     CheckResult, Comparison, Crosscheck, Emulated, Extent, Options, Reason, SizeCount, Unknown, Validation,
     Verdict,
@@ -31,6 +31,8 @@ use super::{counterexample, sizes};
 
 /// The default limit on the total number of states of all instances.
 const CROSSCHECK_STATES: usize = 1_000_000;
+/// The bound on each infinite type.
+const CROSSCHECK_BOUND: usize = 2;
 
 /// The summary of a [`Row`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -118,7 +120,7 @@ pub(super) fn crosscheck(
 impl Table<'_> {
     /// Explores and emulates the instances of one size. The error is the limit that ends the table.
     fn add_size(&mut self, size: usize, budget: &Budget) -> Result<(), Unknown> {
-        let selected = Selected::Sizes(size..=size);
+        let selected = Selected::of_size(&self.model.core.system, size, CROSSCHECK_BOUND);
         let model = self.model;
         let sweep = Sweep { subject: model.subject(), options: self.options, is_selected: false };
         let mut queries = self.rows.iter().map(|row| row.query.clone()).collect_vec();
@@ -236,7 +238,9 @@ impl<'a> Row<'a> {
                 Verdict::Unknown
             }
             None if limit.is_some() => Verdict::Unknown,
-            None if totals.has_fault && matches!(query.goal, Goal::Temporal(_)) => Verdict::Unknown,
+            None if (totals.has_fault || totals.may_lack_runs) && matches!(query.goal, Goal::Temporal(_)) => {
+                Verdict::Unknown
+            }
             None => Verdict::Proved,
         };
 
@@ -309,6 +313,11 @@ fn compare(model: &RewritingModel, result: &CheckResult, mut row: Row<'_>) -> Co
     let mut comparison =
         Comparison::new(result, row.by_size, row.emulations, describe(system, result, row.seen));
 
+    let mut bounds = result.scope.bounds.iter().zip(system.bounds_from(CROSSCHECK_BOUND));
+    if comparison.agrees == Some(false) && bounds.any(|(needed, explored)| needed.max > Some(explored)) {
+        // The counterexample is beyond the explored bounds.
+        comparison.agrees = None;
+    }
     if comparison.agrees == Some(false) {
         let instance = match &result.scope.extent {
             Extent::Instance { instance, .. } => Some(instance),
@@ -327,7 +336,8 @@ fn compare(model: &RewritingModel, result: &CheckResult, mut row: Row<'_>) -> Co
         }
     }
     if let Some(&size) = row.faulty.first().filter(|_| row.seen.smallest.is_none()) {
-        comparison.text += &format!("; runs end at a runtime error with {}", sizes::of_total(system, size));
+        comparison.text +=
+            &format!("; runs end at a runtime error with {}", explored(system, sizes::of_total, size));
         if result.verdict() == Verdict::Proved {
             comparison.agrees = Some(false);
         }
@@ -343,12 +353,19 @@ fn compare(model: &RewritingModel, result: &CheckResult, mut row: Row<'_>) -> Co
     comparison.unless(row.bug)
 }
 
+/// Words a number of components with `phrase`, and adds the bounds of the exploration.
+fn explored(system: &System, phrase: fn(&System, usize) -> String, size: usize) -> String {
+    let bounds = sizes::bounds(system, Some(&system.bounds_from(CROSSCHECK_BOUND)));
+    with_bounds(&phrase(&system.without_bounds(), size), &bounds)
+}
+
 /// Describes a result that is consistent with exploration.
 fn describe(system: &System, result: &CheckResult, seen: Seen) -> String {
     let (verdict, violation) = match (&result.scope.extent, result.trace()) {
-        (Extent::Instance { size, components, .. }, Some(trace)) => {
-            (format!("violated with {components}"), Some((*size, trace.steps.len())))
-        }
+        (Extent::Instance { size, components, .. }, Some(trace)) => (
+            format!("violated with {}", with_bounds(components, &result.scope.bounds)),
+            Some((*size, trace.steps.len())),
+        ),
         _ => (qualified_verdict(result), None),
     };
     let steps = |count: usize| plural(count, "step");
@@ -359,18 +376,18 @@ fn describe(system: &System, result: &CheckResult, seen: Seen) -> String {
         (Some((size, _)), Some((smallest, _))) if smallest < size => {
             format!(
                 "{verdict}, and exploration finds a counterexample with {}",
-                sizes::of_total(system, smallest)
+                explored(system, sizes::of_total, smallest)
             )
         }
         (None, Some((size, length))) => format!(
             "{verdict}, but exploration finds a counterexample with {} in {}",
-            sizes::of_total(system, size),
+            explored(system, sizes::of_total, size),
             steps(length)
         ),
         _ if seen.holds_up_to == 0 => format!("{verdict}, and no size was decided by exploration"),
         _ => format!(
             "{verdict}, and exploration finds no counterexample with {}",
-            sizes::up_to(system, seen.holds_up_to)
+            explored(system, sizes::up_to, seen.holds_up_to)
         ),
     }
 }

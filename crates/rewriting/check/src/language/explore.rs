@@ -15,7 +15,7 @@ use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_strategy::instances::encoded::{Encoded, reduction, search_limits, withdraw};
 use paramcheck_text::limits::{Budget, Instant, Phase};
 
-use super::instance::{Selected, extent};
+use super::instance::{Selected, scope};
 use super::model::{RewritingModel, not_built};
 use super::sizes;
 
@@ -35,7 +35,7 @@ pub(super) fn explore(
         let space = match next {
             Ok(unfolded) if model.subject().excludes(&unfolded, budget) => continue,
             Ok(unfolded) => {
-                let scope = Scope::new(extent(&core.system, unfolded.tree()), &core.settings);
+                let scope = scope(&core.system, unfolded.tree(), &core.settings);
                 let explicit = |options: &Options<'_>| {
                     let limits = search_limits(options, &unfolded, budget);
                     Ok(
@@ -52,6 +52,9 @@ pub(super) fn explore(
                 counting::state_space(unfolded.tree().size(), options, explicit, |options| {
                     counting::of_triples(&triples(model, &unfolded, budget)?, options, budget)
                 })?
+            }
+            Err(limit) if model.protocol.has_passive_types() => {
+                unexplored(selected.scope(&core.system, &core.settings), limit, options, budget)
             }
             Err(limit) => {
                 let extent = sizes::extent(&core.system, instances.size..=instances.size);
@@ -98,7 +101,12 @@ fn state_space(
     limits: &Limits<'_>,
 ) -> StateSpace {
     let found = encoded.search(&[], reduction(options), limits);
-    let counts = [("terminated-states", found.terminated), ("states-with-faults", found.faulty)];
+    let ended = if scope.bounds.is_empty() {
+        "terminated-states"
+    } else {
+        "states-terminated-or-stuck-at-the-bounds"
+    };
+    let counts = [(ended, found.terminated), ("states-with-faults", found.faulty)];
     let counts = counts.into_iter().filter(|(_, count)| *count > 0);
     let mut details: Vec<_> =
         counts.map(|(key, count)| Detail::new(key, count.to_string()).with_value(count)).collect();

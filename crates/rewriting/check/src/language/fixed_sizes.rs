@@ -2,6 +2,7 @@
 
 use itertools::Itertools;
 use paramcheck_interface::{Bug, Detail, Failure, Options, Property, PropertyId};
+use paramcheck_rewriting_engine::system::symmetry::preserved_relations;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_strategy::instances::encoded::reduction;
 use paramcheck_rewriting_strategy::instances::starts::Starts;
@@ -85,10 +86,14 @@ impl FixedSizes<'_> {
             (None, None) => {
                 let proof = Exhaustive::new(&query, totals);
                 support.excludes_faults = proof.excludes_faults;
+                support.has_all_runs = matches!(goal, Goal::Temporal(_)) && !totals.may_lack_runs;
                 proofs::exhaustive(model, property, goal, &proof)
             }
             (None, Some(_)) if model.subject().is_typed(goal) && support.start.is_some() => {
                 model.result(property, goal, proofs::by_types().into())
+            }
+            (None, Some(gap)) if model.protocol.has_passive_types() => {
+                model.result(property, goal, gap.why.clone().into())
             }
             (None, Some(gap)) => {
                 let first = *self.selected.sizes().start();
@@ -118,7 +123,7 @@ impl FixedSizes<'_> {
         } else if wanted.stubborn && !wanted.sound_for(&[&net_error(property, violation).formula]).stubborn {
             remarks.push("stubborn sets were not used: they preserve only deadlocks");
         }
-        if wanted.symmetry && self.model.subject().signature([goal]).has_order() {
+        if wanted.symmetry && preserved_relations(&self.model.protocol, &goal.conditions()).has_order() {
             remarks
                 .push("symmetry was not used: the model or the property depends on the order of components");
         }

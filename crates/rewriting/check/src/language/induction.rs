@@ -7,7 +7,7 @@ use paramcheck_rewriting_clauses::induction::{Counterexample, Diagnosis, Impasse
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_logic::theory::Meaning;
 use paramcheck_rewriting_protocol::goal::Goal;
-use paramcheck_rewriting_protocol::instance::{Instance, State, component};
+use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::{ActionId, Expr, ExprKind, Initial};
 use paramcheck_rewriting_protocol::semantics::{Entry, Interpreter, Origin, Step, Unmet};
 use paramcheck_rewriting_strategy::protocol::clauses::Claim;
@@ -76,11 +76,7 @@ json!({ "name": before.name, "value": before.value, "after": after, "is_initial_
 
 /// Whether an entry has the value with which it always starts.
 fn is_initial(instance: &Instance<'_>, entry: Entry, state: &State) -> bool {
-    entry.slots().all(|slot| match &instance.slots[slot].initial {
-        Initial::OneOf(values) => values[..] == [state[slot]],
-        Initial::Owner => component(state[slot]) == instance.slots[slot].owner,
-        Initial::Any => false,
-    })
+    instance.entry_slots(entry).all(|slot| instance.slots[slot].initial == Initial::OneOf(vec![state[slot]]))
 }
 
 fn bindings(instance: &Instance<'_>, entries: &[Entry], state: &State) -> Vec<Binding> {
@@ -96,7 +92,8 @@ fn rows(instance: &Instance<'_>, before: &State, after: &State) -> Vec<Row> {
     let components = instance.net.components();
     let mut entries =
         instance.entries().into_iter().into_group_map_by(|entry| instance.slots[entry.first].owner);
-    let rows = [None].into_iter().chain(components.indices().map(Some)).map(|owner| {
+    let owners = components.indices().filter(|id| !instance.is_passive(*id));
+    let rows = [None].into_iter().chain(owners.map(Some)).map(|owner| {
         let own = entries.remove(&owner).unwrap_or_default();
         let pairs = bindings(instance, &own, before).into_iter().zip(bindings(instance, &own, after));
         let cells = pairs.map(|(before, after)| Cell {

@@ -1,5 +1,6 @@
 //! The instances of a rewriting system: selecting them, and naming their states and rules.
 
+mod bounds;
 mod marking;
 mod per_type;
 mod rules;
@@ -7,4 +8,4 @@ mod select;
 
 pub(super) use marking::Target;
 pub(super) use rules::WrittenRules;
-pub(super) use select::{Instance, Selected, extent, not_unfolded, sizes, too_large};
+pub(super) use select::{Instance, Selected, not_unfolded, scope, sizes, too_large};

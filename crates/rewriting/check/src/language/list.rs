@@ -1,5 +1,7 @@
 //! The output of `instances`: a list of a system's instances, or the description of a single instance.
 
+use std::collections::BTreeMap;
+
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{Detail, Failure, Instance as Listed, Instances, Selection, SizeCount, Unknown};
@@ -35,11 +37,13 @@ pub(super) fn list(
     let entry = |tree: &RewritingTree, net: &Net| {
         let size = protocol.map(|_| Detail::new("size", sizes::of_net(system, net)));
         let details = vec![size.unwrap_or_else(|| net_detail(system, net))];
-        Listed { instance: print_term(system, tree), size: net.components().len(), details }
+        Listed { instance: print_term(system, tree), size: sizes::total(system, tree), details }
     };
     let sizes = match Selected::new(system, selection, budget)? {
         Selected::Sizes(sizes) => sizes,
-        alike @ Selected::Alike(_) => return Ok(enumerated(system, &alike, limit, entry, budget)),
+        several @ (Selected::Alike(_) | Selected::Bounded(_)) => {
+            return Ok(enumerated(system, &several, limit, entry, budget));
+        }
         Selected::One(instance) => {
             let mut listed = entry(&instance.tree, &instance.net);
             let data = protocol
@@ -65,7 +69,7 @@ pub(super) fn list(
     })
 }
 
-/// Counts instances of one size by enumerating them, and describes the first `limit` by `entry`.
+/// Counts instances by enumerating them, and describes the first `limit` by `entry`.
 fn enumerated(
     system: &System,
     selected: &Selected,
@@ -75,18 +79,24 @@ fn enumerated(
 ) -> Instances {
     let mut instances = selected.all(system, Signature::default());
     let mut listed = Vec::new();
-    let mut total: u64 = 0;
+    let mut totals = BTreeMap::<usize, u64>::new();
     loop {
-        match instances.next(budget).map(|next| next.map(|net| Instance::from(net.into_owned()))) {
-            Ok(Some(instance)) if listed.len() < limit => listed.push(entry(&instance.tree, &instance.net)),
-            Ok(Some(_)) => {}
+        let net = match instances.next(budget) {
+            Ok(Some(net)) => net,
             Ok(None) => break,
             Err(limit) => return Instances { counts: Vec::new(), listed, incomplete: Some(limit) },
+        };
+        if listed.len() < limit {
+            listed.push(entry(net.tree(), &net));
         }
-        total += 1;
+        *totals.entry(sizes::total(system, net.tree())).or_default() += 1;
     }
-    let count = SizeCount { size: instances.size, instances: total.to_string(), states: None };
-    Instances { counts: vec![count], listed, incomplete: None }
+    let counts = totals.into_iter().map(|(size, total)| SizeCount {
+        size,
+        instances: total.to_string(),
+        states: None,
+    });
+    Instances { counts: counts.collect(), listed, incomplete: None }
 }
 
 fn count(count: &census::SizeCount) -> SizeCount {
@@ -117,7 +127,8 @@ fn parts(
     let state =
         |id: ComponentId, state| &system.types[net.components()[id].component_type].states[state].name;
     let paths = Paths::new(system, &instance.tree);
-    let mut components = net.components().enumerate().map(|(id, component)| {
+    let size = system.strip_bounds(&instance.tree).size();
+    let mut components = net.components().enumerate().take(size).map(|(id, component)| {
         let start = if data.is_some() {
             String::new()
         } else {
@@ -164,7 +175,7 @@ fn parts(
         (count > 0).then(|| Detail::new(key, text).with_value(lines))
     };
     let sections = [
-        section("components", net.components().len(), &mut components),
+        section("components", size, &mut components),
         section("links", link_count, &mut links),
         section(if data.is_some() { "interactions" } else { "transitions" }, shown.count(), &mut transitions),
         section("quantified-interactions", net.quantified_interactions().len(), &mut quantified),

@@ -213,13 +213,21 @@ impl RewritingModel {
             self.initial_span(),
             "",
         );
-        error.help("`init` only selects among the initial values; give the variables that it constrains the value `any`. If it needs more components, use --size").into()
+        let more = if self.protocol.has_passive_types() {
+            "components or values, use --size or --bound"
+        } else {
+            "components, use --size"
+        };
+        error.help(format!("`init` only selects among the initial values; give the variables that it constrains the value `any`. If it needs more {more}")).into()
     }
 
     pub(super) fn scope(&self) -> Scope {
         let describe = || match &self.selected {
-            Some(selected) => Scope::new(selected.extent(&self.core.system), &self.core.settings),
-            None => Scope::new(Extent::AllSizes, &self.core.settings),
+            Some(selected) => selected.scope(&self.core.system, &self.core.settings),
+            None => Scope {
+                bounds: super::sizes::bounds(&self.core.system, None),
+                ..Scope::new(Extent::AllSizes, &self.core.settings)
+            },
         };
         Scope { symbolic: self.all_parameters(), ..self.scope.get_or_init(describe).clone() }
     }

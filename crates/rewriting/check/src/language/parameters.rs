@@ -72,16 +72,21 @@ impl RewritingModel {
         {
             return Ok(selected);
         }
-        if *selection == Selection::Typical
-            && let Admitted::Found(other) =
-                self.admitted(&Selected::Sizes(1..=selected.sizes().end() + FURTHER_SIZES), budget)
-        {
-            return Ok(Selected::One(other));
+        if *selection == Selection::Typical {
+            let further = Selection::Sizes(1..=selected.sizes().end() + FURTHER_SIZES);
+            if let Admitted::Found(other) =
+                self.admitted(&Selected::new(&self.core.system, &further, budget)?, budget)
+            {
+                return Ok(Selected::One(other));
+            }
         }
         let message =
             format!("no instance with {} satisfies the assumptions", selected.components(&self.core.system));
         let error = Diagnostic::new(&CONTRADICTORY, message, self.protocol.initial[0].span, "");
-        Err(error.help("select other sizes with --size, or give the parameters other values").into())
+        let bounds = if self.protocol.has_passive_types() { ", raise --bound" } else { "" };
+        Err(error
+            .help(format!("select other sizes with --size{bounds}, or give the parameters other values"))
+            .into())
     }
 
     /// Returns the most balanced selected instance of the largest size or, if the assumptions exclude it, another one.

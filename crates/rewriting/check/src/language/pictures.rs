@@ -132,7 +132,7 @@ fn draw_scene(
     about: &About<'_>,
     budget: &Budget,
 ) -> Result<String, Failure> {
-    let system = &*model.core.system;
+    let system = &*model.core.system.without_bounds();
     let instance = || {
         let help = "select one with `--size N` or `--tree TREE`";
         scene.ok_or_else(|| Failure::invalid(format!("the picture `{picture}` shows an instance"), help))

@@ -24,6 +24,7 @@ use paramcheck_rewriting_protocol::model::{Domain, Expr, plain};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
 use paramcheck_rewriting_protocol::semantics;
 use paramcheck_rewriting_protocol::semantics::{Entry, Fault, Interpreter, Origin, Step, UNSET};
+use paramcheck_rewriting_strategy::protocol::bounds::is_doubtful;
 use paramcheck_rewriting_strategy::protocol::numbers::realize;
 use paramcheck_rewriting_strategy::protocol::temporal::{Lasso, judge};
 use paramcheck_rewriting_strategy::protocol::{Counterexample, Violation, not_built, violates};
@@ -34,7 +35,7 @@ use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 
-use super::instance::{WrittenRules, extent};
+use super::instance::{WrittenRules, scope};
 use super::model::RewritingModel;
 use super::pictures::Pointer;
 use super::{imported, pictures};
@@ -93,7 +94,7 @@ impl<'a> Reference<'a> {
     /// The scope of a counterexample to `property` in this instance. `state` is any of its states.
     pub(super) fn scope(&self, property: &Property, state: &State) -> Scope {
         let core = &self.model.core;
-        let scope = Scope::new(extent(&core.system, self.instance.net.tree()), &core.settings);
+        let scope = scope(&core.system, self.instance.net.tree(), &core.settings);
         relevant_scope(
             Scope { symbolic: self.model.chosen_parameters(self.instance, state), ..scope },
             property,
@@ -116,7 +117,8 @@ impl<'a> Reference<'a> {
     /// Whether `state` alone violates a property.
     fn is_error(&self, goal: &Goal, state: &State) -> Result<bool, Stop> {
         match goal {
-            Goal::Safety(violation) => violates(&self.interpreter, violation, state),
+            Goal::Safety(violation) => Ok(violates(&self.interpreter, violation, state)?
+                && !is_doubtful(&self.interpreter, violation, state)?),
             Goal::Marking(target) => Ok(self.instance.marking(state) == *target),
             Goal::Temporal(_) => Ok(false),
         }
@@ -193,7 +195,14 @@ impl<'a> Reference<'a> {
     }
 
     fn value(&self, entry: Entry, state: &State) -> Value {
-        match self.instance.slot_type(entry.first).domain {
+        let ty = self.instance.slot_type(entry.first);
+        if self.instance.protocol.natural(ty).is_some()
+            && !entry.is_sequence
+            && let Some(number) = component(state[entry.first])
+        {
+            return Value::Int(self.instance.ordinal(number) as i64);
+        }
+        match ty.domain {
             Domain::Bool if !entry.is_set => Value::Bool(state[entry.first] != 0),
             Domain::Range { .. } => Value::Int(state[entry.first]),
             _ => Value::Text(self.instance.entry_value(entry, state)),
@@ -218,6 +227,7 @@ impl<'a> Reference<'a> {
     pub(super) fn end(&self, last: &State) -> End {
         // The recheck has evaluated this state within the same limit. If time is up now, only the annotation is lost.
         match self.interpreter.enabled_steps(last) {
+            _ if self.interpreter.is_open(last) != Ok(false) => End::Open,
             Ok(steps) if steps.is_empty() && self.interpreter.is_terminated(last) => End::Terminated,
             Ok(steps) if steps.is_empty() => End::Deadlock,
             _ => End::Open,
@@ -243,9 +253,10 @@ impl<'a> Reference<'a> {
             if witness.is_some() && obligation.component.map(|id| self.name(id)).as_deref() != witness {
                 continue;
             }
-            truth = judge(&self.interpreter, &lasso, obligation, &assumption)?;
-            if matches!(truth, Truth::Violated) {
-                break;
+            match judge(&self.interpreter, &lasso, obligation, &assumption)? {
+                Truth::Violated => return Ok(Truth::Violated),
+                _ if matches!(truth, Truth::Undecided(_)) => {}
+                other => truth = other,
             }
         }
         Ok(truth)
@@ -266,6 +277,9 @@ impl<'a> Reference<'a> {
             }
         }
         let last = run.last().clone();
+        if is_doubtful(&self.interpreter, violation, &last) == Ok(true) {
+            return Err(Bug::new(format!("the counterexample to `{}` depends on the bounds", property.name)));
+        }
         let mut remarks = imported::broken_invariants(self.model, &self.interpreter, &run);
         let mut end = self.end(&last);
         let mut witnesses = Vec::new();
@@ -318,11 +332,11 @@ impl<'a> Reference<'a> {
             && let Some(prefix) = prefixes.pop()
         {
             let mut state = partial.clone();
-            fill(&mut state, entry, &prefix);
+            self.fill(&mut state, entry, &prefix);
             if !prefix.is_empty() && !self.has_completion(&state)? {
                 continue;
             }
-            match entry.slots().nth(prefix.len()) {
+            match self.instance.entry_slots(entry).nth(prefix.len()) {
                 None => offers.push(prefix),
                 Some(slot) => {
                     let values = self.interpreter.initial_values(slot, &state)?.into_iter();
@@ -331,6 +345,11 @@ impl<'a> Reference<'a> {
             }
         }
         Ok(offers)
+    }
+
+    /// Sets the first slots of an entry.
+    fn fill(&self, state: &mut State, entry: Entry, values: &[i64]) {
+        self.instance.entry_slots(entry).zip(values).for_each(|(slot, value)| state[slot] = *value);
     }
 
     /// Whether some initial state completes `partial`.
@@ -383,11 +402,6 @@ impl RewritingModel {
     }
 }
 
-/// Sets the first slots of an entry.
-fn fill(state: &mut State, entry: Entry, values: &[i64]) {
-    entry.slots().zip(values).for_each(|(slot, value)| state[slot] = *value);
-}
-
 fn halted(halt: semantics::Halt) -> Halt {
     match halt {
         semantics::Halt::Fault(fault) => Halt::Fault(format!("in `init`, {}", fault.problem)),
@@ -411,6 +425,7 @@ impl Semantics for Reference<'_> {
                 agent: slot.owner.map(|owner| self.name(owner)).unwrap_or_default(),
                 name: (!is_state).then(|| instance.entry_name(entry)),
                 internal: instance.constant(entry.first).is_some(),
+                is_channel: entry.is_sequence || entry.is_set && instance.protocol.has_passive_types(),
                 key: Some(slot.owner.map_or(pictures::SHARED.to_owned(), pictures::component_key)),
                 colors: slot
                     .owner
@@ -431,7 +446,9 @@ impl Semantics for Reference<'_> {
     }
 
     fn changes(&self, from: &Concrete, to: &Concrete) -> Vec<Change> {
-        let is_changed = |entry: &Entry| entry.slots().any(|slot| from.values[slot] != to.values[slot]);
+        let is_changed = |entry: &Entry| {
+            self.instance.entry_slots(*entry).any(|slot| from.values[slot] != to.values[slot])
+        };
         let changed = self.entries.iter().enumerate().filter(|(_, entry)| is_changed(entry));
         changed.map(|(variable, entry)| Change { variable, value: self.value(*entry, &to.values) }).collect()
     }
@@ -442,6 +459,7 @@ impl Semantics for Reference<'_> {
         let components = step
             .components(self.instance)
             .into_iter()
+            .filter(|argument| !self.instance.is_passive(*argument))
             .chain(ports.clone().map(|own| own.component))
             .unique()
             .collect_vec();
@@ -495,7 +513,7 @@ impl Semantics for Reference<'_> {
                         self.instance.entry_name(entry)
                     ))
                 })?;
-                fill(&mut state, entry, &values);
+                self.fill(&mut state, entry, &values);
             }
         }
         let no_state = || Halt::Rejected("no initial state has these values".to_owned());
@@ -505,7 +523,7 @@ impl Semantics for Reference<'_> {
             }
             let mut values = Vec::new();
             for offer in self.initial_offers(entry, &state)? {
-                fill(&mut state, entry, &offer);
+                self.fill(&mut state, entry, &offer);
                 values.push(self.value(entry, &state));
             }
             match values.len() {
@@ -535,8 +553,9 @@ impl Semantics for Reference<'_> {
     /// A step can choose any opaque or ordered value, so the choices also try those that `wanted` names.
     fn matching(&mut self, state: &Concrete, wanted: &paramcheck_interface::Step) -> Result<Vec<Step>, Halt> {
         let mut known = self.interpreter.known(&state.values);
-        let words = wanted.event.label.split([' ', ',', '(', ')', '}']).map(str::to_owned);
-        let words = words.chain(wanted.changes.iter().map(|change| change.value.to_string())).collect_vec();
+        let values = wanted.changes.iter().map(|change| change.value.to_string()).collect_vec();
+        let texts = [&wanted.event.label].into_iter().chain(&values);
+        let words = texts.flat_map(|text| text.split([' ', ',', '(', ')', '[', ']', '}'])).collect_vec();
         for sort in known.indices() {
             known[sort].extend(words.iter().filter_map(|word| self.instance.sort_value_named(sort, word)));
         }
@@ -547,7 +566,7 @@ impl Semantics for Reference<'_> {
             if let Some(&entry) = self.entries.get(change.variable)
                 && let Some(values) = self.instance.entry_named(entry, &change.value.to_string())
             {
-                fill(&mut guide, entry, &values);
+                self.fill(&mut guide, entry, &values);
             }
         }
         Ok(self.interpreter.steps_toward(&state.values, &known, &guide)?)
@@ -555,6 +574,10 @@ impl Semantics for Reference<'_> {
 
     fn is_terminated(&self, state: &Concrete) -> bool {
         self.interpreter.is_terminated(&state.values)
+    }
+
+    fn may_lack_steps(&self, state: &Concrete) -> Result<bool, Halt> {
+        Ok(self.interpreter.is_open(&state.values)?)
     }
 
     fn violates(&mut self, property: PropertyId, state: &Concrete) -> Result<bool, Halt> {

@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use itertools::Itertools;
-use paramcheck_driver::text::plural;
-use paramcheck_interface::Extent;
+use paramcheck_driver::text::{plural, with_bounds};
+use paramcheck_interface::{Bound, Extent};
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
@@ -21,14 +21,34 @@ const MAX_WORK: usize = 500_000;
 /// For each total size, the maximum count of each type among the trees of that size.
 type Maxima = BTreeMap<usize, Counts>;
 
-/// The value of `--size` that selects the instances with the same sizes as that of `tree`.
-pub(super) fn argument(system: &System, tree: &RewritingTree) -> String {
-    system
-        .types
-        .iter()
-        .zip(counts_of(system, tree))
-        .map(|(ty, count)| format!("{}={count}", ty.name))
-        .join(",")
+/// The options that select the instances with the same sizes and bounds as that of `tree`.
+pub(super) fn options(system: &System, tree: &RewritingTree) -> Vec<String> {
+    let counts =
+        system.types.enumerate().zip(counts_of(system, tree)).filter(|((id, _), _)| !system.is_bounded(*id));
+    let sizes = counts.map(|((_, ty), count)| format!("{}={count}", ty.name)).join(",");
+
+    let mut options = Vec::new();
+    for (option, value) in [("--size", sizes), ("--bound", system.bounds_text(&system.bounds(tree)))] {
+        if !value.is_empty() {
+            options.extend([option.to_owned(), value]);
+        }
+    }
+    options
+}
+
+/// The number of the user's components in the instance of `tree`, or 1 if the model has none.
+pub(super) fn total(system: &System, tree: &RewritingTree) -> usize {
+    system.strip_bounds(tree).size().max(1)
+}
+
+/// The bounded types with these bounds, or without any.
+pub(super) fn bounds(system: &System, bounds: Option<&[usize]>) -> Vec<Bound> {
+    let mut all = Vec::new();
+    for (position, bounded) in system.bounded.iter().enumerate() {
+        let name = system.types[bounded.ty].name.clone();
+        all.push(Bound { name, is_natural: bounded.is_natural, max: bounds.map(|bounds| bounds[position]) });
+    }
+    all
 }
 
 /// The size of the instance of `tree`.
@@ -55,7 +75,8 @@ pub(super) fn of_total(system: &System, total: usize) -> String {
 /// The bound on the instances with at most `total` components, as in `up to 3 Phil and 3 Fork`.
 pub(super) fn up_to(system: &System, total: usize) -> String {
     let Some(counts) = per_type(system, total) else {
-        return format!("up to {}", plural(total, "component"));
+        let values = if system.bounded.is_empty() { "" } else { " and values" };
+        return format!("up to {}{values}", plural(total, "component"));
     };
     up_to_counts(system, &counts)
 }
@@ -65,7 +86,8 @@ pub(super) fn up_to_counts(system: &System, counts: &[usize]) -> String {
     // A type that occurs only in larger instances is listed with 0, or it would seem unbounded.
     let used =
         created_by(system, system.rules.iter().filter(|rule| system.predicates[rule.head].is_reachable));
-    format!("up to {}", phrase(system, counts, |position| used[position] > 0))
+    let phrase = phrase(system, counts, |position| used[position] > 0);
+    if system.types.len() == system.bounded.len() { phrase } else { format!("up to {phrase}") }
 }
 
 /// The extent of a result about all instances whose number of components is in `sizes`.
@@ -79,15 +101,15 @@ pub(super) fn of_range(system: &System, sizes: &RangeInclusive<usize>) -> String
     let max_size = *sizes.end();
     match min_size {
         _ if min_size == max_size => of_total(system, max_size),
-        0 | 1 => up_to(system, max_size),
+        _ if min_size <= 1 || !system.bounded.is_empty() => up_to(system, max_size),
         _ => format!("{min_size} to {max_size} components"),
     }
 }
 
 /// The counts that bound exactly the instances with at most `total` components, if there are such counts.
 pub(super) fn per_type(system: &System, total: usize) -> Option<Counts> {
-    if system.types.len() == 1 {
-        return Some(vec![total]);
+    if system.types.len() <= 1 {
+        return Some(vec![total; system.types.len()]);
     }
     maximum_counts(system, total).filter(|counts| counts.iter().sum::<usize>() <= total)
 }
@@ -137,12 +159,17 @@ fn maximum(left: &[usize], right: &[usize]) -> Counts {
     left.iter().zip(right).map(|(left, right)| *left.max(right)).collect()
 }
 
-/// Lists the counts of the types whose position satisfies `is_listed`.
+/// Lists the counts of the types whose position satisfies `is_listed`, and then the bounds.
 fn phrase(system: &System, counts: &[usize], is_listed: impl Fn(usize) -> bool) -> String {
+    let (counts, values) = counts.split_at(counts.len() - system.bounded.len());
     let types = system.types.iter().zip(counts).enumerate().filter(|(position, _)| is_listed(*position));
     let items = types.map(|(_, (definition, count))| format!("{count} {}", definition.name)).collect_vec();
-    match items.split_last() {
+    let components = match items.split_last() {
         Some((last, others @ [_, ..])) => format!("{} and {last}", others.join(", ")),
         _ => items.concat(),
-    }
+    };
+
+    let greatest =
+        system.bounded.iter().zip(values).map(|(bounded, count)| bounded.bound(*count)).collect_vec();
+    with_bounds(&components, &bounds(system, Some(&greatest)))
 }

@@ -13,7 +13,7 @@ const MAX_TITLE_RULES: usize = 200;
 
 /// The name of a system, with the component types that can occur any number of times.
 pub(super) fn title(system: &System) -> String {
-    match unbounded_types(system).as_slice() {
+    match unbounded_types(&system.without_bounds()).as_slice() {
         [] => system.name().to_owned(),
         types => format!("{}, any number of {}", system.name(), words::listed(types)),
     }

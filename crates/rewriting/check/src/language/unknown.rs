@@ -141,26 +141,25 @@ fn next_sizes(
     let explored = task.explored.up_to_size.max(smallest.saturating_sub(1));
     let size = nearest_sizes(system, explored, MAX_GAP, budget).ok()?.1?;
 
-    let (components, argument) = if sizes::per_type(system, size + 1).is_some() {
+    let (components, options) = if system.bounded.is_empty() && sizes::per_type(system, size + 1).is_some() {
         // The clause engine has said what to do, and one more component hardly ever helps then.
         if task.obstacles.iter().any(|obstacle| matches!(obstacle, Obstacle::Clauses(..))) {
             return None;
         }
-        (sizes::up_to(system, size), format!("1..{size}"))
+        (sizes::up_to(system, size), vec!["--size".to_owned(), format!("1..{size}")])
     } else {
         let tree = problem.next_instance(task)?;
-        let names = system.types.iter().map(|ty| ty.name.clone());
+        let names = system.types.iter().dropping_back(system.bounded.len()).map(|ty| ty.name.clone());
         let value: serde_json::Map<_, _> =
             names.zip(counts_of(system, &tree).into_iter().map_into()).collect();
         result.details.push(Detail::verbose("next-sizes", sizes::of_tree(system, &tree)).with_value(value));
-        (sizes::of_tree(system, &tree), sizes::argument(system, &tree))
+        (sizes::of_tree(system, &tree), sizes::options(system, &tree))
     };
 
-    let command = ["check", "--size", &argument, "--property", &model.request(task.property)];
-    Some(Advice {
-        text: format!("check all instances with {components}"),
-        command: command.map(str::to_owned).to_vec(),
-    })
+    let command =
+        [vec!["check".to_owned()], options, vec!["--property".to_owned(), model.request(task.property)]]
+            .concat();
+    Some(Advice { text: format!("check all instances with {components}"), command })
 }
 
 fn add_obstacle(

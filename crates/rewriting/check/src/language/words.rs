@@ -108,7 +108,7 @@ pub(super) fn smallest(system: &System) -> Option<Detail> {
     let text = [sizes::of_tree(system, tree)].iter().chain(&term).join(", ");
     Some(
         Detail::verbose("smallest-instance", text)
-            .with_value(json!({ "instance": term, "size": tree.size() })),
+            .with_value(json!({ "instance": term, "size": sizes::total(system, tree) })),
     )
 }
 

@@ -28,6 +28,15 @@ const KNOWN_OMISSIONS: [&str; 6] = [
 
 /// Compares the syntax tree of `written` with the lowering of `lowered`. Returns `None` if that is rejected.
 fn compare(written: &str, lowered: &str, states: usize) -> Option<Result<Coverage, Failure>> {
+    with_lowering(written, lowered, |lowering| lowering.compare(states, &Budget::unlimited()))
+}
+
+/// Calls `run` on the syntax tree of `written` and the lowering of `lowered`, unless that is rejected.
+pub(super) fn with_lowering<T>(
+    written: &str,
+    lowered: &str,
+    run: impl FnOnce(&Lowering<'_>) -> T,
+) -> Option<T> {
     let fixed = &BTreeMap::new();
     let syntax = Some(parse(lowered)).filter(|parsed| parsed.diagnostics.is_empty())?.model;
     let constants = Constants::of(&syntax, fixed).ok()?;
@@ -45,7 +54,7 @@ fn compare(written: &str, lowered: &str, states: usize) -> Option<Result<Coverag
 
     let defined = &ltl(written).map(|text| (Kind::Ltl, text.to_owned())).collect_vec();
     let lowering = Lowering { syntax: &parse(written).model, defined, fixed, protocol, is_plain, properties };
-    Some(lowering.compare(states, &Budget::unlimited()))
+    Some(run(&lowering))
 }
 
 /// Returns the LTL properties that a text has in comments.
@@ -77,6 +86,78 @@ fn random_combinations_of_constructs_keep_their_meaning() {
     let texts = seeds(120, 5_000).map(|seed| (seed, random::combination::text(seed)));
     let compared = texts.filter(|(seed, text)| validate(&format!("seed {seed}"), text)).count();
     assert_enough!(compared >= 50, "{compared}");
+}
+
+#[test]
+fn random_numbers_and_sequences_keep_their_meaning() {
+    let texts = seeds(30, 3_000).map(|seed| (seed, random::unbounded::text(seed)));
+    let compared = texts.filter(|(seed, text)| validate(&format!("seed {seed}"), text)).count();
+    assert_enough!(compared >= 10, "{compared}");
+}
+
+/// The random models have no ports, no `param`, no optional values and no arrays with several indices.
+#[test]
+fn rare_uses_of_numbers_and_sequences_keep_their_meaning() {
+    let two = "system P, P; component P { var s: seq of bool = []; } action put(p: P, v: bool) { p.s += v; }";
+    let counters = "var x, y: nat = any; var b: bool = false;";
+    let cases = [
+        (two, "action f(p, q: P) { p.s := tail(p.s); q.s += true; }"),
+        (two, "action f(p, q: P) { p.s[0] := true; q.s := take(q.s, 1); }"),
+        (two, "action f(p, q: P) { p.s[0] := true; q.s[1] := false; }"),
+        (two, "action f(p, q: P) { p.s := tail(append(q.s, head(p.s))); }"),
+        (
+            two,
+            "var o: P? = any; var r: seq of P = []; action f() { r += o; } action g() { last(r).s := []; }",
+        ),
+        (counters, "var a[nat, nat]: nat = 1; action f() { a[x + 1, y - 1] := a[y + 2, x - 1] + 1; }"),
+        (counters, "var a[nat, nat]: bool = true; action f() { b := a[x + 1, if b then y + 1 else y - 1]; }"),
+        (
+            counters,
+            "component P { var a[nat]: bool = true; } system P; var o: P? = any; action f() { b := o.a[x + 1]; }",
+        ),
+        (counters, "param W; assume W <= 2; action f() when x - y < W { x += 1; } error e = y + W == x + 1;"),
+        (
+            counters,
+            "action f() when x + 3 == y | x - 6 < y - 5 { x += 5; } error e = x + 7 <= y | x != y - 2;",
+        ),
+        (
+            counters,
+            "type R = {s: seq of -1..0, n: nat}; var r: R = {s: [], n: 2}; action f(v: -1..1) { r := {s: append(r.s, v), n: x}; }",
+        ),
+        (
+            counters,
+            "component P { states a; init a; final a; } S() <- new p . (P(p)) | new p . (P(p), S()); action f() when x < y;",
+        ),
+        (
+            counters,
+            "component P { states a, c; init a; var s: seq of nat = []; a -go-> c { s += 1; } } system P;
+            action f(p: P) <go(p)> { x := head(p.s) + 1; } action g(p: P) { p.s += y; }",
+        ),
+    ];
+    for (common, case) in cases {
+        assert!(validate(case, &format!("{common} {case}")), "{case}");
+    }
+}
+
+#[test]
+fn random_idioms_keep_their_meaning() {
+    let texts = seeds(25, 2_000).map(|seed| (seed, random::idioms::text(seed)));
+    let compared = texts.filter(|(seed, text)| validate(&format!("seed {seed}"), text)).count();
+    assert_enough!(compared >= 10, "{compared}");
+}
+
+/// Within the bounds of the comparison, each of these pairs has the same steps.
+#[test]
+fn a_mismatch_beyond_the_bounds_is_found() {
+    for (written, lowered, problem) in [
+        ("() { x += 4; }", "() when x < x;", "overlooks a step beyond the bounds"),
+        ("(t: nat) when t > 3;", "(t: nat) when t < x & x < t;", "overlooks a step beyond the bounds"),
+        ("() when x < x;", "() { x += 4; }", "cuts a step that does not exist"),
+    ] {
+        let [written, lowered] = [written, lowered].map(|step| format!("var x: nat = 0; action go{step}"));
+        let failure = compare(&written, &lowered, 10).unwrap().expect_err(problem);
+        assert!(matches!(&failure, Failure::Mismatch(text) if text.contains(problem)), "{failure:?}");
+    }
 }
 
 /// A condition that never holds makes a text take the path of models with variables.

@@ -1,11 +1,13 @@
 //! Protocols, that is, rewriting systems with variables. The models with known results are in `tests/cases/rewriting/variables`.
 
+mod bounds;
 mod clauses;
 mod decidable;
 mod diagnostics;
 mod differential;
 mod export;
 mod generator;
+mod idioms;
 mod induction;
 mod inference;
 mod known;
@@ -14,6 +16,7 @@ mod metamorphic;
 mod notation;
 mod product;
 mod rankings;
+mod refutation;
 mod schedule;
 mod stability;
 mod symmetry;

@@ -138,6 +138,14 @@ fn profiles(search: &Search<'_>) -> Vec<Sizes> {
         all.push(least.iter().map(|size| size + 1).collect());
     }
 
+
+    if let Ok(v) = std::env::var("LI") {
+        for sizes in &mut all {
+            for b in theory.architecture.bounded.iter().filter(|b| b.is_natural) {
+                sizes[b.ty.index()] = sizes[b.ty.index()].max(v.parse().unwrap());
+            }
+        }
+    }
     // One instance must also allow for a fault, where the parameters bound the faults.
     let mut allowed = all.iter().map(|sizes| raised(theory, sizes, 0)).collect_vec();
     allowed.push(raised(theory, &all[0], 1));

@@ -11,6 +11,7 @@ use paramcheck_rewriting_logic::theory::{Meaning, SortId, Theory};
 use paramcheck_text::comparison::Comparison;
 
 use super::holder;
+use super::numbers::{is_natural, orders_numbers};
 
 /// The maximum number of variables that are compared.
 const MAX_PLACES: usize = 4;
@@ -77,7 +78,8 @@ impl Separated {
             let names = listed.names.iter().copied().map(rename).collect();
             let literal = (atom.renamed(&rename), Values { names, ..*listed });
             if atom.arguments.iter().any(|name| cube.sorts[position(*name)] == sort) {
-                matches!(field.meaning, Meaning::Less).then(|| values.literals.push(literal))?;
+                let is_order = matches!(field.meaning, Meaning::Less) || orders_numbers(theory, cube, atom);
+                is_order.then(|| values.literals.push(literal))?;
             } else if field.range.sort() == Some(sort) {
                 places.push(literal.0.clone());
                 values.literals.push(literal);
@@ -117,7 +119,8 @@ impl Separated {
     /// Returns the comparisons of the variables, the weaker ones first.
     fn comparisons(&self, theory: &Theory) -> Vec<Compared> {
         use Comparison::{AtLeast, AtMost, Equal, Greater, Less, NotEqual};
-        let is_ordered = !theory.is_component(self.sort) && theory.sorts[self.sort].order.is_some();
+        let is_ordered = is_natural(theory, self.sort)
+            || !theory.is_component(self.sort) && theory.sorts[self.sort].order.is_some();
         let operators = if is_ordered {
             &[NotEqual, AtMost, AtLeast, Less, Greater, Equal][..]
         } else {

@@ -123,6 +123,10 @@ impl Printer<'_> {
                     (Meaning::Less, [x, y]) if values.mask == FALSE => {
                         format!("{} >= {}", names[position(*x)], names[position(*y)])
                     }
+                    (_, [x, y]) if field.is_order() && self.translation.protocol.has_passive_types() => {
+                        let text = Text::compare(&names[position(*x)], ["<", ">="], &names[position(*y)]);
+                        text.negated_if(values.mask == FALSE).holds
+                    }
                     _ if field.is_order() && values.mask == FALSE => {
                         format!("!({})", self.formula(&atom.within(TRUE), names))
                     }

@@ -4,14 +4,20 @@ use itertools::Itertools;
 use paramcheck_rewriting_logic::cube::Cube;
 
 use super::Printer;
+use super::numbers::is_natural;
 
 impl Printer<'_> {
-    /// Returns a name such as `Node#2` for each element.
+    /// Returns a name such as `Node#2` for each element. A natural number is an unknown, such as `term_2`.
     pub(crate) fn numbered(&self, cube: &Cube) -> Vec<String> {
         let mut names = Vec::new();
         for (position, sort) in cube.sorts.iter().enumerate() {
             let number = cube.sorts[..=position].iter().filter(|other| *other == sort).count();
-            names.push(format!("{}#{number}", self.theory.sorts[*sort].name));
+            let ty = &self.theory.sorts[*sort].name;
+            names.push(if is_natural(self.theory, *sort) {
+                format!("{}_{number}", ty.to_lowercase())
+            } else {
+                format!("{ty}#{number}")
+            });
         }
         names
     }
@@ -25,7 +31,7 @@ impl Printer<'_> {
             .literals
             .chunk_by(|(first, _), (second, _)| first.arguments.first() == second.arguments.first())
         {
-            let texts = run.iter().filter_map(|(atom, values)| self.literal(atom, values, &names, 0));
+            let texts = run.iter().filter_map(|literal| self.literal_of(cube, literal, &names, 0));
             lines.push(texts.map(|text| text.holds).join(", "));
         }
         lines

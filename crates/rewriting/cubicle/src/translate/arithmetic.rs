@@ -172,8 +172,11 @@ impl<'a> Translator<'a> {
                 }
             }
             sums.exact.push(exact);
-            sums.parameters
-                .push(Parameters { names: vec![ident(name, span)], domain: sort.translated(span) });
+            sums.parameters.push(Parameters {
+                names: vec![ident(name, span)],
+                domain: sort.translated(span),
+                is_optional: false,
+            });
         }
         scope.sums = Some(sums);
         Ok(Typed { expression: result, sort })

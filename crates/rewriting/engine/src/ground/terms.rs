@@ -10,14 +10,14 @@ use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId, component};
 use paramcheck_rewriting_protocol::model::{
-    Arithmetic, Domain, Expr, ExprKind, Local, LocalId, NONE, Place, Quantifier, Type,
+    Arithmetic, Domain, Expr, ExprKind, Initial, Local, LocalId, NONE, Place, Quantifier, Type,
 };
 use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 
 use super::logic::{all, any, branch, not};
-use super::{Choice, slot_variable};
+use super::{Choice, compares_numbers, slot_variable};
 use crate::export::query::query_of_error;
 
 /// The maximum number of subexpressions that are built for one instance.
@@ -59,7 +59,13 @@ pub(super) struct Grounder<'a> {
 
 impl<'a> Grounder<'a> {
     pub(super) fn new(instance: &'a Instance<'a>, budget: &'a Budget) -> Self {
-        let slots = instance.slots.indices().map(|slot| variable(slot_variable(slot))).collect();
+        let mut slots = IndexVec::new();
+        for (id, slot) in instance.slots.enumerate() {
+            slots.push(match &slot.initial {
+                Initial::OneOf(values) if instance.protocol.is_arithmetic(slot.variable) => number(values[0]),
+                _ => variable(slot_variable(id)),
+            });
+        }
         Grounder {
             instance,
             slots,
@@ -161,7 +167,11 @@ impl<'a> Grounder<'a> {
                     |value| if body.ty == Type::BOOL { branch(value, number(1), number(0)) } else { value };
                 self.unrolled(local, body, |values| sum(values.into_iter().map(summand)))?
             }
+            ExprKind::Member(both) => self.member(both)?,
             ExprKind::Size(ty) => Term::total(number(instance.size(*ty))),
+            ExprKind::Related(_, numbers) if compares_numbers(instance.protocol, expression) => {
+                self.less(&numbers[0], &numbers[1])?
+            }
             ExprKind::Related(relation, arguments) => {
                 let mut selectors = Vec::new();
                 let mut faults = Vec::new();
@@ -197,6 +207,37 @@ impl<'a> Grounder<'a> {
                 Term::total(self.deadlock.clone())
             }
         })
+    }
+
+    /// Grounds the order of two natural numbers, which is that of their references. It is false for `none`.
+    fn less(&mut self, left: &Expr, right: &Expr) -> Result<Term, NotBuilt> {
+        let is_optional = left.ty.is_optional;
+        let left = self.term(left)?;
+        let right = self.term(right)?;
+        let exists = if is_optional {
+            compare(Comparison::NotEqual, self.copy(&left.value)?, number(NONE))
+        } else {
+            TRUE
+        };
+        Ok(Term {
+            value: all([exists, compare(Comparison::Less, left.value, right.value)]),
+            fault: any([left.fault, right.fault]),
+        })
+    }
+
+    /// Tests the bit of a value in the mask of a subset.
+    fn member(&mut self, [set, subject]: &[Expr; 2]) -> Result<Term, NotBuilt> {
+        let Some(ty) = set.ty.member() else { unreachable!("only a subset has members") };
+        let mask = self.term(set)?.value;
+        let Term { value, fault } = self.term(subject)?;
+
+        let mut cases = Vec::new();
+        for (bit, member) in self.instance.values(ty).enumerate() {
+            let lower_bits = Expression::binary(Operator::Remainder, mask.clone(), number(2 << bit));
+            let is_subject = compare(Comparison::Equal, self.copy(&value)?, number(member));
+            cases.push(all([is_subject, compare(Comparison::AtLeast, lower_bits, number(1 << bit))]));
+        }
+        Ok(Term { value: any(cases), fault })
     }
 
     /// Grounds `body` for every value of `local`, and combines the results.

@@ -22,12 +22,15 @@ use itertools::Itertools;
 use paramcheck_explicit::result::Run;
 use paramcheck_explicit::system::{Action, Expanded, Halt, Hints, Packed, State, TransitionSystem};
 use paramcheck_rewriting_instance::net::ComponentId;
+use paramcheck_rewriting_instance::structure::Signature;
+use paramcheck_rewriting_model::error::structure::Relation::Left;
 use paramcheck_rewriting_protocol::instance::{Instance, SlotId, component, reference, signature};
-use paramcheck_rewriting_protocol::model::{Domain, Expr, ExprKind, NONE};
+use paramcheck_rewriting_protocol::model::{Domain, Expr, ExprKind, NONE, Protocol, Relation};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Stop;
 
 use super::{ProtocolSystem, Scratch};
+use crate::ground::compares_numbers;
 use crate::nets::system::symmetry::{Family, families};
 
 /// The maximum work for one representative: the number of rounds times the number of slots and vertices.
@@ -390,8 +393,38 @@ pub fn families_of(
         .links
         .enumerate()
         .flat_map(|(link, tuples)| tuples.iter().map(move |tuple| (link, tuple.as_slice())));
-    let signature = signature(protocol, conditions.iter().copied());
-    families(&protocol.architecture, instance.net, interactions, links, &signature, &formulas, &system.budget)
+    let signature = preserved_relations(protocol, conditions);
+    let mut found = families(
+        &protocol.architecture,
+        instance.net,
+        interactions,
+        links,
+        &signature,
+        &formulas,
+        &system.budget,
+    )?;
+    found.retain(|family| !family.groups[0].iter().any(|component| instance.is_number(*component)));
+    Ok(found)
+}
+
+/// Returns the relations that an exchange must preserve. Natural numbers are never exchanged, so their order is omitted.
+pub fn preserved_relations(protocol: &Protocol, conditions: &[&Expr]) -> Signature {
+    let mut orders_components = false;
+    let mut note = |part: &Expr| {
+        orders_components |= match &part.kind {
+            ExprKind::Related(Relation::Tree(Left), _) => !compares_numbers(protocol, part),
+            ExprKind::Formula(formula) => Signature::of([formula]).has_order(),
+            _ => false,
+        };
+    };
+    protocol.visit(&mut note);
+    conditions.iter().for_each(|condition| condition.visit(&mut note));
+
+    let mut signature = signature(protocol, conditions.iter().copied());
+    if protocol.has_passive_types() && !orders_components {
+        signature.relations.remove(&Left);
+    }
+    signature
 }
 
 /// Returns the components that select a slot.

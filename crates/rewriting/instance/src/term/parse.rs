@@ -4,6 +4,7 @@
 //! immediately, so that diagnostics can list the valid alternatives.
 
 use itertools::Itertools;
+use paramcheck_rewriting_model::bounds::DEFAULT_BOUND;
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::rule::{InstanceAtom, Predicate, Rule, RuleId};
 use paramcheck_rewriting_model::system::System;
@@ -15,7 +16,7 @@ use paramcheck_text::nearest;
 use paramcheck_text::reading::{Input, read, shortened};
 use paramcheck_text::source::Span;
 
-use super::{MAX_TERM_SIZE, choices};
+use super::{MAX_TERM_SIZE, WITH, choices};
 
 /// The longest list of names in a message.
 const MAX_LISTED: usize = 8;
@@ -26,6 +27,33 @@ const MAX_LISTED: usize = 8;
 /// `text` has a syntax error, is not a rewriting tree of `system`, or has more than [`MAX_TERM_SIZE`] nodes
 /// or components. The spans refer to `text`.
 pub fn parse_term(system: &System, text: &str) -> Result<RewritingTree, Vec<Diagnostic>> {
+    let mut bounds = system.bounds_from(DEFAULT_BOUND);
+    let mut term = text;
+    if let Some((head, list)) = text.split_once(WITH).filter(|_| !bounds.is_empty()) {
+        let span = Span::new(text.len() - list.len(), text.len());
+        let help = format!("give a bound for each type, as in `{}`", system.bounds_text(&bounds));
+        let error = problem("the model has no instance with these bounds".to_owned(), span, "").help(help);
+        bounds = parse_bounds(system, list).ok_or(vec![error])?;
+        term = head;
+    }
+    Ok(system.with_bounds(parse_tree(&system.without_bounds(), term)?, &bounds))
+}
+
+/// Parses `Term=4,nat=1`, which must give each bounded type a possible bound.
+fn parse_bounds(system: &System, list: &str) -> Option<Vec<usize>> {
+    let entries: Vec<_> = list.split(',').map(|entry| entry.split_once('=')).collect::<Option<_>>()?;
+    let mut bounds = Vec::new();
+    for &bounded in &system.bounded {
+        let (_, digits) = entries.iter().find(|(name, _)| name.trim() == system.types[bounded.ty].name)?;
+        bounds.push(
+            digits.trim().parse().ok().filter(|bound| system.possible_bounds(bounded).contains(bound))?,
+        );
+    }
+    (bounds.len() == entries.len()).then_some(bounds)
+}
+
+/// Parses a term without bounds.
+fn parse_tree(system: &System, text: &str) -> Result<RewritingTree, Vec<Diagnostic>> {
     let read =
         read(Rewriting, text, |input| Parser { system, input, nodes: Vec::new(), components: 0 }.term());
     // Lexical errors take precedence.

@@ -1,6 +1,6 @@
 //! Reads a lowered instance and its states in the terms of the interpreter.
 //!
-//! Rules and variables are matched by the names that traces show, and components by document order.
+//! Rules and variables are matched by their names, and components by document order.
 
 use std::collections::BTreeMap;
 
@@ -8,21 +8,21 @@ use itertools::Itertools;
 use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_model::rule::Atom;
 use paramcheck_rewriting_protocol::instance::{self, Instance, SlotId, component};
-use paramcheck_rewriting_protocol::model::{self, Domain, NONE};
+use paramcheck_rewriting_protocol::model::{self, Domain, Initial, NONE};
 
 use super::{Compared, Exit};
 use crate::architecture::{Architecture, Derivation, Member};
 use crate::declarations::Declarations;
 use crate::state::{Element, Interpreter, State};
-use crate::value::{Sort, Type, Value};
+use crate::value::{NAT, Sort, Type, Value};
 
 /// Builds the interpreter's architecture for the rewriting tree of `instance`.
 pub(super) fn architecture<'a>(
     declarations: &'a Declarations<'a>,
-    instance: &Instance<'_>,
+    instance: &Instance<'a>,
 ) -> Compared<Architecture<'a>> {
     let system = &instance.protocol.architecture;
-    let architecture = match (&declarations.shape, declarations.start) {
+    let mut architecture = match (&declarations.shape, declarations.start) {
         (Some(shape), _) => {
             let members = members(instance);
             let parts = members.iter().map(|member| member.part).dedup_with_count().collect_vec();
@@ -32,10 +32,17 @@ pub(super) fn architecture<'a>(
             }
             Architecture::of_shape(declarations, shape, &members)?
         }
-        (None, Some(start)) if start == system.name() => {
-            Architecture::of_rules(declarations, start, &derivation(instance, 0))?
+        (None, Some(start)) => {
+            // With passive types, a recursive start predicate is the only child of a new root.
+            let tree = &instance.net.tree().nodes;
+            let mut roots =
+                [0].iter().chain(tree[0].children.first().filter(|_| instance.protocol.has_passive_types()));
+            let root =
+                roots.find(|node| system.predicates[system.rules[tree[**node].rule].head].name == start);
+            let root = root.ok_or_else(|| Exit::Mismatch("has another start predicate".to_owned()))?;
+            Architecture::of_rules(declarations, start, &derivation(instance, *root))?
         }
-        (None, _) => return Err(Exit::Mismatch("has another start predicate".to_owned())),
+        (None, None) => Architecture::default(),
     };
 
     let types =
@@ -43,10 +50,15 @@ pub(super) fn architecture<'a>(
     if !types.eq(architecture.components.iter().map(|component| component.ty.name)) {
         return Err(Exit::Mismatch("has other components".to_owned()));
     }
+
+    for passive in &instance.protocol.passive.types {
+        let capacity = instance.values(&Domain::Component(passive.ty).into()).count();
+        architecture.capacities.insert(&system.types[passive.ty].name, capacity as i64);
+    }
     Ok(architecture)
 }
 
-/// Returns the components at and below a node, from left to right.
+/// Returns the user's components at and below a node, from left to right.
 fn document_order(instance: &Instance<'_>, node: usize) -> Vec<ComponentId> {
     let own = &instance.net.tree().nodes[node];
     let mut created = (0..).map_while(|atom| instance.net.component_at(node, atom));
@@ -59,6 +71,7 @@ fn document_order(instance: &Instance<'_>, node: usize) -> Vec<ComponentId> {
             Atom::Predicate(_) => order.extend(subtrees.next().into_iter().flatten()),
         }
     }
+    order.retain(|id| instance.protocol.passive_type(instance.type_of(*id)).is_none());
     order
 }
 
@@ -102,6 +115,40 @@ enum Layout<'a> {
     Record(Vec<(&'a str, Layout<'a>)>),
     /// A Boolean slot for each possible member.
     Set(Vec<(Value<'a>, SlotId)>),
+    Sequence {
+        length: SlotId,
+        element: Type<'a>,
+        cells: Vec<Layout<'a>>,
+    },
+}
+
+impl Layout<'_> {
+    /// Returns the slots of an element of a sequence.
+    fn slots(&self) -> Vec<SlotId> {
+        match self {
+            Layout::Scalar(slot) => vec![*slot],
+            Layout::Record(fields) => fields.iter().flat_map(|(_, field)| field.slots()).collect(),
+            Layout::Set(_) | Layout::Sequence { .. } => unreachable!("an element consists of scalars"),
+        }
+    }
+}
+
+/// A slot, or the common part of the slots of a value.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Address<'a> {
+    owner: Option<usize>,
+    variable: String,
+    indices: Vec<Value<'a>>,
+}
+
+impl<'a> Address<'a> {
+    fn extended(&self, suffix: &str, indices: &[Value<'a>]) -> Self {
+        Address {
+            owner: self.owner,
+            variable: format!("{}{suffix}", self.variable),
+            indices: [&self.indices[..], indices].concat(),
+        }
+    }
 }
 
 /// The one-to-one correspondence between the states of a lowered instance and those of the interpreter.
@@ -116,55 +163,131 @@ pub(super) struct Decoder<'a> {
 impl<'a> Decoder<'a> {
     pub(super) fn new(written: &Interpreter<'a>, instance: &'a Instance<'a>) -> Compared<Self> {
         let mut decoder = Decoder { instance, order: document_order(instance, 0), elements: Vec::new() };
-        let mut unused = instance.slots.indices().map(|slot| (instance.slot_name(slot), slot)).collect();
-        for Element { variable, indices, ty } in &written.elements {
-            let owner = variable.owner.map(|owner| decoder.text(&Value::Component(owner)) + ".");
-            let name =
-                format!("{}{}{}", owner.unwrap_or_default(), variable.name, decoder.subscript(indices));
-            let layout = decoder.layout(&name, ty, &written.architecture, &mut unused)?;
-            decoder.elements.push((name, layout));
+        let mut unused = BTreeMap::new();
+        for (id, slot) in instance.slots.enumerate() {
+            if instance.protocol.is_arithmetic(slot.variable) {
+                continue;
+            }
+            let variable = &instance.protocol.variables[slot.variable];
+            let indices =
+                variable.indices.iter().zip(&slot.indices).map(|(ty, index)| decoder.scalar(ty, *index));
+            let owner = slot.owner.map(|owner| decoder.position(owner));
+            unused.insert(Address { owner, variable: variable.name.clone(), indices: indices.collect() }, id);
         }
 
-        match unused.into_keys().next() {
-            Some(name) => Err(Exit::Mismatch(format!("has the additional variable `{name}`"))),
+        for Element { variable, indices, ty } in &written.elements {
+            let address = Address {
+                owner: variable.owner,
+                variable: variable.name.to_owned(),
+                indices: indices.clone(),
+            };
+            let layout = decoder.layout(&address, ty, &written.architecture, &mut unused)?;
+            decoder.elements.push((decoder.name(&address), layout));
+        }
+
+        match unused.keys().next() {
+            Some(address) => {
+                Err(Exit::Mismatch(format!("has the additional variable `{}`", decoder.name(address))))
+            }
             None => Ok(decoder),
         }
     }
 
+    fn name(&self, address: &Address<'a>) -> String {
+        let owner = address.owner.map(|owner| self.text(&Value::Component(owner)) + ".");
+        format!("{}{}{}", owner.unwrap_or_default(), address.variable, self.subscript(&address.indices))
+    }
+
     fn layout(
         &self,
-        name: &str,
+        address: &Address<'a>,
         ty: &Type<'a>,
         architecture: &Architecture<'a>,
-        unused: &mut BTreeMap<String, SlotId>,
+        unused: &mut BTreeMap<Address<'a>, SlotId>,
     ) -> Compared<Layout<'a>> {
-        let mut take = |name: &str| {
-            unused.remove(name).ok_or_else(|| Exit::Mismatch(format!("lacks the variable `{name}`")))
+        let mut take = |address: &Address<'a>| {
+            unused
+                .remove(address)
+                .ok_or_else(|| Exit::Mismatch(format!("lacks the variable `{}`", self.name(address))))
         };
+
         match ty {
             Type::Record(fields) => {
                 let mut layouts = Vec::new();
                 for (field, ty) in fields {
-                    layouts
-                        .push((*field, self.layout(&format!("{name}.{field}"), ty, architecture, unused)?));
+                    let address = address.extended(&format!(".{field}"), &[]);
+                    layouts.push((*field, self.layout(&address, ty, architecture, unused)?));
                 }
                 Ok(Layout::Record(layouts))
             }
             Type::Set(ty) => {
                 let mut slots = Vec::new();
-                for member in ty.values(architecture, &[])? {
-                    let slot = take(&format!("{name}{}", self.subscript(&scalars(ty, &member))))?;
+                for member in ty.values(architecture.universe(0), &[])? {
+                    let slot = take(&address.extended("", &scalars(ty, &member)))?;
                     slots.push((member, slot));
                 }
                 Ok(Layout::Set(slots))
             }
+            Type::Sequence(element) => {
+                let length = take(address)?;
+                let mut cells = Vec::new();
+                for position in Type::Natural(NAT).values(architecture.universe(0), &[])? {
+                    cells.push(self.layout(
+                        &address.extended("[]", &[position]),
+                        element,
+                        architecture,
+                        unused,
+                    )?);
+                }
+                Ok(Layout::Sequence { length, element: (**element).clone(), cells })
+            }
             Type::Bool
             | Type::Range(..)
+            | Type::Natural(_)
             | Type::Enumeration(_)
             | Type::Component(_)
             | Type::Data(_)
-            | Type::Optional(_) => take(name).map(Layout::Scalar),
+            | Type::Optional(_) => take(address).map(Layout::Scalar),
         }
+    }
+
+    /// Turns arbitrary values of the slots into the encoding of a state. An encoding is returned unchanged.
+    pub(super) fn normalized(&self, mut state: instance::State) -> instance::State {
+        for (id, slot) in self.instance.slots.enumerate() {
+            if self.instance.protocol.is_arithmetic(slot.variable) {
+                self.reset(id, &mut state);
+            }
+        }
+        self.elements.iter().for_each(|(_, layout)| self.normalize(layout, &mut state));
+        state
+    }
+
+    /// Ends each sequence before its first invalid element, and resets its unused cells.
+    fn normalize(&self, layout: &Layout<'a>, state: &mut instance::State) {
+        match layout {
+            Layout::Scalar(_) | Layout::Set(_) => {}
+            Layout::Record(fields) => fields.iter().for_each(|(_, field)| self.normalize(field, state)),
+            Layout::Sequence { length, element, cells } => {
+                let used = &cells[..self.number(state[*length])];
+                let valid =
+                    used.iter().take_while(|cell| element.contains(&self.stored(cell, state))).count();
+                let numbers = self.instance.values(self.instance.slot_type(*length)).collect_vec();
+                state[*length] = numbers[valid];
+                cells[valid..].iter().flat_map(Layout::slots).for_each(|slot| self.reset(slot, state));
+            }
+        }
+    }
+
+    fn reset(&self, slot: SlotId, state: &mut instance::State) {
+        let Initial::OneOf(values) = &self.instance.slots[slot].initial else {
+            unreachable!("the slots of the encoding start with a constant")
+        };
+        state[slot] = values[0];
+    }
+
+    /// Returns the number of a value of a passive type.
+    fn number(&self, value: i64) -> usize {
+        self.instance.ordinal(component(value).unwrap_or_else(|| unreachable!("a number is never `none`")))
     }
 
     pub(super) fn state(&self, state: &instance::State) -> State<'a> {
@@ -176,6 +299,10 @@ impl<'a> Decoder<'a> {
             Layout::Scalar(slot) => self.scalar(self.instance.slot_type(*slot), state[*slot]),
             Layout::Record(fields) => {
                 Value::Record(fields.iter().map(|(name, field)| (*name, self.stored(field, state))).collect())
+            }
+            Layout::Sequence { length, cells, .. } => {
+                let used = &cells[..self.number(state[*length])];
+                Value::Sequence(used.iter().map(|cell| self.stored(cell, state)).collect())
             }
             Layout::Set(slots) => {
                 let members = slots.iter().filter(|(_, slot)| state[*slot] != 0);
@@ -190,8 +317,18 @@ impl<'a> Decoder<'a> {
             Domain::Bool => Value::Bool(value != 0),
             Domain::Range { .. } => Value::Integer(value),
             Domain::Enumeration(_) => Value::Symbol(protocol.symbol(value)),
+            Domain::Component(own) if protocol.is_passive(ty) && value != NONE => {
+                match protocol.natural(ty) {
+                    Some(_) => Value::Integer(self.number(value) as i64),
+                    None => Value::Opaque(&protocol.architecture.types[*own].name, self.number(value) as i64),
+                }
+            }
             Domain::Component(_) => {
                 component(value).map_or(Value::None, |id| Value::Component(self.position(id)))
+            }
+            Domain::Subset(member) => {
+                let members = self.instance.members_of(ty, value).into_iter();
+                Value::Set(members.map(|value| self.scalar(member, value)).collect())
             }
             Domain::Sort(sort) if value != NONE => {
                 let sort = &protocol.sorts[*sort];
@@ -221,6 +358,8 @@ impl<'a> Decoder<'a> {
                     fields.iter().map(|(name, field)| format!("{name}: {}", self.text(field))).join(", ")
                 )
             }
+            Value::Opaque(ty, number) => format!("{ty}#{}", number + 1),
+            Value::Sequence(elements) => format!("[{}]", self.list(elements)),
             Value::Set(members) => format!("{{{}}}", self.list(members)),
         }
     }

@@ -4,6 +4,7 @@ use itertools::Itertools;
 use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_model::live::{Liveness, Places};
 use paramcheck_rewriting_protocol::instance::State;
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind};
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_protocol::temporal::{Atom, Ltl, Response};
 use paramcheck_rewriting_syntax::ast::property::PropertyAtom;
@@ -24,7 +25,7 @@ impl<'a> Pair<'a> {
             Goal::Marking(_) => return Err(undefined("marking", name).into()),
             Goal::Temporal(Temporal::Ltl(ltl)) => self.agrees_on_atoms(ltl, &mut scope, state)?,
             Goal::Safety(Violation::Condition(error)) => {
-                scope.violates(name)? == (self.lowered.holds(error, state)? != Ok(false))
+                self.agrees_on_error(name, error, &mut scope, state)?
             }
             Goal::Temporal(Temporal::Liveness(live)) => {
                 scope.requirements(name)? == self.over_states(&live.form, state)
@@ -48,6 +49,24 @@ impl<'a> Pair<'a> {
             }
         };
         if agrees { Ok(()) } else { Err(self.mismatch(format!("disagrees about `{name}`"), state)) }
+    }
+
+    /// Whether the lowered condition finds every violation whose witnesses fit the bounds, and no spurious one.
+    fn agrees_on_error(
+        &self,
+        name: &'a str,
+        error: &Expr,
+        scope: &mut Scope<'a, '_>,
+        state: &State,
+    ) -> Compared<bool> {
+        if self.lowered.holds(error, state)? == Ok(false) {
+            scope.margin = 0;
+            return Ok(!scope.violates(name)?);
+        }
+
+        // No deadlock is reported in an open state.
+        let tests_deadlock = error.contains(&|part| matches!(part.kind, ExprKind::Deadlock));
+        Ok(tests_deadlock && self.is_open(state)? || scope.violates(name)?)
     }
 
     /// Whether the conditions of an LTL property have the same values on both sides.

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use paramcheck_rewriting_protocol::model::Expr;
 use paramcheck_rewriting_protocol::{instance, semantics};
 
 use super::decoding::scalars;
@@ -10,7 +11,7 @@ use super::{Compared, Exit, Pair};
 use crate::architecture::Participant;
 use crate::state::State;
 use crate::step::Step;
-use crate::value::{Value, canonical};
+use crate::value::{MARGIN, Value, canonical};
 
 /// A step with one outcome, in the form that both sides have in common.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -50,18 +51,62 @@ impl<'a> Pair<'a> {
         let steps = self.lowered.steps(state, &self.lowered.known(state))?;
         let lowered: BTreeSet<_> = steps.iter().map(|step| self.lowered_edge(&source, step)).collect();
 
-        if let Some(edge) = written.difference(&lowered).next() {
+        // A step that is cut need not report its runtime error, since a greater bound does.
+        let is_open = self.is_open(state)?;
+        if let Some(edge) = written.difference(&lowered).find(|edge| edge.target.is_some() || !is_open) {
             return Err(Exit::Mismatch(format!("lacks the {}", self.describe(edge))));
         }
         if let Some(edge) = lowered.difference(&written).next() {
             return Err(Exit::Mismatch(format!("has the additional {}", self.describe(edge))));
         }
-        Ok(steps.into_iter().filter_map(|step| step.target.ok()).collect())
+
+        let targets = steps.into_iter().filter_map(|step| step.target.ok()).collect_vec();
+        if targets.iter().any(|target| self.decoder.normalized(target.clone()) != *target) {
+            return Err(self.mismatch("has a step that corrupts the encoding of a sequence", state));
+        }
+        Ok(targets)
+    }
+
+    /// Whether the lowered model admits that it may lack a step from `state`.
+    pub(super) fn is_open(&self, state: &instance::State) -> Compared<bool> {
+        self.holds(self.lowered.instance.protocol.passive.open.as_ref(), state)
+    }
+
+    fn holds(&self, condition: Option<&Expr>, state: &instance::State) -> Compared<bool> {
+        let Some(condition) = condition else { return Ok(false) };
+        self.lowered
+            .holds(condition, state)?
+            .map_err(|_| self.mismatch("has a runtime error in a test of the bounds", state))
+    }
+
+    /// Checks the conditions on which verdicts about deadlocks and liveness rest in a bounded instance.
+    pub(super) fn compare_bounds(&self, state: &instance::State) -> Compared {
+        let protocol = self.lowered.instance.protocol;
+        if !protocol.has_passive_types() {
+            return Ok(());
+        }
+
+        let source = self.decoder.state(state);
+        if self.holds(protocol.passive.cut.as_ref(), state)?
+            && !self.written.has_step(&source, |step| step.exceeds_bounds || step.targets.is_none())?
+        {
+            return Err(self.mismatch("cuts a step that does not exist", state));
+        }
+        if !self.is_open(state)?
+            && self
+                .written
+                .steps(&source, MARGIN)?
+                .iter()
+                .any(|step| step.exceeds_bounds && step.targets.is_some())
+        {
+            return Err(self.mismatch("overlooks a step beyond the bounds", state));
+        }
+        Ok(())
     }
 
     fn written_edges(&self, source: &State<'a>) -> Compared<BTreeSet<Edge<'a>>> {
         let mut edges = BTreeSet::new();
-        for Step { label, targets } in self.written.steps(source)? {
+        for Step { label, targets, .. } in self.written.steps(source, 0)? {
             let arguments = label.parameters.iter().zip(&label.arguments);
             let edge = Edge {
                 action: label.action,

@@ -99,6 +99,7 @@ pub(super) fn finish(
         lives,
         fairness,
         reordered_duplicate,
+        bounded: Vec::new(),
     })
 }
 

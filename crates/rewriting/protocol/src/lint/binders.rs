@@ -14,6 +14,11 @@ pub(crate) fn swallowed(
     binder: &Binder,
     mut body: &Expression,
 ) -> Option<Diagnostic> {
+    // In `forall a in A, b in B: …`, a condition on `a` alone is meant to be inside.
+    if binder.follows_comma {
+        return None;
+    }
+
     // A nested quantifier of the same kind gets its own warning.
     let mut bound = binder.names.iter().collect_vec();
     while let Kind::Quantified(inner, binder, rest) = &body.kind
@@ -45,7 +50,11 @@ pub(crate) fn swallowed(
 /// Whether `expression` may depend on one of the `bound` names. With `other`, it need not mention them.
 fn depends_on(expression: &Expression, bound: &[&Ident]) -> bool {
     match &expression.kind {
-        Kind::Quantified(_, binder, _) | Kind::Cardinality(binder, _) if binder.is_other => true,
+        Kind::Quantified(_, binder, _) | Kind::Cardinality(binder, _) | Kind::Filter(binder, _)
+            if binder.is_other =>
+        {
+            true
+        }
         Kind::Name(_) | Kind::Count(_) => {
             expression.names().iter().any(|name| bound.iter().any(|other| other.text == name.text))
         }

@@ -17,7 +17,9 @@ use paramcheck_text::source::Span;
 use super::expression::{Lowering, Scope, too_large};
 use super::items;
 use crate::codes;
-use crate::model::{Arithmetic, Expr, ExprKind, MAX_COUNT, Place, Protocol, Type, Variable, VariableId};
+use crate::model::{
+    Arithmetic, Expr, ExprKind, MAX_COUNT, Place, Protocol, Type, Variable, VariableId, build,
+};
 
 /// The maximum number of parameters and component types together.
 const MAX_UNKNOWNS: usize = 32;
@@ -66,16 +68,46 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol) -> Lowering<()> {
     for &parameter in &protocol.parameters.variables {
         conditions.extend(rows.fix(parameter, &mut assumptions)?);
     }
+
+    // An offset of natural numbers needs no bound, because every value is allowed in the instances with enough numbers.
+    let mut has_free_start = false;
+    for (position, &parameter) in protocol.parameters.variables.iter().enumerate() {
+        if let Some(ty) = offset_type(protocol, parameter)
+            && rows.upper_bounds(position, &assumptions).is_err()
+        {
+            let value = build::read(protocol, parameter, Vec::new());
+            let size = Expr { kind: ExprKind::Size(ty), ..value.clone() };
+            let condition = build::compare(value, Comparison::AtMost, size);
+            rows.add(&condition, &mut assumptions)?;
+            conditions.push(condition);
+            has_free_start = true;
+        }
+    }
+
     let positions = 0..protocol.parameters.variables.len();
     protocol.parameters.upper_bounds =
         positions.map(|position| rows.upper_bounds(position, &assumptions)).try_collect()?;
 
+    protocol.passive.has_free_start |= has_free_start;
     protocol.parameters.assumptions = assumptions;
     protocol.parameters.texts =
         items!(model, Assumption).map(|item| print::one_line(&item.condition)).collect();
     protocol.parameters.conditions = conditions.len();
     protocol.initial.splice(0..0, conditions);
     Ok(())
+}
+
+/// Returns a type of natural numbers to which the model adds `parameter`, or with which it compares it.
+fn offset_type(protocol: &Protocol, parameter: VariableId) -> Option<TypeId> {
+    let mut found = None;
+    let mut note = |part: &Expr| {
+        if matches!(part.kind, ExprKind::Arithmetic(..)) && part.mentions(|variable| variable == parameter) {
+            found = found.or(part.ty.component());
+        }
+    };
+    protocol.visit(&mut note);
+    protocol.properties.iter().for_each(|property| property.error.visit(&mut note));
+    found
 }
 
 /// Returns a lower bound on the number of components of type `ty` in any instance and, if one is found, an upper bound.

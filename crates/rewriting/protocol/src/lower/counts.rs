@@ -12,6 +12,7 @@ use super::Global;
 use super::expression::{Context, Lowering, Scope, ambiguous, too_large};
 use super::places::not_local;
 use super::types::value_count;
+use super::value::Value;
 use crate::codes;
 use crate::model::notation::DataType;
 use crate::model::{Arithmetic, Domain, Expr, ExprKind, Local, MAX_COUNT, Place, Quantifier, Type};
@@ -76,9 +77,12 @@ impl Scope<'_> {
         sum(locals, Expr::all(filters.into_iter().flatten().chain([condition]).collect(), written.span), span)
     }
 
-    /// Lowers the size of a set.
+    /// Lowers the size of a set, or the length of a sequence.
     pub(super) fn set_size(&mut self, written: &Expression, span: Span) -> Lowering<Expr> {
-        let set = self.set(written)?;
+        let set = match self.operand(written)? {
+            Value::Sequence(sequence) => return self.length(&sequence.form, span),
+            value => self.as_set(value, written.span)?,
+        };
         let Some(member) = &set.member else { return Ok(Expr::constant(0, Type::range(0, 0), span)) };
         let (candidate, locals) = self.candidate(member, span)?;
         let is_member = self.nested(locals.len(), span, |scope| scope.contains(&set, &candidate, span))?;
@@ -89,6 +93,7 @@ impl Scope<'_> {
         let names = &self.protocol.names;
         let first = term.component.as_ref().unwrap_or(&term.state);
         let ty = names.types.get(&first.text).and_then(DataType::component);
+        let ty = ty.filter(|ty| self.protocol.passive_type(*ty).is_none());
         let is_symbol = matches!(names.globals.get(&first.text), Some((Global::Symbol(_), _)));
         let is_value =
             self.is_declared(&first.text) && !is_symbol || self.own_variable(&first.text).is_some();
@@ -144,7 +149,9 @@ impl Scope<'_> {
         let bound =
             i32::try_from(count.bound).map_err(|_| too_large("the bound is too large", count.span))?.into();
         let bound = Expr::constant(bound, Type::range(bound, bound), count.span);
-        Ok(compare_count(self.total(terms, count.span)?, count.comparison, bound, count.span))
+        let total = self.total(terms, count.span)?;
+        let bound = self.adapted(bound, &total.ty);
+        Ok(compare_count(total, count.comparison, bound, count.span))
     }
 
     /// Adds up at least one number.

@@ -17,11 +17,13 @@ use rustc_hash::FxHashMap;
 
 use super::architecture::states;
 use super::expression::Lowering;
-use super::types::{check_elements, resolve, resolve_index, resolve_optional, resolve_record};
+use super::passive::Extension;
+use super::sequences::unused_value;
+use super::types::{check_elements, nat, resolve, resolve_index, resolve_optional, resolve_record};
 use super::{BUILT_IN, FAULT, Global, NamedCondition, Names, did_you_mean, items};
 use crate::codes;
-use crate::model::notation::{DataType, Part};
-use crate::model::{Domain, Initial, MAX_COUNT, Protocol, Sort, States, Type, Variable, VariableId};
+use crate::model::notation::{DataType, Elements, Part};
+use crate::model::{Domain, Initial, MAX_COUNT, NONE, Protocol, Sort, States, Type, Variable, VariableId};
 use crate::numbers::Numbers;
 
 /// The built-in names that are conditions, and so cannot name a property.
@@ -31,6 +33,7 @@ const BUILT_IN_CONDITIONS: [&str; 4] = ["deadlock", FAULT, "false", "true"];
 pub(super) fn declare(
     model: &Model,
     system: System,
+    extension: &Extension<'_>,
     constants: &Constants,
     report: &mut Vec<Diagnostic>,
 ) -> Protocol {
@@ -49,11 +52,13 @@ pub(super) fn declare(
         fairness: Default::default(),
         responses: Vec::new(),
         termination: None,
+        passive: Default::default(),
         numbers: Numbers::default(),
         parameters: Default::default(),
         names: Names { constants: constants.clone(), ..Names::default() },
     };
 
+    extension.declare(&mut protocol);
     let mut declarer = Declarer { protocol: &mut protocol, report };
     for item in &model.items {
         declarer.globals(item);
@@ -249,7 +254,9 @@ impl Declarer<'_> {
             let ty = match body {
                 TypeBody::Alias(alias) => resolve(self.protocol, alias)?,
                 TypeBody::Record(fields) => resolve_record(self.protocol, fields, name.span)?,
-                TypeBody::Opaque | TypeBody::Ordered => unreachable!("a sort is not derived"),
+                TypeBody::Opaque | TypeBody::Ordered | TypeBody::Natural => {
+                    unreachable!("a sort is not derived")
+                }
             };
             self.protocol.names.types.insert(name.text.clone(), ty);
         }
@@ -301,6 +308,11 @@ impl Declarer<'_> {
             let (ty, member) = match leaf {
                 DataType::Scalar(ty) => (ty.clone(), None),
                 DataType::Set(member) => (Type::BOOL, member.as_deref()),
+                DataType::Sequence(_) => (
+                    nat(self.protocol, name.span)
+                        .unwrap_or_else(|_| unreachable!("the type has been resolved")),
+                    None,
+                ),
                 DataType::Record(_) => unreachable!("a leaf is not a record"),
             };
             let variable = Variable {
@@ -328,6 +340,13 @@ impl Declarer<'_> {
             }
         }
 
+        // The cells come last, so that the variables of the leaves are consecutive.
+        for (position, (_, leaf)) in declared.leaves().into_iter().enumerate() {
+            if let DataType::Sequence(Some(element)) = leaf {
+                self.add_cells(VariableId::new(first.index() + position), element);
+            }
+        }
+
         self.protocol.names.declared.insert(first, declared);
         match owner {
             Some(_) => {
@@ -337,6 +356,25 @@ impl Declarer<'_> {
             None => self.global(name, Global::Variable(first)),
         }
         first
+    }
+
+    /// Declares the arrays for the elements of the sequence whose length is the variable `id`.
+    fn add_cells(&mut self, id: VariableId, element: &DataType) {
+        let length = self.protocol.variables[id].clone();
+        let mut cells = Vec::new();
+        for ((path, _), ty) in element.leaves().into_iter().zip_eq(element.scalars()) {
+            let unused = unused_value(self.protocol, ty);
+            let is_optional = unused == NONE && !matches!(ty.domain, Domain::Range { .. });
+            let is_natural = self.protocol.natural(ty).is_some();
+            cells.push(self.protocol.variables.push(Variable {
+                name: format!("{}[]{path}", length.name),
+                indices: length.indices.iter().chain([&length.ty]).cloned().collect(),
+                ty: Type { is_optional, ..ty.clone() },
+                initial: if is_natural { Initial::Number(0) } else { Initial::OneOf(vec![unused]) },
+                ..length
+            }));
+        }
+        self.protocol.names.notation.sequences.insert(id, Elements { ty: element.clone(), cells });
     }
 
     /// Declares the names of the safety properties, and checks that all properties have distinct names.
@@ -403,26 +441,26 @@ pub(super) fn symbol(protocol: &Protocol, name: &Ident) -> Result<i64, Diagnosti
 }
 
 /// Returns the types that are written in the definition of a type.
-fn constituents(body: &TypeBody) -> Vec<&data::Type> {
+pub(super) fn constituents(body: &TypeBody) -> Vec<&data::Type> {
     match body {
-        TypeBody::Opaque | TypeBody::Ordered => Vec::new(),
+        TypeBody::Opaque | TypeBody::Ordered | TypeBody::Natural => Vec::new(),
         TypeBody::Alias(alias) => vec![alias],
         TypeBody::Record(all) => all.iter().map(|fields| &fields.domain).collect(),
     }
 }
 
-/// Returns a written type without any `set of`.
-fn innermost(ty: &data::Type) -> &data::Type {
-    if let data::Type::Set(member) = ty { innermost(member) } else { ty }
+/// Returns a written type without any `set of` or `seq of`.
+pub(super) fn innermost(ty: &data::Type) -> &data::Type {
+    if let data::Type::Set(member) | data::Type::Sequence(member) = ty { innermost(member) } else { ty }
 }
 
 /// Returns the types that are written in a declaration of variables.
-fn variable_types(variables: &Variables) -> impl Iterator<Item = &data::Type> {
+pub(super) fn variable_types(variables: &Variables) -> impl Iterator<Item = &data::Type> {
     variables.declared.iter().flat_map(|declared| &declared.indices).chain([&variables.domain])
 }
 
 /// Returns the parameters of the steps or the definition in `item`.
-fn parameters(item: &Item) -> Vec<&data::Parameters> {
+pub(super) fn parameters(item: &Item) -> Vec<&data::Parameters> {
     let mut parameters = Vec::new();
     match item {
         Item::Definition(definition) => parameters.extend(&definition.parameters),

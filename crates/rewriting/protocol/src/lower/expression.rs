@@ -5,8 +5,8 @@ use paramcheck_rewriting_model::codes::errors;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::lower::lower_formula;
-use paramcheck_rewriting_syntax::ast::data::{self, Binder, Definition, Expression, Kind};
-use paramcheck_rewriting_syntax::ast::{Comparison, ErrorExpression};
+use paramcheck_rewriting_syntax::ast::ErrorExpression;
+use paramcheck_rewriting_syntax::ast::data::{self, Definition, Expression, Kind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::Idx;
 use paramcheck_text::reading::Ident;
@@ -14,22 +14,41 @@ use paramcheck_text::source::Span;
 
 use super::declarations::{check_unreserved, field, hidden};
 use super::places::declared_name;
-use super::sets::Set;
-use super::types::{check_finite, resolve};
+use super::sequences::FUNCTIONS;
+use super::types::resolve_optional;
 use super::value::{Measure, Value};
 use super::{Global, NamedCondition, did_you_mean};
 use crate::codes;
-use crate::lint;
 use crate::model::notation::DataType;
 use crate::model::{
-    Domain, Expr, ExprKind, Local, LocalId, NONE, Place, Protocol, Quantifier, Relation, Type, VariableId,
+    Domain, Expr, ExprKind, Local, LocalId, NONE, Place, Protocol, Relation, Type, VariableId,
 };
 
 /// The maximum depth of an expression, and the maximum number of names in scope, after definitions are expanded.
-const MAX_DEPTH: usize = 200;
+pub(super) const MAX_DEPTH: usize = 200;
 
 /// The maximum number of subexpressions that definitions may add to a model.
 const MAX_EXPANSION: usize = 1_000_000;
+
+pub(super) const PRIME_HELP: &str = "there are no primed variables; write `x := e;` in the block, and `assert e >= x;` before it \
+    for a property of the step";
+
+/// Returns the replacement for an operator of the standard modules of TLA+ or Quint.
+fn foreign_function(name: &str) -> Option<&'static str> {
+    Some(match name.to_lowercase().as_str() {
+        "len" | "length" | "size" | "cardinality" => {
+            "write `#s` for the size of a set or the length of a sequence"
+        }
+        "subseq" | "slice" => "there are no slices; write `take(s, n)` for a prefix, or `tail(s)`",
+        "isprefix" => "write `s <= t` for a prefix",
+        "concat" => "sequences cannot be concatenated; let each step append one element",
+        "sum" => "there are no sums over a set; write `count(j in T: …)`, or keep the total in a variable",
+        "head" | "last" | "tail" | "take" | "append" | "min" | "max" => {
+            "the built-in functions are written in lowercase"
+        }
+        _ => return None,
+    })
+}
 
 pub(super) type Lowering<T> = Result<T, Diagnostic>;
 
@@ -53,7 +72,7 @@ pub(crate) struct Binding {
     /// The expression that replaces the name.
     pub(super) value: Value,
     /// The declared type, or that of the value for a `let`.
-    declared: DataType,
+    pub(super) declared: DataType,
 }
 
 /// The construct that binds a name.
@@ -85,7 +104,7 @@ pub(super) struct Scope<'a> {
     /// The definitions and properties that are being expanded, by the spans of their bodies.
     expanding: Vec<Span>,
     locals: usize,
-    depth: usize,
+    pub(super) depth: usize,
     /// The number of subexpressions that expansion has added, in all items so far.
     expansion: usize,
 }
@@ -160,10 +179,10 @@ impl<'a> Scope<'a> {
         Ok((value, locals))
     }
 
-    /// Declares the name of a `let`.
-    pub(super) fn bind_value(&mut self, name: &Ident, value: Value) -> Lowering<()> {
+    /// Declares a name for a value.
+    pub(super) fn bind_value(&mut self, name: &Ident, value: Value, origin: Origin) -> Lowering<()> {
         self.check_fresh(name)?;
-        self.bindings.push(Binding { name: name.clone(), origin: Origin::Let, declared: value.ty(), value });
+        self.bindings.push(Binding { name: name.clone(), origin, declared: value.ty(), value });
         Ok(())
     }
 
@@ -209,6 +228,11 @@ impl<'a> Scope<'a> {
 
     /// Lowers an expression that is neither a record nor a set.
     pub(super) fn value(&mut self, expression: &Expression) -> Lowering<Expr> {
+        if let Kind::Name(name) = &expression.kind
+            && self.type_named(name).is_some()
+        {
+            return Err(self.unknown(name));
+        }
         let value = self.operand(expression)?;
         self.scalar(value, expression.span)
     }
@@ -218,10 +242,13 @@ impl<'a> Scope<'a> {
         let span = expression.span;
         self.nested(1, span, |scope| match &expression.kind {
             Kind::Parenthesized(inner) => scope.operand(inner),
+            Kind::Name(name) if let Some(ty) = scope.type_named(name) => scope.whole_type(ty, span),
             Kind::Name(name) => scope.name(name),
+            Kind::Filter(binder, condition) => scope.filter(binder, condition),
             Kind::Field(..) | Kind::Index(..) => scope.read(expression),
             Kind::Call(name, arguments) => scope.call(name, arguments, span),
             Kind::Set(members) => scope.set_literal(members, None),
+            Kind::Sequence(elements) => scope.sequence_literal(elements, None),
             Kind::Record(fields) => scope.record_literal(fields, span),
             Kind::If(parts) => scope.choice(parts, span),
             Kind::Binary(data::Operator::Arithmetic(operator), operands) => {
@@ -409,6 +436,9 @@ impl<'a> Scope<'a> {
                 "`{text}` is a variable of `{}`; name the component, as in `p.{text}`",
                 protocol.architecture.types[owner].name
             ),
+            None if text.ends_with('\'') && self.is_declared(text.trim_end_matches('\'')) => {
+                PRIME_HELP.to_owned()
+            }
             None if protocol.names.types.contains_key(text) => {
                 format!("`{text}` is a type; bind a name to it, as in `exists p in {text}: …`")
             }
@@ -454,6 +484,13 @@ impl<'a> Scope<'a> {
             ErrorExpression::Or(parts) => {
                 ExprKind::Or(parts.iter().map(|part| self.error_formula(part, span)).try_collect()?)
             }
+            ErrorExpression::Wsks(_) | ErrorExpression::Arrangement(_)
+                if self.protocol.has_passive_types() =>
+            {
+                let message = "a model with unbounded types cannot use `wsks` or an arrangement";
+                let help = "use quantifiers, as in `exists p, q in Node: p left of q & …`";
+                return Err(Diagnostic::new(&codes::MISPLACED, message, span, "").help(help));
+            }
             _ => ExprKind::Formula(self.state_formula(formula)?),
         };
         self.depth -= 1;
@@ -471,7 +508,7 @@ impl<'a> Scope<'a> {
 
     /// Returns the type of the components that `reference` refers to.
     pub(super) fn component_type(&self, reference: &Expr) -> Lowering<TypeId> {
-        reference.ty.component().ok_or_else(|| {
+        reference.ty.component().filter(|_| !self.protocol.is_passive(&reference.ty)).ok_or_else(|| {
             let message = format!(
                 "expected a component, found a value of type `{}`",
                 self.protocol.type_name(&reference.ty)
@@ -484,6 +521,11 @@ impl<'a> Scope<'a> {
     fn call(&mut self, name: &Ident, arguments: &[Expression], span: Span) -> Lowering<Value> {
         match self.protocol.names.globals.get(&name.text) {
             Some((Global::Definition(definition), _)) => self.expand(definition, arguments, span),
+            _ if FUNCTIONS.contains(&name.text.as_str())
+                && !self.protocol.names.links.contains_key(&name.text) =>
+            {
+                self.function(name, arguments, span)
+            }
             _ => self.link(name, arguments, Relation::Link, span).map(Value::from),
         }
     }
@@ -505,7 +547,8 @@ impl<'a> Scope<'a> {
                 .filter(|(_, (global, _))| matches!(global, Global::Definition(_)));
             let known = protocol.names.links.keys().chain(definitions.map(|(name, _)| name));
             let help = did_you_mean(&name.text, known.map(String::as_str)).unwrap_or_else(|| {
-                "declare it with `link` or `def`; arrays are indexed with `[…]`".to_owned()
+                let general = "declare it with `link` or `def`; arrays are indexed with `[…]`";
+                foreign_function(&name.text).unwrap_or(general).to_owned()
             });
             let message = format!("unknown link or definition `{}`", name.text);
             return Err(Diagnostic::new(&codes::UNKNOWN_NAME, message, name.span, "not declared").help(help));
@@ -543,15 +586,13 @@ impl<'a> Scope<'a> {
 
     /// Replaces a use of `definition` by its body.
     fn expand(&mut self, definition: &Definition, arguments: &[Expression], span: Span) -> Lowering<Value> {
-        let parameters = definition
-            .parameters
-            .iter()
-            .flat_map(|group| group.names.iter().map(|name| (name, &group.domain)));
+        let parameters =
+            definition.parameters.iter().flat_map(|group| group.names.iter().map(move |name| (name, group)));
         let name = Ident { text: definition.name.text.clone(), span };
         check_arity(&name, parameters.clone().count(), arguments.len(), span)?;
         let mut bindings = Vec::new();
-        for ((name, domain), argument) in parameters.zip(arguments) {
-            let declared = resolve(self.protocol, domain)?;
+        for ((name, group), argument) in parameters.zip(arguments) {
+            let declared = resolve_optional(self.protocol, &group.domain, group.is_optional)?;
             // The body was checked for the declared type, so a narrower one must not make it invalid.
             let value = self.typed(argument, &declared)?.widened(&declared);
             bindings.push(Binding { name: name.clone(), value, origin: Origin::Parameter, declared });
@@ -593,139 +634,18 @@ impl<'a> Scope<'a> {
         })
     }
 
-    /// Lowers the set over which a binder ranges, unless it ranges over a type.
-    fn bound_set(&mut self, domain: &data::Type) -> Lowering<Option<Box<Set>>> {
-        match domain {
-            data::Type::Members(set) => self.set(set).map(Some),
-            data::Type::Named(name) if self.is_declared(&name.text) => {
-                if self.protocol.names.types.contains_key(&name.text) {
-                    return Err(ambiguous(name, "type", "value"));
-                }
-                self.set(&Expression { kind: Kind::Name(name.clone()), span: name.span }).map(Some)
-            }
-            _ => Ok(None),
-        }
-    }
-
-    /// Binds the names of `binder`. Returns their local names, each with the condition under which `other` and the set
-    /// include its value. The condition for a record belongs to its last field.
-    pub(super) fn binder(&mut self, binder: &Binder, what: &str) -> Lowering<Vec<(Local, Option<Expr>)>> {
-        let span = binder.domain.span();
-        let set = self.bound_set(&binder.domain)?;
-        let ty = match &set {
-            None => resolve(self.protocol, &binder.domain)?,
-            Some(set) => *set.member.clone().ok_or_else(|| {
-                Diagnostic::new(&codes::WRONG_TYPE, "this set is always empty", span, "")
-                    .help("range over a type or a variable")
-            })?,
-        };
-        check_finite(self.protocol, &ty, what, span)?;
-        if binder.is_other {
-            self.check_other(binder, &ty)?;
-            self.warn(lint::binders::other(binder, &self.skipped(&ty)));
-        }
-
-        let mut bound = Vec::new();
-        for name in &binder.names {
-            // `other` also skips the earlier names of this binder.
-            let skipped = if binder.is_other { self.skipped(&ty) } else { Vec::new() };
-            let excluded = skipped.iter().map(|outer| outer.value.clone()).collect_vec();
-            let (own, locals) = self.bind(name, &ty, Origin::Binder)?;
-            let mut filters: Vec<Expr> =
-                excluded.iter().map(|outer| self.differs(&own, outer, name.span)).try_collect()?;
-
-            bound.extend(locals.into_iter().map(|local| (local, None)));
-            if let Some(set) = &set {
-                filters.push(self.nested(2 * bound.len(), span, |scope| scope.contains(set, &own, span))?);
-            }
-            if let Some((_, filter)) = bound.last_mut()
-                && !filters.is_empty()
-            {
-                *filter = Some(Expr::all(filters, name.span));
-            }
-        }
-        Ok(bound)
-    }
-
     /// Returns the parameters and the names of the enclosing binders.
-    fn outer_names(&self) -> impl Iterator<Item = &Binding> {
+    pub(super) fn outer_names(&self) -> impl Iterator<Item = &Binding> {
         // A definition means the same wherever it is used, so the names of its caller do not count.
         let visible = self.bindings[self.hidden..].iter();
         visible.filter(|outer| outer.origin != Origin::Let)
     }
 
-    /// Returns the names whose values `other` excludes from `ty`.
-    fn skipped(&self, ty: &DataType) -> Vec<&Binding> {
-        self.outer_names().filter(|outer| outer.declared == *ty).collect()
-    }
-
-    /// Rejects `other` if an outer name is a record with a field of type `ty`, which it may or may not be meant to skip.
-    fn check_other(&self, binder: &Binder, ty: &DataType) -> Lowering<()> {
-        let mut fields = Vec::new();
-        for outer in self.outer_names() {
-            for (path, leaf) in outer.declared.leaves() {
-                let is_alike = leaf == ty || ty.component().is_some() && leaf.component() == ty.component();
-                if is_alike && !path.is_empty() {
-                    fields.push(format!("{}{path}", outer.name.text));
-                }
-            }
-        }
-        let Some(field) = fields.first() else { return Ok(()) };
-
-        let name = &binder.names[0].text;
-        let mut tests =
-            self.skipped(ty).iter().map(|outer| format!("{name} != {}", outer.name.text)).collect_vec();
-        let including =
-            if tests.is_empty() { "nothing".to_owned() } else { format!("`{}`", tests.join(" & ")) };
-        tests.push(format!("{name} != {field}"));
-        let message = format!("it is unclear whether `other` skips `{field}`");
-        let help = format!(
-            "remove `other`; then test `{}` to skip it, or {including} to include it",
-            tests.join(" & ")
-        );
-        Err(Diagnostic::new(&codes::AMBIGUOUS_OTHER, message, binder.domain.span(), "").help(help))
-    }
-
     /// Reports the warnings of a lint, unless they are about a definition that is being used rather than checked.
-    fn warn(&mut self, warnings: impl IntoIterator<Item = Diagnostic>) {
+    pub(super) fn warn(&mut self, warnings: impl IntoIterator<Item = Diagnostic>) {
         if self.expanding.len() == usize::from(self.context == Context::Definition) {
             self.warnings.extend(warnings);
         }
-    }
-
-    fn differs(&mut self, own: &Value, outer: &Value, span: Span) -> Lowering<Expr> {
-        match (own, outer) {
-            (Value::Scalar(own), Value::Scalar(outer)) => {
-                Ok(Expr::compare(Expr::clone(own), Comparison::NotEqual, self.copy(outer, span)?, span))
-            }
-            _ => self.equal(own, outer, span).map(Expr::negated),
-        }
-    }
-
-    fn quantified(
-        &mut self,
-        quantifier: Quantifier,
-        binder: &Binder,
-        written: &Expression,
-        span: Span,
-    ) -> Lowering<Expr> {
-        let count = self.bindings.len();
-        let bound = self.binder(binder, "a quantifier")?;
-        self.depth += 2 * bound.len();
-        let mut body = self.condition(written)?;
-        self.depth -= 2 * bound.len();
-        self.bindings.truncate(count);
-        self.warn(lint::binders::swallowed(quantifier, binder, written));
-
-        for (local, is_included) in bound.into_iter().rev() {
-            let kind = match (is_included, quantifier) {
-                (None, _) => body.kind,
-                (Some(is_included), Quantifier::Forall) => ExprKind::Or(vec![is_included.negated(), body]),
-                (Some(is_included), Quantifier::Exists) => ExprKind::And(vec![is_included, body]),
-            };
-            body = Expr::quantified(quantifier, local, Expr::condition(kind, written.span), span);
-        }
-        Ok(body)
     }
 }
 
@@ -750,7 +670,7 @@ pub(super) fn ambiguous(name: &Ident, first: &str, second: &str) -> Diagnostic {
     Diagnostic::new(&codes::HIDDEN_NAME, message, name.span, "ambiguous").help(help)
 }
 
-fn check_arity(name: &Ident, expected: usize, given: usize, span: Span) -> Lowering<()> {
+pub(super) fn check_arity(name: &Ident, expected: usize, given: usize, span: Span) -> Lowering<()> {
     if expected == given {
         return Ok(());
     }

@@ -74,6 +74,7 @@ impl Scope<'_> {
             return Ok(Expr::constant(NONE, Domain::Empty.into(), expression.span));
         }
         let value = self.value(expression)?;
+        let value = self.adapted(value, ty);
         self.check_compatible(&value, ty).map(|()| value)
     }
 
@@ -93,6 +94,7 @@ impl Scope<'_> {
         self.check_compatible(value, ty)?;
         let name = self.protocol.type_name(ty);
         match (&value.ty.domain, &ty.domain) {
+            (Domain::Empty, _) if self.protocol.natural(ty).is_some() => Err(self.mismatch(value, ty)),
             (Domain::Empty, _) if !ty.is_optional => {
                 let error = Diagnostic::new(
                     &codes::NOT_OPTIONAL,
@@ -118,6 +120,10 @@ impl Scope<'_> {
     }
 
     pub(super) fn mismatch(&self, found: &Expr, expected: &Type) -> Diagnostic {
+        if let Some(error) = self.mixed_numbers(found, expected) {
+            return error;
+        }
+
         let describe = |ty: &Type| match ty.domain {
             Domain::Bool => "a Boolean".to_owned(),
             Domain::Range { .. } => "a number".to_owned(),
@@ -163,9 +169,9 @@ impl Scope<'_> {
         span: Span,
     ) -> Lowering<ExprKind> {
         // The meaning of `none` depends on the other operand.
-        let (left, right) = if left.is_word("none") {
+        let [left, right] = if left.is_word("none") {
             let right = self.value(right)?;
-            (self.compatible(left, &right.ty)?, right)
+            [self.compatible(left, &right.ty)?, right]
         } else {
             let left = match self.operand(left)? {
                 Value::Scalar(left) => *left,
@@ -175,22 +181,41 @@ impl Scope<'_> {
                         .map(|result| result.kind);
                 }
             };
-            let right = self.compatible(right, &left.ty)?;
-            (left, right)
+            self.comparable(left, right)?
         };
 
-        // Only numbers and ordered values have an order.
-        let ty = if left.ty.domain == Domain::Empty { &right.ty } else { &left.ty };
+        if !matches!(comparison, Comparison::Equal | Comparison::NotEqual) {
+            self.check_ordered(if left.ty.domain == Domain::Empty { &right.ty } else { &left.ty }, span)?;
+        }
+        Ok(compare_count(left, comparison, right, span).kind)
+    }
+
+    /// Lowers `written`, which must be compatible with `left`. Returns both, since either can be a literal.
+    pub(super) fn comparable(&mut self, left: Expr, written: &Expression) -> Lowering<[Expr; 2]> {
+        if !matches!(left.ty.domain, Domain::Range { .. }) {
+            let right = self.compatible(written, &left.ty)?;
+            return Ok([left, right]);
+        }
+
+        let right = self.value(written)?;
+        let left = self.adapted(left, &right.ty);
+        self.check_compatible(&right, &left.ty)?;
+        Ok([left, right])
+    }
+
+    /// Checks that the values of `ty` are numbers or ordered values.
+    pub(super) fn check_ordered(&self, ty: &Type, span: Span) -> Lowering<()> {
         let name = self.protocol.type_name(&Type { is_optional: false, ..ty.clone() });
         let help = match ty.domain {
-            _ if matches!(comparison, Comparison::Equal | Comparison::NotEqual) => None,
+            _ if self.protocol.natural(ty).is_some() => None,
+            _ if self.protocol.is_passive(ty) => Some(format!("declare it as `type {name}: nat;`")),
             Domain::Range { .. } => None,
             Domain::Sort(sort) => (!self.protocol.sorts[sort].is_ordered)
                 .then(|| format!("declare it as `type {name} ordered;`")),
             Domain::Component(_) => Some(
                 "compare positions with `left of`, or give each component an ordered identifier".to_owned(),
             ),
-            Domain::Bool | Domain::Enumeration(_) | Domain::Empty => {
+            Domain::Bool | Domain::Enumeration(_) | Domain::Subset(_) | Domain::Empty => {
                 Some("use `in {a, b}`, or a range with named constants".to_owned())
             }
         };
@@ -202,7 +227,7 @@ impl Scope<'_> {
                 "",
             )
             .help(help)),
-            None => Ok(compare_count(left, comparison, right, span).kind),
+            None => Ok(()),
         }
     }
 
@@ -214,13 +239,27 @@ impl Scope<'_> {
         right: &Expression,
         span: Span,
     ) -> Lowering<Expr> {
-        let right = self.typed(right, &left.ty())?;
+        // The right side decides whether the literals on the left are natural numbers.
+        let is_literal = matches!(right.kind, Kind::Record(_) | Kind::Set(_) | Kind::Sequence(_));
+        let lowered = if is_literal { self.typed(right, &left.ty())? } else { self.operand(right)? };
+        let left = &self.adapted_value(left.clone(), &lowered.ty());
+        let lowered = self.adapted_value(lowered, &left.ty());
+        self.joined(&left.ty(), &lowered.ty(), right.span)?;
+
+        let right = lowered;
         let help = match (left, comparison, &right) {
             (_, Comparison::Equal, _) => return self.equal(left, &right, span),
             (_, Comparison::NotEqual, _) => return self.equal(left, &right, span).map(Expr::negated),
             (Value::Set(subset), Comparison::AtMost, Value::Set(superset))
             | (Value::Set(superset), Comparison::AtLeast, Value::Set(subset)) => {
                 return Ok(Expr::all(self.inclusion(subset, superset, span)?, span));
+            }
+            (Value::Sequence(prefix), Comparison::AtMost, Value::Sequence(whole))
+            | (Value::Sequence(whole), Comparison::AtLeast, Value::Sequence(prefix)) => {
+                return self.agree(prefix, Comparison::AtMost, whole, span);
+            }
+            (Value::Sequence(_), ..) => {
+                "write `a <= b` for a prefix, or compare the lengths, as in `#a < #b`"
             }
             (Value::Set(_), ..) => "write `a <= b` for inclusion, or compare the sizes, as in `#a < #b`",
             _ => "compare the fields",
@@ -234,6 +273,11 @@ impl Scope<'_> {
     }
 
     pub(super) fn arithmetic(&self, operator: Arithmetic, operands: [Expr; 2], span: Span) -> Lowering<Expr> {
+        if let Some(natural) = operands.iter().find(|operand| self.protocol.natural(&operand.ty).is_some()) {
+            let ty = natural.ty.clone();
+            return self.natural_arithmetic(operator, operands, ty, span);
+        }
+
         let bounds = |operand: &Expr| match operand.ty.domain {
             Domain::Range { low, high } => Ok([low, high]),
             Domain::Sort(sort) => {

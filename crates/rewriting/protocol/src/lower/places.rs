@@ -9,13 +9,15 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
 use super::declarations::field;
-use super::expression::{Context, Lowering, Scope};
-use super::sets::{Form, Set};
+use super::expression::{Context, Lowering, PRIME_HELP, Scope};
+use super::sequences::{self, Sequence, cell_place};
+use super::sets::{Form, Set, loops};
+use super::types::nat;
 use super::value::{Measure, Value, record_field};
 use super::{Global, did_you_mean};
 use crate::codes;
 use crate::model::notation::DataType;
-use crate::model::{Expr, LocalId, Place, Protocol, Variable, VariableId};
+use crate::model::{Expr, LocalId, Place, Protocol, Statement, Variable, VariableId};
 
 /// A variable, an array element or one of their fields. It is stored in consecutive variables, one for each leaf.
 #[derive(Clone)]
@@ -76,6 +78,60 @@ impl<'a> Scope<'a> {
         }
     }
 
+    /// Returns the place without indices, if `expression` names a whole array.
+    pub(super) fn array(&mut self, expression: &Expression) -> Lowering<Option<Place>> {
+        let protocol = self.protocol;
+        let span = expression.span;
+        let is_array = |variable: &VariableId| protocol.dimensions(*variable) > 0;
+        let (variable, owner) = match &expression.kind {
+            Kind::Name(name) if self.is_variable(&name.text) => self.unprefixed(name)?,
+            Kind::Field(written, name)
+                if protocol.names.fields.get(&name.text).is_some_and(|all| all.iter().any(is_array)) =>
+            {
+                let prefix = self.prefix(written)?;
+                if select_field(&prefix, name, span)?.is_some() {
+                    return Ok(None);
+                }
+                self.owned(prefix, name, written.span)?
+            }
+            _ => return Ok(None),
+        };
+
+        let place = Place { variable, owner, indices: Vec::new(), span };
+        self.check_access(&place, protocol.dimensions(variable))?;
+        Ok(is_array(&variable).then_some(place))
+    }
+
+    /// Lowers `target := source` for two arrays, as a loop over their indices.
+    pub(super) fn copy_array(&mut self, target: Place, source: Place) -> Lowering<Vec<Statement>> {
+        let protocol = self.protocol;
+        let span = source.span;
+        let [types, source_types] = [target.variable, source.variable]
+            .map(|array| &protocol.variables[array].indices[..protocol.dimensions(array)]);
+        if types != source_types {
+            let error = Diagnostic::new(&codes::WRONG_TYPE, "these arrays have different indices", span, "");
+            return Err(error.help("copy the elements in a loop, as in `for j in T { a[j] := b[j]; }`"));
+        }
+
+        let rounds = types.iter().map(|ty| self.fresh("index".to_owned(), ty.clone())).collect_vec();
+        let indices = rounds.iter().map(|round| Expr::local(round, span)).collect_vec();
+        let ty = &protocol.names.declared[&source.variable];
+        let value = self
+            .path_value(Path::Stored(Target { first: Place { indices: indices.clone(), ..source }, ty }))?;
+        let target = Target { ty: &protocol.names.declared[&target.variable], first: target };
+        self.joined(target.ty, ty, span)?;
+
+        let mut statements = Vec::new();
+        for (Target { first: array, .. }, leaf) in target.leaves().into_iter().zip_eq(value.leaves(target.ty))
+        {
+            self.check_changed_once(&array)?;
+            let body = self.store(Place { indices: indices.clone(), ..array.clone() }, leaf.clone())?;
+            statements.extend(body.into_iter().map(|statement| loops(rounds.clone(), statement)));
+            self.written.push(array);
+        }
+        Ok(statements)
+    }
+
     fn path_value(&mut self, path: Path<'_>) -> Lowering<Value> {
         let target = match path {
             Path::Stored(target) => target,
@@ -91,6 +147,12 @@ impl<'a> Scope<'a> {
             leaves.push(match ty.clone() {
                 DataType::Scalar(ty) => Expr::read(place, ty).into(),
                 DataType::Set(member) => Set { member, form: Form::Stored(place) }.into(),
+                DataType::Sequence(element) => {
+                    for &variable in &self.elements(&place).cells {
+                        self.check_unwritten(&Place { variable, ..place.clone() })?;
+                    }
+                    Sequence { element, form: sequences::Form::Stored(place) }.into()
+                }
                 DataType::Record(_) => unreachable!("a leaf is not a record"),
             });
         }
@@ -103,24 +165,75 @@ impl<'a> Scope<'a> {
             Kind::Index(base, indices) => (&**base, &indices[..]),
             _ => (expression, &[][..]),
         };
+        let may_be_element = !indices.is_empty() && self.protocol.has_passive_types();
         let (variable, owner) = match &base.kind {
-            Kind::Name(name) => self.unprefixed(name)?,
+            Kind::Name(name) if !may_be_element || self.is_variable(&name.text) => self.unprefixed(name)?,
             Kind::Field(written, name) => {
                 let prefix = self.prefix(written)?;
                 match select_field(&prefix, name, span)? {
                     Some(field) if indices.is_empty() => return Ok(field),
-                    Some(_) => return Err(not_an_array(&name.text, span)),
+                    Some(field) => {
+                        return self
+                            .select_element(field, indices, span)?
+                            .ok_or_else(|| not_an_array(&name.text, span));
+                    }
                     None => self.owned(prefix, name, written.span)?,
                 }
             }
+            _ if may_be_element => {
+                let prefix = self.prefix(base)?;
+                return self.select_element(prefix, indices, span)?.ok_or_else(|| not_a_variable(base.span));
+            }
             _ => return Err(not_a_variable(base.span)),
         };
-        self.indexed(Place { variable, owner, indices: Vec::new(), span }, indices).map(Path::Stored)
+
+        let place = Place { variable, owner, indices: Vec::new(), span };
+        if may_be_element && self.protocol.dimensions(variable) == 0 {
+            let whole = self.indexed(place.clone(), &[])?;
+            if let Some(element) = self.select_element(Path::Stored(whole), indices, span)? {
+                return Ok(element);
+            }
+        }
+        self.indexed(place, indices).map(Path::Stored)
+    }
+
+    /// Selects an element, if `prefix` is a sequence. `span` covers both.
+    fn select_element(
+        &mut self,
+        prefix: Path<'a>,
+        indices: &[Expression],
+        span: Span,
+    ) -> Lowering<Option<Path<'a>>> {
+        match prefix {
+            Path::Stored(Target { first: length, ty: DataType::Sequence(_) }) => {
+                self.check_unwritten(&length)?;
+                let position = self.written_position(indices, span)?;
+                let position =
+                    self.checked_position(&sequences::Form::Stored(length.clone()), position, span)?;
+                let elements = self.elements(&length);
+                let first = Place { span, ..cell_place(&length, elements.cells[0], position) };
+                Ok(Some(Path::Stored(Target { first, ty: &elements.ty })))
+            }
+            Path::Computed(Value::Sequence(sequence)) => {
+                let position = self.written_position(indices, span)?;
+                Ok(Some(Path::Computed(self.element_at(&sequence, position, span)?)))
+            }
+            _ => Ok(None),
+        }
+    }
+
+    fn written_position(&mut self, indices: &[Expression], span: Span) -> Lowering<Expr> {
+        let [position] = indices else {
+            let error = Diagnostic::new(&codes::WRONG_TYPE, "a sequence takes one index", span, "");
+            return Err(error.help("write `s[i]` for an element, and `take(s, n)` for a prefix"));
+        };
+        self.assignable(position, &nat(self.protocol, span)?)
     }
 
     /// Lowers the expression before a dot. A record is not read yet, because only one of its fields is needed.
     fn prefix(&mut self, written: &Expression) -> Lowering<Path<'a>> {
         let is_path = match &written.kind {
+            Kind::Name(name) if self.type_named(name).is_some() => return Err(self.unknown(name)),
             Kind::Name(name) => self.is_variable(&name.text),
             kind => matches!(kind, Kind::Field(..) | Kind::Index(..)),
         };
@@ -230,7 +343,7 @@ fn select_field<'a>(prefix: &Path<'a>, name: &Ident, span: Span) -> Lowering<Opt
 
 /// Returns the name of a variable without the fields that select it.
 pub(super) fn declared_name(variable: &Variable) -> &str {
-    variable.name.split_once('.').map_or(&variable.name, |(name, _)| name)
+    variable.name.split_once(['.', '[']).map_or(&variable.name, |(name, _)| name)
 }
 
 /// Looks up a variable of a component type, which must exist.
@@ -241,6 +354,9 @@ pub(super) fn known_field(protocol: &Protocol, component: TypeId, name: &Ident) 
         let own = own.map(declared_name);
         let help = match ty.state_named(&name.text) {
             Some(_) => format!("`{0}` is a state; test it with `.state == {0}`", name.text),
+            None if field(protocol, component, name.text.trim_end_matches('\'')).is_some() => {
+                PRIME_HELP.to_owned()
+            }
             None => did_you_mean(&name.text, own)
                 .unwrap_or_else(|| format!("declare it in `{}` with `var`", ty.name)),
         };

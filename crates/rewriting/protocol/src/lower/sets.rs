@@ -7,6 +7,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::source::Span;
 
 use super::expression::{Lowering, Scope};
+use super::filters::Filter;
 use super::types::check_finite;
 use super::value::{Measure, Value};
 use crate::codes;
@@ -27,6 +28,7 @@ pub(super) enum Form {
     /// A variable. The place lacks the indices that describe a member.
     Stored(Place),
     Listed(Vec<Value>),
+    Filter(Box<Filter>),
     Union(Box<[Set; 2]>),
     Difference(Box<[Set; 2]>),
     Intersection(Box<[Set; 2]>),
@@ -53,6 +55,7 @@ impl Set {
     pub(super) fn measure(&self) -> Measure {
         match &self.form {
             Form::Stored(place) => Measure::above(place.operands().map(Measure::of)),
+            Form::Filter(filter) => Measure::of(&filter.condition),
             Form::Listed(members) => Measure::above(members.iter().map(Value::measure)),
             Form::Union(both) | Form::Difference(both) | Form::Intersection(both) => {
                 Measure::above(both.iter().map(Set::measure))
@@ -65,20 +68,26 @@ impl Set {
 }
 
 /// Nests `body` in one loop for each of `locals`.
-fn loops(locals: Vec<Local>, body: Statement) -> Statement {
+pub(super) fn loops(locals: Vec<Local>, body: Statement) -> Statement {
     locals.into_iter().rfold(body, |body, local| Statement::For(local, vec![body]))
 }
 
 impl<'a> Scope<'a> {
     /// Lowers an expression that must be a set.
     pub(super) fn set(&mut self, expression: &Expression) -> Lowering<Box<Set>> {
-        match self.operand(expression)? {
+        let value = self.operand(expression)?;
+        self.as_set(value, expression.span)
+    }
+
+    /// Returns the set that the value at `span` must be.
+    pub(super) fn as_set(&self, value: Value, span: Span) -> Lowering<Box<Set>> {
+        match value {
             Value::Set(set) => Ok(set),
             other => {
                 let message =
                     format!("expected a set, found `{}`", self.protocol.data_type_name(&other.ty()));
                 let help = "a set is written `{a, b}`, or declared as in `var votes: set of Node = {};`";
-                Err(Diagnostic::new(&codes::WRONG_TYPE, message, expression.span, "").help(help))
+                Err(Diagnostic::new(&codes::WRONG_TYPE, message, span, "").help(help))
             }
         }
     }
@@ -100,7 +109,11 @@ impl<'a> Scope<'a> {
             if ty.scalars().len() < ty.leaves().len() {
                 let error = Diagnostic::new(
                     &codes::NO_SUCH_OPERATION,
-                    "a set cannot contain sets",
+                    if matches!(ty, DataType::Sequence(_)) {
+                        "a set cannot contain sequences"
+                    } else {
+                        "a set cannot contain sets"
+                    },
                     expression.span,
                     "",
                 );
@@ -120,6 +133,8 @@ impl<'a> Scope<'a> {
         written: &Expression,
     ) -> Lowering<Value> {
         let right = *self.set(written)?;
+        let left = self.adapted_set(left, &right.ty());
+        let right = self.adapted_set(right, &left.ty());
         let DataType::Set(joined) = self.joined(&left.ty(), &right.ty(), written.span)? else {
             unreachable!("both operands are sets")
         };
@@ -152,7 +167,10 @@ impl<'a> Scope<'a> {
                 members.iter().map(|member| self.typed(member, &subject.ty())).try_collect()?;
             return self.is_listed(&subject, &members, span);
         }
-        let set = self.set(set)?;
+        let set = match self.operand(set)? {
+            Value::Sequence(sequence) => return self.occurs(subject, &sequence, span),
+            value => self.as_set(value, set.span)?,
+        };
         let subject = match &set.member {
             Some(ty) => self.typed(subject, ty)?,
             None => self.operand(subject)?,
@@ -181,6 +199,7 @@ impl<'a> Scope<'a> {
                 let otherwise = is_in(&both[1])?;
                 ExprKind::If(Box::new([self.copy(condition, span)?, then, otherwise]))
             }
+            Form::Filter(filter) => return self.passes(filter, subject, span),
             Form::Listed(members) => return self.is_listed(subject, members, span),
             Form::Stored(set) => {
                 let place = self.element(set, subject)?;
@@ -213,8 +232,9 @@ impl<'a> Scope<'a> {
         let protocol = self.protocol;
         let fields = element.indices.iter().zip(&protocol.variables[element.variable].indices);
         let mut tests = Vec::new();
-        for (field, ty) in
-            fields.skip(protocol.dimensions(element.variable)).filter(|(field, ty)| !ty.includes(&field.ty))
+        for (field, ty) in fields
+            .skip(protocol.dimensions(element.variable))
+            .filter(|(field, ty)| !ty.includes(&field.ty) || protocol.natural(ty).is_some())
         {
             let span = field.span;
             let mut test = |comparison, value, ty: &Type| {
@@ -231,6 +251,7 @@ impl<'a> Scope<'a> {
                         values.iter().map(|value| test(Comparison::Equal, *value, ty)).try_collect()?;
                     tests.push(Expr::any(equalities, span));
                 }
+                _ if protocol.natural(ty).is_some() => tests.push(test(Comparison::AtLeast, 0, ty)?),
                 _ => tests.push(test(Comparison::NotEqual, NONE, &Domain::Empty.into())?),
             }
         }

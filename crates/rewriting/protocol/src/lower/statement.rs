@@ -6,13 +6,16 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-use super::expression::{Lowering, Scope, too_large};
+use super::expression::{Lowering, Origin, Scope, too_large};
 use super::places::Target;
 use super::sets::{Change, Set};
 use super::value::{Value, field_values};
 use crate::codes;
 use crate::model::notation::DataType;
-use crate::model::{Arithmetic, Expr, ExprKind, Local, LocalId, Place, Statement};
+use crate::model::passive::NO_ELEMENT;
+use crate::model::{
+    Arithmetic, Expr, ExprKind, Local, LocalId, Place, Protocol, Statement, VariableId, build,
+};
 
 /// The maximum number of assignments on one path through a block.
 const MAX_ASSIGNMENTS: usize = 2_000;
@@ -46,7 +49,7 @@ impl<'a> Scope<'a> {
     fn assertion(&mut self, written: &Expression, span: Span) -> Lowering<Vec<Statement>> {
         let condition = self.condition(written)?;
         self.check_asserted(&condition, written.span)?;
-        Ok(vec![Statement::If(condition, Vec::new(), vec![Statement::Fail(span)])])
+        Ok(vec![Statement::If(condition, Vec::new(), vec![Statement::Fail(span, "the condition is false")])])
     }
 
     /// Checks an expression that an `assert` may depend on. It must not read any element of a variable that the block has
@@ -84,10 +87,18 @@ impl<'a> Scope<'a> {
                     leaves.push(Expr::local(&local, name.span).into());
                     statements.push(Statement::Let(local, *expression));
                 }
+                Value::Sequence(sequence) => {
+                    let length = self.length(&sequence.form, written.span)?;
+                    statements.push(Statement::Let(
+                        self.fresh(format!("#{}{path}", name.text), length.ty.clone()),
+                        length,
+                    ));
+                    leaves.push(Value::Sequence(sequence));
+                }
                 set => leaves.push(set),
             }
         }
-        self.bind_value(name, Value::assembled(&ty, leaves))?;
+        self.bind_value(name, Value::assembled(&ty, leaves), Origin::Let)?;
         Ok(statements)
     }
 
@@ -102,7 +113,7 @@ impl<'a> Scope<'a> {
         let mut body = self.block(body)?;
         self.bindings.truncate(count);
         for (local, is_included) in bound.into_iter().rev() {
-            check_rounds(&local, &body)?;
+            check_rounds(self.protocol, &local, &body)?;
             if let Some(is_included) = is_included {
                 body = vec![Statement::If(is_included, body, Vec::new())];
             }
@@ -140,12 +151,38 @@ impl<'a> Scope<'a> {
         operator: Option<Arithmetic>,
         sides: &[Expression; 2],
     ) -> Lowering<Vec<Statement>> {
+        if operator.is_none()
+            && let Some(target) = self.array(&sides[0])?
+            && let Some(source) = self.array(&sides[1])?
+        {
+            return self.copy_array(target, source);
+        }
+
         let target = self.target(&sides[0])?;
         self.check_assignable(&target.first)?;
-        let statements = match operator {
-            None => self.assign(&target, &sides[1])?,
-            Some(operator) => self.update(&target, operator, sides)?,
+        target.leaves().iter().try_for_each(|leaf| self.check_changed_once(&leaf.first))?;
+
+        // The test of a position becomes a statement, so that the position can be the name of a loop.
+        let mut unchecked = target.clone();
+        let mut has_position = None;
+        if self.protocol.length_of(target.first.variable).is_some() {
+            let Some(Expr { kind: ExprKind::If(parts), .. }) = unchecked.first.indices.pop() else {
+                unreachable!("a written position is checked")
+            };
+            let [test, position, _] = *parts;
+            unchecked.first.indices.push(position);
+            has_position = Some(test);
+        }
+
+        let mut statements = match operator {
+            None => self.assign(&unchecked, &sides[1])?,
+            Some(operator) => self.update(&unchecked, operator, sides)?,
         };
+        if let Some(test) = has_position {
+            statements =
+                vec![Statement::If(test, statements, vec![Statement::Fail(target.first.span, NO_ELEMENT)])];
+        }
+
         if self.written.len() >= MAX_ASSIGNMENTS {
             return Err(too_large(
                 format!("the block has more than {MAX_ASSIGNMENTS} assignments"),
@@ -180,6 +217,15 @@ impl<'a> Scope<'a> {
             }
         } else if value.is_word("any") {
             for Target { first: place, ty } in target.leaves() {
+                if matches!(ty, DataType::Sequence(_)) || self.protocol.length_of(place.variable).is_some() {
+                    let error = Diagnostic::new(
+                        &codes::MISPLACED,
+                        "`any` does not apply to a sequence or its elements",
+                        value.span,
+                        "",
+                    );
+                    return Err(error.help("give the step a parameter, and store that"));
+                }
                 statements.push(match ty {
                     DataType::Set(_) => self.fill(&place, None)?,
                     _ => Statement::Assign { place, value: None },
@@ -194,14 +240,21 @@ impl<'a> Scope<'a> {
         Ok(statements)
     }
 
-    /// Assigns a compatible scalar or set.
-    fn store(&mut self, place: Place, value: Value) -> Lowering<Vec<Statement>> {
+    /// Assigns a compatible scalar, set or sequence.
+    pub(super) fn store(&mut self, place: Place, value: Value) -> Lowering<Vec<Statement>> {
         if let Value::Set(set) = &value {
             return self.store_set(&place, set);
         }
+        if let Value::Sequence(sequence) = &value {
+            let ty = sequence.element.as_deref().unwrap_or(&self.elements(&place).ty);
+            return self.store_sequence(&place, &sequence.form, ty);
+        }
+
         let value = self.scalar(value, place.span)?;
         self.check_storable(&value, &self.protocol.variables[place.variable].ty)?;
-        Ok(vec![Statement::Assign { place, value: Some(value) }])
+        let mut statements = Vec::from_iter(self.check_cell(&place, &value)?);
+        statements.push(Statement::Assign { place, value: Some(value) });
+        Ok(statements)
     }
 
     /// Lowers `+=` or `-=`. The operand for a set is a member or another set.
@@ -212,6 +265,21 @@ impl<'a> Scope<'a> {
         sides: &[Expression; 2],
     ) -> Lowering<Vec<Statement>> {
         let written = &sides[1];
+        if let DataType::Sequence(_) = target.ty {
+            if operator != Arithmetic::Add {
+                let error = Diagnostic::new(
+                    &codes::NO_SUCH_OPERATION,
+                    "`-=` does not apply to a sequence",
+                    target.first.span,
+                    "",
+                );
+                return Err(error.help("write `s := tail(s);` or `s := take(s, #s - 1);`"));
+            }
+            let front = self.sequence(&sides[0])?;
+            let longer = self.appended(front, &sides[1..])?;
+            return self.store(target.first.clone(), longer.into());
+        }
+
         let DataType::Set(Some(member)) = target.ty else {
             let value = self.computation(operator, sides, sides[0].span.to(written.span))?;
             return self.store(target.first.clone(), value);
@@ -221,7 +289,8 @@ impl<'a> Scope<'a> {
             Kind::Set(_) => self.typed(written, target.ty)?,
             _ => self.operand(written)?,
         };
-        let source = match operand {
+        let expected = if let Value::Set(_) = operand { target.ty } else { member };
+        let source = match self.adapted_value(operand, expected) {
             Value::Set(set) => self.joined(target.ty, &set.ty(), written.span).map(|_| *set)?,
             single => self.joined(member, &single.ty(), written.span).map(|_| Set::singleton(single))?,
         };
@@ -257,7 +326,7 @@ impl<'a> Scope<'a> {
             format!(
                 "a step reads only the state before it; name the old or the new value above the assignment, as in \
              `let {}' = …;`",
-                name.replace('.', "_")
+                name.replace("[]", "").replace('.', "_")
             )
         };
         self.check_read(place, &self.written, help)
@@ -294,17 +363,22 @@ fn guards_assertion(branches: &[(Expression, Block)], otherwise: Option<&Block>)
 }
 
 /// Whether two places are written in the same way, as far as both have operands.
-fn is_same_place(left: &Place, right: &Place) -> bool {
+pub(super) fn is_same_place(left: &Place, right: &Place) -> bool {
     left.variable == right.variable
         && left.operands().zip(right.operands()).all(|(left, right)| is_same(left, right, &[]))
 }
 
 /// Whether two expressions are written in the same way. `bound` pairs the names that they bind.
-pub(super) fn is_same(left: &Expr, right: &Expr, bound: &[(LocalId, LocalId)]) -> bool {
+pub(crate) fn is_same(left: &Expr, right: &Expr, bound: &[(LocalId, LocalId)]) -> bool {
     let has_same_operator = match (&left.kind, &right.kind) {
         (ExprKind::Constant(left), ExprKind::Constant(right)) => left == right,
-        (ExprKind::Local(left), ExprKind::Local(right)) => left == right || bound.contains(&(*left, *right)),
+        (ExprKind::Local(left), ExprKind::Local(right)) => {
+            let binder = bound.iter().rfind(|(first, second)| first == left || second == right);
+            binder.map_or(left == right, |pair| *pair == (*left, *right))
+        }
         (ExprKind::Read(left), ExprKind::Read(right)) => left.variable == right.variable,
+        (ExprKind::Count(left), ExprKind::Count(right)) => left == right,
+        (ExprKind::Formula(left), ExprKind::Formula(right)) => left == right,
         (ExprKind::Size(left), ExprKind::Size(right)) => left == right,
         (ExprKind::Arithmetic(left, _), ExprKind::Arithmetic(right, _)) => left == right,
         (ExprKind::Compare(left, _), ExprKind::Compare(right, _)) => left == right,
@@ -315,6 +389,9 @@ pub(super) fn is_same(left: &Expr, right: &Expr, bound: &[(LocalId, LocalId)]) -
 
     let mut bound = bound.to_vec();
     if let (Some(left), Some(right)) = (left.kind.bound_name(), right.kind.bound_name()) {
+        if left.ty != right.ty {
+            return false;
+        }
         bound.push((left.id, right.id));
     }
     let left = left.operands();
@@ -324,8 +401,23 @@ pub(super) fn is_same(left: &Expr, right: &Expr, bound: &[(LocalId, LocalId)]) -
         && left.iter().zip(right).all(|(left, right)| is_same(left, right, &bound))
 }
 
-/// Checks that different rounds of the loop over `local` assign different places.
-fn check_rounds(local: &Local, body: &[Statement]) -> Lowering<()> {
+/// Whether `body` only inserts into the set `variable`, or only removes from it, so that its changes commute.
+fn is_monotone(variable: VariableId, body: &[Statement]) -> bool {
+    let mut values = Vec::new();
+    Statement::visit(body, &mut |statement| {
+        if let Statement::Assign { place, value } = statement
+            && place.variable == variable
+        {
+            values.push(value.as_ref());
+        }
+    });
+    [false, true]
+        .into_iter()
+        .any(|truth| values.iter().all(|value| value.is_some_and(|value| build::is(value, truth))))
+}
+
+/// Checks that the order of the rounds of the loop over `local` does not matter.
+fn check_rounds(protocol: &Protocol, local: &Local, body: &[Statement]) -> Lowering<()> {
     // A place is known by its variable and by the local names among its owner and its indices.
     let mut assigned: Vec<(_, Vec<Option<LocalId>>)> = Vec::new();
     let mut shared = None;
@@ -336,7 +428,9 @@ fn check_rounds(local: &Local, body: &[Statement]) -> Lowering<()> {
         if !assigned.contains(&own) {
             assigned.push(own.clone());
             let mut same = assigned.iter().filter(|(variable, _)| *variable == place.variable);
-            if !same.all(|(_, other)| meet_in_one_round(local.id, &own.1, other)) {
+            let commutes = same.all(|(_, other)| meet_in_one_round(local.id, &own.1, other))
+                || protocol.is_set(place.variable) && is_monotone(place.variable, body);
+            if !commutes {
                 shared = shared.or(Some(place.span));
             }
         }

@@ -17,8 +17,10 @@ use rustc_hash::FxHashMap;
 use super::architecture::{atoms, bracketed_atoms};
 use super::declarations::{defined_twice, field};
 use super::expression::{Context, Lowering, Origin, Scope};
+use super::numbers::MAX_STORED;
 use super::places::known_field;
-use super::types::{check_bindable, resolve};
+use super::sequences;
+use super::types::{check_bindable, resolve_optional};
 use super::value::{Value, field_values};
 use super::{Global, did_you_mean, items};
 use crate::codes;
@@ -34,7 +36,7 @@ pub(super) fn check_definitions(model: &Model, protocol: &Protocol, report: &mut
     for definition in items!(model, Definition) {
         scope.enter(Context::Definition);
         let bound = definition.parameters.iter().try_for_each(|group| {
-            let ty = resolve(protocol, &group.domain)?;
+            let ty = resolve_optional(protocol, &group.domain, group.is_optional)?;
             group.names.iter().try_for_each(|name| scope.bind(name, &ty, Origin::Parameter).map(drop))
         });
         let checked = bound.and_then(|()| {
@@ -143,7 +145,14 @@ pub(super) fn safety(scope: &mut Scope<'_>, safety: &data::Safety) -> Lowering<S
 fn parameters(scope: &mut Scope<'_>, written: &[Parameters]) -> Lowering<Vec<Local>> {
     let mut locals = Vec::new();
     for group in written {
-        let ty = resolve(scope.protocol, &group.domain)?;
+        let ty = resolve_optional(scope.protocol, &group.domain, group.is_optional)?;
+        if let DataType::Set(Some(member)) = &ty {
+            for name in &group.names {
+                locals.push(scope.bind_subset(name, member, group.domain.span())?);
+            }
+            continue;
+        }
+
         check_bindable(scope.protocol, &ty, "a parameter", group.domain.span())?;
         for name in &group.names {
             locals.extend(scope.bind(name, &ty, Origin::Parameter)?.1);
@@ -156,6 +165,8 @@ fn parameters(scope: &mut Scope<'_>, written: &[Parameters]) -> Lowering<Vec<Loc
 fn example(protocol: &Protocol, ty: &DataType) -> Option<String> {
     match ty {
         DataType::Set(_) => Some("{}".to_owned()),
+        DataType::Sequence(_) => Some("[]".to_owned()),
+        DataType::Scalar(ty) if protocol.natural(ty).is_some() => Some("0".to_owned()),
         DataType::Record(_) => {
             let mut leaves =
                 ty.leaves().into_iter().map(|(_, leaf)| example(protocol, leaf).unwrap_or("any".to_owned()));
@@ -319,6 +330,13 @@ impl<'a> Lowerer<'a> {
             (Value::Scalar(value), DataType::Scalar(ty)) => {
                 self.scope.check_storable(value, ty)?;
                 match value.kind {
+                    ExprKind::Constant(number) if self.scope.protocol.natural(ty).is_some() => match number {
+                        0..=MAX_STORED => Ok(Initial::Number(number as usize)),
+                        _ => error(
+                            &format!("the initial value of a natural number must be from 0 to {MAX_STORED}"),
+                            "x == 100",
+                        ),
+                    },
                     ExprKind::Constant(value) if ty.contains(value) => Ok(Initial::OneOf(vec![value])),
                     ExprKind::Local(_) => Ok(Initial::Owner),
                     _ => error(
@@ -327,8 +345,28 @@ impl<'a> Lowerer<'a> {
                     ),
                 }
             }
+            (Value::Sequence(sequence), _) if matches!(sequence.form, sequences::Form::Empty) => {
+                Ok(Initial::Number(0))
+            }
+            (Value::Sequence(_), _) => {
+                let error = Diagnostic::new(
+                    &codes::BAD_INITIAL_VALUE,
+                    "the initial value of a sequence must be `[]`",
+                    span,
+                    "",
+                );
+                Err(error.help("add an action that appends the first elements"))
+            }
             (Value::Set(set), _) if set.member.is_none() => Ok(Initial::OneOf(vec![0])),
-            _ => error("the initial value of a set must be `{}` or `any`", "s == {a, b}"),
+            (Value::Set(set), DataType::Set(Some(member)))
+                if set.is_whole(member)
+                    && !member.scalars().iter().any(|field| self.protocol.is_passive(field)) =>
+            {
+                Ok(Initial::OneOf(vec![1]))
+            }
+            _ => {
+                error("the initial value of a set must be `{}`, a whole finite type or `any`", "s == {a, b}")
+            }
         }
     }
 

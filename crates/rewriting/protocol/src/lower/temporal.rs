@@ -20,8 +20,9 @@ use paramcheck_text::reading::Ident;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-use super::did_you_mean;
 use super::expression::{Context, Lowering, Scope};
+use super::types::unbounded_range;
+use super::{did_you_mean, encoding, relocated};
 use crate::codes::{HIDDEN_NAME, MISPLACED};
 use crate::model::notation::DataType;
 use crate::model::{ActionId, Arrow, Expr, Protocol, Reads};
@@ -70,7 +71,8 @@ fn check_unions(protocol: &Protocol, fairness: &Fairness) -> Lowering<()> {
 /// Returns the subjects of an item other than `*`.
 fn subjects(protocol: &Protocol, item: &Transitions) -> Lowering<Resolved> {
     let action = |id: ActionId| {
-        let first = protocol.actions[id].parameters.iter().find_map(|own| own.ty.component());
+        let parameters = protocol.actions[id].parameters.iter();
+        let first = parameters.filter(|own| !protocol.is_passive(&own.ty)).find_map(|own| own.ty.component());
         (Subject::Action(id.index()), first)
     };
     let port_of = |owner: TypeId, port| {
@@ -123,7 +125,8 @@ fn action_named(protocol: &Protocol, name: &str) -> Option<ActionId> {
 }
 
 fn component_type(protocol: &Protocol, name: &Ident) -> Lowering<TypeId> {
-    protocol.names.types.get(&name.text).and_then(DataType::component).ok_or_else(|| {
+    let ty = protocol.names.types.get(&name.text).and_then(DataType::component);
+    ty.filter(|ty| protocol.passive_type(*ty).is_none()).ok_or_else(|| {
         let help = did_you_mean(&name.text, protocol.architecture.types.iter().map(|ty| ty.name.as_str()));
         Diagnostic::new(
             &errors::UNKNOWN_ATOM,
@@ -188,6 +191,16 @@ pub fn lower_response(
     protocol: &Protocol,
     definition: &ResponseDefinition,
 ) -> Result<(Response, Vec<Diagnostic>), Diagnostic> {
+    let (mut response, warnings) = ideal_response(protocol, definition)?;
+    encoding::response(protocol, &mut response).map_err(|error| relocated(error, definition.span))?;
+    Ok((response, warnings))
+}
+
+/// Like [`lower_response`], but does not encode the conditions.
+pub(super) fn ideal_response(
+    protocol: &Protocol,
+    definition: &ResponseDefinition,
+) -> Lowering<(Response, Vec<Diagnostic>)> {
     let mut scope = Scope::new(protocol);
     scope.enter(Context::Property);
     let bound = definition
@@ -196,6 +209,13 @@ pub fn lower_response(
         .map(|binder| scope.binder(binder, "a quantifier"))
         .collect::<Lowering<Vec<_>>>()?;
     let (locals, guards): (Vec<_>, Vec<_>) = bound.into_iter().flatten().unzip();
+    if let Some(binder) = &definition.binder
+        && let Some(local) = locals.iter().find(|local| protocol.is_passive(&local.ty))
+    {
+        let error = unbounded_range(protocol, &local.ty, "a liveness property", binder.domain.span());
+        return Err(error.help("quantify over components, or state the property for one value"));
+    }
+
     let mut from = definition.from.as_ref().map(|from| scope.condition(from)).transpose()?;
     if from.is_none() {
         check_eventuality(protocol, definition, &guards)?;
@@ -286,7 +306,11 @@ pub fn lower_ltl(
         PropertyAtom::Error(formula) => {
             let mut scope = scope.borrow_mut();
             scope.enter(Context::Property);
-            scope.error_formula(formula, definition.name.span).map(Atom::Condition)
+            let span = definition.name.span;
+            let ideal = scope.error_formula(formula, span)?;
+            encoding::condition(protocol, &ideal, &[])
+                .map(Atom::Condition)
+                .map_err(|error| relocated(error, span))
         }
         PropertyAtom::State(own, name) => {
             let own = component(own)?;

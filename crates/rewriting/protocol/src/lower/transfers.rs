@@ -111,7 +111,7 @@ impl Accesses<'_> {
                     self.assuming(condition, false, |inner| inner.block(otherwise));
                 }
                 Statement::For(_, body) => self.block(body),
-                Statement::Assign { .. } | Statement::Let(..) | Statement::Fail(_) => {}
+                Statement::Assign { .. } | Statement::Let(..) | Statement::Fail(..) => {}
             }
         }
         self.others.truncate(known);

@@ -12,6 +12,7 @@ use super::expression::{Lowering, too_large};
 use super::{Names, did_you_mean};
 use crate::codes;
 use crate::model::notation::DataType;
+use crate::model::passive::NAT;
 use crate::model::{Domain, Protocol, Type};
 
 /// The maximum number of values that one variable stores, counting each index of a component type as one value.
@@ -23,6 +24,8 @@ const MAX_DIMENSIONS: usize = 16;
 /// The maximum number of fields of a record, including nested ones.
 pub(super) const MAX_FIELDS: usize = 64;
 
+const ONE_ENTRY: &str = "use one message or one step for each entry, with its position as a field";
+
 /// Resolves a written type.
 pub(super) fn resolve(protocol: &Protocol, written: &data::Type) -> Lowering<DataType> {
     let Names { types, constants, .. } = &protocol.names;
@@ -32,10 +35,9 @@ pub(super) fn resolve(protocol: &Protocol, written: &data::Type) -> Lowering<Dat
             None if name.text == "bool" => Ok(DataType::Scalar(Type::BOOL)),
             None => {
                 let help = match name.text.to_lowercase().as_str() {
-                    "int" | "integer" | "nat" | "byte" => {
-                        Some("numbers are bounded: use a range such as `0..3`".to_owned())
-                    }
-                    _ => did_you_mean(&name.text, types.keys().map(String::as_str).chain(["bool"])),
+                    _ if name.text == NAT => Some("no variable or parameter has this type; use the type of one that the condition reads".to_owned()),
+"int" | "integer" | "nat" | "byte" => Some("use `nat`, or a range such as `-3..3`".to_owned()),
+_ => did_you_mean(&name.text, types.keys().map(String::as_str).chain(["bool"])),
                 };
                 let help = help.unwrap_or_else(|| format!("declare it, as in `type {} = 0..3;`", name.text));
                 Err(Diagnostic::new(
@@ -52,7 +54,13 @@ pub(super) fn resolve(protocol: &Protocol, written: &data::Type) -> Lowering<Dat
             check_finite(protocol, &ty, "the members of a set", member.span())?;
             Ok(DataType::Set(Some(Box::new(ty))))
         }
-        data::Type::Members(_) => unreachable!("only a binder ranges over a set"),
+        data::Type::Sequence(element) => {
+            nat(protocol, element.span())?;
+            let ty = resolve(protocol, element)?;
+            check_element(protocol, &ty, element.span())?;
+            Ok(DataType::Sequence(Some(Box::new(ty))))
+        }
+        data::Type::Members(_) | data::Type::Below(..) => unreachable!("only a binder has such a domain"),
         data::Type::Range(bounds) => match (constants.value(&bounds[0])?, constants.value(&bounds[1])?) {
             (low, high) if low <= high => Ok(DataType::Scalar(Type::range(low, high))),
             (low, high) => Err(Diagnostic::new(
@@ -70,6 +78,36 @@ pub(super) fn resolve(protocol: &Protocol, written: &data::Type) -> Lowering<Dat
     }
 }
 
+/// Returns the type of lengths and positions, for a sequence at `span`.
+pub(super) fn nat(protocol: &Protocol, span: Span) -> Lowering<Type> {
+    let help = match protocol.names.types.get(NAT) {
+        Some(DataType::Scalar(ty)) if protocol.natural(ty).is_some() => return Ok(ty.clone()),
+        Some(_) => "rename the type `nat` that the model declares",
+        None => "declare a variable, as in `var log: seq of Entry = [];`",
+    };
+    Err(Diagnostic::new(&codes::WRONG_TYPE, "a sequence needs the built-in type `nat`", span, "").help(help))
+}
+
+/// Checks that the elements of a sequence can have the type `ty`.
+pub(super) fn check_element(protocol: &Protocol, ty: &DataType, span: Span) -> Lowering<()> {
+    let Some((path, leaf)) = ty.leaves().into_iter().find(|(_, leaf)| !matches!(leaf, DataType::Scalar(_)))
+    else {
+        return Ok(());
+    };
+    let message = format!("an element of a sequence cannot contain `{}`", protocol.data_type_name(leaf));
+    Err(Diagnostic::new(&codes::NO_SUCH_OPERATION, message, span, field_label(&path)).help(ONE_ENTRY))
+}
+
+/// Returns the diagnostic that `what` needs values of a passive type that a state does not store.
+pub(super) fn unbounded_range(protocol: &Protocol, ty: &Type, what: &str, span: Span) -> Diagnostic {
+    let message = format!("{what} cannot range over the infinite type `{}`", protocol.type_name(ty));
+    let bound = if protocol.natural(ty).is_some() { "a stored bound as in `i < e`, " } else { "" };
+    let help = format!(
+        "use {bound}a set variable or a step's parameter; only an invariant can require something of all values"
+    );
+    Diagnostic::new(&codes::INFINITE_TYPE, message, span, "").help(help)
+}
+
 /// Resolves the type of a variable or a field.
 pub(super) fn resolve_optional(
     protocol: &Protocol,
@@ -79,6 +117,10 @@ pub(super) fn resolve_optional(
     let ty = resolve(protocol, written)?;
     let help = match &ty {
         _ if !is_optional => return Ok(ty),
+        DataType::Scalar(ty) if protocol.natural(ty).is_some() => {
+            "let 0 stand for no value, or add a Boolean variable"
+        }
+        DataType::Sequence(_) => "remove the `?`, and use the empty sequence `[]`",
         DataType::Scalar(ty) if ty.sort().is_some() || ty.component().is_some() => {
             return Ok(DataType::Scalar(Type { is_optional, ..ty.clone() }));
         }
@@ -127,6 +169,7 @@ pub(super) fn check_bindable(protocol: &Protocol, ty: &DataType, what: &str, spa
             DataType::Scalar(_) => {
                 "treat `none` separately, for example with a Boolean field or a second record type"
             }
+            DataType::Sequence(_) => ONE_ENTRY,
             _ => "range over single members instead; for a quorum, write `2 * count(j in Node: …) > #Node`",
         };
         let message = format!("{what} cannot range over `{}`", protocol.data_type_name(leaf));
@@ -142,7 +185,8 @@ pub(super) fn check_finite(protocol: &Protocol, ty: &DataType, what: &str, span:
             && ty.sort().is_some()
         {
             let message = format!("{what} cannot range over the infinite type `{}`", protocol.type_name(ty));
-            let help = "use a component type instead, and read the values from its variables";
+            let help =
+                "use `nat`, or an opaque type that is an index or occurs in the members of a set variable";
             return Err(Diagnostic::new(&codes::INFINITE_TYPE, message, span, field_label(&path)).help(help));
         }
     }
@@ -171,7 +215,7 @@ pub(super) fn value_count(ty: &Type) -> Option<u64> {
         Domain::Range { low, high } => Some(high.abs_diff(*low) + 1),
         Domain::Enumeration(values) => Some(values.len() as u64),
         Domain::Bool => Some(2),
-        Domain::Component(_) | Domain::Sort(_) | Domain::Empty => None,
+        Domain::Component(_) | Domain::Sort(_) | Domain::Subset(_) | Domain::Empty => None,
     }
 }
 

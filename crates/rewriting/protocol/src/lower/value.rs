@@ -1,4 +1,4 @@
-//! Values during lowering, which can be records and sets. Every operation on them is reduced to scalar expressions.
+//! Values during lowering, which can be records, sets and sequences. Every operation on them is reduced to scalar expressions.
 //!
 //! A record has one expression for each field. Records are compatible if they have the same fields, in any order.
 
@@ -11,6 +11,7 @@ use paramcheck_text::source::Span;
 
 use super::did_you_mean;
 use super::expression::{Lowering, Scope};
+use super::sequences::{self, Sequence};
 use super::sets::{Form, Set};
 use super::types::{MAX_FIELDS, check_fields, too_many_fields};
 use crate::codes;
@@ -23,6 +24,7 @@ pub(super) enum Value {
     Scalar(Box<Expr>),
     Record(Vec<(String, Value)>),
     Set(Box<Set>),
+    Sequence(Box<Sequence>),
 }
 
 impl From<Expr> for Value {
@@ -34,6 +36,12 @@ impl From<Expr> for Value {
 impl From<Set> for Value {
     fn from(set: Set) -> Self {
         Value::Set(Box::new(set))
+    }
+}
+
+impl From<Sequence> for Value {
+    fn from(sequence: Sequence) -> Self {
+        Value::Sequence(Box::new(sequence))
     }
 }
 
@@ -66,6 +74,7 @@ impl Value {
                 DataType::Record(fields.iter().map(|(name, field)| (name.clone(), field.ty())).collect())
             }
             Value::Set(set) => set.ty(),
+            Value::Sequence(sequence) => DataType::Sequence(sequence.element.clone()),
         }
     }
 
@@ -74,6 +83,7 @@ impl Value {
             Value::Scalar(expression) => Measure::of(expression),
             Value::Record(fields) => Measure::above(fields.iter().map(|(_, field)| field.measure())),
             Value::Set(set) => set.measure(),
+            Value::Sequence(sequence) => sequence.form.measure(),
         }
     }
 
@@ -104,6 +114,9 @@ impl Value {
         let leaves = self.leaves(&ty).into_iter().zip(ty.leaves()).map(|(leaf, (_, ty))| {
             match (leaf.clone(), ty.clone()) {
                 (Value::Scalar(expression), DataType::Scalar(ty)) => Expr { ty, ..*expression }.into(),
+                (Value::Sequence(sequence), DataType::Sequence(element)) => {
+                    Sequence { element, ..*sequence }.into()
+                }
                 (Value::Set(set), DataType::Set(member)) => Set { member, ..*set }.into(),
                 _ => unreachable!("the types are compatible"),
             }
@@ -149,6 +162,11 @@ impl Scope<'_> {
         let (found, help) = match value {
             Value::Scalar(expression) => return Ok(*expression),
             Value::Record(fields) => ("a record", format!("select a field, such as `.{}`", fields[0].0)),
+            Value::Sequence(_) => (
+                "a sequence",
+                "write `s[i]` for an element, `#s` for the length and `append(s, x)` to add one element"
+                    .to_owned(),
+            ),
             Value::Set(_) => (
                 "a set",
                 "write `x in s` for membership, `s == {}` for emptiness and `#s` for the size".to_owned(),
@@ -164,6 +182,9 @@ impl Scope<'_> {
             let help = match (expected, found) {
                 (DataType::Set(_), DataType::Set(_)) => "the members of both sets must have compatible types",
                 (DataType::Set(_), _) => "a set is written `{}` or `{a, b}`",
+                (DataType::Sequence(_), _) => {
+                    "a sequence is written `[]` or `[a, b]`, with elements of one type"
+                }
                 (DataType::Record(_), _) => "a record lists all its fields, as in `{src: n, kind: ack}`",
                 (DataType::Scalar(_), _) => "use a value of the expected type",
             };
@@ -191,8 +212,12 @@ impl Scope<'_> {
             (Kind::Set(members), DataType::Set(member)) => {
                 self.nested(1, span, |scope| scope.set_literal(members, member.as_deref()))
             }
+            (Kind::Sequence(elements), DataType::Sequence(element)) => {
+                self.nested(1, span, |scope| scope.sequence_literal(elements, element.clone()))
+            }
             _ => {
                 let value = self.operand(expression)?;
+                let value = self.adapted_value(value, ty);
                 self.joined(ty, &value.ty(), span)?;
                 Ok(value)
             }
@@ -223,6 +248,9 @@ impl Scope<'_> {
                     locals.push(local);
                 }
                 DataType::Set(member) => leaves.push(Set { member, form: Form::Listed(Vec::new()) }.into()),
+                DataType::Sequence(element) => {
+                    leaves.push(Sequence { element, form: sequences::Form::Empty }.into())
+                }
                 DataType::Record(_) => unreachable!("a leaf is not a record"),
             }
         }
@@ -243,6 +271,9 @@ impl Scope<'_> {
                         span,
                     ));
                 }
+                (Value::Sequence(left), Value::Sequence(right)) => {
+                    conjuncts.push(self.agree(left, Comparison::Equal, right, span)?)
+                }
                 (Value::Set(left), Value::Set(right)) => {
                     conjuncts.extend(self.inclusion(left, right, span)?);
                     conjuncts.extend(self.inclusion(right, left, span)?);
@@ -258,6 +289,8 @@ impl Scope<'_> {
         let condition = self.condition(&parts[0])?;
         let then = self.operand(&parts[1])?;
         let otherwise = self.operand(&parts[2])?;
+        let then = self.adapted_value(then, &otherwise.ty());
+        let otherwise = self.adapted_value(otherwise, &then.ty());
         if let (Value::Scalar(then), Value::Scalar(otherwise)) = (&then, &otherwise) {
             then.ty.join(&otherwise.ty).ok_or_else(|| self.mismatch(otherwise, &then.ty))?;
         }
@@ -265,7 +298,8 @@ impl Scope<'_> {
         self.choose_leaves(&condition, [&then, &otherwise], &ty, span)
     }
 
-    fn choose_leaves(
+    /// Returns a conditional value. `ty` includes both branches.
+    pub(super) fn choose_leaves(
         &mut self,
         condition: &Expr,
         [then, otherwise]: [&Value; 2],
@@ -279,6 +313,13 @@ impl Scope<'_> {
             leaves.push(match (then.clone(), otherwise.clone(), ty.clone()) {
                 (Value::Scalar(then), Value::Scalar(otherwise), DataType::Scalar(ty)) => {
                     Expr { kind: ExprKind::If(Box::new([condition, *then, *otherwise])), ty, span }.into()
+                }
+                (Value::Sequence(then), Value::Sequence(otherwise), DataType::Sequence(element)) => {
+                    Sequence {
+                        element,
+                        form: sequences::Form::If(condition, Box::new([then.form, otherwise.form])),
+                    }
+                    .into()
                 }
                 (Value::Set(then), Value::Set(otherwise), DataType::Set(member)) => {
                     Set { member, form: Form::If(condition, Box::new([*then, *otherwise])) }.into()

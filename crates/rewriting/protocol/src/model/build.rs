@@ -147,6 +147,11 @@ pub fn junction(is_all: bool, operands: impl IntoIterator<Item = Expr>) -> Expr 
     }
 }
 
+/// Returns the condition that `then` or `otherwise` holds, depending on `test`.
+pub fn by_cases(test: &Expr, then: Expr, otherwise: Expr) -> Expr {
+    all([any([not(test.clone()), then]), any([test.clone(), otherwise])])
+}
+
 /// Returns an existential quantification.
 pub fn exists(names: &[Local], body: Expr) -> Expr {
     quantified(Quantifier::Exists, names, body)
@@ -205,6 +210,8 @@ pub fn fits(value: &Expr, ty: &Type) -> Expr {
         Domain::Range { low, high } => all([is(Comparison::AtLeast, *low), is(Comparison::AtMost, *high)]),
         Domain::Enumeration(symbols) => any(symbols.iter().map(|symbol| is(Comparison::Equal, *symbol))),
         Domain::Component(_) | Domain::Sort(_) => compare(value.clone(), Comparison::NotEqual, none()),
-        Domain::Bool | Domain::Empty => unreachable!("such a type includes all compatible ones"),
+        Domain::Bool | Domain::Subset(_) | Domain::Empty => {
+            unreachable!("such a type includes all compatible ones")
+        }
     }
 }

@@ -46,6 +46,8 @@ pub enum ExprKind {
     Arithmetic(Arithmetic, Box<[Expr; 2]>),
     /// A comparison of two integers, whatever they encode.
     Compare(Comparison, Box<[Expr; 2]>),
+    /// A [subset](super::Domain::Subset), and a value of the type of its members: whether the value is a member.
+    Member(Box<[Expr; 2]>),
     /// A condition and two branches, of which only one is evaluated.
     If(Box<[Expr; 3]>),
     /// A quantifier over a finite type or a component type. Its body is evaluated for every value.
@@ -116,6 +118,7 @@ impl ExprKind {
             | ExprKind::Quantified(..)
             | ExprKind::Sum(..)
             | ExprKind::Size(_)
+            | ExprKind::Member(_)
             | ExprKind::Related(..)
             | ExprKind::Count(_)
             | ExprKind::Formula(_)
@@ -140,6 +143,7 @@ impl ExprKind {
             | ExprKind::Quantified(..)
             | ExprKind::Sum(..)
             | ExprKind::Size(_)
+            | ExprKind::Member(_)
             | ExprKind::Related(..) => Reads::Nothing,
         }
     }
@@ -166,6 +170,7 @@ impl ExprKind {
             | ExprKind::Compare(..)
             | ExprKind::If(_)
             | ExprKind::Size(_)
+            | ExprKind::Member(_)
             | ExprKind::Related(..)
             | ExprKind::Count(_)
             | ExprKind::Formula(_)
@@ -189,6 +194,7 @@ impl ExprKind {
             | ExprKind::Arithmetic(..)
             | ExprKind::Compare(..)
             | ExprKind::Size(_)
+            | ExprKind::Member(_)
             | ExprKind::Related(..)
             | ExprKind::Count(_)
             | ExprKind::Formula(_)
@@ -246,16 +252,21 @@ pub enum Statement {
     Let(Local, Expr),
     /// A condition and two blocks.
     If(Expr, Vec<Statement>, Vec<Statement>),
-    /// A loop over a finite type or a component type. Different rounds assign different places.
+    /// A loop over a finite type or a component type. Different rounds assign different places, except in a set
+    /// to which the loop assigns only one constant.
     For(Local, Vec<Statement>),
-    /// A fault: the `assert` at this position has failed.
-    Fail(Span),
+    /// A fault at this position, such as a failed `assert`, with a phrase that describes it.
+    Fail(Span, &'static str),
 }
 
 impl Place {
     /// Returns the owner, if there is one, and then the indices.
     pub fn operands(&self) -> impl Iterator<Item = &Expr> {
         self.owner.as_deref().into_iter().chain(&self.indices)
+    }
+
+    pub(crate) fn operands_mut(&mut self) -> impl Iterator<Item = &mut Expr> {
+        self.owner.as_deref_mut().into_iter().chain(&mut self.indices)
     }
 }
 
@@ -272,8 +283,28 @@ impl Expr {
             ExprKind::Read(place) => place.operands().collect(),
             ExprKind::Not(inner) | ExprKind::Quantified(_, _, inner) | ExprKind::Sum(_, inner) => vec![inner],
             ExprKind::And(all) | ExprKind::Or(all) | ExprKind::Related(_, all) => all.iter().collect(),
-            ExprKind::Arithmetic(_, both) | ExprKind::Compare(_, both) => both.iter().collect(),
+            ExprKind::Arithmetic(_, both) | ExprKind::Compare(_, both) | ExprKind::Member(both) => {
+                both.iter().collect()
+            }
             ExprKind::If(three) => three.iter().collect(),
+        }
+    }
+
+    pub(crate) fn operands_mut(&mut self) -> Vec<&mut Expr> {
+        match &mut self.kind {
+            ExprKind::Constant(_)
+            | ExprKind::Local(_)
+            | ExprKind::Count(_)
+            | ExprKind::Size(_)
+            | ExprKind::Formula(_)
+            | ExprKind::Deadlock => Vec::new(),
+            ExprKind::Read(place) => place.operands_mut().collect(),
+            ExprKind::Not(inner) | ExprKind::Quantified(_, _, inner) | ExprKind::Sum(_, inner) => vec![inner],
+            ExprKind::And(all) | ExprKind::Or(all) | ExprKind::Related(_, all) => all.iter_mut().collect(),
+            ExprKind::Arithmetic(_, both) | ExprKind::Compare(_, both) | ExprKind::Member(both) => {
+                both.iter_mut().collect()
+            }
+            ExprKind::If(three) => three.iter_mut().collect(),
         }
     }
 
@@ -305,7 +336,7 @@ impl Statement {
         match self {
             Statement::Assign { place, value } => place.operands().chain(value).collect(),
             Statement::Let(_, expression) | Statement::If(expression, ..) => vec![expression],
-            Statement::For(..) | Statement::Fail(_) => Vec::new(),
+            Statement::For(..) | Statement::Fail(..) => Vec::new(),
         }
     }
 
@@ -314,7 +345,7 @@ impl Statement {
         for statement in block {
             each(statement);
             match statement {
-                Statement::Assign { .. } | Statement::Let(..) | Statement::Fail(_) => {}
+                Statement::Assign { .. } | Statement::Let(..) | Statement::Fail(..) => {}
                 Statement::If(_, then, otherwise) => {
                     Statement::visit(then, each);
                     Statement::visit(otherwise, each);

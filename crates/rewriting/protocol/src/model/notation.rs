@@ -1,7 +1,9 @@
 //! The types of records and sets, and the variables that they are lowered to.
 //!
 //! A record is lowered to one variable or local name for each field. A set is lowered to a Boolean array with one
-//! further index for each field of its members.
+//! further index for each field of its members. A sequence is lowered to its length, and one array for each field.
+
+use std::collections::BTreeMap;
 
 use paramcheck_rewriting_model::component::TypeId;
 use rustc_hash::FxHashMap;
@@ -16,6 +18,8 @@ pub(crate) enum DataType {
     Record(Vec<(String, DataType)>),
     /// The type of the members, which contain no set; `None` for the literal `{}`.
     Set(Option<Box<DataType>>),
+    /// The type of the elements, which contain only scalars; `None` for the literal `[]`.
+    Sequence(Option<Box<DataType>>),
 }
 
 /// The origin of the variables and the parameters of a protocol. It does not affect their meaning.
@@ -23,8 +27,19 @@ pub(crate) enum DataType {
 pub(crate) struct Notation {
     /// The variables that are fields of records, or sets.
     pub(crate) parts: FxHashMap<VariableId, Part>,
+    /// The sequences, by the variables that store their lengths.
+    pub(crate) sequences: BTreeMap<VariableId, Elements>,
     /// The names and types of each action's parameters as written, including `self`.
     pub(crate) parameters: FxHashMap<ActionId, Vec<(String, DataType)>>,
+}
+
+/// The elements of a stored sequence.
+#[derive(Clone, Debug)]
+pub(crate) struct Elements {
+    /// Their declared type.
+    pub(crate) ty: DataType,
+    /// One array for each leaf of that type.
+    pub(crate) cells: Vec<VariableId>,
 }
 
 /// The part of a declared variable that a lowered variable stores.
@@ -61,21 +76,21 @@ impl DataType {
         leaves
     }
 
-    /// Returns the types of the leaves that are not sets.
+    /// Returns the types of the leaves that are neither sets nor sequences.
     pub(crate) fn scalars(&self) -> Vec<&Type> {
         match self {
             DataType::Scalar(ty) => vec![ty],
             DataType::Record(fields) => fields.iter().flat_map(|(_, field)| field.scalars()).collect(),
-            DataType::Set(_) => Vec::new(),
+            DataType::Set(_) | DataType::Sequence(_) => Vec::new(),
         }
     }
 
     /// Returns the number of nodes.
     pub(crate) fn size(&self) -> usize {
         match self {
-            DataType::Scalar(_) | DataType::Set(None) => 1,
+            DataType::Scalar(_) | DataType::Set(None) | DataType::Sequence(None) => 1,
             DataType::Record(fields) => 1 + fields.iter().map(|(_, field)| field.size()).sum::<usize>(),
-            DataType::Set(Some(member)) => 1 + member.size(),
+            DataType::Set(Some(member)) | DataType::Sequence(Some(member)) => 1 + member.size(),
         }
     }
 
@@ -95,6 +110,11 @@ impl DataType {
             (DataType::Set(None), set @ DataType::Set(_)) | (set @ DataType::Set(_), DataType::Set(None)) => {
                 Some(set.clone())
             }
+            (DataType::Sequence(Some(left)), DataType::Sequence(Some(right))) => {
+                Some(DataType::Sequence(Some(Box::new(left.join(right)?))))
+            }
+            (DataType::Sequence(None), known @ DataType::Sequence(_))
+            | (known @ DataType::Sequence(_), DataType::Sequence(None)) => Some(known.clone()),
             _ => None,
         }
     }

@@ -14,6 +14,9 @@ pub const NONE: i64 = -1;
 /// The upper bound in the type of a count, a size or a symbolic parameter. The product of two such numbers is valid.
 pub const MAX_COUNT: i64 = 1 << 30;
 
+/// The maximum number of possible members of a [`Domain::Subset`].
+pub const MAX_SUBSET: usize = 16;
+
 /// The type of a variable or an expression.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Type {
@@ -41,6 +44,9 @@ pub enum Domain {
     Component(TypeId),
     /// Nonnegative integers, of which only equality and, for an ordered sort, the order matter.
     Sort(SortId),
+    /// The sets of values of a finite type or a component type, as masks with one bit for each value in ascending order.
+    /// Only the parameter of a step has this domain, and only [`ExprKind::Member`](super::ExprKind::Member) reads it.
+    Subset(Arc<Type>),
     /// No value. The literal `none` has this domain.
     Empty,
 }
@@ -78,6 +84,7 @@ impl Type {
     pub fn contains(&self, value: i64) -> bool {
         match &self.domain {
             Domain::Bool => matches!(value, 0 | 1),
+            Domain::Subset(_) => true,
             Domain::Range { low, high } => (*low..=*high).contains(&value),
             Domain::Enumeration(values) => values.binary_search(&value).is_ok(),
             Domain::Component(_) | Domain::Sort(_) | Domain::Empty => value != NONE || self.is_optional,
@@ -101,6 +108,11 @@ impl Type {
         Some(Type { domain, is_optional: self.is_optional || other.is_optional })
     }
 
+    /// Returns the type of the members, if the values are subsets.
+    pub fn member(&self) -> Option<&Type> {
+        if let Domain::Subset(member) = &self.domain { Some(member) } else { None }
+    }
+
     /// Returns the sort, if the type is opaque or ordered.
     pub fn sort(&self) -> Option<SortId> {
         if let Domain::Sort(sort) = self.domain { Some(sort) } else { None }
@@ -112,7 +124,20 @@ impl Type {
     }
 }
 
+/// Returns the members of a [`Domain::Subset`], given all its `possible` members.
+pub fn subset_members(mask: i64, possible: impl IntoIterator<Item = i64>) -> impl Iterator<Item = i64> {
+    possible.into_iter().enumerate().filter(move |(bit, _)| mask >> bit & 1 == 1).map(|(_, value)| value)
+}
+
 impl Protocol {
+    /// Returns the type of the members of each parameter that is a set.
+    pub fn chosen_subsets(&self) -> impl Iterator<Item = &Type> {
+        self.actions
+            .iter()
+            .flat_map(|action| &action.parameters)
+            .filter_map(|parameter| parameter.ty.member())
+    }
+
     /// Returns the name of a value of an enumeration.
     pub fn symbol(&self, value: i64) -> &str {
         &self.symbols[SymbolId::new(value as usize)]

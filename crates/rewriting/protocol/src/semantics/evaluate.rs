@@ -13,7 +13,11 @@ use paramcheck_text::limits::Stop;
 
 use super::{Fault, Halt, Interpreter, UNSET};
 use crate::instance::{SlotId, State, component};
+use crate::model::passive::NO_ELEMENT;
 use crate::model::{Arithmetic, Domain, Expr, ExprKind, Local, Place, Quantifier, Statement};
+
+/// The runtime error of a natural number below 0, which is encoded as `none`.
+const NEGATIVE: &str = "the number is negative";
 
 /// An assignment that a block has executed.
 pub(super) struct Write {
@@ -164,6 +168,10 @@ impl<'a> Evaluator<'a> {
             ExprKind::Quantified(quantifier, local, body) => {
                 i64::from(self.quantified(*quantifier, local, body)?)
             }
+            ExprKind::Member(both) => {
+                let members = instance.members_of(&both[0].ty, self.value(&both[0])?);
+                i64::from(members.contains(&self.value(&both[1])?))
+            }
             ExprKind::Related(relation, arguments) => {
                 let references =
                     arguments.iter().map(|argument| self.value(argument)).collect::<Result<Vec<_>, _>>()?;
@@ -202,6 +210,12 @@ impl<'a> Evaluator<'a> {
         if let Some(reference) = &place.owner {
             owner = component(self.value(reference)?);
             if owner.is_none() {
+                if let Some(natural) = instance.protocol.natural(&reference.ty) {
+                    return Err(fault(
+                        place,
+                        if place.variable == natural.up { NO_ELEMENT } else { NEGATIVE }.to_owned(),
+                    ));
+                }
                 let name = match &reference.kind {
                     ExprKind::Read(inner) => instance.slot_name(self.slot(inner)?),
                     _ => "the reference".to_owned(),
@@ -213,6 +227,9 @@ impl<'a> Evaluator<'a> {
         for (index, ty) in place.indices.iter().zip(&instance.protocol.variables[place.variable].indices) {
             let value = self.value(index)?;
             if !ty.contains(value) {
+                if instance.protocol.natural(ty).is_some() {
+                    return Err(fault(place, NEGATIVE.to_owned()));
+                }
                 let value = instance.value_name(&index.ty, value);
                 let ty = instance.protocol.type_name(ty);
                 let role = if indices.len() < instance.protocol.dimensions(place.variable) {
@@ -242,17 +259,17 @@ impl<'a> Evaluator<'a> {
                     let value = self.value(expression)?;
                     let ty = instance.slot_type(slot);
                     if !ty.contains(value) {
+                        if instance.protocol.natural(ty).is_some() {
+                            return Err(fault(place, NEGATIVE.to_owned()));
+                        }
                         let value = instance.value_name(&expression.ty, value);
                         let ty = instance.protocol.type_name(ty);
                         return Err(fault(place, format!("the assigned value {value} is not in {ty}")));
                     }
                     writes.push(Write { slot, value: Some(value) });
                 }
-                Statement::Fail(span) => {
-                    return Err(Halt::Fault(Fault {
-                        span: *span,
-                        problem: "the condition is false".to_owned(),
-                    }));
+                Statement::Fail(span, problem) => {
+                    return Err(Halt::Fault(Fault { span: *span, problem: (*problem).to_owned() }));
                 }
                 Statement::Let(local, expression) => {
                     let value = self.value(expression)?;

@@ -1,6 +1,7 @@
 //! The names of values, slots and steps in traces.
 
 use itertools::Itertools;
+use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_model::quantified_interaction::Quantifier;
 
 use super::{Origin, Step, UNIT};
@@ -20,12 +21,24 @@ impl Instance<'_> {
             Domain::Bool | Domain::Range { .. } | Domain::Enumeration(_) => {
                 self.protocol.constant_name(ty, value)
             }
+            Domain::Subset(member) => {
+                let members = self.members_of(ty, value).into_iter();
+                format!("{{{}}}", members.map(|value| self.value_name(member, value)).format(", "))
+            }
             Domain::Sort(sort) if value != NONE => match Number::decoded(value) {
                 Some(number) => number.to_string(),
                 None => format!("{}#{}", self.protocol.sorts[*sort].name, value as f64 / UNIT as f64),
             },
-            _ => component(value)
-                .map_or("none".to_owned(), |component| self.net.components()[component].name.clone()),
+            _ => component(value).map_or("none".to_owned(), |component| self.component_name(component)),
+        }
+    }
+
+    /// Returns the name of a component. That of a natural number is its numeral.
+    pub fn component_name(&self, component: ComponentId) -> String {
+        if self.is_number(component) {
+            self.ordinal(component).to_string()
+        } else {
+            self.net.components()[component].name.clone()
         }
     }
 

@@ -5,7 +5,7 @@ use paramcheck_rewriting_protocol::codes::{NEVER_ASSIGNED, NEVER_READ};
 use paramcheck_rewriting_protocol::lower::load;
 
 /// Checks the codes of the diagnostics for `common` followed by each case. Unused variables do not count.
-fn assert_codes(common: &str, cases: &[(&str, &str)]) {
+pub(crate) fn assert_codes(common: &str, cases: &[(&str, &str)]) {
     let mut wrong = Vec::new();
     for (expected, case) in cases {
         let mut found = load(&format!("{common} {case}")).diagnostics;

@@ -26,6 +26,8 @@ pub struct Enumeration<'a> {
     /// The required number of components of each type, if there is one.
     counts: Option<Counts>,
     trees: Option<Trees<'a>>,
+    /// The system with bounded types whose other components are enumerated, and its bounds.
+    bounded: Option<(&'a System, &'a [usize])>,
     /// The current size. All smaller instances have been returned.
     pub size: usize,
 }
@@ -40,6 +42,7 @@ impl<'a> Enumeration<'a> {
             sizes: Some(sizes),
             counts: None,
             trees: None,
+            bounded: None,
             size: 0,
         }
     }
@@ -57,6 +60,13 @@ impl<'a> Enumeration<'a> {
             sizes: None,
             ..Enumeration::new(system, 0..=0, Signature::default())
         }
+    }
+
+    /// Adds values to the instances, which must be those of [`System::without_bounds`] of `system`.
+    #[must_use]
+    pub fn with_bounds(self, system: &'a System, bounds: &'a [usize]) -> Self {
+        assert!(self.single.is_none(), "a single instance has its values already");
+        Enumeration { bounded: Some((system, bounds)), ..self }
     }
 
     /// Returns the next instance.
@@ -78,7 +88,11 @@ impl<'a> Enumeration<'a> {
                 && let Some(tree) = trees.next_within(budget)?
             {
                 if self.counts.as_ref().is_none_or(|counts| *counts == counts_of(self.system, &tree)) {
-                    return Ok(Some(Cow::Owned(try_unfold(self.system, &tree, MAX_TRANSITIONS, budget)?)));
+                    let (system, tree) = match self.bounded {
+                        Some((system, bounds)) => (system, system.with_bounds(tree, bounds)),
+                        None => (self.system, tree),
+                    };
+                    return Ok(Some(Cow::Owned(try_unfold(system, &tree, MAX_TRANSITIONS, budget)?)));
                 }
                 budget.check()?;
             }

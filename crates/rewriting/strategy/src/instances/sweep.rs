@@ -22,6 +22,7 @@ use crate::instances::encoded::{Encoded, Finder, Prepared, Run, Violated, Wanted
 use crate::instances::enumeration::Enumeration;
 use crate::instances::starts::Starts;
 use crate::live::strongest;
+use crate::protocol::bounds::has_all_runs;
 use crate::protocol::temporal::check;
 use crate::protocol::{Found, Searched};
 use crate::subject::{Invalid, Subject, obligations};
@@ -181,6 +182,8 @@ pub struct Totals {
     pub has_initial_state: bool,
     /// Whether a runtime error was reached.
     pub has_fault: bool,
+    /// Whether a temporal property was checked in an instance whose bounds may exclude runs of the model.
+    pub may_lack_runs: bool,
 }
 
 impl Totals {
@@ -251,7 +254,12 @@ impl Sweep<'_> {
 
         for query in queries {
             if let Some(Unsearched { why, size }) = query.inconclusive.take() {
-                query.gap = Some(Unsearched { why: query.gap.take().map_or(why, |later| later.why), size });
+                // More states would not remove a doubt about the bounds.
+                let later = query
+                    .gap
+                    .take()
+                    .filter(|_| self.is_selected || !self.subject.protocol.has_passive_types());
+                query.gap = Some(Unsearched { why: later.map_or(why, |later| later.why), size });
             }
         }
         Ok(totals)
@@ -416,6 +424,9 @@ impl Sweep<'_> {
             let searched = searched.filter(Searched::is_exhaustive);
             let reachable = searched.unwrap_or_else(|| encoded.search(&[], Reduction::default(), limits));
             totals.has_fault |= reachable.faulty > 0;
+            totals.may_lack_runs = totals.may_lack_runs
+                || !commands
+                    .is_ok_and(|Prepared { instance, system }| has_all_runs(instance, system, limits));
             open.into_iter().for_each(|query| query.tally.add(&reachable));
         }
         Ok(())

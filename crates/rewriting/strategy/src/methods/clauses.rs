@@ -20,6 +20,7 @@ use paramcheck_text::limits::{Budget, Phase, Stop};
 use crate::instances::encoded::{Finder, Run, Violated};
 use crate::methods::{JointMethod, Method, Turn};
 use crate::problem::{Problem, TheoryView};
+use crate::protocol::bounds::is_doubtful;
 use crate::protocol::clauses::{ClauseProver, Searched, stated_lemmas};
 use crate::protocol::walk::{self, Walk};
 use crate::task::{Attempt, Decision, Ending, Obstacle, Proof, Record, Task, require};
@@ -188,12 +189,11 @@ impl<'p, 's> Search<'p, 's> {
         let instance = &subject.instance(net, budget).map_err(|_| Ending::Exhausted)?;
         let system =
             &ProtocolSystem::without_initial_states(instance, budget).map_err(|_| Ending::Exhausted)?;
-        let run = walk::counterexample(
-            &Interpreter::new(instance, budget),
-            system,
-            run.clone(),
-            task.violation(),
-        )??;
+        let interpreter = &Interpreter::new(instance, budget);
+        let run = walk::counterexample(interpreter, system, run.clone(), task.violation())??;
+        if is_doubtful(interpreter, task.violation(), run.last())? {
+            return Err(Ending::Exhausted);
+        }
         Ok(Violated { finder: Finder::RandomWalk, ..Violated::new(net, Run::Steps(run)) }.into())
     }
 }

@@ -11,6 +11,7 @@ use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_protocol::goal;
 use paramcheck_rewriting_protocol::model::Protocol;
+use paramcheck_rewriting_protocol::model::passive::BUILT_IN_LEMMA;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_translation::plain::{Embedding, embed, is_regrouped};
 use paramcheck_rewriting_translation::product::Product;
@@ -67,6 +68,12 @@ impl<'s> TheoryView<'s> {
                 Ok(_) => {}
                 Err(reason) => _ = positions.insert(id, Err(reason.into())),
             }
+        }
+
+        for source in protocol.passive.lemmas.iter().map(goal::Goal::Condition) {
+            let goal = translation.goal(source)?;
+            let property = clauses::Property { source, goal, is_wanted: false, is_obligation: false };
+            claims.push(Claim { property, name: BUILT_IN_LEMMA });
         }
 
         let skeleton = Skeleton::new(&translation.theory);

@@ -22,6 +22,7 @@ use paramcheck_rewriting_logic::formula::{Atom, NONE, Values};
 use paramcheck_rewriting_logic::proof::{Cases, Proof, Provenance, Split};
 use paramcheck_rewriting_logic::skeleton::Skeleton;
 use paramcheck_rewriting_logic::theory::{Range, Theory};
+use paramcheck_rewriting_protocol::model::passive::BUILT_IN_LEMMA;
 use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Phase, Stop};
@@ -257,6 +258,7 @@ pub(crate) fn stated_lemmas(
     let mut names = names.collect_vec();
     let are_inductive =
         names.len() == proof.lemmas().len() && !proof.clauses.iter().any(|cube| printer.has_variable(cube));
+    names.retain(|name| name != BUILT_IN_LEMMA);
     names.dedup();
     (!names.is_empty()).then_some(StatedLemmas { names, are_inductive })
 }

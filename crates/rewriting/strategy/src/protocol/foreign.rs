@@ -15,7 +15,9 @@ use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_temporal::system::End;
 use paramcheck_text::limits::Budget;
 
+use super::bounds::{certain, doubtful_deadlock};
 use super::{Counterexample, Violation, not_built, recheck};
+use crate::Status;
 
 /// Translates the safety property `name` to a query on the triples of an instance.
 ///
@@ -38,6 +40,26 @@ pub fn query(
 /// Decides the safety property `name` with another verifier, and follows its counterexample on the reference
 /// semantics.
 pub fn run_verifier(
+    verifier: &Verifier<'_>,
+    instance: &Instance<'_>,
+    system: &ProtocolSystem,
+    name: &str,
+    violation: &Violation,
+    budget: &Budget,
+) -> Finding<Counterexample> {
+    let finding = run_within_bounds(verifier, instance, system, name, violation, budget);
+    let (Ok(Status::Violated(_)), Some(certain)) = (&finding.status, certain(instance.protocol, violation))
+    else {
+        return finding;
+    };
+
+    // The counterexample may be due to the bounds, so ask for one that is not.
+    let finding = run_within_bounds(verifier, instance, system, name, &certain, budget);
+    if finding.is_proved() { Finding::unknown(doubtful_deadlock()) } else { finding }
+}
+
+/// Like [`run_verifier`], but a counterexample may end in a state that is a deadlock only because of the bounds.
+fn run_within_bounds(
     verifier: &Verifier<'_>,
     instance: &Instance<'_>,
     system: &ProtocolSystem,

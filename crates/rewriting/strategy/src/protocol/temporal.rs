@@ -67,6 +67,9 @@ const PROBE_STATES: usize = 1_024;
 const MAX_ALTERNATIVES: usize = 8;
 
 /// Decides the obligations of a property on the runs that `assumption` allows. `system` must not be reduced.
+///
+/// With bounds on infinite types, a proof means only that no counterexample was found, unless the instance has all runs of
+/// the model.
 pub fn check(
     instance: &Instance<'_>,
     system: &ProtocolSystem,
@@ -113,7 +116,37 @@ pub fn check(
     total
 }
 
+/// Searches for a counterexample. If the bounds may have caused it, searches again for one that avoids open states.
 fn check_obligation(
+    instance: &Instance<'_>,
+    system: &ProtocolSystem,
+    obligation: &Obligation,
+    assumption: &Assumption,
+    limits: &Limits<'_>,
+) -> Checked {
+    let first = search_obligation(instance, system, obligation, assumption, limits);
+    let is_doubtful = matches!(&first.status, Ok(Status::Unknown(why)) if why.reason == Reason::Inconclusive);
+    let Some(open) = instance.protocol.passive.open.clone().filter(|_| is_doubtful) else { return first };
+
+    // The weaker demand is met by every run that `judge` leaves undecided.
+    let demand = match &obligation.demand {
+        Demand::Possible(goal) => Demand::Possible(Expr::any(vec![open, goal.clone()], goal.span)),
+        Demand::Formula(formula) => {
+            let reaches = Formula::Atom(Atom::Condition(open)).finally();
+            let excuse = if formula.atoms().into_iter().any(Atom::reads_guards) {
+                reaches
+            } else {
+                reaches.globally()
+            };
+            Demand::Formula(Formula::Or(vec![formula.clone(), excuse]))
+        }
+    };
+    let second =
+        search_obligation(instance, system, &Obligation { demand, ..*obligation }, assumption, limits);
+    Checked { states: first.states + second.states, ..second }
+}
+
+fn search_obligation(
     instance: &Instance<'_>,
     system: &ProtocolSystem,
     obligation: &Obligation,
@@ -167,18 +200,17 @@ fn recheck(
         Err(bug) => return Ok(Err(bug)),
     };
     Ok(match judge(interpreter, &lasso, obligation, assumption)? {
-        Truth::Violated => Ok(Status::Violated(Refutation {
-            lasso,
-            component: obligation.component,
-            stops: run.end == End::Stops,
-        })),
-        Truth::NotViolated(why) | Truth::Undecided(why) => {
-            Err(Bug::new(format!("the counterexample is rejected: {why}")))
+        Truth::Violated => {
+            let stops = run.end == End::Stops && !interpreter.is_open(lasso.run.last())?;
+            Ok(Status::Violated(Refutation { lasso, component: obligation.component, stops }))
         }
+        Truth::Undecided(why) => Ok(Status::Unknown(Unknown::new(Reason::Inconclusive, why))),
+        Truth::NotViolated(why) => Err(Bug::new(format!("the counterexample is rejected: {why}"))),
     })
 }
 
-/// Evaluates an obligation on a run. A cycle must return to a state that is equivalent to its first.
+/// Evaluates an obligation on a run. A cycle must return to a state that is equivalent to its first. The result is
+/// undecided if it depends on steps that the bounds may hide.
 ///
 /// # Errors
 /// The interpreter's budget is exhausted.
@@ -197,7 +229,16 @@ pub fn judge(
     let states = run.states().take(run.steps.len() + usize::from(loop_from.is_none())).collect_vec();
     let enabled: Vec<Vec<Step>> =
         states.iter().map(|state| interpreter.steps(state, &interpreter.known(state))).try_collect()?;
+
+    // A hidden step can change `can` and `deadlock`, make a cycle unfair, or continue a run that seems to end.
+    let open: Vec<bool> = states.iter().map(|state| interpreter.is_open(state)).try_collect()?;
+    let ends_open = open[loop_from.unwrap_or(run.steps.len())..].contains(&true);
+    if open.contains(&true) && atoms.iter().any(Atom::reads_guards) || ends_open && loop_from.is_some() {
+        return Ok(undecided());
+    }
+
     let end = match *loop_from {
+        None if ends_open => End::Open,
         Some(from) => {
             match unfair_cycle(instance, assumption, &states[from..], &enabled[from..], &run.steps[from..]) {
                 Some(step) => return Ok(Truth::NotViolated(format!("the cycle is not fair to `{step}`"))),
@@ -234,8 +275,13 @@ pub fn judge(
     let alphabet = Alphabet::new(&atoms.iter().map(Atom::kind).collect_vec()).keeping_last();
     Ok(match alphabet.value(&formula, &Run { positions, end }) {
         Some(false) => Truth::Violated,
+        None if ends_open => undecided(),
         Some(true) | None => Truth::NotViolated("the run does not violate the property".to_owned()),
     })
+}
+
+fn undecided() -> Truth {
+    Truth::Undecided("the bounds may hide a step that the run depends on".to_owned())
 }
 
 /// Returns the name of a step to whose unit a cycle is unfair, given the steps that are enabled and `taken` in each
@@ -280,6 +326,8 @@ fn judge_possible(interpreter: &Interpreter<'_>, last: &State, goal: &Expr) -> R
     while let Some(state) = open.pop() {
         if interpreter.holds(goal, &state)? != Ok(false) {
             return Ok(Truth::NotViolated("the goal is still reachable from the last state".to_owned()));
+        } else if interpreter.is_open(&state)? {
+            return Ok(undecided());
         }
         // Spreading the values out again leaves room for new ones between them.
         let state = interpreter.spread(&state);

@@ -30,7 +30,7 @@ pub enum Kind {
     Field(Box<Expression>, Ident),
     /// `seen[i, j]`
     Index(Box<Expression>, Vec<Expression>),
-    /// `ahead(i, j)`: a definition or a link.
+    /// `ahead(i, j)`: a definition, a link or a built-in function.
     Call(Ident, Vec<Expression>),
     /// `next+(x, y)`: the transitive closure of a link.
     Closure(Ident, Vec<Expression>),
@@ -42,6 +42,10 @@ pub enum Kind {
     Cardinality(Box<Binder>, Box<Expression>),
     /// `{a, b}` or `{}`
     Set(Vec<Expression>),
+    /// `{j in Proc: e}`, with one name.
+    Filter(Box<Binder>, Box<Expression>),
+    /// `[a, b]` or `[]`
+    Sequence(Vec<Expression>),
     /// `{src: n, kind: ack}`, with at least one field.
     Record(Vec<NamedValue>),
     /// A `wsks` formula or an arrangement.
@@ -152,6 +156,8 @@ pub struct Binder {
     pub names: Vec<Ident>,
     /// Whether the type is preceded by `other`.
     pub is_other: bool,
+    /// Whether it continues the enclosing quantifier, like `b in B` in `forall a in A, b in B: e`.
+    pub follows_comma: bool,
     /// The type.
     pub domain: Type,
 }
@@ -167,7 +173,11 @@ pub enum Type {
     Enumeration(Vec<Ident>),
     /// `set of Proc`
     Set(Box<Type>),
-    /// The members of a set, such as `n.votes`. Only in a [`Binder`], where a name can denote a set too.
+    /// `seq of Entry`
+    Sequence(Box<Type>),
+    /// `< e` or `<= e`: the natural numbers below or up to a bound. Only in a [`Binder`].
+    Below(Comparison, Box<Expression>),
+    /// The members of a set or a sequence, such as `n.votes`. Only in a [`Binder`], where a name can denote a set too.
     Members(Box<Expression>),
 }
 
@@ -176,8 +186,8 @@ impl Type {
     pub fn span(&self) -> Span {
         match self {
             Type::Named(name) => name.span,
-            Type::Set(element) => element.span(),
-            Type::Members(set) => set.span,
+            Type::Set(element) | Type::Sequence(element) => element.span(),
+            Type::Members(operand) | Type::Below(_, operand) => operand.span,
             Type::Range(bounds) => bounds[0].span.to(bounds[1].span),
             Type::Enumeration(values) => Span::covering(values.iter().map(|value| value.span)),
         }
@@ -191,6 +201,8 @@ pub struct Parameters {
     pub names: Vec<Ident>,
     /// Their type.
     pub domain: Type,
+    /// Whether the type is followed by `?`.
+    pub is_optional: bool,
 }
 
 /// `const NAME = e` or `def NAME(parameters) = e`
@@ -224,6 +236,8 @@ pub enum TypeBody {
     Opaque,
     /// Infinitely many values in a dense total order.
     Ordered,
+    /// `: nat`: a separate copy of the natural numbers.
+    Natural,
     /// Another name for a type.
     Alias(Type),
     /// `{src, dst: Proc, kind: Kind}`, with at least one field.
@@ -231,15 +245,7 @@ pub enum TypeBody {
 }
 
 /// `src, dst: Proc`, in a record type.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Fields {
-    /// The names. There is at least one.
-    pub names: Vec<Ident>,
-    /// Their type.
-    pub domain: Type,
-    /// Whether the type is followed by `?`.
-    pub is_optional: bool,
-}
+pub type Fields = Parameters;
 
 /// `param R, W`
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -456,15 +462,20 @@ impl Expression {
             | Kind::Not(inner)
             | Kind::Negative(inner)
             | Kind::Size(inner) => vec![inner],
-            Kind::Quantified(_, binder, body) | Kind::Cardinality(binder, body) => match &binder.domain {
-                Type::Members(set) => vec![set, body],
+            Kind::Quantified(_, binder, body)
+            | Kind::Cardinality(binder, body)
+            | Kind::Filter(binder, body) => match &binder.domain {
+                Type::Members(operand) | Type::Below(_, operand) => vec![operand, body],
                 _ => vec![body],
             },
             Kind::Record(fields) => fields.iter().map(|field| &field.value).collect(),
             Kind::Index(first, rest) => [&**first].into_iter().chain(rest).collect(),
-            Kind::Call(_, all) | Kind::Closure(_, all) | Kind::And(all) | Kind::Or(all) | Kind::Set(all) => {
-                all.iter().collect()
-            }
+            Kind::Call(_, all)
+            | Kind::Closure(_, all)
+            | Kind::And(all)
+            | Kind::Or(all)
+            | Kind::Set(all)
+            | Kind::Sequence(all) => all.iter().collect(),
             Kind::Binary(_, operands) | Kind::In(operands) => operands.iter().collect(),
             Kind::If(operands) => operands.iter().collect(),
         }

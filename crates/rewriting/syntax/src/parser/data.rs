@@ -4,6 +4,7 @@
 
 use nom::Parser;
 use nom::combinator::cut;
+use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
@@ -15,7 +16,7 @@ use super::input::{Input, ParseResult, list, name, names, semicolon, symbol};
 use super::item::{begins_item, equals, is_rule_head};
 use super::{hints, wsks};
 use crate::ast::data::{
-    Action, Arithmetic, Behavior, Block, Constraint, Declared, Definition, Expression, Fields,
+    Action, Arithmetic, Behavior, Block, Constraint, Declared, Definition, Expression, Fields, Kind,
     ModelParameters, NamedValue, Parameters, Part, Safety, SafetyKind, Shape, Statement, StatementKind,
     Topology, TypeBody, TypeDefinition, Variables,
 };
@@ -32,7 +33,10 @@ pub(super) fn begins_declaration(input: Input<'_>) -> bool {
             "def" => {
                 after.at(Symbol::Equal) || after.at(Symbol::LeftParen) && after.is_ahead(2, Symbol::Colon)
             }
-            "type" => matches!([after.word(), after.advance().word()], ["=" | ";", _] | ["ordered", ";"]),
+            "type" => matches!(
+                [after.word(), after.advance().word()],
+                ["=" | ";", _] | ["ordered", ";"] | [":", "nat"]
+            ),
             "action" => after.at(Symbol::LeftParen) && input.peek().starts_line,
             _ => false,
         }
@@ -168,6 +172,11 @@ fn definition(start: Span, input: Input<'_>) -> ParseResult<'_, Definition> {
     let (input, name) = name("a name").parse(input)?;
     let has_parameters = input.slice(start) == "def" && input.at(Symbol::LeftParen);
     let (input, parameters) = if has_parameters { parameter_list(input)? } else { (input, Vec::new()) };
+    if has_parameters && input.at(Symbol::LeftBrace) {
+        let error =
+            input.diagnose(&codes::UNEXPECTED, "there are no procedures, so a `def` has no block", "");
+        return input.fail(error.help(hints::PROCEDURE));
+    }
     let (input, ()) = equals("a name").parse(input)?;
     let (input, body) = expression(input)?;
     Ok((input, Definition { name, parameters, body, span: input.span_from(start) }))
@@ -177,6 +186,8 @@ fn type_definition(start: Input<'_>) -> ParseResult<'_, TypeDefinition> {
     let (input, name) = name("a name for the type").parse(start.advance())?;
     let (input, body) = match input.word() {
         "ordered" => (input.advance(), TypeBody::Ordered),
+        ":" if input.advance().at_word("nat") => (input.advance().advance(), TypeBody::Natural),
+        ":" => return input.advance().expected("`nat`, as in `type Term: nat;`"),
         "=" if begins_record(input.advance()) => record(input.advance())?,
         "=" => type_of(input.advance(), 0).map(|(rest, alias)| (rest, TypeBody::Alias(alias)))?,
         _ => (input, TypeBody::Opaque),
@@ -241,7 +252,8 @@ fn parameters(input: Input<'_>) -> ParseResult<'_, Parameters> {
     let (input, names) = input.list(Symbol::Comma, |input| name("a parameter").parse(input))?;
     let (input, _) = symbol(Symbol::Colon, "`:` and a type, as in `i, j: Proc`").parse(input)?;
     let (input, domain) = type_of(input, 0)?;
-    Ok((input, Parameters { names, domain }))
+    let is_optional = input.at(Symbol::Optional);
+    Ok((input.skip(Symbol::Optional), Parameters { names, domain, is_optional }))
 }
 
 /// Parses parameters in parentheses. The list may be empty.
@@ -364,7 +376,8 @@ fn end_of_block(mut input: Input<'_>) -> Input<'_> {
 fn statement(input: Input<'_>, depth: usize) -> ParseResult<'_, Statement> {
     let start = input.peek().span;
     let rest = input.advance();
-    let is_keyword = !matches!(rest.word(), ":=" | "+=" | "-=" | "." | "[");
+    let is_keyword =
+        !matches!(rest.word(), ":=" | "+=" | "-=" | "." | "[") || rest.is_ahead(1, Symbol::RightBracket);
     let (input, kind) = match input.word() {
         "if" if is_keyword => conditional(input, depth + 1)?,
         "for" if is_keyword => {
@@ -398,6 +411,10 @@ fn assignment(input: Input<'_>) -> ParseResult<'_, StatementKind> {
         input.report(
             input.misspelled(&codes::WRONG_EQUALS, ":=").help("assign with `:=`, and compare with `==`"),
         );
+    } else if matches!(target.kind, Kind::Call(..)) && input.at(Symbol::Semicolon) {
+        let error =
+            Diagnostic::new(&codes::UNEXPECTED, "there are no procedures", target.span, "called here");
+        return input.fail(error.help(hints::PROCEDURE));
     } else if !input.at(Symbol::Assign) {
         return input.expected("`:=`");
     }

@@ -152,7 +152,9 @@ fn infix(input: Input<'_>) -> Option<(Level, Infix, Input<'_>)> {
         "<=" => compare(Comparison::AtMost),
         ">" => compare(Comparison::Greater),
         ">=" => compare(Comparison::AtLeast),
-        "in" if rest.at(Symbol::LeftBrace) || begins_operand(rest) => (Level::Comparison, Infix::In, rest),
+        "in" if matches!(rest.word(), "{" | "[") || begins_operand(rest) => {
+            (Level::Comparison, Infix::In, rest)
+        }
         "left" if rest.at_word("of") => related(Relation::Side(Side::Left), rest.advance()),
         "right" if rest.at_word("of") => related(Relation::Side(Side::Right), rest.advance()),
         "above" => related(Relation::Above, rest),
@@ -214,7 +216,12 @@ pub(super) fn begins_quantifier(input: Input<'_>) -> bool {
     let after = input.advance().advance();
     (input.at_word("forall") || input.at_word("exists"))
         && input.peek_at(1).kind == TokenKind::Name
-        && (after.at_word("in") || after.at(Symbol::Comma))
+        && (begins_domain(after) || after.at(Symbol::Comma))
+}
+
+/// Whether the token after the names of a binder comes next.
+fn begins_domain(input: Input<'_>) -> bool {
+    matches!(input.word(), "in" | "<" | "<=")
 }
 
 /// Skips the names of a list except for the last, but no more than [`MAX_LOOKAHEAD`].
@@ -232,7 +239,7 @@ fn last_name(mut input: Input<'_>) -> Input<'_> {
 pub(super) fn begins_count(input: Input<'_>) -> bool {
     input.at_word("count")
         && input.is_ahead(1, Symbol::LeftParen)
-        && last_name(input.advance().advance()).advance().at_word("in")
+        && begins_domain(last_name(input.advance().advance()).advance())
 }
 
 /// Whether `{x:` or `{x, y:` comes next.
@@ -257,12 +264,7 @@ fn prefixed(input: Input<'_>, depth: usize) -> ParseResult<'_, Expression> {
         }
         word @ ("forall" | "exists") if rest.kind() == TokenKind::Name && infix(rest).is_none() => {
             let quantifier = if word == "forall" { Quantifier::Forall } else { Quantifier::Exists };
-            let colon = symbol(Symbol::Colon, "`:` before the body of the quantifier");
-            let (rest, (binder, _)) = (|input| binder(input, depth), colon)
-                .parse(rest)
-                .map_err(|error| hints::add(error, Some(hints::QUANTIFIER)))?;
-            let (rest, body) = climb(rest, Level::Arrow, depth + binder.names.len())?;
-            (rest, Kind::Quantified(quantifier, Box::new(binder), Box::new(body)))
+            return quantified(start, rest, quantifier, false, depth);
         }
         "if" if begins_operand(rest) || rest.at(Symbol::LeftBrace) => {
             let (rest, condition) = climb(rest, Level::Arrow, depth)?;
@@ -276,6 +278,53 @@ fn prefixed(input: Input<'_>, depth: usize) -> ParseResult<'_, Expression> {
         _ => return postfixed(input, depth),
     };
     node(rest, start, kind)
+}
+
+/// Parses the binders and the body of a quantifier that begins at `start`. Further binders become nested quantifiers.
+fn quantified(
+    start: Span,
+    input: Input<'_>,
+    quantifier: Quantifier,
+    follows_comma: bool,
+    depth: usize,
+) -> ParseResult<'_, Expression> {
+    within_limit(input, depth)?;
+    let hinted = |error| hints::add(error, Some(hints::QUANTIFIER));
+    let (rest, binder) = binder(input, depth).map_err(hinted)?;
+    let depth = depth + binder.names.len();
+
+    let (rest, body) = if rest.at(Symbol::Comma) && begins_domain(last_name(rest.advance()).advance()) {
+        quantified(rest.peek_at(1).span, rest.advance(), quantifier, true, depth + 1)?
+    } else {
+        let (rest, _) =
+            symbol(Symbol::Colon, "`:` before the body of the quantifier").parse(rest).map_err(hinted)?;
+        climb(rest, Level::Arrow, depth)?
+    };
+    node(
+        rest,
+        start,
+        Kind::Quantified(quantifier, Box::new(Binder { follows_comma, ..binder }), Box::new(body)),
+    )
+}
+
+/// Whether `x in T:` comes next, rather than an expression that begins with a membership test.
+fn begins_binder(mut input: Input<'_>) -> bool {
+    if input.kind() != TokenKind::Name || !begins_domain(input.advance()) {
+        return false;
+    }
+
+    let mut open = 0;
+    for _ in 0..MAX_LOOKAHEAD {
+        match input.word() {
+            ":" if open == 0 => return true,
+            "," | ";" | ")" | "]" | "}" | "forall" | "exists" if open == 0 => break,
+            "(" | "[" | "{" => open += 1,
+            ")" | "]" | "}" => open -= 1,
+            _ => {}
+        }
+        input = input.advance();
+    }
+    false
 }
 
 fn after_word<'a>(input: Input<'a>, word: &str, what: &'static str) -> ParseResult<'a, ()> {
@@ -316,8 +365,25 @@ fn primary(input: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
         }
         TokenKind::Symbol(Symbol::Hash) => size(input, depth),
         TokenKind::Symbol(Symbol::LeftBrace) => braced(input, depth + 1),
+        TokenKind::Symbol(Symbol::LeftBracket) if rest.at(Symbol::RightBracket) => {
+            // `[] p` is a temporal formula.
+            if matches!(rest.advance().word(), "(" | "!" | "#") {
+                return input.expected("an expression");
+            }
+            Ok((rest.advance(), Kind::Sequence(Vec::new())))
+        }
+        TokenKind::Symbol(Symbol::LeftBracket) => {
+            let (rest, elements) = bracketed(input, Symbol::RightBracket, depth + 1)?;
+            Ok((rest, Kind::Sequence(elements)))
+        }
         TokenKind::Name if begins_count(input) => {
             count(rest, depth).map_err(|error| hints::add(error, Some(hints::COUNT)))
+        }
+        TokenKind::Name if rest.at(Symbol::LeftParen) && begins_binder(rest.advance()) => {
+            let (feature, help) = hints::aggregate(input.word());
+            input.fail(
+                input.diagnose(&codes::UNEXPECTED, format!("{feature} are not supported"), "").help(help),
+            )
         }
         TokenKind::Name if wsks::begins(input) => {
             let (rest, formula) = wsks::block(input);
@@ -381,13 +447,18 @@ fn braced(open: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
     let (rest, kind) = if begins_record(open) {
         let (rest, fields) = inside.list(Symbol::Comma, |input| field_value(input, depth))?;
         (rest, Kind::Record(fields))
+    } else if begins_binder(inside) {
+        let (rest, binder) = binder(inside, depth)?;
+        let (rest, _) = symbol(Symbol::Colon, "`:` before the condition").parse(rest)?;
+        let (rest, condition) = climb(rest, Level::Arrow, depth + 1)?;
+        (rest, Kind::Filter(Box::new(binder), Box::new(condition)))
     } else {
         let (rest, members) = inside.list(Symbol::Comma, |input| climb(input, Level::Arrow, depth))?;
         (rest, Kind::Set(members))
     };
     if rest.at(Symbol::Colon) {
-        let error = rest.diagnose(&codes::UNEXPECTED, "a set can only list its members", "");
-        return rest.fail(error.help("use `count(j in T: …)`, or a loop: `for j in T { if … { s += j; } }`"));
+        let error = rest.diagnose(&codes::UNEXPECTED, "a set cannot be mapped", "");
+        return rest.fail(error.help("filter a type, as in `{j in Node: exists m in net: m.src == j}`"));
     }
     Ok((rest.close(open.peek().span, Symbol::RightBrace)?.0, kind))
 }
@@ -427,14 +498,28 @@ fn bracketed(input: Input<'_>, closing: Symbol, depth: usize) -> ParseResult<'_,
     Ok((rest.close(input.peek().span, closing)?.0, all))
 }
 
-/// Parses `i, j in other Proc`.
+/// Parses `i, j in other Proc` or `i, j < e`.
 pub(super) fn binder(input: Input<'_>, depth: usize) -> ParseResult<'_, Binder> {
     let (input, names) = input.list(Symbol::Comma, |input| name("a name").parse(input))?;
+    if matches!(input.word(), "<" | "<=") {
+        let comparison = if input.at(Symbol::AtMost) { Comparison::AtMost } else { Comparison::Less };
+        let (rest, bound) = climb(input.advance(), Level::Sum, depth + 1)?;
+        return Ok((
+            rest,
+            Binder {
+                names,
+                is_other: false,
+                follows_comma: false,
+                domain: Type::Below(comparison, Box::new(bound)),
+            },
+        ));
+    }
+
     let (input, ()) = after_word(input, "in", "`in` and a type, as in `i in Proc`")?;
     let is_other =
         input.at_word("other") && matches!(input.peek_at(1).kind, TokenKind::Name | TokenKind::Number);
     let (input, domain) = domain(if is_other { input.advance() } else { input }, depth)?;
-    Ok((input, Binder { names, is_other, domain }))
+    Ok((input, Binder { names, is_other, follows_comma: false, domain }))
 }
 
 /// Parses the type or the set after the `in` of a binder. Braces enclose a set, and declare no enumeration.
@@ -453,10 +538,11 @@ fn domain(input: Input<'_>, depth: usize) -> ParseResult<'_, Type> {
 
 /// Parses a type.
 pub(super) fn type_of(input: Input<'_>, depth: usize) -> ParseResult<'_, Type> {
-    if input.at_word("set") && input.advance().at_word("of") {
+    if matches!(input.word(), "set" | "seq") && input.advance().at_word("of") {
         within_limit(input, depth)?;
         let (rest, element) = type_of(input.advance().advance(), depth + 1)?;
-        return Ok((rest, Type::Set(Box::new(element))));
+        let collection = if input.at_word("set") { Type::Set } else { Type::Sequence };
+        return Ok((rest, collection(Box::new(element))));
     }
     if begins_record(input) {
         let error = input.diagnose(&codes::UNEXPECTED, "a record type needs a name", "");

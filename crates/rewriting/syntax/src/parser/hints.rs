@@ -4,7 +4,8 @@ use super::input::{Input, SyntaxError};
 use crate::codes;
 
 /// The syntax of each construct, after the words with which it starts here or in other languages.
-const CONSTRUCTS: [(&str, &str); 12] = [
+const CONSTRUCTS: [(&str, &str); 13] = [
+    ("procedure macro", PROCEDURE),
     (
         "param parameter assume",
         "declare parameters as `param T;`, and bound them as in `assume #Node > 3 * T;`",
@@ -40,7 +41,10 @@ const CONSTRUCTS: [(&str, &str); 12] = [
          constrains the initial values",
     ),
     ("system", SHAPES),
-    ("chan", "model a channel as a variable, or as a component with ports (docs/guides/from-spin.md)"),
+    (
+        "chan",
+        "declare a channel as `var wire: seq of Message = [];`, or use ports (docs/guides/from-spin.md)",
+    ),
     ("guard", "a guard is written `guard free: idle, done;` or `guard free: idle when n == 0;`"),
 ];
 
@@ -73,6 +77,28 @@ pub(super) const COUNT: &str = "write `count(j in Proc: j.flag)`, or `#Proc` for
 /// The syntax of conditional expressions.
 pub(super) const CONDITIONAL: &str = "a conditional expression is written `if c then a else b`";
 
+/// The alternatives to a procedure.
+pub(super) const PROCEDURE: &str = "instead of a procedure, repeat the statements, or merge the steps into one action with \
+    an `if`; `def f(p: Proc) = …;` names an expression";
+
+/// Returns the feature that `word(j in T: …)` would need, and the alternative.
+pub(super) fn aggregate(word: &str) -> (&'static str, &'static str) {
+    match word.to_lowercase().as_str() {
+        "sum" => (
+            "sums over a set",
+            "write `count(j in T: …)` for a number of members, or keep the total in a variable",
+        ),
+        "min" | "max" => (
+            "minima and maxima over a set",
+            "let a parameter `m` be the best member, as in `when m in s & forall j in s: m.x <= j.x`",
+        ),
+        "choose" => {
+            ("choices in an expression", "let the step have a parameter, and constrain it in the guard")
+        }
+        _ => ("functions that bind a name", "write `forall`, `exists`, `count(j in T: …)` or `{j in T: …}`"),
+    }
+}
+
 fn find(table: &[(&str, &'static str)], word: &str) -> Option<&'static str> {
     let is_listed = |words: &str| words.split(' ').any(|listed| listed.eq_ignore_ascii_case(word));
     table.iter().find(|(words, _)| is_listed(words)).map(|(_, help)| *help)
@@ -104,6 +130,9 @@ fn operator(at: Input<'_>) -> Option<&'static str> {
         [_, "<-", ">"] => "write `<=>` for equivalence",
         [_, "<-", _] => "`<-` is the arrow of a rule; write `n < -1` with a space",
         ["set" | "Set" | "SUBSET", ..] => "a set is declared as `var votes: set of Node = {};`",
+        ["CHOOSE" | "choose", ..] => {
+            "there is no `CHOOSE`; let the step have a parameter, and constrain it in the guard"
+        }
         [_, "implies", _] => "write `=>` for implication",
         [_, "mod", _] => "write `%` for the remainder",
         [_, "notin", _] | [_, "not", "in"] => "write `!(x in {a, b})`",

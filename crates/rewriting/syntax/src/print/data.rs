@@ -92,7 +92,8 @@ impl<'a> Printer<'a> {
         Doc::group(match domain {
             Type::Named(name) => vec![text(&name.text)],
             Type::Set(element) => vec![text("set of "), self.domain(element, tail)],
-            Type::Members(set) => vec![self.expression(set, tail)],
+            Type::Sequence(element) => vec![text("seq of "), self.domain(element, tail)],
+            Type::Members(operand) | Type::Below(_, operand) => vec![self.expression(operand, tail)],
             Type::Range(bounds) => {
                 vec![self.expression(&bounds[0], 0), text(".."), self.expression(&bounds[1], tail)]
             }
@@ -108,18 +109,23 @@ impl<'a> Printer<'a> {
 
     fn parameters(&mut self, parameters: &[Parameters], tail: usize) -> Doc {
         let start = |group: &Parameters| group.names.first().map_or(0, |name| name.span.start);
-        let group =
-            |this: &mut Self, group: &Parameters, tail| this.typed(&group.names, ": ", &group.domain, tail);
-        indented(self.list(parameters, tail, start, group))
+        indented(self.list(parameters, tail, start, Self::fields))
     }
 
     /// Lays out `keyword i, j in Proc`.
     fn binder(&mut self, keyword: &str, binder: &Binder, tail: usize) -> Doc {
+        if binder.follows_comma {
+            return self.bound_names(binder, tail);
+        }
         Doc::group(vec![text(keyword), Doc::Blank, self.bound_names(binder, tail)])
     }
 
     fn bound_names(&mut self, binder: &Binder, tail: usize) -> Doc {
-        let separator = if binder.is_other { " in other " } else { " in " };
+        let separator = match &binder.domain {
+            Type::Below(comparison, _) => &format!(" {} ", comparison.symbol()),
+            _ if binder.is_other => " in other ",
+            _ => " in ",
+        };
         indented(self.typed(&binder.names, separator, &binder.domain, tail))
     }
 
@@ -157,6 +163,7 @@ impl<'a> Printer<'a> {
             }
             Kind::Size(set) => vec![text("#"), self.expression(set, tail)],
             Kind::Set(members) => vec![self.bracketed("{".to_owned(), members, "}", tail)],
+            Kind::Sequence(elements) => vec![self.bracketed("[".to_owned(), elements, "]", tail)],
             Kind::Record(fields) => {
                 let inside = self.list(fields, tail + 1, |field| field.name.span.start, Self::field_value);
                 vec![text("{"), inside, text("}")]
@@ -169,6 +176,9 @@ impl<'a> Printer<'a> {
                     self.body(body, tail + 1),
                     text(")"),
                 ]
+            }
+            Kind::Filter(binder, body) => {
+                vec![text("{"), self.bound_names(binder, 1), text(":"), self.body(body, tail + 1), text("}")]
             }
             Kind::Formula(formula) => {
                 let mut pieces = pieces::formula(formula).into_iter();
@@ -184,7 +194,7 @@ impl<'a> Printer<'a> {
             Kind::Binary(operator, operands) => self.binary(operator, operands, tail),
             Kind::If(_) => self.conditional(expression, tail),
             Kind::Quantified(quantifier, binder, body) => {
-                vec![self.binder(quantifier.word(), binder, 1), text(":"), self.body(body, tail)]
+                vec![self.binder(quantifier.word(), binder, 1), after_binder(body), self.body(body, tail)]
             }
         };
         Doc::group_with_margin(parts, tail)
@@ -233,7 +243,7 @@ impl<'a> Printer<'a> {
         let mut parts = Vec::new();
         while let Kind::Quantified(quantifier, binder, body) = &rest.kind {
             parts.push(self.filled(rest.span.start, 1, |this| this.binder(quantifier.word(), binder, 1)));
-            parts.push(text(":"));
+            parts.push(after_binder(body));
             rest = body;
         }
         parts.push(self.filled(rest.span.start, tail, |this| this.expression(rest, tail)));
@@ -298,6 +308,7 @@ impl<'a> Printer<'a> {
                 let inside = self.list(all, "};".len(), |fields| fields.names[0].span.start, Self::fields);
                 vec![text(" = {"), inside, text("}")]
             }
+            TypeBody::Natural => vec![text(": nat")],
             TypeBody::Ordered => vec![text(" ordered")],
             TypeBody::Alias(domain) => vec![text(" = "), self.domain(domain, 1)],
         };
@@ -418,6 +429,11 @@ impl<'a> Printer<'a> {
     }
 }
 
+/// Returns the punctuation between a quantifier's binder and its `body`.
+fn after_binder(body: &Expression) -> Doc {
+    text(if matches!(&body.kind, Kind::Quantified(_, next, _) if next.follows_comma) { "," } else { ":" })
+}
+
 /// Whether an operand of `&` or `|` is itself built from conditions.
 fn is_compound(operand: &Expression) -> bool {
     match &operand.kind {
@@ -432,8 +448,8 @@ fn is_compound(operand: &Expression) -> bool {
 fn unbreakable_width(domain: &Type) -> usize {
     match domain {
         Type::Named(name) => name.text.len(),
-        Type::Range(_) | Type::Members(_) => RANGE_WIDTH,
-        Type::Set(element) => "set of ".len() + unbreakable_width(element),
+        Type::Range(_) | Type::Members(_) | Type::Below(..) => RANGE_WIDTH,
+        Type::Set(element) | Type::Sequence(element) => "set of ".len() + unbreakable_width(element),
         Type::Enumeration(values) => values.first().map_or(0, |first| first.text.len() + "{,".len()),
     }
 }

@@ -2,20 +2,11 @@
 
 #![deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
 
-use std::slice;
-
 use itertools::Itertools;
 
 use super::precondition::{Binding, Bindings, Rewriter, Rewritten, Time, bounded};
-use paramcheck_rewriting_protocol::model::build::{all, any, fits, forall, having, not, truth};
-use paramcheck_rewriting_protocol::model::{
-    Domain, Evaluation, Expr, ExprKind, OwnFault, Place, Statement, Type,
-};
-
-/// Returns the condition that `then` or `otherwise` holds, depending on `test`.
-fn by_cases(test: &Expr, then: Expr, otherwise: Expr) -> Expr {
-    all([any([not(test.clone()), then]), any([test.clone(), otherwise])])
-}
+use paramcheck_rewriting_protocol::model::build::{all, by_cases, fits, forall, truth};
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Place, Statement};
 
 impl Rewriter<'_> {
     /// Returns the condition that `condition` is true and has no fault.
@@ -28,51 +19,8 @@ impl Rewriter<'_> {
         bounded(all(conjuncts))
     }
 
-    /// Returns the condition that `expression` has no fault.
     fn is_defined(&self, expression: &Expr) -> Rewritten {
-        if !expression.contains(&|part| self.protocol.has_own_fault(part)) {
-            return Ok(truth(true));
-        }
-
-        // No operand that is evaluated has a fault.
-        let mut conditions = Vec::new();
-        match expression.kind.evaluation() {
-            Evaluation::Strict => {
-                for operand in expression.operands() {
-                    conditions.push(self.is_defined(operand)?);
-                }
-            }
-            Evaluation::Until(decisive, operands) => {
-                let mut later = truth(true);
-                for operand in operands.iter().rev() {
-                    let stops = having(decisive, operand.clone());
-                    later = bounded(all([self.is_defined(operand)?, any([stops, later])]))?;
-                }
-                conditions.push(later);
-            }
-            Evaluation::Branch([test, then, otherwise]) => {
-                conditions.push(self.is_defined(test)?);
-                conditions.push(by_cases(test, self.is_defined(then)?, self.is_defined(otherwise)?));
-            }
-            Evaluation::ForEach(name, body) => {
-                conditions.push(forall(slice::from_ref(name), self.is_defined(body)?));
-            }
-        }
-
-        // Nor has the form itself. This test comes last, because it evaluates the operands.
-        match expression.kind.own_fault() {
-            OwnFault::Never => {}
-            OwnFault::Access(place) => conditions.push(self.is_accessible(place)),
-        }
-        bounded(all(conditions))
-    }
-
-    /// Returns the condition that the operands of `place`, which have no fault, are in their types.
-    fn is_accessible(&self, place: &Place) -> Expr {
-        let variable = &self.protocol.variables[place.variable];
-        let owner = variable.owner.map(|owner| Type::from(Domain::Component(owner)));
-        let types = owner.iter().chain(&variable.indices);
-        all(place.operands().zip_eq(types).map(|(operand, ty)| fits(operand, ty)))
+        self.protocol.is_defined(expression, &mut bounded)
     }
 
     /// Returns the condition that an assignment has no fault.
@@ -93,7 +41,7 @@ impl Rewriter<'_> {
         let mut conditions = Vec::new();
         for statement in block {
             match statement {
-                Statement::Fail(_) => conditions.push(truth(false)),
+                Statement::Fail(..) => conditions.push(truth(false)),
                 Statement::Assign { place, value } => {
                     conditions.push(self.can_assign(place, value.as_ref(), bindings)?);
                 }

@@ -92,7 +92,7 @@ fn assignments<'a>(
             Statement::Assign { place, value } if place.variable == variable => {
                 found.push(Assignment { frames: frames.clone(), place, value: value.as_ref() });
             }
-            Statement::Assign { .. } | Statement::Fail(_) => {}
+            Statement::Assign { .. } | Statement::Fail(..) => {}
             Statement::Let(name, bound) => frames.push(Frame::Let(name, bound)),
             Statement::If(test, then, otherwise) => {
                 found.extend(inside(Frame::If(test, true), then));
@@ -222,6 +222,7 @@ impl<'a> Rewriter<'a> {
             ExprKind::Arithmetic(operator, sides) => {
                 ExprKind::Arithmetic(*operator, Box::new([copy(&sides[0])?, copy(&sides[1])?]))
             }
+            ExprKind::Member(both) => ExprKind::Member(Box::new([copy(&both[0])?, copy(&both[1])?])),
             ExprKind::If(parts) => {
                 ExprKind::If(Box::new([copy(&parts[0])?, copy(&parts[1])?, copy(&parts[2])?]))
             }

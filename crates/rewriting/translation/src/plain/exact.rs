@@ -68,6 +68,7 @@ impl Exact {
             properties: Vec::new(),
             responses: Vec::new(),
             termination: None,
+            passive: Default::default(),
             numbers: Numbers::default(),
             parameters: Default::default(),
             fairness: system.fairness.clone(),

@@ -67,7 +67,7 @@ fn slice(protocol: &Protocol, kept: &BTreeSet<VariableId>, block: &mut Vec<State
     block.retain_mut(|statement| {
         let has_effect = match statement {
             Statement::Assign { place, .. } => kept.contains(&place.variable),
-            Statement::Let(..) | Statement::Fail(_) => true,
+            Statement::Let(..) | Statement::Fail(..) => true,
             Statement::If(_, then, otherwise) => {
                 slice(protocol, kept, then);
                 slice(protocol, kept, otherwise);

@@ -331,6 +331,7 @@ impl<'r, 'a> Run<'r, 'a> {
                 Some(arguments) => i64::from(self.related(*relation, &arguments)?),
                 None => 0,
             },
+            ExprKind::Member(_) => unreachable!("a protocol that chooses sets has no layout"),
             ExprKind::Count(_) | ExprKind::Sum(..) | ExprKind::Size(_) => {
                 return Err(Exit::Unsupported("computes with counts"));
             }
@@ -563,7 +564,7 @@ impl<'r, 'a> Run<'r, 'a> {
                 let branch = if self.any_value(condition)? != 0 { then } else { otherwise };
                 self.execute(branch)
             }
-            Statement::Fail(_) => Err(Exit::Fault),
+            Statement::Fail(..) => Err(Exit::Fault),
             Statement::For(local, body) => {
                 self.sweep(local, &|run| run.execute(body).map(|()| false)).map(drop)
             }

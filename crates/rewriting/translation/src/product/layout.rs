@@ -16,7 +16,7 @@ use rustc_hash::FxHashSet;
 use super::NoProduct;
 use super::cone::Cone;
 use paramcheck_rewriting_protocol::model::{
-    Domain, Expr, ExprKind, Initial, NONE, Protocol, Relation, SortId, Type, VariableId,
+    Domain, Expr, ExprKind, Initial, NONE, Protocol, Relation, SortId, Statement, Type, VariableId,
 };
 
 /// The maximum number of states of a component type.
@@ -57,6 +57,13 @@ pub(super) struct Layout<'a> {
 impl<'a> Layout<'a> {
     /// Lays out the variables for the error conditions `goals`.
     pub(super) fn new(Cone { protocol, kept }: &'a Cone, goals: &[&Expr]) -> Result<Self, NoProduct> {
+        if protocol.chosen_subsets().next().is_some() {
+            return Err(NoProduct::Unsupported("the parameter of a step is a set".to_owned()));
+        }
+        if kept.iter().any(|variable| protocol.is_set(*variable) && is_collected(protocol, *variable)) {
+            return Err(NoProduct::Unsupported("a loop collects values from all components".to_owned()));
+        }
+
         let mut cells: IndexVec<TypeId, _> = protocol.states.iter().map(|_| Vec::new()).collect();
         let shared = cells.push(vec![Cell::Started]);
         let mut has_positions = false;
@@ -74,6 +81,10 @@ impl<'a> Layout<'a> {
 
     fn add_cells(&mut self, id: VariableId) -> Result<(), NoProduct> {
         let variable = &self.protocol.variables[id];
+        if variable.indices.iter().chain([&variable.ty]).any(|ty| self.protocol.is_passive(ty)) {
+            return Err(NoProduct::Unsupported("the property depends on an unbounded type".to_owned()));
+        }
+
         let components = variable.indices.iter().filter_map(Type::component);
         let homes = match (
             &variable.owner.into_iter().chain(components).collect_vec()[..],
@@ -134,6 +145,7 @@ impl<'a> Layout<'a> {
             Domain::Range { low, high } => (*low..=*high).collect(),
             Domain::Enumeration(values) => values.to_vec(),
             Domain::Sort(sort) => (0..=i64::from(self.compared.contains(sort))).collect(),
+            Domain::Subset(_) => unreachable!("a protocol that chooses sets has no layout"),
             Domain::Component(_) | Domain::Empty => Vec::new(),
         };
         Ok(ty.is_optional.then_some(NONE).into_iter().chain(values).collect())
@@ -162,6 +174,7 @@ impl<'a> Layout<'a> {
             {
                 _ if variable.ty.component().is_some() => Ok(vec![0]),
                 Initial::OneOf(values) => Ok(values.clone()),
+                Initial::Number(_) | Initial::Neighbor(_) => unreachable!("a product has no natural numbers"),
                 Initial::Any | Initial::Owner => self.values(&variable.ty),
             }
         };
@@ -224,4 +237,23 @@ impl<'a> Layout<'a> {
 pub(super) fn compared_sort(expression: &Expr) -> Option<SortId> {
     let ExprKind::Compare(_, both) = &expression.kind else { return None };
     both[0].ty.sort().and(both[1].ty.sort())
+}
+
+/// Whether several rounds of a loop over components can assign the same element of `variable`.
+fn is_collected(protocol: &Protocol, variable: VariableId) -> bool {
+    let mut is_collected = false;
+    for step in protocol.bodies() {
+        Statement::visit(&step.block, &mut |outer| {
+            let Statement::For(round, body) = outer else { return };
+            Statement::visit(body, &mut |inner| {
+                if let Statement::Assign { place, .. } = inner
+                    && place.variable == variable
+                    && round.ty.component().is_some()
+                {
+                    is_collected |= !place.operands().any(|operand| operand.is_local(round.id));
+                }
+            });
+        });
+    }
+    is_collected
 }

@@ -117,7 +117,9 @@ impl LiveProduct {
     ) -> Result<LiveProduct, NoProduct> {
         let unsupported = |what: &str| Err(NoProduct::Unsupported(what.to_owned()));
         let conditions = goal.conditions();
-        if goal.is_possibility() && protocol.can_fault() {
+        if protocol.has_passive_types() {
+            return unsupported("the model has an unbounded type");
+        } else if goal.is_possibility() && protocol.can_fault() {
             return unsupported("the types alone do not exclude a fault in every step");
         } else if let LiveGoal::Response(Response { locals, .. }) = goal
             && (locals.len() > 1 || locals.iter().any(|local| local.ty.component().is_none()))

@@ -54,7 +54,7 @@ impl Run<'_, '_> {
             Domain::Enumeration(values) => values.len() as i64,
             // A step that compares two such values is not certain, so one stands for all.
             Domain::Sort(_) => 1,
-            Domain::Component(_) | Domain::Empty => return Err(Exit::Unknown),
+            Domain::Component(_) | Domain::Subset(_) | Domain::Empty => return Err(Exit::Unknown),
         };
         let at = assumed.iter().take_while(|(known, _)| *known != key).count();
         assumed.extend((at == assumed.len()).then(|| (key, -i64::from(ty.is_optional)..count)));

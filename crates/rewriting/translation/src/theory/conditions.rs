@@ -43,8 +43,15 @@ impl Translation<'_> {
         let conjuncts =
             if let ExprKind::And(all) = &error.kind { &all[..] } else { std::slice::from_ref(error) };
         let is_deadlock = |part: &Expr| matches!(part.kind, ExprKind::Deadlock);
-        let others = conjuncts.iter().filter(|part| !is_deadlock(part)).cloned().collect();
-        let others = self.condition(&Expr::condition(ExprKind::And(others), error.span))?;
+        let others = conjuncts.iter().filter(|part| !is_deadlock(part)).cloned();
+        let (uncut, others): (Vec<_>, _) = others.partition(|part| self.protocol.excludes_cuts(part));
+        let mut others = self.condition(&Expr::condition(ExprKind::And(others), error.span))?;
+
+        // The test for cut steps has no fault, although its formula may not show that.
+        for part in &uncut {
+            others.holds = Formula::all([others.holds, self.condition(part)?.holds]);
+        }
+
         // A fault counts whether or not the state is a deadlock.
         let is_deadlock = conjuncts.iter().any(is_deadlock) && others.fault.is(false);
         let mut condition = Formula::any([others.fault, others.holds]);

@@ -14,7 +14,7 @@ use super::counts::Linear;
 use super::intervals::{Interval, inexact};
 use super::{MAX_ITEMS, Translated, Translation, finite_values, unsupported};
 use paramcheck_rewriting_protocol::model::{
-    Arithmetic, Expr, ExprKind, Local, NONE, Place, Quantifier, Type,
+    Arithmetic, Expr, ExprKind, Local, NONE, Place, Quantifier, Type, subset_members,
 };
 
 /// The maximum number of subformulas of a formula.
@@ -299,6 +299,11 @@ impl Translation<'_> {
         self.then(address, |own, (field, arguments)| {
             // A variable without a field can have any value.
             let Some(field) = field else {
+                if own.protocol.is_arithmetic(place.variable) {
+                    return unsupported(
+                        "the property subtracts in an index, and is not declared in the model",
+                    );
+                }
                 return Ok(only(Interval::of(&own.protocol.variables[place.variable].ty).term()));
             };
 
@@ -359,6 +364,7 @@ impl Translation<'_> {
             | ExprKind::Or(_)
             | ExprKind::Compare(..)
             | ExprKind::Quantified(..)
+            | ExprKind::Member(_)
             | ExprKind::Related(..)
             | ExprKind::Formula(_)
             | ExprKind::Deadlock => {
@@ -577,6 +583,28 @@ impl Translation<'_> {
         Ok(Condition { holds, fault })
     }
 
+    /// Translates the test that a value is in the subset with this `mask`.
+    fn in_subset(&mut self, mask: &Term, [set, subject]: &[Expr; 2]) -> Translated<Cases<Formula>> {
+        let possible = set.ty.member().and_then(|ty| finite_values(ty, MAX_ITEMS));
+        let (Term::Constant(mask), Some(possible)) = (mask, possible) else {
+            unreachable!("each subset of a finite type has a step of its own")
+        };
+        let members: Vec<_> = subset_members(*mask, possible).collect();
+
+        let values = self.term(subject)?;
+        self.then(values, |own, value| {
+            let mut equalities = Vec::new();
+            for &member in &members {
+                let cases = own.compare(Comparison::Equal, &value, &Term::Constant(member), None)?;
+                equalities.push(formula(&cases, |result| match result {
+                    Some(holds) => holds.clone(),
+                    None => unreachable!("a comparison has no fault"),
+                }));
+            }
+            Ok(only(Formula::any(equalities)))
+        })
+    }
+
     /// Translates a Boolean expression whose operands are terms.
     fn literal(&mut self, expression: &Expr) -> Translated<Cases<Formula>> {
         match &expression.kind {
@@ -590,6 +618,10 @@ impl Translation<'_> {
                 self.then(operands, |own, operands| {
                     own.compare(*comparison, &operands[0], &operands[1], sort)
                 })
+            }
+            ExprKind::Member(both) => {
+                let masks = self.term(&both[0])?;
+                self.then(masks, |own, mask| own.in_subset(&mask, both))
             }
             ExprKind::Related(relation, arguments) => {
                 let Some(&field) = self.relations.get(relation) else {

@@ -14,7 +14,9 @@ use super::{
     MAX_ITEMS, MAX_VALUES, Source, Translated, Translation, argument, component_sort, finite_values,
     unsupported,
 };
-use paramcheck_rewriting_protocol::model::{Action, ActionId, Expr, Local, LocalId, Place, Statement};
+use paramcheck_rewriting_protocol::model::{
+    Action, ActionId, Expr, ExprKind, Local, LocalId, Place, Statement,
+};
 
 /// The maximum number of assignments to one field in a step. It bounds the depth of an update.
 const MAX_ASSIGNMENTS: usize = 100;
@@ -30,6 +32,14 @@ enum Frame<'a> {
     Let(&'a Local, &'a Expr),
     If(&'a Expr, bool),
     For(&'a Local),
+}
+
+/// The condition under which an assignment is executed.
+#[derive(Clone)]
+struct Path {
+    /// The names of the loops in which any round may assign the place. Then the assigned value is a constant.
+    rounds: Vec<(Name, SortId)>,
+    condition: Formula,
 }
 
 /// The components of one type that take a transition on one port.
@@ -150,7 +160,10 @@ impl Translation<'_> {
             choices.push(match (element, finite_values(&parameter.ty, limit)) {
                 (Some((name, _)), _) => vec![Term::Element(name)],
                 (None, Some(values)) => values.into_iter().map(Term::Constant).collect(),
-                (None, None) => vec![Interval::of(&parameter.ty).term()],
+                (None, None) if parameter.ty.member().is_some() => {
+return unsupported(format!("`{}` chooses among too many sets; use one step for each member, or a `count` for a quorum", action.name));
+}
+(None, None) => vec![Interval::of(&parameter.ty).term()],
             });
         }
 
@@ -342,7 +355,7 @@ impl Translation<'_> {
                     faults.push(Formula::all([self.fault(otherwise)?, holds.negated()]));
                     faults.extend([Formula::all([self.fault(then)?, holds]), fault]);
                 }
-                Statement::Fail(_) => faults.push(Formula::constant(true)),
+                Statement::Fail(..) => faults.push(Formula::constant(true)),
                 Statement::For(local, body) => {
                     let (bound, rounds) = self.for_each(local, |own| own.fault(body))?;
                     faults.push(quantify(false, bound, rounds));
@@ -364,7 +377,8 @@ impl Translation<'_> {
             let inside = |frame| [&frames[..], &[frame]].concat();
             match statement {
                 Statement::Assign { place, value } => {
-                    self.assign(&frames, Formula::constant(true), place, value.as_ref(), updates)?;
+                    let path = Path { rounds: Vec::new(), condition: Formula::constant(true) };
+                    self.assign(&frames, path, place, value.as_ref(), updates)?;
                 }
                 Statement::Let(..) if frames.len() >= MAX_ASSIGNMENTS => {
                     return unsupported("a step has too many `let` statements");
@@ -376,7 +390,7 @@ impl Translation<'_> {
                 }
                 Statement::For(local, body) => self.block(body, &inside(Frame::For(local)), updates)?,
                 // The guard of the step excludes every fault.
-                Statement::Fail(_) => {}
+                Statement::Fail(..) => {}
             }
         }
         Ok(())
@@ -386,7 +400,7 @@ impl Translation<'_> {
     fn assign(
         &mut self,
         frames: &[Frame<'_>],
-        path: Formula,
+        mut path: Path,
         place: &Place,
         value: Option<&Expr>,
         updates: &mut Updates,
@@ -395,34 +409,43 @@ impl Translation<'_> {
             return self.write(&path, place, value, updates);
         };
 
-        let path = match *frame {
-            Frame::Let(local, bound) => {
-                self.bind(local, bound)?;
-                path
+        match *frame {
+            Frame::Let(local, bound) => drop(self.bind(local, bound)?),
+            Frame::If(test, truth) => {
+                path.condition =
+                    Formula::all([path.condition, self.condition(test)?.holds.negated_if(!truth)]);
             }
-            Frame::If(test, truth) => Formula::all([path, self.condition(test)?.holds.negated_if(!truth)]),
             Frame::For(local) if local.ty.component().is_none() => {
                 return self
                     .for_each(local, |own| own.assign(inner, path.clone(), place, value, updates))
                     .map(drop);
             }
             Frame::For(local) => {
-                // The rounds are independent, and only the round for one of its arguments can assign a place.
+                // If the name of the loop is an argument of the place, only the round for that argument assigns it.
                 let mut components = place.operands().filter(|operand| operand.ty.component().is_some());
-                let position = components.position(|operand| operand.is_local(local.id));
-                let position = position.unwrap_or_else(|| unreachable!("lowering has checked the loop"));
-                self.locals.insert(local.id, only(Term::Element(argument(position))));
-                path
+                let round = match components.position(|operand| operand.is_local(local.id)) {
+                    Some(position) => argument(position),
+                    None => {
+                        assert!(
+                            value.is_some_and(|value| matches!(value.kind, ExprKind::Constant(_))),
+                            "lowering has checked the loop"
+                        );
+                        let round = self.fresh();
+                        path.rounds.extend(self.sort(&local.ty).map(|sort| (round, sort)));
+                        round
+                    }
+                };
+                self.locals.insert(local.id, only(Term::Element(round)));
             }
-        };
+        }
 
-        if path.is(false) { Ok(()) } else { self.assign(inner, path, place, value, updates) }
+        if path.condition.is(false) { Ok(()) } else { self.assign(inner, path, place, value, updates) }
     }
 
     /// Adds an assignment that is executed if `path` holds. All its local names are bound.
     fn write(
         &mut self,
-        path: &Formula,
+        path: &Path,
         place: &Place,
         value: Option<&Expr>,
         updates: &mut Updates,
@@ -439,7 +462,10 @@ impl Translation<'_> {
                 ),
                 _ => Formula::constant(false),
             });
-            let is_hit = self.bounded(Formula::all([path.clone(), is_hit]))?;
+            let mut is_hit = self.bounded(Formula::all([path.condition.clone(), is_hit]))?;
+            for &(name, sort) in path.rounds.iter().rev() {
+                is_hit = Formula::exists(name, sort, is_hit);
+            }
 
             // Wherever it does not, the earlier assignments remain in effect.
             let update = match &value {

@@ -216,6 +216,11 @@ fn statement(subject: Subject<'_>, definition: &Definition, claim: &Claim) -> St
     {
         parts.push(fairness(subject));
     }
+    if subject.protocol.has_passive_types() {
+        let types = &subject.protocol.architecture.types;
+        let mut names = subject.protocol.passive.types.iter().map(|passive| &types[passive.ty].name);
+        parts.push(format!("for unbounded {}", names.join(" and ")));
+    }
     if claim.may_exclude_instances {
         parts.push("except for instances without an initial state".to_owned());
     }

@@ -4,6 +4,7 @@
 //! safe because the parser limits the depth of expressions and blocks.
 
 use paramcheck_interface::editor::SymbolKind;
+use paramcheck_rewriting_protocol::lower::FUNCTIONS;
 use paramcheck_rewriting_syntax::ast::CountTerm;
 use paramcheck_rewriting_syntax::ast::data::{
     Behavior, Block, Definition, Expression, Fields, Kind, ModelParameters, NamedValue, Operator,
@@ -32,7 +33,7 @@ impl<'a> Indexer<'a> {
     pub(super) fn type_definition(&mut self, definition: &'a TypeDefinition) {
         self.builder.declare(DATA_TYPE, "", &definition.name, definition.span);
         let ty = match &definition.body {
-            TypeBody::Opaque | TypeBody::Ordered => Some(definition.name.text.as_str()),
+            TypeBody::Opaque | TypeBody::Ordered | TypeBody::Natural => Some(definition.name.text.as_str()),
             TypeBody::Record(all) => {
                 all.iter().for_each(|fields| self.declare_fields(definition, fields));
                 Some(definition.name.text.as_str())
@@ -76,7 +77,7 @@ impl<'a> Indexer<'a> {
                 kind,
                 ty,
                 signature: signature.clone(),
-                is_set: matches!(variables.domain, Type::Set(_)),
+                is_set: matches!(variables.domain, Type::Set(_) | Type::Sequence(_)),
             };
             self.environment.entities.insert((owner, &declared.name.text), entity);
         }
@@ -107,12 +108,12 @@ impl<'a> Indexer<'a> {
         match ty {
             Type::Named(name) => {
                 return match self.first_declared(&[TYPE, DATA_TYPE], name) {
-                    None if name.text != "bool" => self.name(name),
+                    None if !matches!(name.text.as_str(), "bool" | "nat") => self.name(name),
                     _ => self.environment.resolve(&name.text),
                 };
             }
-            Type::Set(element) => return self.written_type(element, declaration),
-            Type::Members(set) => return self.value(set),
+            Type::Set(element) | Type::Sequence(element) => return self.written_type(element, declaration),
+            Type::Members(operand) | Type::Below(_, operand) => return self.value(operand),
             Type::Range(bounds) => {
                 // The bounds are constants, so the variables of a component do not hide them.
                 let owner = std::mem::take(&mut self.owner);
@@ -210,11 +211,20 @@ impl<'a> Indexer<'a> {
                 self.values(arguments);
                 return self.member("", name);
             }
+            // A sequence counts as the type of its elements, so the result has that of the first argument.
+            Kind::Call(name, arguments)
+                if FUNCTIONS.contains(&name.text.as_str()) && !self.builder.has(LINK, &name.text) =>
+            {
+                self.values(arguments.iter().skip(1));
+                return self.value(arguments.first()?);
+            }
             Kind::Call(name, arguments) | Kind::Closure(name, arguments) => {
                 self.first_declared(&[LINK], name);
                 self.values(arguments);
             }
-            Kind::Quantified(_, binder, body) | Kind::Cardinality(binder, body) => {
+            Kind::Quantified(_, binder, body)
+            | Kind::Cardinality(binder, body)
+            | Kind::Filter(binder, body) => {
                 let scope = self.builder.enter();
                 self.bind_typed(LOCAL, &binder.names, &binder.domain);
                 self.value(body);

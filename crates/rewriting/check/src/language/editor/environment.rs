@@ -19,7 +19,7 @@ pub(super) struct Entity<'a> {
     pub(super) ty: TypeName<'a>,
     /// The type and initial value of a variable, as written; empty for other entities.
     pub(super) signature: String,
-    /// Whether the entity is a variable that is declared with `set of`.
+    /// Whether the entity is a variable that is declared with `set of` or `seq of`.
     pub(super) is_set: bool,
 }
 

@@ -48,6 +48,12 @@ pub(super) fn emit(
             "ordered values over-approximate its numbers; `emit --as rws` prints that translation",
         ));
     }
+    if export::is_lts(format) && model.protocol.has_passive_types() {
+        return Err(Failure::unsupported(
+            "the state space of a model with infinite types cannot be exported or compared",
+            "its bounds would look like deadlocks; use ranges, or `--as promela` or `--as smv`",
+        ));
+    }
     let system = &model.core.system;
     let name = &model.core.source.name;
     let unfolded = model.representative(budget)?;
@@ -68,6 +74,10 @@ pub(super) fn emit(
         foreign::query(instance, &triples, name, violation, budget).map_err(not_built)
     };
     let query = |id| match model.get(id)? {
+        (property, goal @ Goal::Safety(_)) if depends_on_bounds(model, goal) => Err(Failure::unsupported(
+            format!("`{}` cannot be exported, because the bounds would look like deadlocks", property.name),
+            "check it with --size and --bound, or export an invariant",
+        )),
         (property, Goal::Safety(violation)) => translate(&property.name, violation),
         (property, _) => Err(not_safety(property)),
     };
@@ -94,9 +104,17 @@ pub(super) fn emit(
 /// The safety properties that are checked if none is selected.
 pub(super) fn defaults(model: &RewritingModel) -> Vec<PropertyId> {
     let all = model.properties.iter().zip(&model.goals);
-    let positions =
-        all.positions(|(own, goal)| own.inclusion != Inclusion::OnRequest && matches!(goal, Goal::Safety(_)));
+    let positions = all.positions(|(own, goal)| {
+        own.inclusion != Inclusion::OnRequest
+            && matches!(goal, Goal::Safety(_))
+            && !depends_on_bounds(model, goal)
+    });
     positions.map(PropertyId::new).collect()
+}
+
+/// Whether a property is about deadlocks, in a model whose instances may lack steps.
+fn depends_on_bounds(model: &RewritingModel, goal: &Goal) -> bool {
+    model.protocol.has_passive_types() && goal.conditions().iter().any(|condition| condition.reads_guards())
 }
 
 /// Builds the annotations for a program with these properties.

@@ -4,10 +4,10 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use paramcheck_driver::text::{grouped, plural};
-use paramcheck_interface::{Extent, Failure, Selection};
+use paramcheck_driver::text::{grouped, plural, with_bounds};
+use paramcheck_interface::{Extent, Failure, Scope, Selection, Settings};
 use paramcheck_rewriting_instance::enumerate::{
-    NotEven, most_even, nearest_sizes, smallest_size, trees_within,
+    NotEven, most_even, nearest_sizes, smallest_size, smallest_tree, trees_within,
 };
 use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::Net;
@@ -22,6 +22,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::{NO_INSTANCE, NO_SUCH_TREE};
 use paramcheck_text::limits::Budget;
 
+use super::bounds::{self, Bounded};
 use super::per_type;
 use crate::language::sizes;
 
@@ -73,6 +74,7 @@ pub(in crate::language) enum Selected {
     /// The instances that have as many components of each type as this one, which is the first.
     Alike(Box<Instance>),
     Sizes(RangeInclusive<usize>),
+    Bounded(Box<Bounded>),
 }
 
 impl Selected {
@@ -82,6 +84,10 @@ impl Selected {
         budget: &Budget,
     ) -> Result<Selected, Failure> {
         let tree = match selection {
+            Selection::Bounded { instances, bounds } => {
+                return bounds::select(system, instances.as_deref(), Some(bounds), budget);
+            }
+            _ if !system.bounded.is_empty() => return bounds::select(system, Some(selection), None, budget),
             Selection::Sizes(sizes) => {
                 // If a limit is reached here, the search reports it later for each property.
                 return match largest_size(system, sizes, budget) {
@@ -92,7 +98,7 @@ impl Selected {
             Selection::PerType(given) => return Selected::per_type(system, given, budget),
             Selection::Typical => balanced(system, typical_size(system, budget)?, budget)?,
             Selection::Numbered { size, number } => numbered(system, *size, *number, budget)?,
-            Selection::Tree(term) => parse_term(system, term).map_err(|errors| bad_tree(term, errors))?,
+            Selection::Tree(term) => parse_tree(system, term)?,
         };
         Ok(Selected::One(Box::new(Instance::unfold(system, tree, budget).map_err(not_unfolded)?)))
     }
@@ -121,15 +127,21 @@ impl Selected {
         Err(Failure::input(&NO_INSTANCE, message, "select an instance with --tree"))
     }
 
-    /// The command-line option that selects these instances, and its value.
-    pub(in crate::language) fn option(&self, system: &System) -> [String; 2] {
+    /// The command-line options that select these instances, with their values.
+    pub(in crate::language) fn options(&self, system: &System) -> Vec<String> {
         let sizes = match self {
-            Selected::One(instance) => return ["--tree".to_owned(), print_term(system, &instance.tree)],
-            Selected::Alike(first) => sizes::argument(system, &first.tree),
+            Selected::One(instance) => return vec!["--tree".to_owned(), print_term(system, &instance.tree)],
+            Selected::Alike(first) => return sizes::options(system, &first.tree),
+            Selected::Bounded(bounded) => {
+                let mut options = bounded.instances.options(&bounded.system);
+                options.extend(["--bound".to_owned(), system.bounds_text(&bounded.bounds)]);
+                return options;
+            }
+            Selected::Sizes(_) if system.types.is_empty() => return Vec::new(),
             Selected::Sizes(sizes) if sizes.start() == sizes.end() => sizes.start().to_string(),
             Selected::Sizes(sizes) => format!("{}..{}", sizes.start(), sizes.end()),
         };
-        ["--size".to_owned(), sizes]
+        vec!["--size".to_owned(), sizes]
     }
 
     /// The smallest and the largest selected size.
@@ -139,18 +151,26 @@ impl Selected {
                 instance.tree.size()..=instance.tree.size()
             }
             Selected::Sizes(sizes) => sizes.clone(),
+            Selected::Bounded(bounded) => bounded.instances.sizes(),
         }
     }
 
-    /// The extent of a result about these instances.
-    pub(in crate::language) fn extent(&self, system: &System) -> Extent {
+    /// The scope of a result about these instances.
+    pub(in crate::language) fn scope(&self, system: &System, settings: &Settings) -> Scope {
         match self {
-            Selected::One(instance) => extent(system, &instance.tree),
+            Selected::One(instance) => scope(system, &instance.tree, settings),
             Selected::Alike(first) => {
                 let size = first.tree.size();
-                Extent::Sizes { min_size: size, max_size: size, components: self.components(system) }
+                Scope::new(
+                    Extent::Sizes { min_size: size, max_size: size, components: self.components(system) },
+                    settings,
+                )
             }
-            Selected::Sizes(range) => sizes::extent(system, range.clone()),
+            Selected::Sizes(range) => Scope::new(sizes::extent(system, range.clone()), settings),
+            Selected::Bounded(bounded) => Scope {
+                bounds: sizes::bounds(system, Some(&bounded.bounds)),
+                ..bounded.instances.scope(&bounded.system, settings)
+            },
         }
     }
 
@@ -159,6 +179,10 @@ impl Selected {
         match self {
             Selected::One(instance) | Selected::Alike(instance) => sizes::of_net(system, &instance.net),
             Selected::Sizes(range) => sizes::of_range(system, range),
+            Selected::Bounded(bounded) => with_bounds(
+                &bounded.instances.components(&bounded.system),
+                &sizes::bounds(system, Some(&bounded.bounds)),
+            ),
         }
     }
 
@@ -175,6 +199,15 @@ impl Selected {
     ) -> Result<Cow<'_, Instance>, Failure> {
         match self {
             Selected::One(instance) | Selected::Alike(instance) => Ok(Cow::Borrowed(instance)),
+            Selected::Bounded(bounded) => {
+                let tree = match smallest_tree(system).filter(|_| bounded.system.types.is_empty()) {
+                    Some(tree) => system.strip_bounds(&tree).into_owned(),
+                    None => bounded.instances.one(&bounded.system, budget)?.tree.clone(),
+                };
+                Instance::unfold(system, system.with_bounds(tree, &bounded.bounds), budget)
+                    .map(Cow::Owned)
+                    .map_err(not_unfolded)
+            }
             Selected::Sizes(sizes) => {
                 let tree = balanced(system, largest_size(system, sizes, budget)?, budget)?;
                 Instance::unfold(system, tree, budget).map(Cow::Owned).map_err(not_unfolded)
@@ -193,6 +226,9 @@ impl Selected {
             Selected::One(instance) => Enumeration::one(system, &instance.net),
             Selected::Alike(first) => Enumeration::alike(system, &first.tree, signature),
             Selected::Sizes(sizes) => Enumeration::new(system, sizes.clone(), signature),
+            Selected::Bounded(bounded) => {
+                bounded.instances.all(&bounded.system, signature).with_bounds(system, &bounded.bounds)
+            }
         }
     }
 }
@@ -209,6 +245,10 @@ pub(in crate::language) fn sizes(
     max_size: usize,
     budget: &Budget,
 ) -> Result<Vec<usize>, Failure> {
+    let system = &*system.without_bounds();
+    if system.types.is_empty() {
+        return Ok(vec![1]);
+    }
     let mut sizes = Vec::new();
     let mut size = 0;
     while let (_, Some(next)) = nearest_sizes(system, size, max_size.min(MAX_SIZE) - size, budget)? {
@@ -293,6 +333,10 @@ fn numbered(system: &System, size: usize, number: usize, budget: &Budget) -> Res
     Err(Failure::input(&NO_INSTANCE, message, help))
 }
 
+pub(super) fn parse_tree(system: &System, term: &str) -> Result<RewritingTree, Failure> {
+    parse_term(system, term).map_err(|errors| bad_tree(term, errors))
+}
+
 /// Reports the first error in a term. A failure cannot have labels in the term's text, so the message gives
 /// the column.
 fn bad_tree(term: &str, errors: Vec<Diagnostic>) -> Failure {
@@ -317,8 +361,10 @@ pub(in crate::language) fn not_unfolded(reason: NotUnfolded) -> Failure {
     }
 }
 
-/// The extent of a result about one instance.
-pub(in crate::language) fn extent(system: &System, tree: &RewritingTree) -> Extent {
-    let components = sizes::of_tree(system, tree);
-    Extent::Instance { instance: print_term(system, tree), size: tree.size(), components }
+/// The scope of a result about one instance.
+pub(in crate::language) fn scope(system: &System, tree: &RewritingTree, settings: &Settings) -> Scope {
+    let components = sizes::of_tree(&system.without_bounds(), &system.strip_bounds(tree));
+    let extent =
+        Extent::Instance { instance: print_term(system, tree), size: sizes::total(system, tree), components };
+    Scope { bounds: sizes::bounds(system, Some(&system.bounds(tree))), ..Scope::new(extent, settings) }
 }

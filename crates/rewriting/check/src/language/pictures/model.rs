@@ -3,12 +3,15 @@
 //! Instances and trees are drawn like those of a plain system, with a [`Valuation`]. An automaton has the guards
 //! and blocks on its arrows, and the declarations of the variables below it.
 
+use std::borrow::Cow;
+
 use itertools::Itertools;
 use paramcheck_interface::{About, Event, Failure, Needs};
 use paramcheck_picture::automata::{Automaton, INTERNAL, Transition};
 use paramcheck_picture::font::MAX_NAME;
 use paramcheck_picture::{automata, key};
 use paramcheck_rewriting_instance::net::ComponentId;
+use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::component::TypeId;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
 use paramcheck_rewriting_protocol::model::{Arrow, Initial, Local, Protocol};
@@ -33,7 +36,7 @@ pub(in crate::language) fn draw(
     about: &About<'_>,
     budget: &Budget,
 ) -> Result<String, Failure> {
-    let system = &*model.core.system;
+    let system = &*model.core.system.without_bounds();
     match picture {
         _ if model.plain.is_some() => draw_net(model, picture, about, budget),
         "proof" | "limit" => Err(Failure::unsupported(
@@ -50,8 +53,12 @@ pub(in crate::language) fn draw(
         "architecture" | "tree" | "paths" => model.with_instance(budget, |instance| {
             let trace = about.trace.filter(|_| picture != "tree");
             let valuation = Valuation::new(instance, &About { trace, ..*about })?;
+            let mut net = Cow::Borrowed(instance.net);
+            if model.protocol.has_passive_types() {
+                net = Cow::Owned(unfold(system, &model.core.system.strip_bounds(net.tree())));
+            }
             let marking = valuation.marking();
-            let scene = Scene { valuation: Some(&valuation), ..Scene::new(system, instance.net, &marking) };
+            let scene = Scene { valuation: Some(&valuation), ..Scene::new(system, &net, &marking) };
             pictures::draw_scene(picture, model, Some(scene), None, about, budget)
         }),
         _ => {
@@ -104,12 +111,13 @@ fn parameters(protocol: &Protocol, parameters: &[Local]) -> String {
 
 /// The declarations of the variables of a component type, or of the shared variables.
 fn declarations(protocol: &Protocol, owner: Option<TypeId>) -> impl Iterator<Item = String> {
-    let own =
-        protocol.variables.enumerate().filter(move |(id, own)| own.owner == owner && !protocol.is_state(*id));
-    own.map(|(_, variable)| {
+    let own = protocol.variables.enumerate().filter(move |(id, own)| {
+        own.owner == owner && !protocol.is_state(*id) && !protocol.is_auxiliary(*id)
+    });
+    own.map(|(id, variable)| {
         let indices = variable.indices.iter().map(|ty| protocol.type_name(ty)).join(", ");
         let indices = if indices.is_empty() { indices } else { format!("[{indices}]") };
-        format!("var {}{indices}: {}", variable.name, protocol.type_name(&variable.ty))
+        format!("var {}{indices}: {}", variable.name, protocol.value_type_name(id))
     })
 }
 
@@ -199,7 +207,11 @@ pub(in crate::language) fn highlight(
         }
         Origin::Action(id) => {
             arrows.extend(components.first().copied().zip(protocol.actions[id].arrow.as_ref()));
-            let has_shared = instance.slots.iter().next().is_some_and(|slot| slot.owner.is_none());
+            let has_shared = instance
+                .slots
+                .iter()
+                .find(|slot| !protocol.is_auxiliary(slot.variable))
+                .is_some_and(|slot| slot.owner.is_none());
             components.first().copied().map(component_key).or(has_shared.then(|| pictures::SHARED.to_owned()))
         }
     };

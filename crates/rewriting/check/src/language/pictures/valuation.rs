@@ -8,8 +8,8 @@ use paramcheck_rewriting_instance::marking::Marking;
 use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_protocol::instance::{Instance, SlotId};
-use paramcheck_rewriting_protocol::model::Initial;
-use paramcheck_rewriting_protocol::semantics::Entry;
+use paramcheck_rewriting_protocol::model::{Domain, Initial, NONE};
+use paramcheck_rewriting_protocol::semantics::{Entry, UNIT};
 use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 
@@ -24,13 +24,15 @@ pub(in crate::language) struct Pointer {
 }
 
 impl Pointer {
-    /// Returns `None` if `target` is the owner of the slot.
+    /// Returns `None` if `target` is the owner of the slot, a value, or an element of a sequence.
     pub(in crate::language) fn new(
         instance: &Instance<'_>,
         slot: SlotId,
         target: ComponentId,
     ) -> Option<Self> {
-        (instance.slots[slot].owner != Some(target)).then_some(Pointer { slot, target })
+        let is_hidden =
+            instance.is_passive(target) || instance.protocol.is_auxiliary(instance.slots[slot].variable);
+        (instance.slots[slot].owner != Some(target) && !is_hidden).then_some(Pointer { slot, target })
     }
 
     /// The key of the arrow.
@@ -57,6 +59,7 @@ impl<'a> Valuation<'a> {
     pub(in crate::language) fn new(instance: &'a Instance<'a>, about: &About<'_>) -> Result<Self, Bug> {
         let initial = |slot: SlotId| match &instance.slots[slot].initial {
             Initial::OneOf(_) if instance.protocol.is_set(instance.slots[slot].variable) => "{}".to_owned(),
+            _ if instance.protocol.cells(instance.slots[slot].variable).is_some() => "[]".to_owned(),
             Initial::OneOf(values) if values.len() == 1 => {
                 instance.value_name(instance.slot_type(slot), values[0])
             }
@@ -103,13 +106,27 @@ impl<'a> Valuation<'a> {
         self.entries.partition_point(|entry| entry.first < slot)
     }
 
-    pub(super) fn is_set(&self, slot: SlotId) -> bool {
-        self.entries[self.position(slot)].is_set
+    /// Whether a set or a sequence begins at `slot`.
+    pub(super) fn is_collection(&self, slot: SlotId) -> bool {
+        let entry = self.entries[self.position(slot)];
+        entry.is_set || entry.is_sequence
     }
 
-    /// The longest value of the set that begins at `slot`.
-    pub(super) fn full_set(&self, slot: SlotId) -> String {
-        self.instance.entry_value(self.entries[self.position(slot)], &self.values.iter().map(|_| 1).collect())
+    /// A value with the most elements, of the set or the sequence that begins at `slot`.
+    pub(super) fn full_collection(&self, slot: SlotId) -> String {
+        let instance = self.instance;
+        let entry = self.entries[self.position(slot)];
+        let mut state: IndexVec<SlotId, i64> = self.values.iter().map(|_| 1).collect();
+        for slot in instance.entry_slots(entry).filter(|_| entry.is_sequence) {
+            let ty = instance.slot_type(slot);
+            state[slot] = match ty.domain {
+                Domain::Bool => 0,
+                Domain::Range { high, .. } => high,
+                Domain::Sort(_) => UNIT,
+                _ => instance.values(ty).fold(NONE, i64::max),
+            };
+        }
+        instance.entry_value(entry, &state)
     }
 
     /// The name of a slot's entry.
@@ -131,6 +148,7 @@ impl<'a> Valuation<'a> {
     pub(in crate::language) fn marking(&self) -> Marking {
         let types = &self.instance.protocol.architecture.types;
         let state = |id| types[self.instance.type_of(id)].state_named(self.state_name(id));
-        self.instance.net.components().indices().map(|id| state(id).unwrap_or(StateId::new(0))).collect()
+        let components = self.instance.net.components().indices().filter(|id| !self.instance.is_passive(*id));
+        components.map(|id| state(id).unwrap_or(StateId::new(0))).collect()
     }
 }

@@ -17,12 +17,13 @@ use paramcheck_rewriting_syntax::ast::{ComponentItem, ErrorExpression, Item, Reg
 use paramcheck_rewriting_syntax::parser::parse;
 use paramcheck_rewriting_translation::product::{LiveProduct, Product, Variables};
 use paramcheck_rewriting_translation::theory::Translation;
+use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::limits::Budget;
 
 use super::differential::Context;
 use super::validation::validate;
-use crate::suite::support::random::Random;
 use crate::suite::support::random::protocol::{Fragment, Limit, protocol};
+use crate::suite::support::random::{Random, idioms, unbounded};
 
 trait Node {
     fn kind(&self) -> &'static str;
@@ -55,12 +56,12 @@ kinds! {
     Relation: Side Above Below Within Meets Closure;
     WsksFormula: Constant Atom Structural Not And Or Implies Iff Quantified;
     Kind: Number Name Field Index Call Closure Count Formula Parenthesized Not Negative And Or Binary In If Quantified
-        Size Cardinality Set Record;
+        Size Cardinality Set Record Filter Sequence;
     Operator: Implies Iff Compare Related Arithmetic;
     Arithmetic: Add Subtract Multiply Modulo;
     Quantifier: Forall Exists;
-    Type: Named Range Enumeration Set Members;
-    TypeBody: Opaque Ordered Alias Record;
+    Type: Named Range Enumeration Set Members Sequence Below;
+    TypeBody: Opaque Ordered Alias Record Natural;
     StatementKind: Assign Let If For Update Assert;
     SafetyKind: Error Invariant;
     Topology: Clique Line Ring Star Tree;
@@ -195,7 +196,9 @@ fn valid_models_have_every_kind_of_node_and_exceed_every_limit() {
         }
     }
     for seed in 0..50 {
-        parse(&protocol(seed, Fragment::Notation).0).model.items.iter().for_each(|item| seen.item(item));
+        for text in [protocol(seed, Fragment::Notation).0, idioms::text(seed), unbounded::text(seed)] {
+            parse(&text).model.items.iter().for_each(|item| seen.item(item));
+        }
     }
     // In a model with variables, the parser reads these as expressions.
     let plain = ["Item::Error".to_owned()]
@@ -220,6 +223,20 @@ fn valid_models_have_every_kind_of_node_and_exceed_every_limit() {
     ] {
         assert!(reasons.iter().any(|reason| reason.contains(limit)), "{limit}: {reasons:#?}");
     }
+}
+
+#[test]
+fn the_translations_of_idioms_and_unbounded_types_are_valid() {
+    let mut validated = 0;
+    for seed in seeds(6, 500) {
+        for text in [idioms::text(seed), unbounded::text(seed)] {
+            let Some(protocol) = load(&text).protocol else { continue };
+            let _context = Context(seed, &text);
+            validate(&protocol, &mut Random::new(seed), 2_000);
+            validated += 1;
+        }
+    }
+    assert_enough!(validated >= 3, "{validated}");
 }
 
 /// Whether a translation of `protocol` reacts as it does beyond `limit`.

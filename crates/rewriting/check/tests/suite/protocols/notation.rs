@@ -156,7 +156,7 @@ fn compare(texts: [String; 2], count: usize) -> Vec<Behavior> {
         assert_eq!(behavior, Behavior::of(&long, &state), "{state:?}");
         for entry in short.entries() {
             let parsed = short.entry_named(entry, &short.entry_value(entry, &state));
-            assert_eq!(parsed, Some(entry.slots().map(|slot| state[slot]).collect()));
+            assert_eq!(parsed, Some(short.entry_slots(entry).map(|slot| state[slot]).collect()));
         }
         behaviors.push(behavior);
     }
@@ -194,7 +194,7 @@ fn blocks_mean_their_expansions() {
 #[test]
 fn record_parameters_and_final_when_mean_their_expansions() {
     let items = [
-        "action a(m: Msg) when m in net { s += m.src; } final when s != {}; final when r.n == 1;
+        "action a(m: Msg) when m in net { s += m.src; s -= m.src; } final when s != {}; final when r.n == 1;
          error e = deadlock; error f = exists p in P: !deadlock & p in t;",
         "action a(p: P, kind: Kind) when net[p, kind] { s[p] := true; }
          error e = deadlock & !(exists j in P: s[j]) & rn != 1; error f = exists p in P: !e & t[p];",
@@ -299,7 +299,7 @@ const MISUSES: &str = "
     invariant i = count(j in P | j in s) > 1;
     invariant i = #Data > 1;
     invariant i = #n > 1;
-    invariant i = #{j in P: j in s} > 1;
+    invariant i = #{m.src: m in net} > 1;
     component Q { states Q; init Q; } invariant i = #Q > 1;
     component Q { states a; init a; a -go-> a when #idle > 1; }
     component Q { final when true; }
@@ -319,7 +319,7 @@ const MISUSES: &str = "
     var x: Msg? = none;
     var x: Msg;
     var x[Msg]: bool = false;
-    action a(q: set of P);
+    action a(q: set of 0..99);
     action a(p: P) { net += {src: p}; }
     action a(p: P) { net += {src: p, kind: ack, dst: p}; }
     action a(p: P) { net += {src: p, kind: akc}; }

@@ -15,10 +15,12 @@ use paramcheck_rewriting_model::lower::load;
 use paramcheck_rewriting_model::system::System;
 
 pub(crate) mod combination;
+pub(crate) mod idioms;
 pub(crate) mod live;
 pub(crate) mod protocol;
 pub(crate) mod quantified_interaction;
 pub(crate) mod structure;
+pub(crate) mod unbounded;
 
 /// A random number generator (splitmix64).
 pub(crate) struct Random(u64);

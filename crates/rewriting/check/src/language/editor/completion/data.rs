@@ -41,7 +41,7 @@ pub(super) fn suggest(cursor: &mut Cursor<'_>, environment: &Environment<'_>, ow
             types(cursor);
         }
         (Mode::Type, ":" | "=") => {
-            cursor.keywords(&["set of"]);
+            cursor.keywords(&["set of", "seq of"]);
             types(cursor);
         }
         (Mode::Values, ":" | "of") => types(cursor),
@@ -103,7 +103,7 @@ fn sets(cursor: &mut Cursor<'_>, environment: &Environment<'_>, owner: &str) {
 
 fn types(cursor: &mut Cursor<'_>) {
     cursor.symbols(&[TYPE, DATA_TYPE, CONSTANT]);
-    cursor.keywords(&["bool"]);
+    cursor.keywords(&["bool", "nat"]);
 }
 
 /// The construct that the next token belongs to.

@@ -44,7 +44,7 @@ pub(super) struct Rows {
 
 /// Shortens a long value of a slot.
 fn shown(valuation: &Valuation<'_>, slot: SlotId, value: &str) -> String {
-    if !valuation.is_set(slot) {
+    if !valuation.is_collection(slot) {
         font::shortened(value)
     } else if value.chars().count() > MAX_SET {
         value.chars().take(MAX_SET - 1).chain(['…']).collect()
@@ -65,8 +65,8 @@ impl Rows {
         let long_values = |slot: &SlotId| {
             let ty = instance.slot_type(*slot);
             match ty.domain {
-                _ if valuation.is_set(*slot) => {
-                    vec![valuation.full_set(*slot)]
+                _ if valuation.is_collection(*slot) => {
+                    vec![valuation.full_collection(*slot)]
                 }
                 Domain::Range { low, high } => vec![low.to_string(), high.to_string()],
                 Domain::Sort(sort) => vec![format!("{}#0.00", instance.protocol.sorts[sort].name)],
@@ -108,7 +108,7 @@ impl Rows {
             let is_changed = changed.contains(&slot);
             let at = point(row.center.x - self.size().x / 2.0, row.center.y + 4.0);
             let class = if is_changed { "value changed" } else { "value" };
-            let title = if valuation.is_set(slot) { &values[slot] } else { "" };
+            let title = if valuation.is_collection(slot) { &values[slot] } else { "" };
             canvas.begin_keyed(class, &key::value(valuation.position(slot)), title);
             canvas.framed(row, 0.0, if is_changed { CHANGED } else { WHITE }, 0.0, "none");
             canvas.name(&valuation.name(slot), at, Anchor::Start, TEXT.colored(FAINT));

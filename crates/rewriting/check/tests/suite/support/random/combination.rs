@@ -5,9 +5,11 @@
 
 use super::Random;
 
-/// The alternatives of each nonterminal, which is written `$name`. The first alternative is not recursive. In a
-/// block or a condition, `p` is a component of type `A`.
-const GRAMMAR: &[(&str, &[&str])] = &[
+/// The alternatives of each nonterminal, which is written `$name`. The first alternative is not recursive.
+pub(super) type Grammar = [(&'static str, &'static [&'static str])];
+
+/// In a block or a condition, `p` is a component of type `A`.
+const GRAMMAR: &Grammar = &[
     (
         "model",
         &["type Note = {n: 0..1, on: bool};\ntype Box = {items: set of 0..1, note: Note};\n\
@@ -144,18 +146,18 @@ const MAX_DEPTH: usize = 6;
 
 /// The text of `seed`. It may be invalid.
 pub(crate) fn text(seed: u64) -> String {
-    expand("$model", 0, &mut Random::new(seed))
+    expand(GRAMMAR, "$model", 0, &mut Random::new(seed))
 }
 
-fn expand(template: &str, depth: usize, random: &mut Random) -> String {
+pub(super) fn expand(grammar: &Grammar, template: &str, depth: usize, random: &mut Random) -> String {
     let mut pieces = template.split('$');
     let mut text = pieces.next().unwrap().to_owned();
     for piece in pieces {
         let rest = piece.trim_start_matches(char::is_alphabetic);
         let name = &piece[..piece.len() - rest.len()];
-        let (_, alternatives) = GRAMMAR.iter().find(|(own, _)| *own == name).unwrap();
+        let (_, alternatives) = grammar.iter().find(|(own, _)| *own == name).unwrap();
         let chosen = if depth < MAX_DEPTH { random.pick(alternatives) } else { alternatives[0] };
-        text += &expand(chosen, depth + 1, random);
+        text += &expand(grammar, chosen, depth + 1, random);
         text += rest;
     }
     text

@@ -135,13 +135,18 @@ fn binder() -> BoxedStrategy<Binder> {
                 let members = values.into_iter().map(Kind::Name).map(node).collect();
                 domain = Type::Members(Box::new(node(Kind::Set(members))));
             }
-            Binder { names, is_other: false, domain }
+            Binder { names, is_other: false, follows_comma: false, domain }
         }),
         (names(), name(), name()).prop_map(|(names, owner, field)| {
             let set = node(Kind::Field(Box::new(node(Kind::Name(owner))), field));
-            Binder { names, is_other: false, domain: Type::Members(Box::new(set)) }
+            Binder { names, is_other: false, follows_comma: false, domain: Type::Members(Box::new(set)) }
         }),
-        (names(), name()).prop_map(|(names, of)| Binder { names, is_other: true, domain: Type::Named(of) }),
+        (names(), name()).prop_map(|(names, of)| Binder {
+            names,
+            is_other: true,
+            follows_comma: false,
+            domain: Type::Named(of)
+        }),
     ]
     .boxed()
 }
@@ -176,6 +181,15 @@ fn expression() -> BoxedStrategy<Expression> {
                 .prop_map(Kind::Record),
             1 => boxed(Level::Open).prop_map(|set| Kind::Size(Box::new(node(Kind::Parenthesized(set))))),
             1 => (binder(), boxed(Level::Open)).prop_map(|(binder, body)| Kind::Cardinality(Box::new(binder), body)),
+            1 => (binder(), boxed(Level::Open)).prop_map(|(mut binder, body)| {
+                binder.names.truncate(1);
+                Kind::Filter(Box::new(binder), body)
+            }),
+            1 => (binder(), binder(), boxed(Level::Open)).prop_map(|(first, second, body)| {
+                let second = Box::new(Binder { follows_comma: true, ..second });
+                let body = node(Kind::Quantified(Quantifier::Exists, second, body));
+                Kind::Quantified(Quantifier::Exists, Box::new(first), Box::new(body))
+            }),
             1 => [inner.clone(), inner.clone(), inner.clone()].prop_map(|all| Kind::If(Box::new(all))),
             2 => (select(vec![Quantifier::Forall, Quantifier::Exists]), binder(), boxed(Level::Open))
                 .prop_map(|(quantifier, binder, body)| Kind::Quantified(quantifier, Box::new(binder), body)),
@@ -216,7 +230,10 @@ fn block(expression: &BoxedStrategy<Expression>) -> BoxedStrategy<Block> {
 }
 
 fn parameters() -> impl Strategy<Value = Vec<Parameters>> {
-    vec((names(), domain()).prop_map(|(names, domain)| Parameters { names, domain }), 0..3)
+    vec(
+        (names(), domain()).prop_map(|(names, domain)| Parameters { names, domain, is_optional: false }),
+        0..3,
+    )
 }
 
 fn variables(expression: &BoxedStrategy<Expression>) -> BoxedStrategy<Variables> {

@@ -1,0 +1,215 @@
+//! The bounds on infinite types never cause a verdict, and their encoding never shows in a trace.
+
+use paramcheck_driver::{Request, check_with_defaults};
+use paramcheck_interface::Verdict::{Proved, Unknown, Violated};
+use paramcheck_interface::{
+    About, Bounds, Certified, CheckResult, Model, Options, PropertyId, Selection, Verdict,
+};
+use paramcheck_test_support::traces::{examine, replay};
+use paramcheck_text::limits::Budget;
+use paramcheck_text::random::Random;
+
+use super::{load, sized, source};
+use crate::suite::support::ALL;
+
+/// The instances of a model that has only one size.
+fn bounded(text: &str, bound: usize) -> Box<dyn Model> {
+    let selection = Selection::Bounded { instances: None, bounds: Bounds::All(bound) };
+    load(&source(text)).family().unwrap().select(&selection, None, &Budget::unlimited()).unwrap()
+}
+
+fn select(model: &mut dyn Model, property: &str) -> PropertyId {
+    let selected = paramcheck_driver::select(model, &[Request { text: property.to_owned(), kind: None }]);
+    assert!(!selected.has_errors(), "{property}");
+    selected.properties[0]
+}
+
+fn decide(model: &mut dyn Model, property: &str) -> CheckResult {
+    let id = select(model, property);
+    let options = Options { max_states: Some(2_000), ..Options::default() };
+    check_with_defaults(model, &[id], &options, &Budget::unlimited()).unwrap().remove(0)
+}
+
+/// Asserts the verdicts for the bounds 1, 2 and so on, and replays the counterexamples.
+#[track_caller]
+fn assert_verdicts(text: &str, property: &str, expected: &[Verdict]) {
+    for (bound, verdict) in (1..).zip(expected) {
+        let result = decide(&mut *bounded(text, bound), property);
+        assert_eq!(result.verdict(), *verdict, "bound {bound}");
+        assert_eq!(result.scope.bounds[0].max, Some(bound));
+        if let Some(trace) = result.trace() {
+            replay(ALL, &source(text), trace);
+        }
+    }
+}
+
+#[test]
+fn every_engine_reports_only_real_deadlocks() {
+    let jumping = "var x: nat = 0; var n: 0..3 = 0; action jump(t: nat) when n < 3 & t == x + 1 { x := t; }";
+    let cases = [
+        ("var x: nat = 0; action tick() { x += 2; }", Proved),
+        ("var x: nat = 0; action tick() when x < 1 { x += 1; }", Violated),
+        ("var x: nat = 0; action jump(t: nat) when t > x { x := t; }", Proved),
+        (jumping, Unknown),
+        // The real deadlock is farther away than the doubtful one.
+        (&format!("{jumping} action quit() when n < 3 & x == 0 {{ n += 1; }}"), Violated),
+    ];
+    for (text, verdict) in cases {
+        let mut model = bounded(text, 1);
+        let id = select(&mut *model, "deadlock");
+        for engine in ["explicit", "bdd", "ic3"] {
+            let results =
+                model.checker(engine, &Options::default()).unwrap().decide(&[id], &Budget::unlimited());
+            assert_eq!(results.unwrap().remove(0).unwrap().verdict(), verdict, "{engine}: {text}");
+        }
+    }
+}
+
+#[test]
+fn liveness_is_proved_only_if_no_run_can_exceed_the_bounds() {
+    let ends = "live ends = terminates";
+    assert_verdicts("var x: nat = 0; action tick() when x < 2 { x += 1; }", ends, &[Unknown, Proved]);
+    assert_verdicts("var x: nat = any; action spin() when x > 1 { }", ends, &[Unknown, Violated]);
+    assert_verdicts("var x: nat = 0; action jump(t: nat) when t > x { x := t; }", ends, &[Unknown]);
+    assert_verdicts("var q: seq of bool = []; action put() { q += true; }", ends, &[Unknown]);
+
+    let mut endless = load(&source("var x: nat = 0; action tick() { x += 1; }"));
+    assert_eq!(decide(&mut *endless, ends).verdict(), Unknown);
+}
+
+#[test]
+fn a_counterexample_does_not_rely_on_a_hidden_step_being_disabled() {
+    let counter = "var x: nat = 0; action tick() { x += 1; } def low = x < 2;";
+    assert_verdicts(counter, "live grows = eventually x > 3", &[Unknown]);
+    assert_verdicts(counter, "ltl stays = G low", &[Unknown, Violated]);
+
+    let idling = format!("{counter} action idle() {{ }}");
+    assert_verdicts(&idling, "live grows = eventually x > 3", &[Violated]);
+    assert_verdicts(&format!("{idling} fair weak tick;"), "live grows = eventually x > 3", &[Unknown]);
+    assert_verdicts(&format!("{idling} action reset() {{ x := 0; }}"), "ltl ready = G can(tick)", &[Unknown]);
+}
+
+#[test]
+fn fairness_does_not_distinguish_numbers() {
+    let text =
+        "var x: nat = 0; var top: nat = 1; action pick(t: nat) when t <= top { x := t; } fair strong pick;";
+    assert_verdicts(text, "live one = eventually x == 1", &[Violated]);
+}
+
+#[test]
+fn the_checker_rejects_every_liveness_certificate() {
+    let text =
+        "var x: N = 0; component P { states a, b; init a; a -> b; } system many P; live ends = terminates;";
+    let mut finite = load(&source(&format!("type N = 0..3; {text}")));
+    let proved = decide(&mut *finite, "ends");
+    let certificate = source(&finite.family().unwrap().certificate(&proved).unwrap());
+
+    let infinite = load(&source(&format!("type N: nat; {text}")));
+    let checked = infinite.family().unwrap().certify(&certificate, &Budget::unlimited()).unwrap();
+    assert!(
+        matches!(&checked, Certified::Rejected(reason) if reason.contains("every instance is finite")),
+        "{checked:?}"
+    );
+}
+
+/// Returns a model whose numbers of the type `N` stay below 4.
+fn finite_model(random: &mut Random) -> String {
+    const GUARDS: [&str; 7] = ["true", "b", "!b", "x == y", "x > 1", "y < x", "x < 2"];
+    const STEPS: [&str; 9] = [
+        "() when GUARD & x < 3 { x += 1; }",
+        "() when GUARD & x < 2 { if b { y := x + 2; } b := !b; }",
+        "() when GUARD & x > 0 { x -= 1; }",
+        "() when GUARD { b := !b; }",
+        "() when GUARD { x := y; y := x; }",
+        "() when GUARD { y := 3; }",
+        "(t: N) when GUARD & t > x & t < 4 { x := t; }",
+        "(t: N) when GUARD & t == 3 { b := true; }",
+        "(t: N) when GUARD & t < x { y := t; }",
+    ];
+    let mut text = "var x, y: N = 0; var b: bool = false; def high = x > 1;
+        component P { states start, done; init start; start -> done when y > 1; } system P;\n"
+        .to_owned();
+    for number in 0..3 {
+        let step = random.choose(&STEPS).unwrap().replace("GUARD", random.choose(&GUARDS).unwrap());
+        let fairness = random.choose(&["fair weak", "fair strong", "unfair"]).unwrap();
+        text += &format!("action a{number}{step} {fairness} a{number};\n");
+    }
+    text
+}
+
+fn compare_with_ranges(seeds: std::ops::Range<u64>) {
+    const PROPERTIES: [&str; 8] = [
+        "deadlock",
+        "live ends = terminates",
+        "live reaches = eventually x > 1",
+        "live responds = b ~> x < y",
+        "live may = possible some done",
+        "ltl ready = G (can(a0) | X can(a1))",
+        "ltl stuck = F deadlock",
+        "ltl settles = F G high | G F b",
+    ];
+    let mut seen = Vec::new();
+    for seed in seeds {
+        let text = finite_model(&mut Random::new(seed));
+        let mut exact = sized(&*load(&source(&format!("type N = 0..3; {text}"))), 1..=1).unwrap();
+        let truths = PROPERTIES.map(|property| decide(&mut *exact, property).verdict());
+        for bound in 0..=3 {
+            let mut model = bounded(&format!("type N: nat; {text}"), bound);
+            for (property, truth) in PROPERTIES.into_iter().zip(truths) {
+                let verdict = decide(&mut *model, property).verdict();
+                let is_partial = property == "deadlock" && verdict == Proved && bound < 3;
+                assert!(
+                    [truth, Unknown].contains(&verdict) || is_partial,
+                    "seed {seed}, bound {bound}, {property}\n{text}"
+                );
+                seen.push(verdict);
+            }
+        }
+    }
+    for verdict in [Proved, Violated, Unknown] {
+        assert!(seen.iter().filter(|other| **other == verdict).count() > seen.len() / 20, "{verdict:?}");
+    }
+}
+
+#[test]
+fn verdicts_within_any_bound_agree_with_those_for_ranges() {
+    compare_with_ranges(0..25);
+}
+
+#[test]
+#[ignore = "slow"]
+fn slow_verdicts_within_any_bound_agree_with_those_for_ranges() {
+    compare_with_ranges(25..1_500);
+}
+
+#[test]
+fn traces_and_pictures_show_numbers_and_sequences() {
+    let text = "type Data; type Term: nat; type Entry = {term: Term, from: Node, value: Data};
+        component Node { var now: Term = 0; var inbox[bool]: seq of Entry = []; } system Node, Node;
+        action send(n, k: Node, v: Data) when n != k { n.now += 1; k.inbox[true] += {term: n.now, from: n, value: v}; }
+        invariant same = forall n in Node: forall a, b in n.inbox[true]: a.value == b.value;";
+    let result = decide(&mut *bounded(text, 2), "same");
+    let trace = result.trace().unwrap();
+    assert_eq!(trace.variables.len(), 6);
+    assert_eq!(
+        trace.values_after(2)[5].to_string(),
+        "[{term: 0, from: Node#1, value: Data#1}, {term: 1, from: Node#1, value: Data#2}]"
+    );
+    examine(ALL, &source(text), trace);
+
+    let model = replay(ALL, &source(text), trace);
+    let mut outputs = vec![serde_json::to_string(&result).unwrap()];
+    for picture in ["architecture", "tree", "automata", "paths"] {
+        outputs.push(
+            model
+                .draw(picture, &About { trace: Some(trace), ..About::default() }, &Budget::unlimited())
+                .unwrap(),
+        );
+    }
+    for output in outputs {
+        assert!(
+            ["Term#", "nat#", "inbox[]", "zero"].iter().all(|hidden| !output.contains(hidden)),
+            "{output}"
+        );
+    }
+}

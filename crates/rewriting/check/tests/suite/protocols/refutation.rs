@@ -1,0 +1,125 @@
+//! The interpreter on the syntax tree, which has real integers and lists, refutes no verdict and no state count.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use paramcheck_driver::check_with_defaults;
+use paramcheck_interface::{CheckResult, Model, Options, Status};
+use paramcheck_rewriting_instance::enumerate::trees;
+use paramcheck_rewriting_instance::term::parse_term;
+use paramcheck_rewriting_interpreter::comparison::Lowering;
+use paramcheck_rewriting_model::bounds::DEFAULT_BOUND;
+use paramcheck_test_support::corpus;
+use paramcheck_test_support::scale::{assert_enough, seeds};
+use paramcheck_text::limits::Budget;
+
+use super::{load, sized, source};
+use crate::suite::interpreter::with_lowering;
+use crate::suite::support::random;
+
+/// The searches that would find a counterexample before a wrong proof.
+const SEARCHES: &str = "instances,exhaustive,suspects,sizes";
+
+/// The maximum number of states that the interpreter evaluates in one instance.
+const MAX_STATES: usize = 150;
+
+/// The work for all properties of one model, in budget checks.
+const MAX_WORK: u64 = 20_000;
+
+/// The numbers of verdicts that were compared, by their kind.
+type Tally = BTreeMap<&'static str, usize>;
+
+fn results(model: &mut dyn Model, skip: Option<&str>) -> Vec<CheckResult> {
+    let properties = paramcheck_driver::select(model, &[]).properties;
+    let options = Options { skip, max_states: Some(2_000), ..Options::default() };
+    check_with_defaults(model, &properties, &options, &Budget::unlimited().with_work(MAX_WORK)).unwrap()
+}
+
+/// Returns the properties that the interpreter finds violated with this size and bound.
+fn violations(lowering: &Lowering<'_>, size: usize, bound: usize) -> BTreeSet<String> {
+    let system = &lowering.protocol.architecture;
+    let mut violated = BTreeSet::new();
+    for tree in trees(&system.without_bounds(), size) {
+        let tree = system.with_bounds(tree, &system.bounds_from(bound));
+        violated.extend(lowering.explore(&tree, MAX_STATES, &Budget::unlimited()).unwrap().violated);
+    }
+    violated
+}
+
+/// Compares the verdicts for one instance and for all sizes.
+fn compare(lowering: &Lowering<'_>, text: &str, label: &str, tally: &mut Tally) {
+    let mut model = load(&source(text));
+    let mut in_instance = violations(lowering, 1, DEFAULT_BOUND);
+    let anywhere = &(&in_instance | &violations(lowering, 1, 6)) | &violations(lowering, 2, DEFAULT_BOUND);
+    // The witness of this violation may exceed the bound.
+    in_instance.remove("everywhere");
+
+    let bounded = results(&mut *sized(&*model, 1..=1).unwrap(), None);
+    let general = results(&mut *model, Some(SEARCHES));
+    for (results, violated, kind) in [(bounded, in_instance, "bounded proofs"), (general, anywhere, "proofs")]
+    {
+        for CheckResult { property, status, .. } in results {
+            let name = &property.name;
+            match status {
+                Status::Proved { .. } => {
+                    assert!(!violated.contains(name), "{label}: `{name}` is among the {kind}\n{text}");
+                    *tally.entry(kind).or_default() += 1;
+                }
+                Status::Violated { trace } => {
+                    let tree = parse_term(&lowering.protocol.architecture, &trace.instance.unwrap()).unwrap();
+                    let found = lowering.explore(&tree, MAX_STATES, &Budget::unlimited()).unwrap();
+                    let is_confirmed = found.violated.contains(name);
+                    assert!(is_confirmed || !found.is_complete, "{label}: `{name}` is not violated\n{text}");
+                    *tally.entry("counterexamples").or_default() += usize::from(is_confirmed);
+                }
+                Status::Unknown { .. } => *tally.entry("unknown").or_default() += 1,
+            }
+        }
+    }
+}
+
+/// Compares as many valid models as there are `seeds`, from the first of these on.
+fn assert_irrefutable(generate: fn(u64) -> String, seeds: std::ops::Range<u64>) {
+    let mut tally = Tally::new();
+    let wanted = seeds.clone().count();
+    let valid = (seeds.start..).take(20 * wanted).filter_map(|seed| {
+        let text = generate(seed);
+        with_lowering(&text, &text, |lowering| compare(lowering, &text, &format!("seed {seed}"), &mut tally))
+    });
+    assert_eq!(valid.take(wanted).count(), wanted);
+
+    println!("{tally:?}");
+    for kind in ["proofs", "bounded proofs", "counterexamples"] {
+        assert_enough!(tally.get(kind) >= Some(&(wanted / 2)), "{tally:?}");
+    }
+}
+
+#[test]
+fn no_verdict_about_numbers_and_sequences_is_refuted() {
+    assert_irrefutable(random::unbounded::text, seeds(6, 3_000));
+}
+
+#[test]
+fn no_verdict_about_idioms_is_refuted() {
+    assert_irrefutable(random::idioms::text, seeds(6, 1_000));
+}
+
+/// The counts come from an independent implementation.
+#[test]
+fn the_interpreter_finds_the_known_numbers_of_states() {
+    for (path, size, bounds, states) in [
+        ("tests/cases/rewriting/unbounded/ticket.rws", 3, &[4][..], 179),
+        ("tests/cases/rewriting/unbounded/bakery.rws", 2, &[3], 165),
+        ("examples/variables/lamport-mutex.rws", 2, &[3, 3], 188),
+        ("examples/variables/raft.rws", 2, &[2, 2], 425),
+        ("tests/cases/rewriting/unbounded/raft-messages.rws", 2, &[2, 1], 249),
+    ] {
+        let text = corpus::read(path).text;
+        let found = with_lowering(&text, &text, |lowering| {
+            let system = &lowering.protocol.architecture;
+            let tree = system.with_bounds(trees(&system.without_bounds(), size).next().unwrap(), bounds);
+            Lowering { properties: BTreeMap::new(), ..*lowering }.explore(&tree, states, &Budget::unlimited())
+        });
+        let found = found.flatten().unwrap();
+        assert_eq!((found.states, found.is_complete), (states, true), "{path}");
+    }
+}

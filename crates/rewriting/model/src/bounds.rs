@@ -1,0 +1,132 @@
+//! Separates the user's components from the passive ones, which stand for the values of infinite types.
+//!
+//! A rewriting tree creates both. Users see it as a tree of their own rules, and a *bound* for each infinite type: its
+//! greatest natural number, or its number of opaque values.
+
+use std::borrow::Cow;
+use std::ops::RangeInclusive;
+
+use itertools::Itertools;
+use paramcheck_text::index::Idx;
+
+use crate::component::TypeId;
+use crate::rule::{PredicateId, RuleId};
+use crate::system::System;
+use crate::tree::{RewritingTree, TreeNode};
+
+/// The bound of a type for which the user gives none, unless its initial values need more.
+pub const DEFAULT_BOUND: usize = 3;
+/// The greatest bound that can be selected.
+const MAX_BOUND: usize = 10_000;
+
+/// A component type whose components are values. These types, their predicates and their rules come last in a system.
+/// Each rule of the root, which no rule calls, ends with one atom for each of the predicates.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct BoundedType {
+    /// The type.
+    pub ty: TypeId,
+    /// The predicate that creates the values. Its first rule creates the fewest; its second creates one, and recurs.
+    pub predicate: PredicateId,
+    /// Whether the values are the natural numbers from 0. Otherwise they are opaque.
+    pub is_natural: bool,
+}
+
+impl BoundedType {
+    /// Returns the bound of an instance with `count` values.
+    pub fn bound(self, count: usize) -> usize {
+        count - usize::from(self.is_natural)
+    }
+}
+
+impl System {
+    /// Whether the components of a type are values.
+    pub fn is_bounded(&self, ty: TypeId) -> bool {
+        self.bounded.iter().any(|bounded| bounded.ty == ty)
+    }
+
+    /// Returns the bounds that can be selected for a type. The least of them includes all its initial values.
+    pub fn possible_bounds(&self, bounded: BoundedType) -> RangeInclusive<usize> {
+        let fewest = &self.rules[self.predicates[bounded.predicate].rules[0]];
+        bounded.bound(fewest.instance_atoms().count())..=MAX_BOUND
+    }
+
+    /// Returns, for each bounded type, the least possible bound that is not below `wanted`.
+    pub fn bounds_from(&self, wanted: usize) -> Vec<usize> {
+        self.bounded.iter().map(|bounded| wanted.max(*self.possible_bounds(*bounded).start())).collect()
+    }
+
+    /// Returns the bound of each bounded type in the instance of `tree`.
+    pub fn bounds(&self, tree: &RewritingTree) -> Vec<usize> {
+        let mut bounds = Vec::new();
+        for bounded in &self.bounded {
+            let nodes = tree.nodes.iter().filter(|node| self.rules[node.rule].head == bounded.predicate);
+            bounds.push(bounded.bound(nodes.map(|node| node.initial.len()).sum()));
+        }
+        bounds
+    }
+
+    /// Formats bounds as `--bound` accepts them: `Term=4,nat=1`.
+    pub fn bounds_text(&self, bounds: &[usize]) -> String {
+        let pairs = self.bounded.iter().zip_eq(bounds);
+        pairs.map(|(bounded, bound)| format!("{}={bound}", self.types[bounded.ty].name)).join(",")
+    }
+
+    /// Returns the system of the user's components. Ids keep their meaning. If there are no such components, its only
+    /// tree is empty.
+    pub fn without_bounds(&self) -> Cow<'_, System> {
+        let Some(first) = self.bounded.first() else { return Cow::Borrowed(self) };
+        let rules = self.predicates[first.predicate].rules[0].index();
+        assert!(self.rules.indices().all(|id| self.creates_values(id) == (id.index() >= rules)));
+
+        let mut system = System {
+            types: self.types.iter().take(first.ty.index()).cloned().collect(),
+            predicates: self.predicates.iter().take(first.predicate.index()).cloned().collect(),
+            rules: self.rules.iter().take(rules).cloned().collect(),
+            bounded: Vec::new(),
+            ..self.clone()
+        };
+        for &rule in &self.predicates[self.root].rules {
+            let atoms = &mut system.rules[rule].atoms;
+            atoms.truncate(atoms.len() - self.bounded.len());
+        }
+        Cow::Owned(system)
+    }
+
+    /// Returns the part of `tree` that is a tree of [`System::without_bounds`]. Its components keep their ids.
+    pub fn strip_bounds<'a>(&self, tree: &'a RewritingTree) -> Cow<'a, RewritingTree> {
+        if self.bounded.is_empty() {
+            return Cow::Borrowed(tree);
+        }
+        let kept = tree.nodes.iter().positions(|node| !self.creates_values(node.rule)).collect_vec();
+        let mut nodes = kept.iter().map(|position| tree.nodes[*position].clone()).collect_vec();
+        for node in &mut nodes {
+            node.children = node.children.iter().filter_map(|child| kept.binary_search(child).ok()).collect();
+        }
+        Cow::Owned(RewritingTree { nodes })
+    }
+
+    /// Adds the values to a tree of [`System::without_bounds`]. The bounds must be [possible](System::possible_bounds).
+    pub fn with_bounds(&self, mut tree: RewritingTree, bounds: &[usize]) -> RewritingTree {
+        for (bounded, bound) in self.bounded.iter().zip_eq(bounds) {
+            let possible = self.possible_bounds(*bounded);
+            assert!(possible.contains(bound), "the bound has been checked");
+            let [fewest, more] = self.predicates[bounded.predicate].rules[..] else {
+                unreachable!("two rules create the values")
+            };
+
+            let mut parent = 0;
+            for rule in std::iter::repeat_n(more, bound - possible.start()).chain([fewest]) {
+                let position = tree.nodes.len();
+                let initial = self.rules[rule].instance_atoms().map(|atom| atom.initial[0]).collect();
+                tree.nodes.push(TreeNode { rule, initial, children: Vec::new() });
+                tree.nodes[parent].children.push(position);
+                parent = position;
+            }
+        }
+        tree
+    }
+
+    fn creates_values(&self, rule: RuleId) -> bool {
+        self.bounded.iter().any(|bounded| bounded.predicate == self.rules[rule].head)
+    }
+}

@@ -1,0 +1,200 @@
+//! Lowers the binders of quantifiers, counts and loops.
+
+use itertools::Itertools;
+use paramcheck_rewriting_syntax::ast::data::{self, Binder, Expression, Kind};
+use paramcheck_text::comparison::Comparison;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::source::Span;
+
+use super::expression::{Binding, Context, Lowering, Origin, Scope, ambiguous};
+use super::sequences::Sequence;
+use super::sets::Set;
+use super::types::{check_finite, resolve, unbounded_range};
+use super::value::Value;
+use crate::model::notation::DataType;
+use crate::model::{Expr, ExprKind, Local, Quantifier};
+use crate::{codes, lint};
+
+/// The values of a type over which a binder ranges.
+enum Range {
+    All,
+    Members(Box<Set>),
+    Elements(Box<Sequence>),
+    Below(Comparison, Box<Expr>),
+}
+
+impl Scope<'_> {
+    /// Lowers the domain of a binder. Returns it with the type of its values.
+    fn range(&mut self, domain: &data::Type) -> Lowering<(Range, DataType)> {
+        let span = domain.span();
+        let collection = match domain {
+            data::Type::Members(collection) => self.operand(collection)?,
+            data::Type::Named(name) if self.is_declared(&name.text) => {
+                if self.protocol.names.types.contains_key(&name.text) {
+                    return Err(ambiguous(name, "type", "value"));
+                }
+                self.operand(&Expression { kind: Kind::Name(name.clone()), span })?
+            }
+            data::Type::Below(comparison, bound) => return self.below(*comparison, bound),
+            _ => return Ok((Range::All, resolve(self.protocol, domain)?)),
+        };
+
+        if let Value::Sequence(sequence) = collection {
+            let ty = sequence.element_type(span)?.clone();
+            return Ok((Range::Elements(sequence), ty));
+        }
+        let set = self.as_set(collection, span)?;
+        let ty = *set.member.clone().ok_or_else(|| {
+            Diagnostic::new(&codes::WRONG_TYPE, "this set is always empty", span, "")
+                .help("range over a type or a variable")
+        })?;
+        Ok((Range::Members(set), ty))
+    }
+
+    fn below(&mut self, comparison: Comparison, written: &Expression) -> Lowering<(Range, DataType)> {
+        let bound = self.value(written)?;
+        if self.protocol.natural(&bound.ty).is_none() {
+            let error = Diagnostic::new(
+                &codes::WRONG_TYPE,
+                "this bound is not a stored natural number",
+                written.span,
+                "",
+            );
+            return Err(
+                error.help("use a `nat` variable or a length; for a constant bound, write `i in 0..N`")
+            );
+        }
+        let ty = DataType::Scalar(bound.ty.clone());
+        Ok((Range::Below(comparison, Box::new(bound)), ty))
+    }
+
+    /// Binds the names of `binder`. Returns their local names, each with the condition under which `other` and the domain
+    /// include its value. The condition for a record belongs to its last field. The local name for an element of a
+    /// sequence is its position.
+    pub(super) fn binder(&mut self, binder: &Binder, what: &str) -> Lowering<Vec<(Local, Option<Expr>)>> {
+        let span = binder.domain.span();
+        let (range, ty) = self.range(&binder.domain)?;
+        if !matches!(range, Range::Elements(_)) {
+            check_finite(self.protocol, &ty, what, span)?;
+        }
+        if matches!((&range, self.context), (Range::All, Context::Step | Context::Port))
+            && let Some(infinite) = ty.scalars().into_iter().find(|field| self.protocol.is_passive(field))
+        {
+            return Err(unbounded_range(self.protocol, infinite, what, span));
+        }
+        if binder.is_other {
+            self.check_other(binder, &ty)?;
+            self.warn(lint::binders::other(binder, &self.skipped(&ty)));
+        }
+
+        let mut bound = Vec::new();
+        for name in &binder.names {
+            // `other` also skips the earlier names of this binder.
+            let skipped = if binder.is_other { self.skipped(&ty) } else { Vec::new() };
+            let excluded = skipped.iter().map(|outer| outer.value.clone()).collect_vec();
+
+            let mut filters = Vec::new();
+            let (own, locals) = if let Range::Elements(sequence) = &range {
+                let (local, position) = self.position(&format!("the position of {}", name.text), span)?;
+                filters.push(self.is_used(&sequence.form, &position, span)?);
+                let element = self.cell(&sequence.form, &ty, &position, span)?;
+                self.bind_value(name, element.clone(), Origin::Binder)?;
+                (element, vec![local])
+            } else {
+                self.bind(name, &ty, Origin::Binder)?
+            };
+            bound.extend(locals.into_iter().map(|local| (local, None)));
+
+            for outer in &excluded {
+                filters.push(self.differs(&own, outer, name.span)?);
+            }
+            match &range {
+                Range::Members(set) => {
+                    filters.push(self.nested(2 * bound.len(), span, |scope| scope.contains(set, &own, span))?)
+                }
+                Range::Below(comparison, limit) => filters.push(Expr::compare(
+                    self.scalar(own, span)?,
+                    *comparison,
+                    self.copy(limit, span)?,
+                    span,
+                )),
+                Range::All | Range::Elements(_) => {}
+            }
+            if let Some((_, filter)) = bound.last_mut()
+                && !filters.is_empty()
+            {
+                *filter = Some(Expr::all(filters, name.span));
+            }
+        }
+        Ok(bound)
+    }
+
+    /// Returns the names whose values `other` excludes from `ty`.
+    fn skipped(&self, ty: &DataType) -> Vec<&Binding> {
+        let is_reference =
+            |declared: &DataType| ty.component().is_some() && declared.component() == ty.component();
+        self.outer_names().filter(|outer| outer.declared == *ty || is_reference(&outer.declared)).collect()
+    }
+
+    /// Rejects `other` if an outer name is a record with a field of type `ty`, which it may or may not be meant to skip.
+    fn check_other(&self, binder: &Binder, ty: &DataType) -> Lowering<()> {
+        let mut fields = Vec::new();
+        for outer in self.outer_names() {
+            for (path, leaf) in outer.declared.leaves() {
+                let is_alike = leaf == ty || ty.component().is_some() && leaf.component() == ty.component();
+                if is_alike && !path.is_empty() {
+                    fields.push(format!("{}{path}", outer.name.text));
+                }
+            }
+        }
+        let Some(field) = fields.first() else { return Ok(()) };
+
+        let name = &binder.names[0].text;
+        let mut tests =
+            self.skipped(ty).iter().map(|outer| format!("{name} != {}", outer.name.text)).collect_vec();
+        let including =
+            if tests.is_empty() { "nothing".to_owned() } else { format!("`{}`", tests.join(" & ")) };
+        tests.push(format!("{name} != {field}"));
+        let message = format!("it is unclear whether `other` skips `{field}`");
+        let help = format!(
+            "remove `other`; then test `{}` to skip it, or {including} to include it",
+            tests.join(" & ")
+        );
+        Err(Diagnostic::new(&codes::AMBIGUOUS_OTHER, message, binder.domain.span(), "").help(help))
+    }
+
+    fn differs(&mut self, own: &Value, outer: &Value, span: Span) -> Lowering<Expr> {
+        match (own, outer) {
+            (Value::Scalar(own), Value::Scalar(outer)) => {
+                Ok(Expr::compare(Expr::clone(own), Comparison::NotEqual, self.copy(outer, span)?, span))
+            }
+            _ => self.equal(own, outer, span).map(Expr::negated),
+        }
+    }
+
+    pub(super) fn quantified(
+        &mut self,
+        quantifier: Quantifier,
+        binder: &Binder,
+        written: &Expression,
+        span: Span,
+    ) -> Lowering<Expr> {
+        let count = self.bindings.len();
+        let bound = self.binder(binder, "a quantifier")?;
+        self.depth += 2 * bound.len();
+        let mut body = self.condition(written)?;
+        self.depth -= 2 * bound.len();
+        self.bindings.truncate(count);
+        self.warn(lint::binders::swallowed(quantifier, binder, written));
+
+        for (local, is_included) in bound.into_iter().rev() {
+            let kind = match (is_included, quantifier) {
+                (None, _) => body.kind,
+                (Some(is_included), Quantifier::Forall) => ExprKind::Or(vec![is_included.negated(), body]),
+                (Some(is_included), Quantifier::Exists) => ExprKind::And(vec![is_included, body]),
+            };
+            body = Expr::quantified(quantifier, local, Expr::condition(kind, written.span), span);
+        }
+        Ok(body)
+    }
+}

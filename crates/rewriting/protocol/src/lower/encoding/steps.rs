@@ -1,0 +1,280 @@
+//! Encodes guards and blocks, and derives the conditions under which an instance lacks a step of the model.
+
+use itertools::Itertools;
+use paramcheck_text::index::Idx;
+use paramcheck_text::source::Span;
+use rustc_hash::FxHashMap;
+
+use super::Encoder;
+use super::confinement::{self, free_parameters, holds_beyond, may_fault_by, uses};
+use crate::lower::expression::Lowering;
+use crate::lower::statement::is_same;
+use crate::model::{Body, Domain, Expr, ExprKind, Local, LocalId, Place, Protocol, Statement, Type, build};
+
+/// Encodes all actions and transitions, and sets the conditions `cut` and `open`.
+pub(super) fn encode(protocol: &mut Protocol) -> Lowering<()> {
+    let ideal = protocol.clone();
+    let mut cut = Vec::new();
+    let mut open = Vec::new();
+
+    // A step with ports also depends on its partners, so its own guard does not suffice for `cut`.
+    for action in protocol.actions.iter_mut() {
+        let lacking = step(&ideal, &action.parameters, &mut action.body, action.span)?;
+        cut.extend(action.ports.is_empty().then_some(lacking.surely));
+        open.push(lacking.possibly);
+    }
+    for transition in protocol.port_transitions.iter_mut() {
+        let ty = Domain::Component(transition.arrow.owner).into();
+        let own = Local { id: LocalId::new(0), name: "self".to_owned(), ty };
+        open.push(step(&ideal, &[own], &mut transition.body, transition.span)?.possibly);
+    }
+
+    protocol.passive.cut = Some(build::any(cut)).filter(|condition| !build::is(condition, false));
+    protocol.passive.open = Some(build::any(open)).filter(|condition| !build::is(condition, false));
+    Ok(())
+}
+
+/// Conditions without faults and free names for an instance to lack a step with some guard and block.
+struct Lacking {
+    surely: Expr,
+    possibly: Expr,
+}
+
+/// Replaces an ideal `body` by its encoding.
+fn step(protocol: &Protocol, parameters: &[Local], body: &mut Body, span: Span) -> Lowering<Lacking> {
+    let mut encoder = Encoder::new(protocol, parameters, &body.guard);
+    encoder.expand_lets(&mut body.block, &mut FxHashMap::default())?;
+    confinement::check(protocol, &body.guard, None)?;
+    confinement::check_block(protocol, &body.block, span)?;
+
+    let guard = encoder.expression(&body.guard)?;
+    let Encoded { block, cut } = encoder.assuming(&body.guard, true, |encoder| encoder.block(&body.block))?;
+
+    // A quantifier cannot range over the opaque and ordered types that are not passive.
+    let sorted = parameters.iter().filter(|own| own.ty.sort().is_some()).map(|own| own.id).collect_vec();
+    let is_cut = build::all([guard.clone(), cut.clone()]);
+    let surely = encoder.holds(without(&is_cut, &sorted, false), span)?;
+    let possibly = encoder.may_hold(without(&is_cut, &sorted, true), span)?;
+
+    // The model also has the steps that choose a value outside the instance.
+    let free = free_parameters(protocol, parameters, &body.guard);
+    let mut may_choose = build::truth(false);
+    let mut does_choose = build::truth(false);
+    let unknown = [&sorted[..], &free].concat();
+    if !free.is_empty() || chooses_value(protocol, &body.block) {
+        let conjuncts =
+            conjuncts(&body.guard).into_iter().take_while(|own| !may_fault_by(protocol, own, &unknown));
+        let weakened = conjuncts.filter(|own| !uses(own, &unknown)).cloned().collect();
+        let weakened = encoder.expression(&Expr::all(weakened, span))?;
+        may_choose = encoder.may_hold(weakened, span)?;
+    }
+
+    // They certainly exist if the guard accepts all such values, as in `t > n.term` or `!(id in used)`.
+    let (dependent, others): (Vec<_>, Vec<_>) =
+        conjuncts(&body.guard).into_iter().cloned().partition(|own| uses(own, &unknown));
+    if !dependent.is_empty() && dependent.iter().all(|own| holds_beyond(protocol, own, &free)) {
+        let others = encoder.expression(&Expr::all(others, span))?;
+        does_choose = encoder.holds(others, span)?;
+    }
+
+    body.guard = if build::is(&cut, false) {
+        guard
+    } else {
+        Expr::all(vec![guard, Expr { span, ..build::not(cut) }], body.guard.span)
+    };
+    body.block = block;
+    let either = |both: [Expr; 2]| build::any(both.map(|own| for_some(protocol, parameters, own)));
+    Ok(Lacking { surely: either([does_choose, surely]), possibly: either([may_choose, possibly]) })
+}
+
+/// Returns the condition that some values of `parameters` satisfy `condition`.
+fn for_some(protocol: &Protocol, parameters: &[Local], condition: Expr) -> Expr {
+    // Only a component type can be empty.
+    let mut needed = parameters.to_vec();
+    needed.retain(|own| {
+        uses(&condition, &[own.id]) || own.ty.component().is_some() && !protocol.is_passive(&own.ty)
+    });
+    build::exists(&needed, condition)
+}
+
+fn conjuncts(condition: &Expr) -> Vec<&Expr> {
+    match &condition.kind {
+        ExprKind::And(operands) => operands.iter().flat_map(conjuncts).collect(),
+        _ => vec![condition],
+    }
+}
+
+/// Replaces the literals that use one of `names` by `truth`. So `true` weakens the condition, and `false` strengthens it.
+fn without(condition: &Expr, names: &[LocalId], truth: bool) -> Expr {
+    match &condition.kind {
+        _ if !uses(condition, names) => condition.clone(),
+        ExprKind::Not(inner) => build::not(without(inner, names, !truth)),
+        ExprKind::And(operands) => build::all(operands.iter().map(|operand| without(operand, names, truth))),
+        ExprKind::Or(operands) => build::any(operands.iter().map(|operand| without(operand, names, truth))),
+        _ => build::truth(truth),
+    }
+}
+
+/// Whether a block assigns `any` to a variable of a passive type.
+fn chooses_value(protocol: &Protocol, block: &[Statement]) -> bool {
+    let mut chooses = false;
+    Statement::visit(block, &mut |statement| {
+        if let Statement::Assign { place, value: None } = statement {
+            chooses |= protocol.is_passive(&protocol.variables[place.variable].ty);
+        }
+    });
+    chooses
+}
+
+/// An encoded block.
+struct Encoded {
+    /// The statements, which are valid unless `cut` holds.
+    block: Vec<Statement>,
+    /// The condition that an assignment has an index or a value above the bound. It has no fault.
+    cut: Expr,
+}
+
+impl Encoder<'_> {
+    /// Returns the condition that an encoded condition of the step at `span` is true and has no fault.
+    fn holds(&mut self, condition: Expr, span: Span) -> Lowering<Expr> {
+        let protocol = self.protocol;
+        let mut parts = Vec::new();
+        for conjunct in conjuncts(&condition) {
+            let mut limit = |part| {
+                let part = Expr { span, ..part };
+                self.charge(&part).map(|()| part)
+            };
+            parts.extend([protocol.is_defined(conjunct, &mut limit)?, conjunct.clone()]);
+        }
+        Ok(build::all(parts))
+    }
+
+    /// Returns the condition that an encoded condition of the step at `span` is true or has a fault.
+    fn may_hold(&mut self, condition: Expr, span: Span) -> Lowering<Expr> {
+        self.holds(build::not(condition), span).map(build::not)
+    }
+
+    /// Replaces each use of a `let` by its value, which need not fit the instance. The statement remains for its faults.
+    /// Also reserves the names of the block.
+    fn expand_lets(
+        &mut self,
+        block: &mut [Statement],
+        values: &mut FxHashMap<LocalId, Expr>,
+    ) -> Lowering<()> {
+        for statement in block {
+            statement.expressions().into_iter().for_each(|expression| self.reserve_names(expression));
+            match statement {
+                Statement::Assign { place, value } => {
+                    for operand in place.operands_mut().chain(value) {
+                        self.substitute(operand, values)?;
+                    }
+                }
+                Statement::Let(local, value) => {
+                    self.reserve(local);
+                    self.substitute(value, values)?;
+                    values.insert(local.id, value.clone());
+                }
+                Statement::If(test, then, otherwise) => {
+                    self.substitute(test, values)?;
+                    self.expand_lets(then, values)?;
+                    self.expand_lets(otherwise, values)?;
+                }
+                Statement::For(local, body) => {
+                    self.reserve(local);
+                    self.expand_lets(body, values)?;
+                }
+                Statement::Fail(..) => {}
+            }
+        }
+        Ok(())
+    }
+
+    fn substitute(&mut self, expression: &mut Expr, values: &FxHashMap<LocalId, Expr>) -> Lowering<()> {
+        if let ExprKind::Local(id) = expression.kind
+            && let Some(value) = values.get(&id)
+        {
+            self.charge(value)?;
+            expression.kind = value.kind.clone();
+            return Ok(());
+        }
+        expression.operands_mut().into_iter().try_for_each(|operand| self.substitute(operand, values))
+    }
+
+    fn block(&mut self, ideal: &[Statement]) -> Lowering<Encoded> {
+        let mut block = Vec::new();
+        let mut cuts = Vec::new();
+        for statement in ideal {
+            match statement {
+                Statement::Assign { place, value } => {
+                    block.push(self.assignment(place, value.as_ref(), &mut cuts)?)
+                }
+                Statement::Let(_, value) => block.extend(self.evaluating(value)?),
+                Statement::If(test, then, otherwise) => {
+                    let encoded = self.expression(test)?;
+                    let then = self.assuming(test, true, |encoder| encoder.block(then))?;
+                    let otherwise = self.assuming(test, false, |encoder| encoder.block(otherwise))?;
+                    for (truth, cut) in [(true, then.cut), (false, otherwise.cut)] {
+                        if !build::is(&cut, false) {
+                            cuts.push(build::all([
+                                self.holds(build::having(truth, encoded.clone()), test.span)?,
+                                cut,
+                            ]));
+                        }
+                    }
+                    match encoded.kind {
+                        ExprKind::Constant(truth) => {
+                            block.extend(if truth == 1 { then.block } else { otherwise.block })
+                        }
+                        _ => block.push(Statement::If(encoded, then.block, otherwise.block)),
+                    }
+                }
+                Statement::For(local, body) => {
+                    let body = self.block(body)?;
+                    cuts.push(build::exists(std::slice::from_ref(local), body.cut));
+                    block.push(Statement::For(local.clone(), body.block));
+                }
+                Statement::Fail(..) => block.push(statement.clone()),
+            }
+        }
+
+        let mut distinct: Vec<Expr> = Vec::new();
+        for cut in cuts {
+            if !distinct.iter().any(|other| is_same(other, &cut, &[])) {
+                distinct.push(cut);
+            }
+        }
+        Ok(Encoded { block, cut: build::any(distinct) })
+    }
+
+    /// Returns a statement that has only the faults of `ideal`, unless there are none.
+    fn evaluating(&mut self, ideal: &Expr) -> Lowering<Option<Statement>> {
+        let evaluation = self.evaluation(ideal)?;
+        Ok(self.can_fault(&evaluation).then(|| Statement::Let(self.fresh(Type::BOOL), evaluation)))
+    }
+
+    /// Encodes an assignment, and appends the conditions under which it is cut to `cuts`.
+    fn assignment(
+        &mut self,
+        target: &Place,
+        value: Option<&Expr>,
+        cuts: &mut Vec<Expr>,
+    ) -> Lowering<Statement> {
+        let (place, is_beyond) = self.place(target)?;
+        let assignment =
+            Statement::Assign { place, value: value.map(|value| self.expression(value)).transpose()? };
+
+        // A set has no member beyond the bound, so removing one has no effect.
+        let is_removal =
+            self.protocol.is_set(target.variable) && value.is_some_and(|value| build::is(value, false));
+        if is_removal && !build::is(&is_beyond, false) {
+            let faults = self.evaluating(&Expr::read(target.clone(), Type::BOOL))?;
+            return Ok(Statement::If(is_beyond, Vec::from_iter(faults), vec![assignment]));
+        }
+
+        for number in target.indices.iter().chain(value) {
+            let exceeds = self.exceeds(number)?;
+            cuts.push(self.holds(exceeds, target.span)?);
+        }
+        Ok(assignment)
+    }
+}

@@ -1,0 +1,464 @@
+//! Lowers sequences to ideal expressions. Every operation is defined by the length and the elements of its result.
+//!
+//! A variable stores a length, and an array for each field of the elements. The cells from the length on have their
+//! initial value, so that a sequence has only one representation. The length of an expression has all its faults.
+
+use itertools::Itertools;
+use paramcheck_rewriting_syntax::ast::data::Expression;
+use paramcheck_text::comparison::Comparison;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::reading::Ident;
+use paramcheck_text::source::Span;
+
+use super::expression::{Lowering, Scope, check_arity};
+use super::numbers::{at_least, conditional, plus};
+use super::statement::is_same_place;
+use super::types::{check_element, nat};
+use super::value::{Measure, Value};
+use crate::codes;
+use crate::model::notation::{DataType, Elements};
+use crate::model::passive::Natural;
+use crate::model::{
+    Domain, Expr, Local, NONE, Place, Protocol, Quantifier, Statement, Type, VariableId, build,
+};
+
+/// The built-in functions. A definition or a link of the same name takes precedence.
+pub const FUNCTIONS: [&str; 7] = ["append", "head", "last", "max", "min", "tail", "take"];
+
+/// A sequence-valued expression.
+#[derive(Clone, Debug)]
+pub(super) struct Sequence {
+    /// A type that includes all elements; `None` if the sequence is evidently empty.
+    pub(super) element: Option<Box<DataType>>,
+    pub(super) form: Form,
+}
+
+/// The forms of a [`Sequence`].
+#[derive(Clone, Debug)]
+pub(super) enum Form {
+    Empty,
+    /// A variable, given by the place of its length.
+    Stored(Place),
+    /// A sequence, followed by at least one element.
+    Append(Box<Form>, Vec<Value>),
+    Take(Box<Form>, Expr),
+    Tail(Box<Form>),
+    If(Expr, Box<[Form; 2]>),
+}
+
+impl Form {
+    pub(super) fn measure(&self) -> Measure {
+        match self {
+            Form::Empty => Measure::above([]),
+            Form::Stored(place) => Measure::above(place.operands().map(Measure::of)),
+            Form::Append(front, added) => {
+                Measure::above(added.iter().map(Value::measure).chain([front.measure()]))
+            }
+            Form::Take(whole, count) => Measure::above([whole.measure(), Measure::of(count)]),
+            Form::Tail(whole) => Measure::above([whole.measure()]),
+            Form::If(test, both) => Measure::above([Measure::of(test), both[0].measure(), both[1].measure()]),
+        }
+    }
+}
+
+impl Sequence {
+    /// Returns the type of the elements, for an operation at `span` that needs one.
+    pub(super) fn element_type(&self, span: Span) -> Lowering<&DataType> {
+        self.element.as_deref().ok_or_else(|| {
+            Diagnostic::new(&codes::WRONG_TYPE, "this sequence is always empty", span, "")
+                .help("use a variable")
+        })
+    }
+}
+
+/// Returns the value of the unused cells for a field of type `ty`.
+pub(super) fn unused_value(protocol: &Protocol, ty: &Type) -> i64 {
+    match &ty.domain {
+        _ if protocol.natural(ty).is_some() => 0,
+        Domain::Bool => 0,
+        Domain::Range { low, .. } => *low,
+        Domain::Enumeration(values) => values[0],
+        Domain::Component(_) | Domain::Sort(_) | Domain::Subset(_) | Domain::Empty => NONE,
+    }
+}
+
+/// Returns the place of the cell at `position` in one array of the sequence whose length is at `length`.
+pub(super) fn cell_place(length: &Place, variable: VariableId, position: Expr) -> Place {
+    let mut place = Place { variable, ..length.clone() };
+    place.indices.push(position);
+    place
+}
+
+impl<'a> Scope<'a> {
+    /// Lowers a call of one of the [`FUNCTIONS`].
+    pub(super) fn function(&mut self, name: &Ident, arguments: &[Expression], span: Span) -> Lowering<Value> {
+        let function = name.text.as_str();
+        let arity = if matches!(function, "head" | "last" | "tail") { 1 } else { 2 };
+        check_arity(name, arity, arguments.len(), span)?;
+        if let "min" | "max" = function {
+            let comparison = if function == "min" { Comparison::Less } else { Comparison::Greater };
+            return self.extremum(comparison, arguments, span).map(Value::from);
+        }
+
+        let sequence = self.sequence(&arguments[0])?;
+        let nat = nat(self.protocol, span)?;
+        match function {
+            "head" => self.element_at(&sequence, Expr::constant(0, nat, span), span),
+            "last" => {
+                let length = self.length(&sequence.form, span)?;
+                self.element_at(&sequence, plus(length, -1), span)
+            }
+            "tail" => Ok(Sequence { form: Form::Tail(Box::new(sequence.form)), ..sequence }.into()),
+            "take" => {
+                let count = self.compatible(&arguments[1], &nat)?;
+                Ok(Sequence { form: Form::Take(Box::new(sequence.form), count), ..sequence }.into())
+            }
+            "append" => self.appended(sequence, &arguments[1..]).map(Value::from),
+            _ => unreachable!("there is no other function"),
+        }
+    }
+
+    /// Lowers an expression that must be a sequence.
+    pub(super) fn sequence(&mut self, written: &Expression) -> Lowering<Sequence> {
+        match self.operand(written)? {
+            Value::Sequence(sequence) => Ok(*sequence),
+            other => {
+                let message =
+                    format!("expected a sequence, found `{}`", self.protocol.data_type_name(&other.ty()));
+                let help = "a sequence is declared as in `var log: seq of Entry = [];`";
+                Err(Diagnostic::new(&codes::WRONG_TYPE, message, written.span, "").help(help))
+            }
+        }
+    }
+
+    /// Lowers `[a, b]`, whose elements must be compatible with each other and with the `expected` type.
+    pub(super) fn sequence_literal(
+        &mut self,
+        written: &[Expression],
+        expected: Option<Box<DataType>>,
+    ) -> Lowering<Value> {
+        self.appended(Sequence { element: expected, form: Form::Empty }, written).map(Value::from)
+    }
+
+    /// Returns `sequence`, followed by the `written` elements.
+    pub(super) fn appended(&mut self, mut sequence: Sequence, written: &[Expression]) -> Lowering<Sequence> {
+        let expected = sequence.element.clone();
+        for expression in written {
+            let value = match &expected {
+                Some(ty) => self.typed(expression, ty)?,
+                None => self.operand(expression)?,
+            };
+            let ty = value.ty();
+            check_element(self.protocol, &ty, expression.span)?;
+            let common = self.joined(sequence.element.as_deref().unwrap_or(&ty), &ty, expression.span)?;
+
+            sequence.element = Some(Box::new(common));
+            match &mut sequence.form {
+                Form::Append(_, added) => added.push(value),
+                _ => sequence.form = Form::Append(Box::new(sequence.form), vec![value]),
+            }
+        }
+        Ok(sequence)
+    }
+
+    /// [Adapts](Scope::adapted) the elements of a literal to `ty`.
+    pub(super) fn adapted_sequence(&self, sequence: Sequence, ty: &DataType) -> Sequence {
+        if let Form::Append(front, added) = &sequence.form
+            && let Form::Empty = **front
+            && let Some((added, element)) = self.adapted_list(added, ty)
+        {
+            return Sequence { element: Some(Box::new(element)), form: Form::Append(front.clone(), added) };
+        }
+        sequence
+    }
+
+    /// Returns `number` if `test` holds, and otherwise has a fault. That fault is a read through `none`, and its
+    /// variable selects the message: `up` for a missing element, and `down` for a negative number.
+    fn provided(&self, test: Expr, number: Expr, variable: fn(Natural) -> VariableId, span: Span) -> Expr {
+        let natural = self
+            .protocol
+            .natural(&number.ty)
+            .unwrap_or_else(|| unreachable!("positions are natural numbers"));
+        let none = Expr::constant(NONE, Type { is_optional: true, ..number.ty.clone() }, span);
+        let place =
+            Place { variable: variable(natural), owner: Some(Box::new(none)), indices: Vec::new(), span };
+        let fault = Expr::read(place, number.ty.clone());
+        conditional(test, number, fault)
+    }
+
+    /// Returns the length of a sequence.
+    pub(super) fn length(&mut self, form: &Form, span: Span) -> Lowering<Expr> {
+        let nat = nat(self.protocol, span)?;
+        self.charge_copy(form.measure(), span)?;
+        Ok(match form {
+            Form::Empty => Expr::constant(0, nat, span),
+            Form::Stored(place) => Expr::read(place.clone(), nat),
+            Form::Append(front, added) => {
+                let evaluations =
+                    added.iter().map(|element| self.equal(element, element, span)).try_collect()?;
+                let length = plus(self.length(front, span)?, added.len() as i64);
+                self.provided(Expr::all(evaluations, span), length, |natural| natural.up, span)
+            }
+            Form::Take(whole, count) => {
+                let length = self.length(whole, span)?;
+                let least = self.first_by(Comparison::Less, length, count.clone(), span)?;
+                self.provided(at_least(count.clone(), 0), least, |natural| natural.down, span)
+            }
+            Form::Tail(whole) => {
+                let length = self.length(whole, span)?;
+                let has_head = at_least(self.copy(&length, span)?, 1);
+                self.provided(has_head, plus(length, -1), |natural| natural.up, span)
+            }
+            Form::If(test, both) => {
+                conditional(test.clone(), self.length(&both[0], span)?, self.length(&both[1], span)?)
+            }
+        })
+    }
+
+    /// Returns the condition that `position` is less than the length.
+    pub(super) fn is_used(&mut self, form: &Form, position: &Expr, span: Span) -> Lowering<Expr> {
+        Ok(Expr::compare(self.copy(position, span)?, Comparison::Less, self.length(form, span)?, span))
+    }
+
+    /// Returns an `if` whose first branch is `position`, and which has a fault unless the sequence has that position.
+    pub(super) fn checked_position(&mut self, form: &Form, position: Expr, span: Span) -> Lowering<Expr> {
+        let tests = vec![at_least(self.copy(&position, span)?, 0), self.is_used(form, &position, span)?];
+        Ok(self.provided(Expr::all(tests, span), position, |natural| natural.up, span))
+    }
+
+    /// Lowers `sequence[position]`.
+    pub(super) fn element_at(&mut self, sequence: &Sequence, position: Expr, span: Span) -> Lowering<Value> {
+        let position = self.checked_position(&sequence.form, position, span)?;
+        self.cell(&sequence.form, sequence.element_type(span)?, &position, span)
+    }
+
+    /// Returns the declaration of a stored sequence.
+    pub(super) fn elements(&self, length: &Place) -> &'a Elements {
+        &self.protocol.names.notation.sequences[&length.variable]
+    }
+
+    /// Returns the element at a position that the sequence has, or that has a fault. `ty` includes all elements.
+    pub(super) fn cell(
+        &mut self,
+        form: &Form,
+        ty: &DataType,
+        position: &Expr,
+        span: Span,
+    ) -> Lowering<Value> {
+        match form {
+            // The position has a fault, so only the type of the result matters.
+            Form::Empty => {
+                let fields = ty
+                    .scalars()
+                    .into_iter()
+                    .map(|ty| Expr::constant(unused_value(self.protocol, ty), ty.clone(), span).into());
+                let unused = Value::assembled(ty, fields.collect());
+                self.choose_leaves(&at_least(position.clone(), 0), [&unused, &unused], ty, span)
+            }
+            Form::Stored(length) => {
+                let elements = self.elements(length);
+                let mut fields = Vec::new();
+                for (&variable, ty) in elements.cells.iter().zip_eq(elements.ty.scalars()) {
+                    let read = Expr::read(cell_place(length, variable, position.clone()), ty.clone());
+                    fields.push(self.copy(&read, span)?.into());
+                }
+                Ok(Value::assembled(&elements.ty, fields).widened(ty))
+            }
+            Form::Append(front, added) => {
+                let mut element = self.cell(front, ty, position, span)?;
+                for (offset, value) in (0..).zip(added) {
+                    let own = plus(self.length(front, span)?, offset);
+                    let is_own = Expr::compare(position.clone(), Comparison::Equal, own, span);
+                    element = self.choose_leaves(&is_own, [value, &element], ty, span)?;
+                    self.charge_copy(element.measure(), span)?;
+                }
+                Ok(element)
+            }
+            Form::Take(whole, _) => self.cell(whole, ty, position, span),
+            Form::Tail(whole) => self.cell(whole, ty, &plus(position.clone(), 1), span),
+            Form::If(test, both) => {
+                let then = self.cell(&both[0], ty, position, span)?;
+                let otherwise = self.cell(&both[1], ty, position, span)?;
+                self.choose_leaves(test, [&then, &otherwise], ty, span)
+            }
+        }
+    }
+
+    /// Returns a new name for a position, and its value.
+    pub(super) fn position(&mut self, name: &str, span: Span) -> Lowering<(Local, Expr)> {
+        let local = self.fresh(name.to_owned(), nat(self.protocol, span)?);
+        let value = Expr::local(&local, span);
+        Ok((local, value))
+    }
+
+    /// Returns the condition that two compatible sequences are equal (`==`), or that `left` is a prefix of `right` (`<=`).
+    pub(super) fn agree(
+        &mut self,
+        left: &Sequence,
+        comparison: Comparison,
+        right: &Sequence,
+        span: Span,
+    ) -> Lowering<Expr> {
+        let lengths =
+            Expr::compare(self.length(&left.form, span)?, comparison, self.length(&right.form, span)?, span);
+        if [left, right].iter().any(|side| side.element.is_none() || matches!(side.form, Form::Empty)) {
+            return Ok(lengths);
+        }
+
+        // The length of a computed sequence may exceed the bound. Then the other one must confine the position.
+        let (local, position) = self.position("position", span)?;
+        let mut disjuncts = Vec::new();
+        if !matches!(left.form, Form::Stored(_)) && matches!(right.form, Form::Stored(_)) {
+            disjuncts.push(self.is_used(&right.form, &position, span)?.negated());
+        }
+        disjuncts.push(self.is_used(&left.form, &position, span)?.negated());
+
+        let first = self.cell(&left.form, left.element_type(span)?, &position, span)?;
+        let second = self.cell(&right.form, right.element_type(span)?, &position, span)?;
+        disjuncts.push(self.equal(&first, &second, span)?);
+        let elements = Expr::quantified(Quantifier::Forall, local, Expr::any(disjuncts, span), span);
+        Ok(Expr::all(vec![lengths, elements], span))
+    }
+
+    /// Lowers `subject in sequence`.
+    pub(super) fn occurs(&mut self, subject: &Expression, sequence: &Sequence, span: Span) -> Lowering<Expr> {
+        let ty = sequence.element_type(span)?;
+        let subject = self.typed(subject, ty)?;
+        let (local, position) = self.position("position", span)?;
+        let element = self.cell(&sequence.form, ty, &position, span)?;
+        let conjuncts =
+            vec![self.is_used(&sequence.form, &position, span)?, self.equal(&element, &subject, span)?];
+        let occurs = Expr::quantified(Quantifier::Exists, local, Expr::all(conjuncts, span), span);
+
+        // A fault of the subject counts even if the sequence is empty.
+        Ok(Expr::all(vec![self.equal(&subject, &subject, span)?, occurs], span))
+    }
+
+    /// Returns the statements for `target := source`. `ty` includes the elements of `source`.
+    pub(super) fn store_sequence(
+        &mut self,
+        target: &Place,
+        source: &Form,
+        ty: &DataType,
+    ) -> Lowering<Vec<Statement>> {
+        let span = target.span;
+        let (front, added) = match source {
+            Form::If(test, both) => {
+                let then = self.store_sequence(target, &both[0], ty)?;
+                return Ok(vec![Statement::If(
+                    test.clone(),
+                    then,
+                    self.store_sequence(target, &both[1], ty)?,
+                )]);
+            }
+            Form::Append(front, added) => (&**front, &added[..]),
+            _ => (source, &[][..]),
+        };
+
+        let mut statements = Vec::from_iter(self.copy_cells(target, front, ty)?);
+        let length = self.length(front, span)?;
+        for (offset, element) in (0..).zip(added) {
+            statements.extend(self.store_element(target, &plus(length.clone(), offset), element)?);
+        }
+        statements
+            .push(Statement::Assign { place: target.clone(), value: Some(plus(length, added.len() as i64)) });
+        Ok(statements)
+    }
+
+    /// Returns the loop that gives `target` the cells of `source`, unless it has them already.
+    fn copy_cells(&mut self, target: &Place, source: &Form, ty: &DataType) -> Lowering<Option<Statement>> {
+        if self.is_unchanged(target, source) {
+            return Ok(None);
+        }
+
+        let span = target.span;
+        let (local, position) = self.position("position", span)?;
+        let mut clearing = Vec::new();
+        for &variable in &self.elements(target).cells {
+            let ty = &self.protocol.variables[variable].ty;
+            let value = Expr::constant(unused_value(self.protocol, ty), ty.clone(), span);
+            clearing.push(Statement::Assign {
+                place: cell_place(target, variable, position.clone()),
+                value: Some(value),
+            });
+        }
+
+        let copying = match source {
+            Form::Empty => return Ok(Some(Statement::For(local, clearing))),
+            Form::Take(whole, _) if self.is_unchanged(target, whole) => Vec::new(),
+            _ => {
+                let element = self.cell(source, ty, &position, span)?;
+                self.store_element(target, &position, &element)?
+            }
+        };
+        let is_used = self.is_used(source, &position, span)?;
+        Ok(Some(Statement::For(local, vec![Statement::If(is_used, copying, clearing)])))
+    }
+
+    /// Whether `source` is the variable `target`, and no earlier assignment of the step can have changed it.
+    fn is_unchanged(&self, target: &Place, source: &Form) -> bool {
+        let cells = &self.elements(target).cells;
+        let mut earlier = self.written.iter().chain(&self.written_by_ports);
+        matches!(source, Form::Stored(place) if is_same_place(place, target))
+            && earlier.all(|place| place.variable != target.variable && !cells.contains(&place.variable))
+    }
+
+    fn store_element(
+        &mut self,
+        target: &Place,
+        position: &Expr,
+        element: &Value,
+    ) -> Lowering<Vec<Statement>> {
+        let elements = self.elements(target);
+        let mut statements = Vec::new();
+        for (&variable, field) in elements.cells.iter().zip_eq(element.leaves(&elements.ty)) {
+            let place = cell_place(target, variable, self.copy(position, target.span)?);
+            statements.extend(self.store(place, field.clone())?);
+        }
+        Ok(statements)
+    }
+
+    /// Returns the test that `value` is not `none`, if `place` is a cell that allows `none` only while it is unused.
+    pub(super) fn check_cell(&mut self, place: &Place, value: &Expr) -> Lowering<Option<Statement>> {
+        let sequences = self.protocol.names.notation.sequences.values();
+        let mut fields = sequences.flat_map(|elements| elements.cells.iter().zip_eq(elements.ty.scalars()));
+        let Some((_, declared)) = fields.find(|(cell, _)| **cell == place.variable) else { return Ok(None) };
+        self.check_storable(value, declared)?;
+        if declared.is_optional || !value.ty.is_optional {
+            return Ok(None);
+        }
+
+        let is_none =
+            Expr::compare(self.copy(value, place.span)?, Comparison::Equal, build::none(), place.span);
+        Ok(Some(Statement::If(
+            is_none,
+            vec![Statement::Fail(place.span, "the stored element is none")],
+            Vec::new(),
+        )))
+    }
+
+    /// Rejects an assignment to a sequence, or to one of its cells, that would undo or mix with an earlier one.
+    pub(super) fn check_changed_once(&self, place: &Place) -> Lowering<()> {
+        let earlier = if let Some(cells) = self.protocol.cells(place.variable) {
+            self.written.iter().find(|other| {
+                (other.variable == place.variable || cells.contains(&other.variable))
+                    && is_same_place(other, &Place { variable: other.variable, ..place.clone() })
+            })
+        } else if let Some(length) = self.protocol.length_of(place.variable) {
+            self.written.iter().chain(&self.written_by_ports).find(|other| other.variable == length)
+        } else {
+            None
+        };
+
+        let Some(earlier) = earlier else { return Ok(()) };
+        let error = Diagnostic::new(
+            &codes::READ_AFTER_WRITE,
+            "the step changes this sequence twice",
+            place.span,
+            "changed again here",
+        );
+        Err(error
+            .label(earlier.span, "first changed here")
+            .help("combine the changes, as in `s := append(tail(s), x);`"))
+    }
+}
