@@ -4,6 +4,7 @@
 //! that neither has to wait for a hard property. The order of events depends on timing; their content does
 //! not.
 
+use std::collections::BTreeMap;
 use std::collections::BTreeSet;
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
 use std::sync::{Mutex, PoisonError};
@@ -45,6 +46,8 @@ pub struct CheckRequest {
     pub properties: Option<Vec<String>>,
     /// The number of components of the instances to check; if absent, all sizes.
     pub size: Option<usize>,
+    /// The number of components of each type. It overrides `size`.
+    pub counts: Option<BTreeMap<String, usize>>,
     /// Whether evidence and advice follow each verdict; true by default.
     pub evidence: Option<bool>,
     /// The time limit per property, in seconds. The properties share the total. The server's limit also
@@ -168,9 +171,12 @@ pub fn check(
         let run = |model: &dyn Model| {
             CheckJob { subject, model, with_evidence, time, budget, emit }.run(&properties)
         };
-        match request.size {
-            None => run(&*subject.model)?,
-            size => subject.with_system(&InstanceChoice { size, tree: None }.selection()?, budget, run)?,
+        match (&request.counts, request.size) {
+            (None, None) => run(&*subject.model)?,
+            (Some(counts), _) => subject.with_system(&super::subject::per_type(counts)?, budget, run)?,
+            (None, size) => {
+                subject.with_system(&InstanceChoice { size, tree: None }.selection()?, budget, run)?
+            }
         }
     }
     emit(StreamEvent::Done);

@@ -67,6 +67,12 @@ impl InstanceChoice {
     }
 }
 
+/// Selects the instances with these numbers of components, by type.
+pub(super) fn per_type(counts: &BTreeMap<String, usize>) -> Result<Selection, Failure> {
+    at_most(MAX_SIZE, counts.values().copied().fold(0, usize::saturating_add), "components")?;
+    Ok(Selection::PerType(counts.clone()))
+}
+
 /// A request that consists of a model.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]

@@ -113,7 +113,7 @@ var net: set of Note = {};
 component Node { }
 action send(n: Node) when net == {} { net += {src: n}; }
 system many Node;
-invariant quiet = net == {} | T == 0 | #Node * #Node < 22 * 22;
+invariant quiet = net == {} | T == 0 | #Node * #Node < 42 * 42;
 `;
 
 scenario("an unknown property is checked at a fixed size with one click", async (page) => {
@@ -121,7 +121,7 @@ scenario("an unknown property is checked at a fixed size with one click", async 
   await upload(page, "Open a file", "crowd.rws", CROWD);
   await open(page, "quiet", "unknown");
   await press(page, "Check a fixed size");
-  await see(page, ".fixed-size", "quiet fails with 22 Node and T = 1");
+  await see(page, ".fixed-size", "quiet fails with 42 Node and T = 1");
   await slider(page, "Step").press("End");
   await see(page, ".fixed-size .shared .is-changed", "{{src: Node#1}}");
   await shoot(page, "protocol-fixed-size");
@@ -129,6 +129,23 @@ scenario("an unknown property is checked at a fixed size with one click", async 
   await page.locator(".fixed-size .row select").first().selectOption("3");
   await press(page, "Check a fixed size");
   await see(page, ".fixed-size", "quiet holds, for all instances with 3 Node and all T with T <= 1");
+});
+
+scenario("independent types get a size each", async (page) => {
+  await page.goto(server.address);
+  await upload(
+    page,
+    "Open a file",
+    "pairs.rws",
+    "component A { } component B { } system many A, many B; var on: bool = false;" +
+      " action go() { on := true; } invariant few = !on | #A * #B < 10000;",
+  );
+  await open(page, "few", "unknown");
+  await page.locator(".fixed-size .row select").first().selectOption("3");
+  await page.locator(".fixed-size .row select").last().selectOption("2");
+  await press(page, "Check a fixed size");
+  await see(page, ".fixed-size", "few holds, for all instances with 3 A and 2 B");
+  await shoot(page, "protocol-sizes-per-type");
 });
 
 scenario("a counterexample to induction is a table", async (page) => {

@@ -59,8 +59,14 @@ fn of_size(size: usize) -> InstanceChoice {
 
 fn violations(model: &ModelText) -> Vec<Run> {
     let runs = Mutex::new(Vec::new());
-    let request =
-        CheckRequest { model: model.clone(), properties: None, evidence: None, size: None, time_limit: None };
+    let request = CheckRequest {
+        model: model.clone(),
+        properties: None,
+        evidence: None,
+        size: None,
+        counts: None,
+        time_limit: None,
+    };
     let keep = |event| {
         if let StreamEvent::Evidence { evidence, .. } = event {
             runs.lock().unwrap().extend(evidence.run.map(|run| *run));

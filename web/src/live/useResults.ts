@@ -30,18 +30,24 @@ export interface Results extends Received {
   again(): void;
 }
 
-interface Wanted {
+/** The instances to check; by default, all sizes are checked. */
+export interface Sizes {
+  /** The number of components. */
+  size?: number;
+  /** The number of components of each type. */
+  counts?: Record<string, number>;
+}
+
+interface Wanted extends Sizes {
   evidence: boolean;
   /** The only property to check. */
   property?: string;
-  /** The number of components; by default, all sizes are checked. */
-  size?: number;
 }
 
-export function useResults(model: ModelText, { evidence, property, size }: Wanted): Results {
+export function useResults(model: ModelText, { evidence, property, size, counts }: Wanted): Results {
   const [received, setReceived] = useState<Received>({ rows: [] });
   const [round, setRound] = useState(0);
-  const ticket = useMemo(() => ({}), [model, property, size, round]);
+  const ticket = useMemo(() => ({}), [model, property, size, counts, round]);
   const [state, setState] = useStateOf<Pick<Results, "status" | "error">>(ticket, { status: "checking" });
   const isStopped = state.status === "stopped";
 
@@ -49,7 +55,7 @@ export function useResults(model: ModelText, { evidence, property, size }: Wante
     if (isStopped) return;
     try {
       const properties = property === undefined ? undefined : [property];
-      for await (const update of check({ model, evidence, properties, size }, signal))
+      for await (const update of check({ model, evidence, properties, size, counts }, signal))
         setReceived((received) => applyUpdate(received, update, model));
       if (!signal.aborted) setState({ status: "done" });
     } catch (thrown) {

@@ -36,6 +36,9 @@ use paramcheck_rewriting_protocol::numbers::Numbers;
 /// The maximum number of transitions on a port that combines several.
 const MAX_COMBINATIONS: usize = 2_000;
 
+/// The maximum number of variables of a rule. Rewriting it takes cubic time.
+const MAX_VARIABLES: usize = 128;
+
 /// A system and some error conditions, as a protocol.
 pub struct Embedding {
     /// The protocol.
@@ -51,6 +54,10 @@ pub struct Embedding {
 /// Embeds a system. The protocol depends only on it and on the first of `errors`. Returns `None` if it would be too
 /// large.
 pub fn embed(system: &System, errors: &[&ErrorFormula]) -> Option<Embedding> {
+    if system.rules.iter().any(|rule| rule.variables.len() > MAX_VARIABLES) {
+        return None;
+    }
+
     let regrouped = Layout::regrouped(system).and_then(|layout| Builder::build(system, &layout, errors));
     regrouped.or_else(|| Builder::build(system, &Layout::unchanged(system), errors))
 }
