@@ -107,6 +107,26 @@ pub fn violation(property: &Property) -> String {
     }
 }
 
+/// Breaks the contents of a channel into lines, preferably between records, so that no message is shortened.
+fn wrapped(text: &str) -> Vec<String> {
+    let fits = |line: &str| line.trim_end().chars().count() <= font::MAX_NAME;
+    let mut lines: Vec<String> = Vec::new();
+    for record in text.split_inclusive("}, ").flat_map(|part| part.split_inclusive(" = ")) {
+        let pieces = if fits(record) { vec![record] } else { record.split_inclusive(", ").collect() };
+        for piece in pieces {
+            match lines.last_mut().filter(|line| fits(&format!("{line}{piece}"))) {
+                Some(line) => line.push_str(piece),
+                None => lines.push(piece.to_owned()),
+            }
+        }
+    }
+
+    if lines.len() > MAX_CHANGES {
+        lines.splice(MAX_CHANGES / 2..lines.len() - MAX_CHANGES / 2, ["…".to_owned()]);
+    }
+    lines.iter().map(|line| line.trim_end().to_owned()).collect()
+}
+
 fn end_note(end: &End) -> Option<String> {
     match end {
         End::Open | End::Loop { .. } => None,
@@ -233,7 +253,15 @@ impl<'a> Reader<'a> {
         let variables = self.agents[agent].variables.iter().copied().filter(visible).collect_vec();
         let (first, rest) = variables.split_at(variables.len().min(MAX_CHANGES) - 1);
         let line = |group: &[usize]| self.describe(agent, |variable| group.binary_search(&variable).is_ok());
-        first.chunks(1).chain([rest]).map(line).collect()
+        let mut lines = Vec::new();
+        for group in first.chunks(1).chain([rest]) {
+            if self.trace.variables[group[0]].is_channel {
+                lines.extend(wrapped(&line(group)));
+            } else {
+                lines.push(line(group));
+            }
+        }
+        lines
     }
 
     /// Returns the palette index of an agent's current control state.

@@ -279,11 +279,7 @@ impl Printer<'_> {
                     ),
                 }
             }
-            _ if values.mask == NONE
-                && let Some(text) = self.missing_neighbor(atom, values, names) =>
-            {
-                text
-            }
+            _ if let Some(text) = self.end_of_numbers(atom, values, names) => text,
             (Meaning::Variable { .. }, &Range::Reference { is_optional, .. }) => {
                 let place = self.place(atom, names);
                 let targets = values.names.iter().map(|name| names[position(*name)].as_str());
@@ -385,7 +381,13 @@ impl Printer<'_> {
             Comparison::Greater => Comparison::AtMost,
         };
         let right = right.as_ref().map_or("none".to_owned(), |right| self.place(right, names));
-        Text::compare(&self.place(left, names), [comparison.symbol(), negation.symbol()], &right)
+        let symbols = [comparison.symbol(), negation.symbol()];
+        if self.arithmetic(left.field).is_some()
+            && matches!(comparison, Comparison::Equal | Comparison::NotEqual)
+        {
+            return Text::compare(&right, symbols, &self.place(left, names));
+        }
+        Text::compare(&self.place(left, names), symbols, &right)
     }
 
     /// Writes clauses as invariants. Those with the same premises become one.

@@ -177,7 +177,12 @@ impl Encoder<'_> {
         let instance = self.instance;
         let start = ground::initial(self.instance, self.budget)?;
         for (id, slot) in instance.slots.enumerate() {
-            let values = Values::of(instance, instance.slot_type(id));
+            let values = match &slot.initial {
+                Initial::OneOf(constant) if instance.protocol.is_arithmetic(slot.variable) => {
+                    Values::Listed(constant.clone())
+                }
+                _ => Values::of(instance, instance.slot_type(id)),
+            };
             let initial = match (&slot.initial, &values) {
                 (Initial::OneOf(listed), _) => self.values(&Values::Listed(listed.clone()))?,
                 (_, Values::Sort { sort, .. }) => self.sorts[*sort].initial(instance, id),

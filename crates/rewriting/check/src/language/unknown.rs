@@ -221,6 +221,8 @@ fn add_obstacle(
             result.remarks.push("there are too many kinds of infinite runs".to_owned())
         }
 
+        Obstacle::NoMonitor(_) if model.protocol.has_passive_types() => result.remarks.push(
+"with unbounded types, liveness is not proved for all sizes; an `ordered` type can replace tickets and timestamps".to_owned()),
         Obstacle::NoMonitor(reason) => {
             result.details.push(Detail::new("ranking", format!("none can be stated, because {reason}")))
         }

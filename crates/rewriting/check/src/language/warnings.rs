@@ -58,7 +58,11 @@ pub(super) fn vacuous_proof(
 
     let mut warnings = Vec::from_iter(never_waits(model, id, budget));
     let is_reported = proved.warnings.iter().any(|warning| warning.code == &VACUOUS_INSTANCE);
-    if model.selected.is_none() && proved.scope.assumption.is_some() && !is_reported {
+    if model.selected.is_none()
+        && proved.scope.assumption.is_some()
+        && !is_reported
+        && !model.protocol.passive.has_free_start
+    {
         warnings.extend(excluded_sizes(model, budget));
     }
     warnings
@@ -233,6 +237,11 @@ fn may_be_enabled(action: &Action) -> Expr {
 
 /// Returns the warning about the smallest instance without an initial state, if there is one.
 pub(super) fn vacuous_instance(model: &RewritingModel, starts: &Starts) -> Option<Diagnostic> {
+    // With `init x > 5`, only the small bounds lack an initial state. The verdict still has its qualification.
+    if model.protocol.passive.has_free_start && model.selected.is_none() && starts.has_start(&model.protocol)
+    {
+        return None;
+    }
     let (_, tree) = starts.vacuous.first_key_value()?;
     let message =
         format!("an instance with {} has no initial state", sizes::of_tree(&model.core.system, tree));

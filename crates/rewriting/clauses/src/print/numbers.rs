@@ -60,10 +60,16 @@ impl Printer<'_> {
         )
     }
 
-    /// Writes a literal that lists `none`, if it is about the successor or the predecessor of a number.
-    pub(super) fn missing_neighbor(&self, atom: &Atom, values: &Values, names: &[String]) -> Option<Text> {
+    /// Writes a literal if it says that a number is 0, or that it lacks a successor or a predecessor.
+    pub(super) fn end_of_numbers(&self, atom: &Atom, values: &Values, names: &[String]) -> Option<Text> {
         let end = match self.arithmetic(atom.field)? {
-            Arithmetic::Zero => return None,
+            Arithmetic::Zero => {
+                let [name] = values.names[..] else { return None };
+                return Some(
+                    Text::compare(&names[position(name)], ["==", "!="], "0").negated_if(values.is_complement),
+                );
+            }
+            _ if values.mask != NONE => return None,
             Arithmetic::Successor => "the bound",
             Arithmetic::Predecessor => "0",
         };

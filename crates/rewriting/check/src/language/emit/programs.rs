@@ -92,7 +92,12 @@ pub(super) fn emit(
         let selected = export::property(format, about, &model.properties)?;
         let query = &selected.map_or_else(|| translate(FAULT, &Violation::Fault), query)?;
         let program = Program { model: name, structure, query, schedule: Schedule::Any };
-        export::program(format, &program, Shape::Loop, about.engine, budget)
+        let mut bytes = export::program(format, &program, Shape::Loop, about.engine, budget)?;
+        if format == "aiger" && model.protocol.has_passive_types() {
+            // This format has no header, so a comment at its end states the bounds.
+            bytes.extend(format!("c\n{line}").bytes());
+        }
+        Ok(bytes)
     } else {
         if export::is_lts(format) {
             triples.check_enumerable().map_err(not_built)?;
