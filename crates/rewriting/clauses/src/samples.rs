@@ -21,7 +21,6 @@ use paramcheck_rewriting_instance::structure::Signature;
 use paramcheck_rewriting_logic::cube::MAX_ELEMENTS;
 use paramcheck_rewriting_logic::theory::Theory;
 use paramcheck_rewriting_model::error::structure::Relation;
-use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_text::limits::Stop;
@@ -39,9 +38,6 @@ const MAX_INSTANCES: usize = 80;
 
 /// The maximum number of cells of one array in an instance.
 const MAX_CELLS: usize = 5_000;
-
-/// The least bound on natural numbers in a sampled instance. With fewer numbers, too many false clauses seem to hold.
-const LEAST_BOUND: usize = 3;
 
 /// The number of rows that are searched together. Most cubes that contain a sample contain an early one.
 const CHUNK: usize = 128;
@@ -70,21 +66,6 @@ pub(crate) struct Hit {
     pub(crate) image: Elements,
 }
 
-/// Returns the number of values that a sample adds to each bounded type. They leave room for some more components.
-fn added_numbers(system: &System) -> Vec<usize> {
-    let naturals = system.bounded.iter().filter(|bounded| bounded.is_natural).count();
-    let room = (MAX_ELEMENTS as u64 - 3).saturating_sub(smallest_size(system)) as usize;
-
-    let mut added = Vec::new();
-    for &bounded in &system.bounded {
-        let missing = std::env::var("LB")
-            .map_or(LEAST_BOUND, |v| v.parse().unwrap())
-            .saturating_sub(*system.possible_bounds(bounded).start());
-        added.push(if bounded.is_natural { missing.min(room / naturals) } else { 0 });
-    }
-    added
-}
-
 impl<'a> Samples<'a> {
     /// Creates an empty collection. `signature` has the relations that the properties test.
     pub(crate) fn new(translation: &'a Translation<'a>, mut signature: Signature, seed: u64) -> Self {
@@ -92,9 +73,7 @@ impl<'a> Samples<'a> {
         signature
             .relations
             .extend(translation.theory.architecture.predicates.indices().map(Relation::Within));
-        let system = &translation.theory.architecture;
-        let smallest = smallest_size(system).min(MAX_ELEMENTS as u64 + 1) as usize;
-        let size = smallest + added_numbers(system).iter().sum::<usize>() - 1;
+        let size = smallest_size(&translation.theory.architecture).min(MAX_ELEMENTS as u64 + 1) as usize - 1;
         let steps = 10 * translation.theory.steps.len();
         Samples {
             translation,
@@ -109,21 +88,17 @@ impl<'a> Samples<'a> {
     /// Opens some instances of the next size that has any. Returns whether there is such a size.
     pub(crate) fn grow(&mut self, effort: &Effort) -> Result<bool, Stop> {
         let system = &*self.translation.theory.architecture;
-        let added = added_numbers(system);
         let before = self.instances.len();
         while self.size < MAX_ELEMENTS && self.instances.len() == before && before < MAX_INSTANCES {
             self.size += 1;
             let signature = Signature { relations: [Relation::Above].into(), ..Signature::default() };
-            let size = self.size - added.iter().sum::<usize>();
-            let mut trees = trees_within(system, size, &effort.budget)?.distinguished_by(&signature);
+            let mut trees = trees_within(system, self.size, &effort.budget)?.distinguished_by(&signature);
             let mut all = Vec::new();
             while let Some(tree) = trees.next_within(&effort.budget)?.filter(|_| all.len() < 8 * MAX_TREES) {
                 all.push(tree);
             }
             for tree in all.iter().step_by(all.len().div_ceil(MAX_TREES).max(1)) {
-                let bounds =
-                    system.bounds(tree).iter().zip_eq(&added).map(|(bound, more)| bound + more).collect_vec();
-                self.open(&system.with_bounds(system.strip_bounds(tree).into_owned(), &bounds), effort)?;
+                self.open(tree, effort)?;
             }
         }
         Ok(self.instances.len() > before)

@@ -135,7 +135,7 @@ impl Product {
             encoding: Encoding::new(&builder.splitter),
             started: builder.started(&behavior),
             is_coarse,
-            is_exact: builder.is_exact && !is_coarse,
+            is_exact: builder.is_exact && !is_coarse && !protocol.has_passive_types(),
             system: builder.into_smallest_system(),
         })
     }

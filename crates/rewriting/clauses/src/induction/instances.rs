@@ -23,6 +23,8 @@ const MAX_DIVISIONS: usize = 3_003;
 const MAX_TYPES: usize = 8;
 /// The maximum size of an instance without counts in which no type is small.
 const MAX_SIZE: usize = 9;
+/// The minimum number of natural numbers in an instance without counts. With fewer, many false clauses seem to hold.
+const MIN_NUMBERS: usize = 4;
 /// The sizes of the counted types, the ordered types and the others, for a model with counts.
 const PROFILES: [[usize; 3]; 10] = [
     [1, 2, 2],
@@ -111,6 +113,11 @@ fn profiles(search: &Search<'_>) -> Vec<Sizes> {
             all.extend(unbalanced(sorts.len(), few, many));
         }
         all.retain(|sizes| sizes.iter().sum::<usize>() <= MAX_SIZE || sizes.iter().any(|size| *size <= 2));
+        for natural in theory.architecture.bounded.iter().filter(|bounded| bounded.is_natural) {
+            for sizes in &mut all {
+                sizes[natural.ty.index()] = sizes[natural.ty.index()].max(MIN_NUMBERS);
+            }
+        }
     } else {
         let ordered = ordered_sorts(search);
         for &[voters, rounds, others] in table {
@@ -138,14 +145,6 @@ fn profiles(search: &Search<'_>) -> Vec<Sizes> {
         all.push(least.iter().map(|size| size + 1).collect());
     }
 
-
-    if let Ok(v) = std::env::var("LI") {
-        for sizes in &mut all {
-            for b in theory.architecture.bounded.iter().filter(|b| b.is_natural) {
-                sizes[b.ty.index()] = sizes[b.ty.index()].max(v.parse().unwrap());
-            }
-        }
-    }
     // One instance must also allow for a fault, where the parameters bound the faults.
     let mut allowed = all.iter().map(|sizes| raised(theory, sizes, 0)).collect_vec();
     allowed.push(raised(theory, &all[0], 1));

@@ -10,7 +10,7 @@ use paramcheck_rewriting_instance::net::ComponentId;
 use paramcheck_rewriting_model::error::{ErrorFormula, NamedError};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, SlotId, component};
 use paramcheck_rewriting_protocol::model::{
-    Arithmetic, Domain, Expr, ExprKind, Initial, Local, LocalId, NONE, Place, Quantifier, Type,
+    Arithmetic, Domain, Expr, ExprKind, Initial, Local, LocalId, NONE, Place, Quantifier, Type, VariableId,
 };
 use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::{Idx, IndexVec};
@@ -115,6 +115,15 @@ impl<'a> Grounder<'a> {
                 self.charge(self.locals[local.index()].size())?;
                 Term::total(self.locals[local.index()].clone())
             }
+            ExprKind::Read(place)
+                if instance.protocol.is_arithmetic(place.variable)
+                    && place
+                        .owner
+                        .as_ref()
+                        .is_some_and(|owner| owner.kind.variable() == Some(place.variable)) =>
+            {
+                self.shifted(expression, place.variable)?
+            }
             ExprKind::Read(place) => {
                 let (address, fault) = self.address(place)?;
                 let value = self.select(
@@ -207,6 +216,38 @@ impl<'a> Grounder<'a> {
                 Term::total(self.deadlock.clone())
             }
         })
+    }
+
+    /// Grounds repeated reads of a number's `neighbor` as one decision tree. Nested trees would be exponentially large.
+    fn shifted(&mut self, mut base: &Expr, neighbor: VariableId) -> Result<Term, NotBuilt> {
+        let mut distance = 0;
+        while let ExprKind::Read(Place { variable, owner: Some(owner), .. }) = &base.kind
+            && *variable == neighbor
+        {
+            base = owner;
+            distance += 1;
+        }
+
+        // The result for one value of the base; `None` for a fault.
+        let instance = self.instance;
+        let follow = |mut reference: i64| {
+            for _ in 0..distance {
+                let slot = instance.slot(neighbor, Some(component(reference)?), &[])?;
+                let Initial::OneOf(values) = &instance.slots[slot].initial else {
+                    unreachable!("a neighbor is constant")
+                };
+                reference = values[0];
+            }
+            Some(reference)
+        };
+
+        let Term { value, fault } = self.term(base)?;
+        let selector = [self.selector(value, &base.ty)?];
+        let value =
+            self.decide(&selector, &mut Vec::new(), &mut |_, base| Ok(follow(base[0]).map(number)), branch)?;
+        let is_outside = &mut |_: &mut Self, base: &[i64]| Ok(Some(number(follow(base[0]).is_none().into())));
+        let is_outside = self.decide(&selector, &mut Vec::new(), is_outside, branch)?;
+        Ok(Term { value: value.unwrap_or(number(NONE)), fault: any([fault, is_outside.unwrap_or(TRUE)]) })
     }
 
     /// Grounds the order of two natural numbers, which is that of their references. It is false for `none`.

@@ -228,7 +228,7 @@ impl<'a> Evaluator<'a> {
             let value = self.value(index)?;
             if !ty.contains(value) {
                 if instance.protocol.natural(ty).is_some() {
-                    return Err(fault(place, NEGATIVE.to_owned()));
+                    return Err(fault(place, "an index or a member is negative".to_owned()));
                 }
                 let value = instance.value_name(&index.ty, value);
                 let ty = instance.protocol.type_name(ty);
@@ -260,7 +260,7 @@ impl<'a> Evaluator<'a> {
                     let ty = instance.slot_type(slot);
                     if !ty.contains(value) {
                         if instance.protocol.natural(ty).is_some() {
-                            return Err(fault(place, NEGATIVE.to_owned()));
+                            return Err(fault(place, "the assigned value is negative".to_owned()));
                         }
                         let value = instance.value_name(&expression.ty, value);
                         let ty = instance.protocol.type_name(ty);

@@ -16,6 +16,7 @@ use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashSet;
 
 use super::{Counterexample, Violation, renumbered, violates};
+use crate::protocol::bounds::is_doubtful;
 
 /// The maximum number of initial states, and of successors of one state, that are tried.
 const MAX_CHOICES: usize = 16;
@@ -123,7 +124,10 @@ fn follow(
     let mut position = 0;
     let mut open = Vec::new();
     for _ in 0..STATES_PER_MARKING * guide.len() {
-        if position + 1 == guide.len() && violates(interpreter, violation, run.last())? {
+        if position + 1 == guide.len()
+            && violates(interpreter, violation, run.last())?
+            && !is_doubtful(interpreter, violation, run.last())?
+        {
             return Ok(Some(run));
         }
 

@@ -65,6 +65,23 @@ fn every_engine_reports_only_real_deadlocks() {
     }
 }
 
+/// The product without the counter can deadlock, and so can the instance in which the counter is at its bound.
+#[test]
+fn a_deadlock_of_a_product_is_not_mapped_to_a_cut_step() {
+    let ring = "component N { states idle, busy; init idle; var c: nat = 0; idle -get-> busy { c += 1; } busy -put-> idle; }
+        link next(x, y) = <put(x) get(y)>; system ring N[busy], N by next;";
+    assert_ne!(decide(&mut *load(&source(ring)), "deadlock").verdict(), Violated);
+}
+
+#[test]
+fn large_offsets_are_searched_exactly() {
+    let text =
+        "var x: nat = 0; action up() { x += 7; } action down() when x > 7 { x -= 9; } error far = x == 3;";
+    for (property, bound, verdict) in [("far", 13, Proved), ("far", 14, Violated), ("fault", 14, Violated)] {
+        assert_eq!(decide(&mut *bounded(text, bound), property).verdict(), verdict, "{property} {bound}");
+    }
+}
+
 #[test]
 fn liveness_is_proved_only_if_no_run_can_exceed_the_bounds() {
     let ends = "live ends = terminates";
@@ -86,7 +103,7 @@ fn a_counterexample_does_not_rely_on_a_hidden_step_being_disabled() {
     let idling = format!("{counter} action idle() {{ }}");
     assert_verdicts(&idling, "live grows = eventually x > 3", &[Violated]);
     assert_verdicts(&format!("{idling} fair weak tick;"), "live grows = eventually x > 3", &[Unknown]);
-    assert_verdicts(&format!("{idling} action reset() {{ x := 0; }}"), "ltl ready = G can(tick)", &[Unknown]);
+    assert_verdicts(&format!("{idling} action reset() {{ x := 0; }}"), "ltl ready = G can tick", &[Unknown]);
 }
 
 #[test]
@@ -98,8 +115,7 @@ fn fairness_does_not_distinguish_numbers() {
 
 #[test]
 fn the_checker_rejects_every_liveness_certificate() {
-    let text =
-        "var x: N = 0; component P { states a, b; init a; a -> b; } system many P; live ends = terminates;";
+    let text = "var x: N = 0; component P { states a, b; init a; a -> b when x == 0; } system many P; live ends = terminates;";
     let mut finite = load(&source(&format!("type N = 0..3; {text}")));
     let proved = decide(&mut *finite, "ends");
     let certificate = source(&finite.family().unwrap().certificate(&proved).unwrap());
@@ -120,7 +136,7 @@ fn finite_model(random: &mut Random) -> String {
         "() when GUARD & x < 2 { if b { y := x + 2; } b := !b; }",
         "() when GUARD & x > 0 { x -= 1; }",
         "() when GUARD { b := !b; }",
-        "() when GUARD { x := y; y := x; }",
+        "() when GUARD { let old = x; x := y; y := old; }",
         "() when GUARD { y := 3; }",
         "(t: N) when GUARD & t > x & t < 4 { x := t; }",
         "(t: N) when GUARD & t == 3 { b := true; }",
@@ -144,7 +160,7 @@ fn compare_with_ranges(seeds: std::ops::Range<u64>) {
         "live reaches = eventually x > 1",
         "live responds = b ~> x < y",
         "live may = possible some done",
-        "ltl ready = G (can(a0) | X can(a1))",
+        "ltl ready = G (can a0 | X can a1)",
         "ltl stuck = F deadlock",
         "ltl settles = F G high | G F b",
     ];
@@ -186,7 +202,7 @@ fn slow_verdicts_within_any_bound_agree_with_those_for_ranges() {
 fn traces_and_pictures_show_numbers_and_sequences() {
     let text = "type Data; type Term: nat; type Entry = {term: Term, from: Node, value: Data};
         component Node { var now: Term = 0; var inbox[bool]: seq of Entry = []; } system Node, Node;
-        action send(n, k: Node, v: Data) when n != k { n.now += 1; k.inbox[true] += {term: n.now, from: n, value: v}; }
+        action send(n, k: Node, v: Data) when n != k { k.inbox[true] += {term: n.now, from: n, value: v}; n.now += 1; }
         invariant same = forall n in Node: forall a, b in n.inbox[true]: a.value == b.value;";
     let result = decide(&mut *bounded(text, 2), "same");
     let trace = result.trace().unwrap();

@@ -16,6 +16,9 @@ use crate::model::{Arithmetic, Expr, ExprKind, MAX_COUNT, Place, Relation, Type,
 /// The greatest offset that a comparison encodes with successors.
 const MAX_CHAIN: i64 = 4;
 
+/// The greatest stored offset for which each successor is tested. With a count, provers cannot exclude `none`.
+const MAX_TESTED: i64 = 12;
+
 /// Returns the condition `low < high` on encoded numbers. It is false if either is `none`.
 pub(super) fn precedes(low: Expr, high: Expr) -> Expr {
     let span = low.span;
@@ -97,7 +100,7 @@ impl Encoder<'_> {
             return Ok(build::truth(false));
         }
         let atom = self.atom(atom, &ideal.ty, ideal.span)?;
-        if offset > MAX_CHAIN {
+        if offset > MAX_TESTED {
             let greater = self.count(&ideal.ty, |other| precedes(atom, other));
             return Ok(Expr::compare(greater, Comparison::Less, integer(offset), ideal.span));
         }

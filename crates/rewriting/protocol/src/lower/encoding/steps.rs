@@ -52,9 +52,18 @@ fn step(protocol: &Protocol, parameters: &[Local], body: &mut Body, span: Span) 
 
     // A quantifier cannot range over the opaque and ordered types that are not passive.
     let sorted = parameters.iter().filter(|own| own.ty.sort().is_some()).map(|own| own.id).collect_vec();
-    let is_cut = build::all([guard.clone(), cut.clone()]);
-    let surely = encoder.holds(without(&is_cut, &sorted, false), span)?;
-    let possibly = encoder.may_hold(without(&is_cut, &sorted, true), span)?;
+    let (surely, possibly) = if uses(&cut, &sorted) || uses(&guard, &sorted) {
+        let is_cut = build::all([guard.clone(), cut.clone()]);
+        (
+            encoder.holds(without(&is_cut, &sorted, false), span)?,
+            encoder.may_hold(without(&is_cut, &sorted, true), span)?,
+        )
+    } else if build::is(&cut, false) {
+        (cut.clone(), cut.clone())
+    } else {
+        let is_cut = build::all([encoder.holds(guard.clone(), span)?, cut.clone()]);
+        (is_cut.clone(), is_cut)
+    };
 
     // The model also has the steps that choose a value outside the instance.
     let free = free_parameters(protocol, parameters, &body.guard);
@@ -273,7 +282,10 @@ impl Encoder<'_> {
 
         for number in target.indices.iter().chain(value) {
             let exceeds = self.exceeds(number)?;
-            cuts.push(self.holds(exceeds, target.span)?);
+            if !build::is(&exceeds, false) {
+                let evaluation = self.evaluation(number)?;
+                cuts.push(build::all([self.holds(evaluation, target.span)?, exceeds]));
+            }
         }
         Ok(assignment)
     }
