@@ -60,7 +60,7 @@ fair weak pass;
 /// The contextual keywords, which are lexed as names but denote no symbol.
 const KEYWORDS: &str = "above action any below bool by const deadlock def else exists fair false for forall guard if \
     in invariant left let line many none of ordered other right ring self star state then tree true type var weak \
-    when with within live strong all some wsks ex1 all1 param assume set count assert";
+    when with within live strong all some wsks ex1 all1 param assume set count assert nat seq head tail min max";
 
 fn is_keyword(word: &str) -> bool {
     KEYWORDS.split(' ').contains(&word)
@@ -159,6 +159,7 @@ fn every_name_of_every_case_can_be_renamed() {
     let language = paramcheck::languages::ALL.iter().find(|one| one.info().name == "rewriting").unwrap();
     let mut paths = files("tests/cases/rewriting/variables", &["rws"]);
     paths.retain(|path| !path.contains("/bad/"));
+    paths.push("examples/variables/lamport-mutex.rws".to_owned());
     assert!(paths.len() >= 46, "{paths:?}");
     for path in paths {
         let model = text(&path);

@@ -79,7 +79,7 @@ pub(super) const CONDITIONAL: &str = "a conditional expression is written `if c 
 
 /// The alternatives to a procedure.
 pub(super) const PROCEDURE: &str = "instead of a procedure, repeat the statements, or merge the steps into one action with \
-    an `if`; `def f(p: Proc) = …;` names an expression";
+    an `if`; `def waits(p: Proc) = …;` names an expression";
 
 /// Returns the feature that `word(j in T: …)` would need, and the alternative.
 pub(super) fn aggregate(word: &str) -> (&'static str, &'static str) {

@@ -291,7 +291,12 @@ impl<'a> Indexer<'a> {
         }
         let mut parents = self.builder.parents(STATE, text).to_vec();
         if parents.is_empty() {
-            self.first_declared(&[ERROR, INVARIANT], name);
+            // A type can be used as a set.
+            if self.first_declared(&[ERROR, INVARIANT], name).is_none()
+                && self.first_declared(&[TYPE, DATA_TYPE], name).is_some()
+            {
+                return self.environment.resolve(text);
+            }
             return Some(self.owner).filter(|owner| text == "self" && !owner.is_empty());
         }
         if parents.iter().any(|parent| self.environment.exposed.contains(parent)) {
