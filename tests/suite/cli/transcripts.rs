@@ -361,7 +361,14 @@ fn models(folder: &str) -> BTreeSet<String> {
 fn the_guide_to_modeling_shows_all_its_models() {
     let mut expected = models("modeling");
     assert!(expected.len() >= 15);
-    expected.extend(["examples/ccs/observer.ccs", "examples/variables/network.rws"].map(str::to_owned));
+    expected.extend(
+        [
+            "examples/ccs/observer.ccs",
+            "examples/variables/alternating-bit.rws",
+            "examples/variables/network.rws",
+        ]
+        .map(str::to_owned),
+    );
     pretty_assertions::assert_eq!(models_shown("docs/guides/modeling.md"), expected);
 }
 

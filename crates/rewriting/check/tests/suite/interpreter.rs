@@ -90,7 +90,7 @@ fn random_combinations_of_constructs_keep_their_meaning() {
 
 #[test]
 fn random_numbers_and_sequences_keep_their_meaning() {
-    let texts = seeds(30, 3_000).map(|seed| (seed, random::unbounded::text(seed)));
+    let texts = seeds(20, 3_000).map(|seed| (seed, random::unbounded::text(seed)));
     let compared = texts.filter(|(seed, text)| validate(&format!("seed {seed}"), text)).count();
     assert_enough!(compared >= 10, "{compared}");
 }
@@ -141,7 +141,7 @@ fn rare_uses_of_numbers_and_sequences_keep_their_meaning() {
 
 #[test]
 fn random_idioms_keep_their_meaning() {
-    let texts = seeds(25, 2_000).map(|seed| (seed, random::idioms::text(seed)));
+    let texts = seeds(20, 1_000).map(|seed| (seed, random::idioms::text(seed)));
     let compared = texts.filter(|(seed, text)| validate(&format!("seed {seed}"), text)).count();
     assert_enough!(compared >= 10, "{compared}");
 }

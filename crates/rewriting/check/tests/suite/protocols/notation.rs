@@ -194,7 +194,7 @@ fn blocks_mean_their_expansions() {
 #[test]
 fn record_parameters_and_final_when_mean_their_expansions() {
     let items = [
-        "action a(m: Msg) when m in net { s += m.src; s -= m.src; } final when s != {}; final when r.n == 1;
+        "action a(m: Msg) when m in net { s += m.src; } final when s != {}; final when r.n == 1;
          error e = deadlock; error f = exists p in P: !deadlock & p in t;",
         "action a(p: P, kind: Kind) when net[p, kind] { s[p] := true; }
          error e = deadlock & !(exists j in P: s[j]) & rn != 1; error f = exists p in P: !e & t[p];",
@@ -307,7 +307,7 @@ const MISUSES: &str = "
     type R = {a: bool, a: bool};
     type R = {a: bool; b: bool};
     type R = {next: set of R};
-    type R = {d: Data}; var x: set of R = {};
+    type O ordered; type R = {d: O}; var x: set of R = {};
     type R = {to: P?}; var x: set of R = {};
     type R = {to: P?}; action a(x: R);
     var x: {a: bool} = any;
@@ -328,7 +328,7 @@ const MISUSES: &str = "
     action a(p: P) { s[p] := true; }
     action a(p: P) { s += p; n := #s; }
     action a(m: Msg) { m.kind := ack; }
-    action a() { for m in net { s += m.src; } }
+    action a() { for m in net { s += m.src; s -= m.src; } }
     action a() { n += 1; assert n > 0; }
     action a() { n += true; }
     action a() { assert n; }

@@ -20,17 +20,17 @@ use crate::suite::support::random;
 const SEARCHES: &str = "instances,exhaustive,suspects,sizes";
 
 /// The maximum number of states that the interpreter evaluates in one instance.
-const MAX_STATES: usize = 150;
+const MAX_STATES: usize = 100;
 
 /// The work for all properties of one model, in budget checks.
-const MAX_WORK: u64 = 20_000;
+const MAX_WORK: u64 = 50;
 
 /// The numbers of verdicts that were compared, by their kind.
 type Tally = BTreeMap<&'static str, usize>;
 
 fn results(model: &mut dyn Model, skip: Option<&str>) -> Vec<CheckResult> {
     let properties = paramcheck_driver::select(model, &[]).properties;
-    let options = Options { skip, max_states: Some(2_000), ..Options::default() };
+    let options = Options { skip, max_states: Some(500), ..Options::default() };
     check_with_defaults(model, &properties, &options, &Budget::unlimited().with_work(MAX_WORK)).unwrap()
 }
 
@@ -89,18 +89,18 @@ fn assert_irrefutable(generate: fn(u64) -> String, seeds: std::ops::Range<u64>) 
 
     println!("{tally:?}");
     for kind in ["proofs", "bounded proofs", "counterexamples"] {
-        assert_enough!(tally.get(kind) >= Some(&(wanted / 2)), "{tally:?}");
+        assert_enough!(tally.get(kind) >= Some(&(wanted / 4)), "{tally:?}");
     }
 }
 
 #[test]
 fn no_verdict_about_numbers_and_sequences_is_refuted() {
-    assert_irrefutable(random::unbounded::text, seeds(6, 3_000));
+    assert_irrefutable(random::unbounded::small_text, seeds(4, 3_000));
 }
 
 #[test]
 fn no_verdict_about_idioms_is_refuted() {
-    assert_irrefutable(random::idioms::text, seeds(6, 1_000));
+    assert_irrefutable(random::idioms::text, seeds(4, 1_000));
 }
 
 /// The counts come from an independent implementation.

@@ -3,21 +3,34 @@
 use super::Random;
 use super::combination::{Grammar, expand};
 
-const MODEL: &str = "\
-type Id; type Entry = {at: nat, by: A};
-var x: nat = $start; var y: nat = 0; var on: bool = false;
-var table[nat]: nat = 0; var seen: set of nat = {};
-var q: seq of nat = []; var log: seq of Entry = [];
-component A { var n: nat = 0; var s: seq of nat = []; var row[nat]: nat = 0; }
-def has(all: seq of nat, h, v: nat) = 0 <= h & h < #all & all[h] == v;
-system $shape;
-action first$step
-action second$step
-$third
-invariant holds = forall p in A: $condition;
-invariant follows = forall p in A: $condition => $condition;
-invariant everywhere = forall p in A, u in nat: $universal;
-";
+/// The declarations, each with the name whose use requires it.
+const DECLARATIONS: [(&str, &str); 14] = [
+    ("", "var x: nat = $start;"),
+    ("y", "var y: nat = 0;"),
+    ("on", "var on: bool = false;"),
+    ("Id", "type Id;"),
+    ("table", "var table[nat]: nat = 0;"),
+    ("seen", "var seen: set of nat = {};"),
+    ("q", "var q: seq of nat = [];"),
+    ("log", "type Entry = {at: nat, by: A}; var log: seq of Entry = [];"),
+    ("has", "def has(all: seq of nat, h, v: nat) = 0 <= h & h < #all & all[h] == v;"),
+    ("", "component A {"),
+    ("n", "var n: nat = 0;"),
+    ("s", "var s: seq of nat = [];"),
+    ("row", "var row[nat]: nat = 0;"),
+    ("", "} system $shape;"),
+];
+
+const STEPS: &str = "action first$step\naction second$step\n$third\n";
+
+const PROPERTIES: [&str; 3] = [
+    "invariant holds = forall p in A: $condition;\n",
+    "invariant follows = forall p in A: $condition => $condition;\n",
+    "invariant everywhere = forall p in A, u in nat: $universal;\n",
+];
+
+/// The number of models of which [`small_text`] takes the shortest.
+const CANDIDATES: usize = 8;
 
 /// In a block or a condition, `p` is a component. Most partial operations are guarded, since a runtime error prevents all
 /// proofs.
@@ -193,5 +206,24 @@ const GRAMMAR: &Grammar = &[
 
 /// The text of `seed`. It may be invalid.
 pub(crate) fn text(seed: u64) -> String {
-    expand(GRAMMAR, MODEL, 1, &mut Random::new(seed))
+    model(&PROPERTIES.concat(), &mut Random::new(seed))
+}
+
+/// Like [`text`], but small enough for a fast proof.
+pub(crate) fn small_text(seed: u64) -> String {
+    let random = &mut Random::new(seed);
+    let property = random.pick(&PROPERTIES);
+    (0..CANDIDATES).map(|_| model(property, random)).min_by_key(String::len).unwrap()
+}
+
+fn model(properties: &str, random: &mut Random) -> String {
+    let mut text = expand(GRAMMAR, &[STEPS, properties].concat(), 1, random);
+    let words: Vec<_> = text.split(|letter: char| !letter.is_alphabetic()).map(str::to_owned).collect();
+    for (name, declaration) in DECLARATIONS {
+        if name.is_empty() || words.iter().any(|word| word == name) {
+            text += &expand(GRAMMAR, declaration, 1, random);
+            text += "\n";
+        }
+    }
+    text
 }
