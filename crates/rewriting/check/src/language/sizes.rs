@@ -92,6 +92,7 @@ pub(super) fn up_to_counts(system: &System, counts: &[usize]) -> String {
 
 /// The extent of a result about all instances whose number of components is in `sizes`.
 pub(super) fn extent(system: &System, sizes: RangeInclusive<usize>) -> Extent {
+    let sizes = if system.types.is_empty() { 1..=1 } else { sizes };
     Extent::Sizes { min_size: *sizes.start(), max_size: *sizes.end(), components: of_range(system, &sizes) }
 }
 
