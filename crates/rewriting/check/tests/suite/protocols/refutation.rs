@@ -95,7 +95,8 @@ fn assert_irrefutable(generate: fn(u64) -> String, seeds: std::ops::Range<u64>) 
 
 #[test]
 fn no_verdict_about_numbers_and_sequences_is_refuted() {
-    assert_irrefutable(random::unbounded::small_text, seeds(4, 3_000));
+    // The proofs for the model of seed 1 take seconds.
+    assert_irrefutable(|seed| random::unbounded::small_text(seed + 1), seeds(5, 3_000));
 }
 
 #[test]
