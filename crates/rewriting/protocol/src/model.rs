@@ -95,6 +95,8 @@ pub struct Parameters {
     pub assumptions: Vec<Inequality>,
     /// The text of each `assume`.
     pub texts: Vec<String>,
+    /// The text of each further limit that the bounds of an instance put on a parameter.
+    pub limits: Vec<String>,
     /// For each parameter, the consequences of the assumptions that bound it from above by the sizes alone.
     pub(crate) upper_bounds: Vec<Vec<Inequality>>,
 }

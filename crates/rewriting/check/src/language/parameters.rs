@@ -46,7 +46,10 @@ impl RewritingModel {
         }
 
         let names = self.free_parameters().map(|(_, name)| name).collect_vec();
-        let assumptions = self.protocol.parameters.texts.clone();
+        let mut assumptions = self.protocol.parameters.texts.clone();
+        if self.selected.is_some() {
+            assumptions.extend_from_slice(&self.protocol.parameters.limits);
+        }
         let is_determined =
             names.is_empty() && matches!(self.selected, Some(Selected::One(_) | Selected::Alike(_)));
         (!assumptions.is_empty() && !is_determined).then_some(Symbolic::All { names, assumptions })

@@ -178,7 +178,11 @@ pub(super) fn idle_actions(
             .collect();
     }
 
-    let scope = if model.selected.is_some() { "the selected instances" } else { "any instance" };
+    let scope = match &model.selected {
+        Some(_) if model.protocol.has_passive_types() => "the selected instances within their bounds",
+        Some(_) => "the selected instances",
+        None => "any instance",
+    };
     let until = if model.protocol.can_fault() { ", barring runtime errors" } else { "" };
     let mut warnings = Vec::new();
     for Action { name, span, .. } in idle {

@@ -70,7 +70,7 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol) -> Lowering<()> {
     }
 
     // An offset of natural numbers needs no bound, because every value is allowed in the instances with enough numbers.
-    let mut has_free_start = false;
+    let mut limits = Vec::new();
     for (position, &parameter) in protocol.parameters.variables.iter().enumerate() {
         if let Some(ty) = offset_type(protocol, parameter)
             && rows.upper_bounds(position, &assumptions).is_err()
@@ -80,7 +80,8 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol) -> Lowering<()> {
             let condition = build::compare(value, Comparison::AtMost, size);
             rows.add(&condition, &mut assumptions)?;
             conditions.push(condition);
-            has_free_start = true;
+            let name = &protocol.variables[parameter].name;
+            limits.push(format!("{name} <= 1 + the bound of {}", protocol.architecture.types[ty].name));
         }
     }
 
@@ -88,7 +89,8 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol) -> Lowering<()> {
     protocol.parameters.upper_bounds =
         positions.map(|position| rows.upper_bounds(position, &assumptions)).try_collect()?;
 
-    protocol.passive.has_free_start |= has_free_start;
+    protocol.passive.has_free_start |= !limits.is_empty();
+    protocol.parameters.limits = limits;
     protocol.parameters.assumptions = assumptions;
     protocol.parameters.texts =
         items!(model, Assumption).map(|item| print::one_line(&item.condition)).collect();

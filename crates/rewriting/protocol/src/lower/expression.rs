@@ -96,6 +96,8 @@ pub(super) struct Scope<'a> {
     pub(super) written: Vec<Place>,
     /// The places that the ports of an action may assign before its block.
     pub(super) written_by_ports: Vec<Place>,
+    /// The names that `let` has bound to a number that may be negative.
+    pub(super) signed: Vec<LocalId>,
     /// The name of the safety property that is being lowered.
     property: Option<String>,
     pub(super) warnings: Vec<Diagnostic>,
@@ -118,6 +120,7 @@ impl<'a> Scope<'a> {
             bindings: Vec::new(),
             written: Vec::new(),
             written_by_ports: Vec::new(),
+            signed: Vec::new(),
             property: None,
             warnings: Vec::new(),
             hidden: 0,

@@ -119,10 +119,38 @@ impl<'a> Scope<'a> {
                 );
                 return Err(error.help("write `a + b` for the union of two sets"));
             }
+            self.check_sign(&member, expression.span)?;
             common = Some(Box::new(self.joined(common.as_deref().unwrap_or(&ty), &ty, expression.span)?));
             members.push(member);
         }
         Ok(Set { member: common, form: Form::Listed(members) }.into())
+    }
+
+    /// Rejects a listed member that may be negative, because quantifiers over natural numbers would miss it.
+    fn check_sign(&self, member: &Value, span: Span) -> Lowering<()> {
+        for leaf in member.leaves(&member.ty()) {
+            if let Value::Scalar(number) = leaf
+                && self.protocol.natural(&number.ty).is_some()
+                && self.may_be_negative(number)
+            {
+                let message = "a member of this set may be negative";
+                let help = "add or remove the member by itself, as in `s += x - 1;`";
+                return Err(Diagnostic::new(&codes::NO_SUCH_OPERATION, message, span, "").help(help));
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether a number that is computed from stored natural numbers may be negative.
+    pub(super) fn may_be_negative(&self, number: &Expr) -> bool {
+        match &number.kind {
+            ExprKind::Read(_) => false,
+            ExprKind::Constant(value) => *value < 0,
+            ExprKind::Local(id) => self.signed.contains(id),
+            ExprKind::If(parts) => parts[1..].iter().any(|branch| self.may_be_negative(branch)),
+            ExprKind::Arithmetic(Arithmetic::Add, both) => both.iter().any(|term| self.may_be_negative(term)),
+            _ => true,
+        }
     }
 
     /// Lowers the union (`+`), the difference (`-`) or the intersection (`*`) of two sets.

@@ -85,6 +85,9 @@ impl<'a> Scope<'a> {
                     }
                     let local = self.fresh(format!("{}{path}", name.text), expression.ty.clone());
                     leaves.push(Expr::local(&local, name.span).into());
+                    if self.may_be_negative(&expression) {
+                        self.signed.push(local.id);
+                    }
                     statements.push(Statement::Let(local, *expression));
                 }
                 Value::Sequence(sequence) => {

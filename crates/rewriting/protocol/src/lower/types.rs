@@ -35,9 +35,13 @@ pub(super) fn resolve(protocol: &Protocol, written: &data::Type) -> Lowering<Dat
             None if name.text == "bool" => Ok(DataType::Scalar(Type::BOOL)),
             None => {
                 let help = match name.text.to_lowercase().as_str() {
-                    _ if name.text == NAT => Some("no variable or parameter has this type; use the type of one that the condition reads".to_owned()),
-"int" | "integer" | "nat" | "byte" => Some("use `nat`, or a range such as `-3..3`".to_owned()),
-_ => did_you_mean(&name.text, types.keys().map(String::as_str).chain(["bool"])),
+                    _ if name.text == NAT => {
+                        Some("nothing has this type; use the type of a variable".to_owned())
+                    }
+                    "int" | "integer" | "nat" | "byte" => {
+                        Some("use `nat`, or a range such as `-3..3`".to_owned())
+                    }
+                    _ => did_you_mean(&name.text, types.keys().map(String::as_str).chain(["bool"])),
                 };
                 let help = help.unwrap_or_else(|| format!("declare it, as in `type {} = 0..3;`", name.text));
                 Err(Diagnostic::new(

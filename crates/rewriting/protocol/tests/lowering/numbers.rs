@@ -23,6 +23,7 @@ fn only_the_witnesses_of_a_violation_range_over_an_infinite_type() {
             ("E1111", "invariant v = b <=> forall t in nat: t in used;"),
             ("E1111", "invariant v = exists p in P: forall t in nat: t <= #p.log;"),
             ("E1111", "invariant v = count(t in nat: t > x) < 3;"),
+            ("E1111", "invariant v = count(t in nat: t > x & head(s) > 0 & t in used) == 0;"),
             ("E1111", "error v = forall m in M: m in net;"),
             ("E1111", "invariant v = forall t in nat: t in used; error w = v;"),
             ("E1111", "def full = forall t in nat: t in used; action f() when full;"),
@@ -108,6 +109,16 @@ fn a_state_is_a_finite_object() {
 }
 
 #[test]
+fn a_fault_that_needs_a_parameter_beyond_the_bound_makes_a_state_open() {
+    for (guard, is_open) in
+        [("t > x & head(s) > 0 & t in used", true), ("t > x & t in used & head(s) > 0", false)]
+    {
+        let lowered = load(&format!("{MODEL} action f(t: nat) when {guard};"));
+        assert_eq!(lowered.protocol.unwrap().passive.open.is_some(), is_open, "{guard}");
+    }
+}
+
+#[test]
 fn a_block_changes_a_sequence_once() {
     assert_codes(
         MODEL,
@@ -131,4 +142,18 @@ fn slow_an_exponential_encoding_is_rejected() {
         let lowered = load(&format!("{MODEL} action f() {{ {block} }}"));
         assert!(lowered.diagnostics[0].message.contains("too"), "{block}");
     }
+}
+
+#[test]
+fn no_listed_member_is_negative() {
+    assert_codes(
+        MODEL,
+        &[
+            ("", "invariant v = y in {x - 1, x};"),
+            ("", "action f() { used := {x + 1, last(s)}; }"),
+            ("", "action f() { used -= x - 1; }"),
+            ("E1110", "invariant v = forall t in {x - 1}: t >= 0;"),
+            ("E1110", "action f() { let t = x - 1; used := {t} - used; }"),
+        ],
+    );
 }

@@ -161,9 +161,10 @@ impl Translation<'_> {
                 (Some((name, _)), _) => vec![Term::Element(name)],
                 (None, Some(values)) => values.into_iter().map(Term::Constant).collect(),
                 (None, None) if parameter.ty.member().is_some() => {
-return unsupported(format!("`{}` chooses among too many sets; use one step for each member, or a `count` for a quorum", action.name));
-}
-(None, None) => vec![Interval::of(&parameter.ty).term()],
+                    let advice = "use one step for each member, or a `count` for a quorum";
+                    return unsupported(format!("`{}` chooses among too many sets; {advice}", action.name));
+                }
+                (None, None) => vec![Interval::of(&parameter.ty).term()],
             });
         }
 

@@ -87,7 +87,6 @@ fn assert_irrefutable(generate: fn(u64) -> String, seeds: std::ops::Range<u64>) 
     });
     assert_eq!(valid.take(wanted).count(), wanted);
 
-    println!("{tally:?}");
     for kind in ["proofs", "bounded proofs", "counterexamples"] {
         assert_enough!(tally.get(kind) >= Some(&(wanted / 4)), "{tally:?}");
     }

@@ -35,6 +35,10 @@ fn lost_verdicts(path: &str, properties: &[&str]) -> Vec<String> {
 
     let mut variants = Vec::new();
     for edit in Edit::ALL.into_iter().filter(|_| !decided.is_empty()) {
+        // A proof of `possible` can omit no variable, so it must cope with all the further states.
+        if matches!(edit, Edit::Toggle) && text.contains("= possible") {
+            continue;
+        }
         variants.extend(edit.apply(&text).map(|edited| (format!("{edit:?}"), verdicts(&edited, &decided))));
     }
     for name in decided.iter().filter(|_| decided.len() > 1) {

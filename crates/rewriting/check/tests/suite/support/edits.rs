@@ -36,7 +36,8 @@ impl Edit {
             Edit::Repeat => repeated(model),
             Edit::Trivial => Some(format!("{text}\ninvariant zz_trivial = true;\n")),
             Edit::Reorder => Some(reordered(model)),
-            Edit::Rename => Some(renamed(text, &model)),
+            // Some models use keywords as names.
+            Edit::Rename => Some(renamed(text, &model)).filter(|edited| parse(edited).diagnostics.is_empty()),
         }
     }
 }

@@ -36,7 +36,7 @@ pub(super) fn check(protocol: &Protocol, ideal: &Expr, violating: Option<bool>) 
         }
         ExprKind::Quantified(_, local, body) | ExprKind::Sum(local, body) => {
             if protocol.is_passive(&local.ty)
-                && Beyond::new(protocol, local, &[]).value(body) != Some(neutral(ideal))
+                && !Beyond::new(protocol, local, &[]).is_always(body, neutral(ideal))
             {
                 return Err(unbounded_range(protocol, &local.ty, "this expression", ideal.span));
             }
@@ -90,7 +90,7 @@ pub(super) fn free_parameters(protocol: &Protocol, parameters: &[Local], guard: 
         parameters.iter().filter(|own| protocol.is_passive(&own.ty)).map(|own| own.id).collect();
     while let Some(confined) = parameters
         .iter()
-        .find(|own| free.contains(&own.id) && Beyond::new(protocol, own, &free).value(guard) == Some(0))
+        .find(|own| free.contains(&own.id) && Beyond::new(protocol, own, &free).is_always(guard, 0))
     {
         free.retain(|id| *id != confined.id);
     }
@@ -104,15 +104,19 @@ pub(super) fn holds_beyond(protocol: &Protocol, condition: &Expr, names: &[Local
 
 /// Whether an ideal expression may have a fault that depends on one of `names`.
 pub(super) fn may_fault_by(protocol: &Protocol, ideal: &Expr, names: &[LocalId]) -> bool {
+    uses(ideal, names) && may_fault(protocol, ideal)
+}
+
+/// Whether an ideal expression may have a fault.
+fn may_fault(protocol: &Protocol, ideal: &Expr) -> bool {
     let may_be_negative = |index: &Expr| {
         protocol.natural(&index.ty).is_some()
             && !matches!(index.kind, ExprKind::Local(_) | ExprKind::Read(_) | ExprKind::Constant(0..))
     };
-    uses(ideal, names)
-        && ideal.contains(&|part| {
-            protocol.has_own_fault(part)
-                || matches!(&part.kind, ExprKind::Read(place) if place.indices.iter().any(may_be_negative))
-        })
+    ideal.contains(&|part| {
+        protocol.has_own_fault(part)
+            || matches!(&part.kind, ExprKind::Read(place) if place.indices.iter().any(may_be_negative))
+    })
 }
 
 /// Whether `expression` uses one of `names`.
@@ -154,6 +158,11 @@ impl<'a> Beyond<'a> {
         Beyond { unbounded: [&self.unbounded[..], &[local.id]].concat(), ..*self }
     }
 
+    /// Whether an expression has this value, and no fault that the values of the instance could miss.
+    fn is_always(&self, ideal: &Expr, value: i64) -> bool {
+        self.value(ideal) == Some(value) && !self.may_hide_fault(ideal)
+    }
+
     /// Returns the value of an expression, if it is always the same.
     fn value(&self, ideal: &Expr) -> Option<i64> {
         match &ideal.kind {
@@ -177,6 +186,34 @@ impl<'a> Beyond<'a> {
 
     fn may_fault(&self, ideal: &Expr) -> bool {
         may_fault_by(self.protocol, ideal, &[self.name])
+    }
+
+    /// Whether a test of the name precedes a possible fault, as in `t > x & p.b & t in s`. The values of the instance
+    /// may all fail that test.
+    fn may_hide_fault(&self, ideal: &Expr) -> bool {
+        let decisive = match ideal.kind {
+            ExprKind::And(_) => Some(0),
+            ExprKind::Or(_) => Some(1),
+            ExprKind::If(_) => None,
+            _ => return ideal.operands().into_iter().any(|operand| self.may_hide_fault(operand)),
+        };
+        let mut is_tested = false;
+        for operand in ideal.operands() {
+            if is_tested && may_fault(self.protocol, operand) || self.may_hide_fault(operand) {
+                return true;
+            }
+            if decisive.is_some() && self.value(operand) == decisive {
+                break;
+            }
+            is_tested |= uses(operand, &[self.name]) && !self.tests_sign(operand);
+        }
+        false
+    }
+
+    /// Whether `ideal` is `name >= 0`, which is part of each test of membership.
+    fn tests_sign(&self, ideal: &Expr) -> bool {
+        matches!(&ideal.kind, ExprKind::Compare(Comparison::AtLeast, sides)
+            if sides[0].is_local(self.name) && matches!(sides[1].kind, ExprKind::Constant(0)))
     }
 
     /// Returns the initial value of an element whose index is beyond the bound.
@@ -253,6 +290,7 @@ impl<'a> Beyond<'a> {
             }
             Statement::Assign { value: None, .. } | Statement::Fail(..) => false,
             Statement::Let(_, value) => !self.may_fault(value),
+            Statement::If(test, ..) if self.may_hide_fault(test) => false,
             Statement::If(test, then, otherwise) => match self.value(test) {
                 Some(truth) => self.has_no_effect(if truth == 1 { then } else { otherwise }),
                 None => !self.may_fault(test) && self.has_no_effect(then) && self.has_no_effect(otherwise),
