@@ -29,6 +29,8 @@ export type Calls = {
   check: {
     /** The request of the call `check`. */
     request: {
+      /** The number of components of each type. It overrides `size`. */
+      counts?: Record<string, number> | null;
       /** Whether evidence and advice follow each verdict; true by default. */
       evidence?: boolean | null;
       /** The model. */
@@ -882,6 +884,15 @@ export type Schedule = "any" | "round-robin" | "strict-turns";
 export type Scope = ({
   /** The unverified assumption on which a proof depends, if any. */
   assumption?: "no-overflow" | "initial-state" | "no-later-error" | null;
+  /** The infinite types that instances bound. The result covers the runs whose values are within these bounds. */
+  bounds?: Array<{
+    /** Whether its values are natural numbers. Otherwise they are opaque. */
+    is_natural: boolean;
+    /** The greatest number, or the number of opaque values; absent if the type is unbounded. */
+    max: number | null;
+    /** The name of the type. */
+    name: string;
+  }>;
   /** The fairness assumption. If it is absent, the model's own fairness declarations apply. */
   fairness: Fairness | null;
   /** The maximum length of the runs in steps, if they are bounded. */

@@ -111,6 +111,7 @@ impl Scope<'_> {
         if let (Form::Listed(members), DataType::Set(Some(ty))) = (&set.form, ty)
             && ty.scalars().iter().any(|field| self.protocol.natural(field).is_some())
             && let Some((members, member)) = self.adapted_list(members, ty)
+            && members.iter().all(|member| self.check_sign(member, Span::default()).is_ok())
         {
             return Set { member: Some(Box::new(member)), form: Form::Listed(members) };
         }

@@ -127,7 +127,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Rejects a listed member that may be negative, because quantifiers over natural numbers would miss it.
-    fn check_sign(&self, member: &Value, span: Span) -> Lowering<()> {
+    pub(super) fn check_sign(&self, member: &Value, span: Span) -> Lowering<()> {
         for leaf in member.leaves(&member.ty()) {
             if let Value::Scalar(number) = leaf
                 && self.protocol.natural(&number.ty).is_some()

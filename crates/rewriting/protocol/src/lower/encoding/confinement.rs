@@ -119,6 +119,21 @@ fn may_fault(protocol: &Protocol, ideal: &Expr) -> bool {
     })
 }
 
+/// Whether an ideal statement or one of its blocks may have a fault.
+fn may_fault_within(protocol: &Protocol, ideal: &Statement) -> bool {
+    let mut found = false;
+    Statement::visit(std::slice::from_ref(ideal), &mut |statement| {
+        found |= statement.expressions().into_iter().any(|part| may_fault(protocol, part))
+            || matches!(statement, Statement::Assign { place, .. } if may_fault_at(protocol, place));
+    });
+    found
+}
+
+/// Whether an access to an ideal place may have a fault.
+fn may_fault_at(protocol: &Protocol, place: &Place) -> bool {
+    may_fault(protocol, &Expr::read(place.clone(), protocol.variables[place.variable].ty.clone()))
+}
+
 /// Whether `expression` uses one of `names`.
 pub(super) fn uses(expression: &Expr, names: &[LocalId]) -> bool {
     expression.contains(&|part| names.iter().any(|name| part.is_local(*name)))
@@ -219,7 +234,11 @@ impl<'a> Beyond<'a> {
     /// Returns the initial value of an element whose index is beyond the bound.
     fn element(&self, place: &Place) -> Option<i64> {
         let is_beyond = place.indices.iter().any(|index| self.least(index) > Some(0));
-        let is_safe = !place.operands().any(|operand| self.may_fault(operand));
+        // An operand such as `if t > x then p else q` may leave its type only beyond the bound.
+        let varies = |operand: &Expr| uses(operand, &[self.name]) && self.least(operand).is_none();
+        let is_safe = !place
+            .operands()
+            .any(|operand| self.may_fault(operand) || varies(operand) && may_fault_at(self.protocol, place));
         self.protocol.variables[place.variable].initial.constant().filter(|_| is_beyond && is_safe)
     }
 
@@ -293,6 +312,8 @@ impl<'a> Beyond<'a> {
             Statement::If(test, ..) if self.may_hide_fault(test) => false,
             Statement::If(test, then, otherwise) => match self.value(test) {
                 Some(truth) => self.has_no_effect(if truth == 1 { then } else { otherwise }),
+                // The values of the instance may all avoid the branch that has a fault.
+                None if uses(test, &[self.name]) && may_fault_within(self.protocol, statement) => false,
                 None => !self.may_fault(test) && self.has_no_effect(then) && self.has_no_effect(otherwise),
             },
             Statement::For(local, body) => self.binding(local).has_no_effect(body),
