@@ -126,7 +126,7 @@ fn slow_a_hard_liveness_proof_ends_at_its_work_limit() {
     let results = check(&mut *model, Some(2_000)).unwrap();
     let (hard, easy) = results.split_last().unwrap();
     assert!(easy.iter().all(|result| result.verdict() == Verdict::Proved));
-    assert!(hard.details.iter().any(|detail| detail.text.contains("--invariants")), "{hard:?}");
+    assert_eq!(hard.stop(), Some(paramcheck_text::limits::Stop::Work), "{hard:?}");
 }
 
 #[test]
