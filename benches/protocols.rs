@@ -6,7 +6,8 @@
 //! counted. The second table gives the time to find the violations in `tests/cases/rewriting/variables`, for all sizes. The
 //! third shows that an unused type costs at most a factor of 2 and 50 ms. The fourth has the required properties of
 //! `tests/cases/rewriting/quorums`, each with its target: 1 s for a proof (5 s for Paxos), 2 s for a counterexample, and
-//! 500 MiB.
+//! 500 MiB. The fifth has the models with natural numbers and sequences. Their targets are 2 s for the proofs of a model
+//! (5 s for Raft), 5 s for a counterexample, and 1 GiB.
 //!
 //! Times are the minimum CPU time of the whole process over several runs. Memory is the peak resident size. It
 //! includes the program's own code, which is nearly all of it at size 1.
@@ -22,6 +23,10 @@ use paramcheck_expected::Case;
 use serde_json::Value;
 
 const CASES: &str = "tests/cases/rewriting/variables";
+
+/// The examples with logs or channels.
+const UNBOUNDED_EXAMPLES: [&str; 4] =
+    ["alternating-bit.rws", "lamport-mutex.rws", "multi-paxos.rws", "raft.rws"];
 
 fn main() {
     let folder = std::env::temp_dir().join(format!("paramcheck-protocols-{}", std::process::id()));
@@ -39,6 +44,9 @@ fn main() {
     }
     println!("\n| model | property | verdict | s | MiB | within the target |");
     quorums(&folder);
+    println!("\n| model | verdict | s | MiB | within the target |");
+    unbounded(&folder, "tests/cases/rewriting/unbounded", |_| true);
+    unbounded(&folder, "examples/variables", |file| UNBOUNDED_EXAMPLES.contains(&file));
     fs::remove_dir_all(folder).expect("the folder can be removed");
 }
 
@@ -131,6 +139,39 @@ fn quorums(folder: &Path) {
             let mebibytes = run.peak_kib / 1024;
             let is_within = if seconds <= target && mebibytes <= 500 { "yes" } else { "NO" };
             println!("| {file} | {name} | {verdict} | {seconds:.2} | {mebibytes} | {is_within} |");
+        }
+    }
+}
+
+/// Prints a row for the required proofs of each wanted model in `source`, and one for its counterexamples.
+fn unbounded(folder: &Path, source: &str, is_wanted: fn(&str) -> bool) {
+    let source = root().join(source);
+    for Case { file, results, configuration, .. } in
+        cases(&source).iter().filter(|case| is_wanted(&case.file))
+    {
+        let settings: Vec<_> =
+            configuration.settings.parameters.iter().map(|(name, value)| format!("{name}={value}")).collect();
+        let settings = settings.join(" ");
+        for verdict in ["proved", "violated"] {
+            let required =
+                results.iter().filter(|it| it.outcome.or.is_none() && it.outcome.verdict.name() == verdict);
+            let selection: Vec<_> = required.map(|result| format!("-p {}", result.property)).collect();
+            if selection.is_empty() {
+                continue;
+            }
+
+            let (run, found) = check(
+                folder,
+                &source.join(file).to_string_lossy(),
+                &format!("{settings} {}", selection.join(" ")),
+            );
+            assert!(found.iter().all(|result| result["verdict"] == verdict), "{file} {settings}");
+
+            let target = if verdict == "violated" || file.starts_with("raft") { 5.0 } else { 2.0 };
+            let seconds = run.time.as_secs_f64();
+            let mebibytes = run.peak_kib / 1024;
+            let is_within = if seconds <= target && mebibytes <= 1024 { "yes" } else { "NO" };
+            println!("| {file} {settings} | {verdict} | {seconds:.2} | {mebibytes} | {is_within} |");
         }
     }
 }

@@ -37,6 +37,11 @@ pub(super) fn load(
                 "--modulo compares one instance: give --size N --instance K, or --tree",
             ));
         }
+        if !subject.model.summary().scope.bounds.is_empty() {
+            return Err(Error::usage(
+                "--modulo cannot compare models with infinite types: use ranges, or compare their exports with `--as lts`",
+            ));
+        }
         driver::validate(session.languages, subject.info, &options)?;
         let text =
             match subject.model.emit("lts", &About { options, ..About::default() }, &supervisor::budget()) {

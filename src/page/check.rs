@@ -13,8 +13,8 @@ use std::time::Duration;
 
 use paramcheck_driver::{self as driver, CheckEvent, Order, Plan, text};
 use paramcheck_interface::{
-    CheckResult, CheckedBy, Explanation, Extent, Failure, Kind, Model, Options, PropertyId, Selection,
-    Settings, Status, Verdict,
+    Bounds, CheckResult, CheckedBy, Explanation, Extent, Failure, Kind, Model, Options, PropertyId,
+    Selection, Settings, Status, Verdict,
 };
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Progress};
@@ -48,11 +48,31 @@ pub struct CheckRequest {
     pub size: Option<usize>,
     /// The number of components of each type. It overrides `size`.
     pub counts: Option<BTreeMap<String, usize>>,
+    /// The bounds of some infinite types, as for `--bound`. They need a size unless the model has only one.
+    pub bounds: Option<BTreeMap<String, usize>>,
     /// Whether evidence and advice follow each verdict; true by default.
     pub evidence: Option<bool>,
     /// The time limit per property, in seconds. The properties share the total. The server's limit also
     /// applies.
     pub time_limit: Option<f64>,
+}
+
+impl CheckRequest {
+    /// Returns the instances to check; `None` for all sizes.
+    fn selection(&self) -> Result<Option<Selection>, Failure> {
+        let instances = match (&self.counts, self.size) {
+            (None, None) => None,
+            (Some(counts), _) => Some(super::subject::per_type(counts)?),
+            (None, size) => Some(InstanceChoice { size, tree: None }.selection()?),
+        };
+        Ok(match self.bounds.clone() {
+            Some(bounds) => Some(Selection::Bounded {
+                instances: instances.map(Box::new),
+                bounds: Bounds::PerType(bounds),
+            }),
+            None => instances,
+        })
+    }
 }
 
 /// One line of the response to `check`.
@@ -171,12 +191,9 @@ pub fn check(
         let run = |model: &dyn Model| {
             CheckJob { subject, model, with_evidence, time, budget, emit }.run(&properties)
         };
-        match (&request.counts, request.size) {
-            (None, None) => run(&*subject.model)?,
-            (Some(counts), _) => subject.with_system(&super::subject::per_type(counts)?, budget, run)?,
-            (None, size) => {
-                subject.with_system(&InstanceChoice { size, tree: None }.selection()?, budget, run)?
-            }
+        match request.selection()? {
+            Some(selection) => subject.with_system(&selection, budget, run)?,
+            None => run(&*subject.model)?,
         }
     }
     emit(StreamEvent::Done);

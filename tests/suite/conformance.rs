@@ -142,12 +142,14 @@ groups! {
     cubicle: "tests/cases/rewriting/", ["cubicle", "cubicle-numbers"];
     lemmas: "tests/cases/rewriting/", ["lemmas", "invariants"];
     rankings: "tests/cases/rewriting/", ["rankings"];
+    progress: "tests/cases/rewriting/", ["progress"];
+    counters: "tests/cases/rewriting/", ["counters"];
     unbounded: "tests/cases/rewriting/", ["unbounded"];
     caveats: "tests/cases/rewriting/", ["caveats", "premises", "commands", "syntax"];
     processes: "tests/cases/ccs/", ["models"];
     labs_examples: "tests/cases/labs", ["", "/examples"];
     labs_points: "tests/cases/labs/", ["points"];
-    rcheck: "tests/cases/rcheck/", ["models", "upstream"];
+    rcheck: "tests/cases/rcheck/", ["models", "upstream", "syntax"];
     bad_in_other_languages: "tests/cases/", ["ccs/bad", "labs/bad", "rcheck/bad"];
     bad: "tests/cases/rewriting/", ["bad", "quantified/bad", "structure/bad", "liveness/bad", "fairness/bad"];
 }

@@ -29,6 +29,8 @@ export type Calls = {
   check: {
     /** The request of the call `check`. */
     request: {
+      /** The bounds of some infinite types, as for `--bound`. They need a size unless the model has only one. */
+      bounds?: Record<string, number> | null;
       /** The number of components of each type. It overrides `size`. */
       counts?: Record<string, number> | null;
       /** Whether evidence and advice follow each verdict; true by default. */

@@ -148,6 +148,52 @@ scenario("independent types get a size each", async (page) => {
   await shoot(page, "protocol-sizes-per-type");
 });
 
+scenario("infinite types get a bound each", async (page) => {
+  await page.goto(server.address);
+  await upload(
+    page,
+    "Open a file",
+    "terms.rws",
+    "type Term: nat; component Node { var now: Term = 0; var log: seq of Term = []; } system many Node;" +
+      " action go(n: Node) when n.now < 2 { n.log += n.now; n.now += 1; } final when true; live ends = terminates;",
+  );
+  await open(page, "ends", "unknown");
+  await page.locator(".fixed-size .row select").first().selectOption("2");
+  await page.getByLabel("Term up to").selectOption("4");
+  await page.getByLabel("nat up to").selectOption("2");
+  await press(page, "Check a fixed size");
+  await see(page, ".fixed-size [role=status]", "ends holds");
+  await see(page, ".fixed-size [role=status]", "Term up to 4 and nat up to 2");
+  await shoot(page, "protocol-bounds");
+});
+
+scenario("a model without components has only bounds", async (page) => {
+  await page.goto(server.address);
+  await upload(
+    page,
+    "Open a file",
+    "far.rws",
+    "var x: nat = 0; action go() { x += 1; } invariant low = x < 5000;",
+  );
+  await open(page, "low", "unknown");
+  await page.locator(".fixed-size .row select").selectOption("5");
+  await press(page, "Check a fixed size");
+  await see(page, ".fixed-size [role=status]", "nat up to 5");
+});
+
+scenario("an unknown liveness result shows a step that may repeat, and a next step", async (page) => {
+  await page.goto(server.address);
+  const guide = read("docs/guides/liveness.md").toString();
+  const model = guide.split("Save this as `lookup.rws`:\n\n```text\n")[1]?.split("```")[0] ?? "";
+  await upload(page, "Open a file", "lookup.rws", model);
+  await open(page, "found", "unknown");
+  await see(page, ".evidence", "may repeat forever");
+  await see(page, ".induction h3", "Reachable state");
+  await see(page, ".induction li", "hop()");
+  await see(page, ".evidence", "set of components");
+  await shoot(page, "protocol-liveness-gap");
+});
+
 scenario("a counterexample to induction is a table", async (page) => {
   await page.goto(server.address);
   await upload(

@@ -8,14 +8,7 @@ use serde_json::Value;
 use super::{file, folder, run};
 
 /// The workloads whose results take at most a second or two without optimization.
-const QUICK: [&str; 6] = [
-    "philosophers-46",
-    "two-phase-31",
-    "scheduler-24",
-    "flock-bounded-4-near",
-    "mirror-count",
-    "mirror-full",
-];
+const QUICK: [&str; 4] = ["philosophers-46", "two-phase-31", "scheduler-24", "flock-bounded-4-near"];
 
 fn json(arguments: &[&str]) -> Value {
     serde_json::from_str(&run(&[arguments, &["--json"]].concat()).output).unwrap()

@@ -30,6 +30,10 @@ const TRANSCRIPTS: &str = "tests/transcripts";
 const SLOW: &[&str] = &[
     "odometer.rws --error 'far",
     "ghost.rws --why",
+    "abp-chain.rws --why",
+    "premises/overflow.rws -p few -q --max-states 3000",
+    "test examples/rings",
+    "overflowing.rws",
     "noc-ring.rws --why",
     "vote-tree.rws --why",
     "paramcheck queue-lock.rws",

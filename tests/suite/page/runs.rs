@@ -65,6 +65,7 @@ fn violations(model: &ModelText) -> Vec<Run> {
         evidence: None,
         size: None,
         counts: None,
+        bounds: None,
         time_limit: None,
     };
     let keep = |event| {

@@ -20,11 +20,21 @@ fn number(variable: &str) -> Option<u64> {
     std::env::var(variable).ok()?.parse().ok()
 }
 
+/// The share of its cases that a long test should try: `PARAMCHECK_PERCENT`, or else 100.
+pub fn percent() -> u64 {
+    number("PARAMCHECK_PERCENT").unwrap_or(100)
+}
+
+/// The first seed of a random test: `PARAMCHECK_SEED`, or else 1.
+pub fn first_seed() -> u64 {
+    number("PARAMCHECK_SEED").unwrap_or(1)
+}
+
 /// The seeds of the random systems to try. `PARAMCHECK_SYSTEMS` overrides their number, and `PARAMCHECK_SEED` the
 /// first. `PARAMCHECK_PERCENT` scales the number of the long mode.
 pub fn seeds(short: u64, long: u64) -> Range<u64> {
-    let first = number("PARAMCHECK_SEED").unwrap_or(1);
-    let long = (long * number("PARAMCHECK_PERCENT").unwrap_or(100)).div_ceil(100).max(short);
+    let first = first_seed();
+    let long = (long * percent()).div_ceil(100).max(short);
     first..first + number("PARAMCHECK_SYSTEMS").unwrap_or(count(short, long))
 }
 

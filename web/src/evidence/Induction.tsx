@@ -1,4 +1,4 @@
-/** A counterexample to induction: its state as one table for each component type, and then its step. */
+/** A state that shows why there is no proof, as one table for each component type, and then its step. */
 import type { Detail } from "../api";
 import { Prose } from "../parts/Prose";
 import { capitalized } from "../util/words";
@@ -15,9 +15,20 @@ interface Counterexample {
   facts: { label: string; text: string }[];
 }
 
-export function counterexampleOf(details: Detail[]) {
-  const detail = details.find(({ key }) => key === "counterexample-to-induction");
-  return detail?.value as Counterexample | undefined;
+type Shown = Counterexample & { isReachable: boolean };
+
+/** Returns the counterexamples to induction, and the reachable states that explain an open liveness property. */
+export function statesOf(details: Detail[]): Shown[] {
+  return details
+    .filter(({ key }) => key === "counterexample-to-induction" || key === "reachable-state")
+    .map(({ key, value }) => ({ ...(value as Counterexample), isReachable: key === "reachable-state" }));
+}
+
+/** Returns the lines that say which part of a liveness proof is missing. */
+export function gapOf(details: Detail[]) {
+  const lines = details.find(({ key }) => key === "ranking")?.text.split("\n") ?? [];
+  const [gap, heading, ...lemmas] = lines.map((line) => line.trim());
+  return [gap, heading && `${heading} ${lemmas.join("; ")}`].filter((line) => line !== undefined);
 }
 
 /** Groups the rows that have the same variables. */
@@ -59,12 +70,13 @@ function Table({ rows }: { rows: Row[] }) {
   );
 }
 
-export function Induction({ summary, state, facts }: Counterexample) {
+export function Induction({ summary, state, facts, isReachable }: Shown) {
   return (
     <div class="induction stack">
-      <h3>Counterexample to induction</h3>
+      <h3>{isReachable ? "Reachable state" : "Counterexample to induction"}</h3>
       <p>
-        <Prose text={capitalized(summary)} />. This state satisfies all invariants, but may be unreachable.
+        <Prose text={capitalized(summary)} />.
+        {!isReachable && " This state satisfies all invariants, but may be unreachable."}
         {state.some((row) => row.variables.some((cell) => cell.is_initial_element)) &&
           " Array elements that are not shown have their initial values."}
       </p>

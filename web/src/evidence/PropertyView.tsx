@@ -8,7 +8,7 @@ import { Prose } from "../parts/Prose";
 import { duration, finding } from "../util/words";
 import { Advice } from "./Advice";
 import { Certificate, Explained, Remarks } from "./Explained";
-import { counterexampleOf, Induction } from "./Induction";
+import { gapOf, Induction, statesOf } from "./Induction";
 import type { Source } from "./source";
 import { Violated } from "./Violated";
 
@@ -45,7 +45,7 @@ export function PropertyView({
       box.current.scrollIntoView({ block: "nearest" });
   }, [isOpen]);
   const current = isStale ? undefined : outcome;
-  const induction = counterexampleOf(outcome?.result.details ?? []);
+  const details = outcome?.result.details ?? [];
   const repeatsName = [listed.property, `pattern ${listed.property}`].includes(listed.formula);
   const without = outcome ? `was ${outcome.result.verdict}` : progress ? "checking" : "no result";
   return (
@@ -69,8 +69,10 @@ export function PropertyView({
       {isOpen && (outcome || progress) && (
         <div class="evidence stack" inert={isStale}>
           {children}
-          <Remarks remarks={outcome?.result.remarks ?? []} />
-          {induction && <Induction {...induction} />}
+          <Remarks remarks={[...(outcome?.result.remarks ?? []), ...gapOf(details)]} />
+          {statesOf(details).map((state) => (
+            <Induction {...state} />
+          ))}
           {evidence ? (
             <EvidenceView evidence={evidence} source={source} />
           ) : (
@@ -78,7 +80,12 @@ export function PropertyView({
           )}
           {outcome && <Advice advice={outcome.advice} />}
           {outcome && (
-            <details open={!induction && (evidence ? !evidence.run && !evidence.explanation : !progress)}>
+            <details
+              open={
+                statesOf(details).length === 0 &&
+                (evidence ? !evidence.run && !evidence.explanation : !progress)
+              }
+            >
               <summary>Command-line output</summary>
               <pre>{outcome.text}</pre>
             </details>

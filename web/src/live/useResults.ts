@@ -36,6 +36,8 @@ export interface Sizes {
   size?: number;
   /** The number of components of each type. */
   counts?: Record<string, number>;
+  /** The bound of each infinite type. */
+  bounds?: Record<string, number>;
 }
 
 interface Wanted extends Sizes {
@@ -44,10 +46,10 @@ interface Wanted extends Sizes {
   property?: string;
 }
 
-export function useResults(model: ModelText, { evidence, property, size, counts }: Wanted): Results {
+export function useResults(model: ModelText, { evidence, property, size, counts, bounds }: Wanted): Results {
   const [received, setReceived] = useState<Received>({ rows: [] });
   const [round, setRound] = useState(0);
-  const ticket = useMemo(() => ({}), [model, property, size, counts, round]);
+  const ticket = useMemo(() => ({}), [model, property, size, counts, bounds, round]);
   const [state, setState] = useStateOf<Pick<Results, "status" | "error">>(ticket, { status: "checking" });
   const isStopped = state.status === "stopped";
 
@@ -55,7 +57,7 @@ export function useResults(model: ModelText, { evidence, property, size, counts 
     if (isStopped) return;
     try {
       const properties = property === undefined ? undefined : [property];
-      for await (const update of check({ model, evidence, properties, size, counts }, signal))
+      for await (const update of check({ model, evidence, properties, size, counts, bounds }, signal))
         setReceived((received) => applyUpdate(received, update, model));
       if (!signal.aborted) setState({ status: "done" });
     } catch (thrown) {

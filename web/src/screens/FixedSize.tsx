@@ -1,4 +1,4 @@
-/** Checks the instances of one size, for a property that is unknown for all sizes. */
+/** Checks the instances of one size and with fixed bounds, for a property that is unknown for all sizes. */
 import { useState } from "preact/hooks";
 import type { ModelText, Outcome } from "../api";
 import type { Source } from "../evidence/source";
@@ -8,8 +8,10 @@ import { Badge } from "../parts/Badge";
 import { Failure, Waiting } from "../parts/Loaded";
 import { Prose } from "../parts/Prose";
 
-/** The number of choices above the present count of a type. */
+/** The number of choices above the present count or bound of a type. */
 const FURTHER_COUNTS = 8;
+/** The bound to start from if the result suggests none. */
+const DEFAULT_BOUND = 3;
 
 interface Props {
   model: ModelText;
@@ -33,15 +35,23 @@ export function FixedSize({ model, unknown, source }: Props) {
             label="Components"
             value={sizes.size}
             among={source.sizes}
-            choose={(size) => setChosen({ size })}
+            choose={(size) => setChosen({ ...sizes, size })}
           />
         )}
         {Object.entries(sizes.counts ?? {}).map(([type, count]) => (
           <Choice
             label={type}
             value={count}
-            among={[...Array(count + FURTHER_COUNTS + 1).keys()]}
-            choose={(count) => setChosen({ counts: { ...sizes.counts, [type]: count } })}
+            among={around(count)}
+            choose={(count) => setChosen({ ...sizes, counts: { ...sizes.counts, [type]: count } })}
+          />
+        ))}
+        {unknown.result.scope.bounds?.map(({ name, is_natural }) => (
+          <Choice
+            label={is_natural ? `${name} up to` : `Values of ${name}`}
+            value={sizes.bounds![name]!}
+            among={around(sizes.bounds![name]!).slice(is_natural ? 0 : 1)}
+            choose={(bound) => setChosen({ ...sizes, bounds: { ...sizes.bounds, [name]: bound } })}
           />
         ))}
       </div>
@@ -58,14 +68,22 @@ export function FixedSize({ model, unknown, source }: Props) {
   );
 }
 
+/** The numbers from 0 to somewhat above `present`. */
+function around(present: number): number[] {
+  return [...Array(present + FURTHER_COUNTS + 1).keys()];
+}
+
 /** The first instances that the search has not covered: by type if the types are independent. */
 function suggested(unknown: Outcome, source: Source): Sizes {
   const detail = (wanted: string) => unknown.result.details.find(({ key }) => key === wanted)?.value;
+  const defaults = unknown.result.scope.bounds?.map(({ name }) => [name, DEFAULT_BOUND]);
+  const bounds = (detail("next-bounds") ?? (defaults && Object.fromEntries(defaults))) as Sizes["bounds"];
+
   const counts = detail("next-sizes") as Sizes["counts"];
-  if (counts) return { counts };
+  if (counts) return Object.keys(counts).length > 0 ? { counts, bounds } : { bounds };
 
   const explored = Number(detail("explored-up-to") ?? 0);
-  return { size: source.sizes.find((size) => size > explored) ?? source.sizes.at(-1)! };
+  return { size: source.sizes.find((size) => size > explored) ?? source.sizes.at(-1)!, bounds };
 }
 
 interface ChoiceProps {

@@ -88,12 +88,15 @@ pub fn chart(trace: &Trace, style: &ChartStyle) -> Result<String, TooLarge> {
 }
 
 /// Returns the agents that witness a violation. A witness may also name a quantified variable, as in
-/// `i = Cache#1`.
+/// `i = Cache#1` or `m = {src: Cache#1}`.
 pub fn witness_agents(trace: &Trace) -> impl Iterator<Item = &str> {
-    trace
-        .witnesses
-        .iter()
-        .map(|witness| witness.split_once(" = ").map_or(witness.as_str(), |(_, agent)| agent))
+    trace.witnesses.iter().flat_map(|witness| {
+        let value = witness.split_once(" = ").map_or(witness.as_str(), |(_, value)| value);
+        if !value.starts_with('{') {
+            return vec![value];
+        }
+        value.split([',', '}']).filter_map(|field| Some(field.rsplit_once(": ")?.1)).collect()
+    })
 }
 
 /// Returns the caption for a state or run that violates `property`.

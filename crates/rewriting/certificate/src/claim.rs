@@ -7,9 +7,13 @@ use std::fmt::Display;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::live::{Fairness, Strength};
 use paramcheck_rewriting_model::system::System;
+use paramcheck_rewriting_protocol::goal::LiveGoal;
 use paramcheck_rewriting_protocol::lower::FAULT;
+use paramcheck_rewriting_protocol::lower::history::with_definitions;
 use paramcheck_rewriting_protocol::model::Protocol;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
+use paramcheck_rewriting_translation::counters::Reduction;
+use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_rewriting_translation::product::{LiveProduct, NoProduct, Product, Variables};
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 use paramcheck_text::limits::Budget;
@@ -17,7 +21,7 @@ use paramcheck_text::printable::blank_json;
 use serde::Deserialize;
 
 use crate::check::{self, Rejection, clauses, live, ranking};
-use crate::data::document::{AnyProof, Document, FORMAT, VERSION};
+use crate::data::document::{AnyProof, Document, Extension, FORMAT, ProvedLemma, Side, VERSION};
 use crate::premise::{Start, every_instance_starts};
 
 /// The model that a certificate is checked against.
@@ -115,6 +119,45 @@ impl Subject<'_> {
         declared.granted(self.fairness)
     }
 
+    /// Returns the monitors of the property `name` in the extended model. The proofs of the lemmas are not checked.
+    ///
+    /// # Errors
+    /// The extension is invalid, or there are no monitors.
+    pub fn monitors(
+        &self,
+        name: &str,
+        goal: LiveGoal<'_>,
+        extension: &Extension,
+    ) -> Result<Vec<Monitor>, Rejection> {
+        let extended = with_definitions(self.protocol, &extension.definitions).map_err(inapplicable)?;
+        let mut monitors = Monitor::all(&extended, goal)?;
+
+        let mut assumed = Vec::new();
+        for ProvedLemma { property, .. } in &extension.lemmas {
+            let lemma = self.temporal(property)?.goal().ok_or_else(|| wrong_kind(property))?;
+            assumed.push((property.as_str(), lemma, None));
+        }
+        assumed.extend(extension.induction.map(|side| (name, goal, Some(side == Side::Left))));
+
+        for monitor in &mut monitors {
+            for &(name, lemma, is_left) in &assumed {
+                let added = monitor.assume(name, lemma, is_left);
+                added.map_err(|reason| {
+                    Rejection::Ranking(format!("`{name}` cannot be a lemma, since {reason}"))
+                })?;
+            }
+        }
+        Ok(monitors)
+    }
+
+    fn temporal(&self, name: &str) -> Result<&Temporal, Rejection> {
+        match self.properties.iter().find(|(own, _)| *own == name) {
+            Some((_, Goal::Temporal(temporal))) => Ok(temporal),
+            Some(_) => Err(wrong_kind(name)),
+            None => Err(Rejection::UndefinedProperty(name.to_owned())),
+        }
+    }
+
     /// Checks the proof of a safety property, against the translation that its kind is about.
     fn check_safety(
         &self,
@@ -156,9 +199,55 @@ impl Subject<'_> {
                 clauses::check(&translation.theory, name, &goal, clauses, budget)
             }
 
+            AnyProof::Extended { extension, proof } => {
+                if !extension.lemmas.is_empty() || extension.induction.is_some() {
+                    return Err(wrong_kind(name));
+                }
+                let extended = with_definitions(protocol, &extension.definitions).map_err(inapplicable)?;
+                Subject { protocol: &extended, ..*self }.check_safety(name, violation, proof, budget)
+            }
+
+            AnyProof::Counters { equations, obligations, proof } => {
+                let reduction = self.check_reduction(equations, obligations, budget)?;
+                let violation = reduction.violation(violation).map_err(inapplicable)?;
+                Subject { protocol: &reduction.protocol, ..*self }
+                    .check_safety(name, &violation, proof, budget)
+            }
+
             AnyProof::Sets(_) => Err(inapplicable("it is about a model without variables")),
             AnyProof::Liveness(_) | AnyProof::Ranking(_) => Err(wrong_kind(name)),
         }
+    }
+
+    /// Eliminates the counters that `equations` define, and checks the proofs of all obligations.
+    fn check_reduction(
+        &self,
+        equations: &[String],
+        proofs: &[AnyProof],
+        budget: &Budget,
+    ) -> Result<Reduction, Rejection> {
+        if !self.protocol.counters.eliminated.is_empty() {
+            return Err(inapplicable("it eliminates counters twice"));
+        }
+        let reduction = Reduction::new(self.protocol, equations).map_err(inapplicable)?;
+        let expected = reduction.obligations.len();
+        if proofs.len() != expected {
+            return Err(inapplicable(format!(
+                "its equations have {expected} obligations, not {}",
+                proofs.len()
+            )));
+        }
+
+        for (obligation, proof) in reduction.obligations.iter().zip(proofs) {
+            let subject = Subject { protocol: reduction.protocol_of(obligation.claim), ..*self };
+            subject.check_safety(
+                &obligation.name,
+                &Violation::Condition(obligation.error.clone()),
+                proof,
+                budget,
+            )?;
+        }
+        Ok(reduction)
     }
 
     /// Like [`Subject::check_safety`], for a liveness property.
@@ -186,6 +275,35 @@ impl Subject<'_> {
         let (product, limits) = match proof {
             AnyProof::Ranking(rankings) => {
                 return ranking::check(protocol, goal, &self.granted(), rankings, budget);
+            }
+            AnyProof::Extended { extension, proof } => {
+                let AnyProof::Ranking(rankings) = &**proof else { return Err(wrong_kind(name)) };
+                for lemma in &extension.lemmas {
+                    self.check_liveness(
+                        &lemma.property,
+                        self.temporal(&lemma.property)?,
+                        &lemma.proof,
+                        budget,
+                    )?;
+                }
+                return ranking::check_monitors(
+                    &self.monitors(name, goal, extension)?,
+                    &self.granted(),
+                    rankings,
+                    budget,
+                );
+            }
+            AnyProof::Counters { equations, obligations, proof } => {
+                let reduction = self.check_reduction(equations, obligations, budget)?;
+                let temporal = reduction.temporal(temporal).map_err(inapplicable)?;
+
+                // The other properties may serve as lemmas.
+                let goals: Result<Vec<_>, _> =
+                    self.properties.iter().map(|(_, goal)| reduction.goal(goal)).collect();
+                let goals = goals.map_err(inapplicable)?;
+                let properties: Vec<_> = self.properties.iter().map(|(name, _)| *name).zip(&goals).collect();
+                let reduced = Subject { protocol: &reduction.protocol, properties: &properties, ..*self };
+                return reduced.check_liveness(name, &temporal, proof, budget);
             }
             AnyProof::Liveness(limits) => (LiveProduct::new(protocol, goal, budget), limits),
             AnyProof::Product { is_coarse: true, proof } => {
@@ -219,7 +337,9 @@ fn check_system(
     match proof {
         AnyProof::Sets(sets) => check::check(system, error, sets, budget),
         AnyProof::Clauses(clauses) => clauses::check_system(system, error, clauses, budget),
-        AnyProof::Product { .. } => Err(inapplicable("it is about a model with variables")),
+        AnyProof::Product { .. } | AnyProof::Counters { .. } | AnyProof::Extended { .. } => {
+            Err(inapplicable("it is about a model with variables"))
+        }
         AnyProof::Types | AnyProof::Liveness(_) | AnyProof::Ranking(_) => Err(wrong_kind(&error.name)),
     }
 }

@@ -19,6 +19,7 @@ mod clauses;
 mod commands;
 mod conclusion;
 mod counterexample;
+mod counters;
 mod crosscheck;
 mod cubicle;
 mod editor;

@@ -27,7 +27,7 @@ use itertools::Itertools;
 use paramcheck_rewriting_logic::formula::Formula;
 use paramcheck_rewriting_logic::obligation::Obligation;
 use paramcheck_rewriting_logic::proof::{Induction, Inference, Lemma, Proof, Provenance, Refutation};
-use paramcheck_rewriting_logic::theory::{FieldId, Meaning, StepId, Theory};
+use paramcheck_rewriting_logic::theory::{FieldId, Meaning, StepId};
 use paramcheck_rewriting_logic::threshold::Time;
 use paramcheck_text::graph::reachable;
 use paramcheck_text::limits::Stop;
@@ -137,7 +137,8 @@ impl Search<'_> {
 }
 
 /// Returns the premises that hold in every state. Those that name more components cost more.
-fn laws(theory: &Theory) -> Vec<Premise> {
+fn laws(search: &Search<'_>) -> Vec<Premise> {
+    let theory = &search.theory;
     let mut premises = Vec::new();
     for (position, formula) in theory.laws().into_iter().enumerate() {
         let named = formula.subformulas().filter(|part| matches!(part, Formula::Exists(..))).count();
@@ -148,11 +149,7 @@ fn laws(theory: &Theory) -> Vec<Premise> {
         });
     }
     for least in least::common(theory) {
-        premises.push(Premise {
-            formula: least.law(theory),
-            inference: Inference::Least(least.into()),
-            price: LAW_PRICE,
-        });
+        premises.push(least::premise(search, least));
     }
     premises
 }
@@ -188,7 +185,7 @@ impl Claims {
             clauses: Vec::new(),
             start: theory.start(),
             axiom: theory.axiom(),
-            laws: laws(theory),
+            laws: laws(search),
             arithmetic: Arithmetic::default(),
         };
         claims.import_clauses(search);

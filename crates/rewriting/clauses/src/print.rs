@@ -4,6 +4,7 @@
 
 mod comparisons;
 mod counts;
+mod decoding;
 mod numbers;
 mod state;
 
@@ -12,7 +13,7 @@ use std::ops::RangeFrom;
 use comparisons::{Compared, Simplified, simplify};
 use itertools::Itertools;
 use paramcheck_rewriting_logic::cube::{Cube, position};
-use paramcheck_rewriting_logic::formula::{Atom, FALSE, Mask, NONE, TRUE, Values};
+use paramcheck_rewriting_logic::formula::{Atom, FALSE, Formula, Mask, NONE, TRUE, Values};
 use paramcheck_rewriting_logic::proof::{Inference, Proof, Provenance};
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, Range, SortId, Theory};
 use paramcheck_rewriting_model::error::structure::Relation as TreeRelation;
@@ -102,17 +103,12 @@ impl Printer<'_> {
             Provenance::Clause(cube) => Some(cube),
             Provenance::Property(_) => None,
         });
-        let (clauses, shapes): (Vec<_>, Vec<_>) =
+        let (clauses, mut shapes): (Vec<_>, Vec<_>) =
             proof.clauses.iter().chain(inferred).partition(|cube| self.has_variable(cube));
-        let (clauses, encoded): (Vec<_>, Vec<_>) =
-            clauses.into_iter().partition(|cube| !self.depends_on_bounds(cube));
-        let (expressible, others): (Vec<_>, Vec<_>) =
-            clauses.into_iter().partition(|cube| self.is_expressible(cube));
-        let numbered = self.invariants(expressible).into_iter().zip(numbers);
-        let mut lines =
-            numbered.map(|(text, number)| format!("invariant why{number} = {text};")).collect_vec();
-        lines.extend(self.invariants(others).into_iter().map(|text| format!("// {text}")));
-        lines.extend(self.invariants(encoded).into_iter().map(|text| format!("// not pastable: {text}")));
+        let mut lines = Printer { theory: &self.decoded_theory(), ..*self }.clauses(&clauses, numbers);
+
+        // The shapes with values are facts of arithmetic.
+        shapes.retain(|cube| !cube.sorts.iter().any(|sort| self.is_passive(*sort)));
         let conjunction = if lines.is_empty() { "uses" } else { "and" };
         let noun = if shapes.len() == 1 { "clause" } else { "clauses" };
         lines.extend((!shapes.is_empty()).then(|| {
@@ -128,7 +124,7 @@ impl Printer<'_> {
                 .flat_map(|induction| &induction.error)
                 .flatten()
                 .contains(&Inference::Axiom);
-            let reason = if uses_axiom {
+            let reason = if uses_axiom && !self.is_arithmetic_only(&self.theory.axiom()) {
                 "the property follows from `init`, for the variables that no step changes"
             } else {
                 "the property holds in every state, reachable or not"
@@ -136,6 +132,44 @@ impl Printer<'_> {
             lines.push(reason.to_owned());
         }
         lines
+    }
+
+    /// Returns the lines for the clauses about variables. The theory has been [decoded](Printer::decoded_theory).
+    fn clauses(&self, clauses: &[&Cube], numbers: &mut RangeFrom<usize>) -> Vec<String> {
+        let mut expressible = Vec::new();
+        let mut others = Vec::new();
+        let mut omitted = 0;
+        for cube in clauses.iter().filter_map(|cube| self.decoded(cube)) {
+            let survey = self.survey(&cube.sorts, &cube.literals);
+            if survey.depends_on_bounds() {
+                omitted += 1;
+            } else if self.is_expressible(&cube) && !survey.may_be_rejected {
+                expressible.push(cube);
+            } else {
+                others.push(cube);
+            }
+        }
+
+        let numbered = self.invariants(&expressible).into_iter().zip(numbers);
+        let mut lines =
+            numbered.map(|(text, number)| format!("invariant why{number} = {text};")).collect_vec();
+        lines.extend(self.invariants(&others).into_iter().map(|text| format!("// {text}")));
+        if lines.is_empty() {
+            omitted = clauses.len();
+        }
+        if omitted > 0 {
+            let noun = if omitted == 1 { "clause" } else { "clauses" };
+            lines.push(format!("// not shown: {omitted} {noun} that the language cannot express"));
+        }
+        lines
+    }
+
+    /// Whether a formula is only about arithmetic.
+    fn is_arithmetic_only(&self, formula: &Formula) -> bool {
+        self.translation.protocol.has_passive_types()
+            && formula
+                .atoms()
+                .all(|atom| atom.field == self.theory.left || self.arithmetic(atom.field).is_some())
     }
 
     /// Whether a cube is about more than the topology.
@@ -279,6 +313,12 @@ impl Printer<'_> {
                     ),
                 }
             }
+            _ if self.tests_filler(atom, values) => match self.is_used(atom, names) {
+                Some(is_used) => is_used.negated_if(!values.is_complement),
+                None => {
+                    return (!values.is_complement).then(|| Text::new("false".to_owned(), "true".to_owned()));
+                }
+            },
             _ if let Some(text) = self.end_of_numbers(atom, values, names) => text,
             (Meaning::Variable { .. }, &Range::Reference { is_optional, .. }) => {
                 let place = self.place(atom, names);
@@ -367,6 +407,9 @@ impl Printer<'_> {
 
     /// Writes the literals of a cube, whose elements are taken to be distinct. `used` components have a name.
     pub fn literals(&self, cube: &Cube, used: usize) -> String {
+        let literals = cube.literals.iter().filter(|(atom, values)| !self.tests_filler(atom, values));
+        let literals = literals.map(|literal| self.without_filler(literal));
+        let cube = &Cube { sorts: cube.sorts.clone(), literals: literals.collect() };
         let conjuncts = self.conjuncts(cube, &self.names(cube, &[], 0), cube.sorts.len(), used);
         joined(conjuncts.into_iter().map(|text| text.holds), " & ", "true")
     }
@@ -393,7 +436,9 @@ impl Printer<'_> {
     /// Writes clauses as invariants. Those with the same premises become one.
     pub fn invariants<'c>(&self, clauses: impl IntoIterator<Item = &'c Cube>) -> Vec<String> {
         let mut groups = indexmap::IndexMap::<String, Vec<String>>::new();
-        for Simplified { cube, comparisons } in &simplify(self.theory, &clauses.into_iter().collect_vec()) {
+        for Simplified { cube, comparisons, places } in
+            &simplify(self.theory, &clauses.into_iter().collect_vec())
+        {
             let names = self.names(cube, &[], 0);
             let width = cube.sorts.iter().filter(|sort| self.theory.is_component(**sort)).count();
             let mut conjuncts = self.conjuncts(cube, &names, 0, width);
@@ -413,8 +458,9 @@ impl Printer<'_> {
                 let last = premises.iter().rposition(|text| !text.is_order);
                 rest.extend(last.map(|last| premises.remove(last)));
             }
-            let premises =
-                (!premises.is_empty()).then(|| premises.iter().map(|text| &text.holds).join(" & ") + " => ");
+            premises.splice(..0, self.cells_are_used(cube, places, &names));
+            let premises = (!premises.is_empty())
+                .then(|| premises.iter().map(|text| &text.holds).unique().join(" & ") + " => ");
             let head =
                 [self.quantifiers("forall", &cube.sorts, &names, 0)].into_iter().chain(premises).collect();
             groups.entry(head).or_default().push(joined(

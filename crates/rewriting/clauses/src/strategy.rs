@@ -35,6 +35,8 @@ const MIN_SLICE: u64 = 1_000_000;
 const GROWTH: u64 = 4;
 /// The work of inference at [`Depth::Broad`].
 const BROAD_WORK: u64 = 100_000_000;
+/// The same with an order from history, whose proofs need more clauses.
+const HISTORY_WORK: u64 = 200_000_000;
 /// The work of both methods after which the invariants are tried as written for the second and last time.
 const SECOND_PASS: u64 = 60_000_000;
 
@@ -185,7 +187,10 @@ impl<'a> Prover<'a> {
         }
         let has_work = match self.depth {
             Depth::Written | Depth::Quick => false,
-            Depth::Broad => self.inference_work < BROAD_WORK,
+            Depth::Broad if self.search.samples.translation.protocol.histories.is_empty() => {
+                self.inference_work < BROAD_WORK
+            }
+            Depth::Broad => self.inference_work < HISTORY_WORK,
             Depth::Full => true,
         };
         let is_finished = self.inferrer.as_ref().is_some_and(|inferrer| inferrer.is_finished(&self.endings));

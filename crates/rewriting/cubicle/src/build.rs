@@ -99,7 +99,7 @@ pub(crate) fn distinct(names: &[Ident]) -> Vec<Expression> {
 /// Returns the binder `names in Proc`. There is at least one name.
 pub(crate) fn processes(names: Vec<Ident>) -> Binder {
     let domain = Type::Named(ident(PROC, Span::covering(names.iter().map(|name| name.span))));
-    Binder { names, is_other: false, follows_comma: false, domain }
+    Binder { names, is_other: false, next: None, domain }
 }
 
 /// Quantifies `body` over the values of `binder` that satisfy all `restrictions`. The binder may have no names.

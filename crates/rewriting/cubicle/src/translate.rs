@@ -249,7 +249,7 @@ impl<'a> Translator<'a> {
         let body = self.formula(&mut scope, &condition.body)?;
         let body =
             within_limit(build::quantified(Quantifier::Exists, build::processes(names), restrictions, body))?;
-        Ok(Item::Safety(data::Safety { kind: SafetyKind::Error, name, body, span }))
+        Ok(Item::Safety(data::Safety { kind: SafetyKind::Error, name, body, hints: Vec::new(), span }))
     }
 
     /// Translates `init`, whose parameters range over all processes and need not be distinct.

@@ -359,10 +359,11 @@ impl Grounder<'_> {
         let instance = self.instance;
         let mut effects = Vec::new();
         let mut faults = Vec::new();
-        for statement in block {
+        // The type of a counter in an instance already has its bounds.
+        for statement in block.iter().filter(|statement| !statement.is_counter_check()) {
             match statement {
                 Statement::Assign { place, value } => {
-                    let ty = &instance.protocol.variables[place.variable].ty;
+                    let ty = instance.variable_type(place.variable);
                     let value = match value {
                         Some(value) => self.checked(value, ty)?,
                         // No state has a slot of a type without values, so the place has a fault.

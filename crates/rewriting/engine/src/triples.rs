@@ -2,14 +2,16 @@
 //!
 //! Variable `i` of the structure is slot `i`. A command has one triple for each combination of its choices, which is
 //! disabled where the command has a fault. The encoding is exact, also for opaque and ordered types (see
-//! `numbering`): its states correspond one to one to those of the instance.
+//! `numbering`): its states correspond one to one to those of the instance. For export, `numerals` changes the variables.
 
 mod numbering;
+mod numerals;
 
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
 use numbering::Numbering;
+use numerals::Numerals;
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::expression::terms::{FALSE, TRUE, choose, is, number, variable};
 use paramcheck_emulation::expression::{Expression, Reference, Variable};
@@ -48,6 +50,8 @@ pub struct Triples {
     pub commands: IndexVec<TripleId, usize>,
     /// The condition that some step has a fault.
     fault: Expression,
+    /// The change of variables, if they are no longer the slots.
+    numerals: Option<Numerals>,
 }
 
 impl Triples {
@@ -94,7 +98,34 @@ impl Triples {
         }
         let fault = any(faults.into_iter().unique());
         structure.termination = Some(any([ground::is_terminated(instance, budget)?, fault.clone()]));
-        Ok(Triples { structure, commands: origins, fault })
+        Ok(Triples { structure, commands: origins, fault, numerals: None })
+    }
+
+    /// Lets the variables hold natural numbers as themselves. They are then no longer the slots of `instance`.
+    #[must_use]
+    pub fn with_numerals(mut self, instance: &Instance<'_>) -> Triples {
+        assert!(self.numerals.is_none(), "the variables are the slots");
+        if instance.protocol.has_passive_types() {
+            self.numerals = Some(Numerals::apply(instance, &mut self.structure));
+            self.fault = self.over_variables(self.fault.clone());
+        }
+        self
+    }
+
+    /// Adds a step with this label that changes nothing, and is enabled where a condition on slots holds.
+    pub fn add_loop(&mut self, label: String, condition: Expression) {
+        let action = Action::Step(self.structure.labels.push(label));
+        let triple = Triple { agents: Vec::new(), ..Triple::new(0, Vec::new(), action, Vec::new()) };
+        let guard = self.over_variables(condition);
+        self.structure.triples.push(triple.with_data(guard, Vec::new()));
+    }
+
+    /// Translates a condition on slots.
+    fn over_variables(&self, condition: Expression) -> Expression {
+        match &self.numerals {
+            Some(numerals) => numerals.rewritten(&condition),
+            None => condition,
+        }
     }
 
     /// Returns the condition that some step has a fault.
@@ -104,6 +135,7 @@ impl Triples {
 
     /// Translates an error condition.
     pub fn error(&self, ErrorCondition { if_dead, if_live }: ErrorCondition) -> Condition {
+        let [if_dead, if_live] = [if_dead, if_live].map(|condition| self.over_variables(condition));
         if if_dead == if_live {
             return Condition::Holds(if_live);
         }
@@ -311,17 +343,10 @@ impl Encoder<'_> {
         const PER_LINE: usize = 6;
         let instance = self.instance;
         let mut text = "values:    none = -1, false = 0, true = 1\n".to_owned();
-        let components =
-            instance.net.components().enumerate().map(|(id, component)| match instance.is_number(id) {
-                true => format!(
-                    "{} {}",
-                    instance.protocol.architecture.types[component.component_type].name,
-                    instance.ordinal(id)
-                ),
-                false => component.name.clone(),
-            });
+        let components = instance.net.components().enumerate().filter(|(id, _)| !instance.is_number(*id));
         let has_references = instance.protocol.variables.iter().any(|own| own.ty.component().is_some());
-        let components = components.filter(|_| has_references).enumerate();
+        let components =
+            components.filter(|_| has_references).map(|(id, own)| (id.index(), own.name.clone()));
         let entries = instance.protocol.symbols.iter().cloned().enumerate().chain(components);
         for line in &entries.map(|(value, name)| format!("{name} = {value}")).chunks(PER_LINE) {
             text += &format!("           {}\n", line.format(", "));

@@ -124,7 +124,7 @@ impl Lowering<'_> {
     pub fn compare(&self, states: usize, budget: &Budget) -> Result<Coverage, Failure> {
         let system = &*self.protocol.architecture;
         let (syntax, formulas) = self.written();
-        let mut declarations = Declarations::new(&syntax, self.fixed);
+        let mut declarations = self.declarations(&syntax);
         declarations.formulas.extend(formulas.iter().map(|ltl| (ltl.name.text.as_str(), ltl)));
         if self.is_plain {
             // Such a model may declare variables that nothing uses.
@@ -178,6 +178,15 @@ impl Lowering<'_> {
             coverage.omitted.insert("LTL atoms about steps or single components".to_owned());
         }
         Ok(coverage)
+    }
+
+    /// Reads the declarations. The interpreter records the same definitions as the lowered model.
+    fn declarations<'s>(&'s self, syntax: &'s ast::Model) -> Declarations<'s> {
+        let mut declarations = Declarations::new(syntax, self.fixed);
+        for history in &self.protocol.histories {
+            declarations.recorded.insert(&self.protocol.variables[history.variable].name);
+        }
+        declarations
     }
 
     /// Returns the syntax tree with the properties that were given separately. LTL properties are not items of it.
@@ -313,7 +322,7 @@ impl<'a> Pair<'a> {
             let runs = std::iter::from_fn(|| open.pop_if(|_| round < count / 2));
             let next = runs.map(|state| self.lowered.spread(&state)).find(|state| !seen.contains(state));
             let Some(state) = next.or_else(|| self.vary(random.choose(&visited), random)) else { break };
-            if !seen.insert(state.clone()) {
+            if !seen.insert(state.clone()) || !self.has_possible_history(&state)? {
                 continue;
             }
 
@@ -326,6 +335,12 @@ impl<'a> Pair<'a> {
             visited.push(state);
         }
         Ok(())
+    }
+
+    /// Whether the values of the definitions by `longer` agree with those of their operands, as they do in every run.
+    fn has_possible_history(&mut self, state: &State) -> Compared<bool> {
+        let decoded = self.decoder.state(state);
+        Ok(self.renewed().written.with_history(decoded.clone(), false)? == decoded)
     }
 
     /// Returns an arbitrary state, which resembles `model` if that is given. There is none if a type has no value.

@@ -32,6 +32,8 @@ pub(crate) struct Declarations<'a> {
     pub(crate) shape: Option<Shape>,
     pub(crate) links: BTreeMap<&'a str, &'a Link>,
     pub(crate) definitions: BTreeMap<&'a str, &'a Definition>,
+    /// The definitions by `longer` whose values are part of the state.
+    pub(crate) recorded: BTreeSet<&'a str>,
     pub(crate) shared: Vec<&'a Variables>,
     /// The symbolic parameters, each with its value if the user has fixed it.
     pub(crate) parameters: BTreeMap<&'a str, Option<i64>>,

@@ -301,6 +301,13 @@ impl<'a, 's> Scope<'a, 's> {
     }
 
     fn call(&mut self, definition: &'a Definition, arguments: &'a [Expression]) -> Outcome<Value<'a>> {
+        let name = text(&definition.name);
+        if self.interpreter.declarations.recorded.contains(name) {
+            let element =
+                self.interpreter.element(Variable { owner: None, name }, &self.values(arguments)?)?;
+            return Ok(self.state[element].clone());
+        }
+
         let mut callee = self.global();
         let parameters = self.interpreter.declarations.signature(&definition.parameters)?;
         for ((name, ty), argument) in parameters.into_iter().zip(arguments) {
@@ -343,7 +350,10 @@ impl<'a, 's> Scope<'a, 's> {
         each: &mut dyn FnMut(&mut Self) -> Outcome<()>,
     ) -> Outcome<()> {
         let range = self.range(&binder.domain)?;
-        self.choose(&binder.names, &range, binder.is_other, each)
+        self.choose(&binder.names, &range, binder.is_other, &mut |scope| match &binder.next {
+            Some(next) => scope.for_each(next, each),
+            None => each(scope),
+        })
     }
 
     fn range(&mut self, domain: &'a data::Type) -> Outcome<Vec<Value<'a>>> {

@@ -13,6 +13,7 @@
 //! | `state` | variables, assignments and initial states |
 //! | `expression`, `formula` | expressions, and error conditions |
 //! | `step` | actions, transitions, interactions and deadlocks |
+//! | `history` | definitions by `longer` |
 //! | `liveness` | the state predicates of liveness properties |
 //!
 //! Natural numbers are integers, and sequences are lists. The bounds of an instance play no part in computing a value.
@@ -26,6 +27,7 @@ pub mod comparison;
 mod declarations;
 mod expression;
 mod formula;
+mod history;
 mod liveness;
 mod state;
 mod step;

@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
-use paramcheck_rewriting_syntax::ast::data::Variables;
+use paramcheck_rewriting_syntax::ast::data::{self, Expression, Kind, Variables};
 use paramcheck_text::limits::Budget;
 
 use crate::architecture::Architecture;
@@ -75,6 +75,8 @@ pub(crate) struct Interpreter<'a> {
     untouched: State<'a>,
     /// The initial values, with one write to each place that is not a record.
     initial: Vec<Write<'a>>,
+    /// The elements of counters with their initial values, which may depend on the parameters.
+    counters: Vec<(Place<'a>, &'a Expression)>,
     pub(crate) budget: Budget,
     operations: Cell<u32>,
 }
@@ -136,6 +138,7 @@ impl<'a> Interpreter<'a> {
             arrays: BTreeMap::new(),
             untouched: Vec::new(),
             initial: Vec::new(),
+            counters: Vec::new(),
             budget: budget.clone(),
             operations: Cell::new(0),
         };
@@ -148,6 +151,15 @@ impl<'a> Interpreter<'a> {
         }
         for variables in &declarations.shared {
             interpreter.declare(None, variables)?;
+        }
+        for name in &declarations.recorded {
+            let parameters = declarations.signature(&declarations.definitions[name].parameters)?;
+            interpreter.variables.entry(Variable { owner: None, name }).or_default();
+            for indices in
+                tuples(parameters.iter().map(|(_, ty)| ty), interpreter.architecture.universe(0), &[])?
+            {
+                interpreter.add(Variable { owner: None, name }, indices, Type::Bool);
+            }
         }
         for owner in interpreter.architecture.all() {
             interpreter.declare_state(owner);
@@ -189,7 +201,12 @@ impl<'a> Interpreter<'a> {
     }
 
     fn declare(&mut self, owner: Option<usize>, variables: &'a Variables) -> Outcome<()> {
-        let ty = self.declarations.optional_type(&variables.domain, variables.is_optional)?;
+        let bound = self.counter_bound(&variables.domain);
+        let ty = match bound {
+            Some(bound) => Type::Range(0, bound),
+            None => self.declarations.optional_type(&variables.domain, variables.is_optional)?,
+        };
+
         let overrides = owner.map_or(&[][..], |owner| self.architecture.components[owner].values);
         for declared in &variables.declared {
             let name = text(&declared.name);
@@ -205,12 +222,25 @@ impl<'a> Interpreter<'a> {
             }
             for indices in tuples(&types, self.architecture.universe(0), &[])? {
                 let place = self.add(Variable { owner, name }, indices, ty.clone());
+                if bound.is_some() && !matches!(initial.kind, Kind::Number(0)) {
+                    self.counters.push((place.clone(), initial));
+                    self.initial.push(Write { place, effect: Effect::Any });
+                    continue;
+                }
+
                 let mut writes = Vec::new();
                 Scope::new(self, &[], owner).assign(place, initial, &mut writes)?;
                 self.initial.extend(writes);
             }
         }
         Ok(())
+    }
+
+    /// Returns the number of components of type `C`, if the type is `0..#C`.
+    fn counter_bound(&self, written: &'a data::Type) -> Option<i64> {
+        let data::Type::Range(bounds) = written else { return None };
+        let Kind::Count(term) = &bounds[1].kind else { return None };
+        Some(self.architecture.of_type(text(&term.state)).count() as i64)
     }
 
     /// Counts one operation against the budget.
@@ -351,6 +381,7 @@ impl<'a> Interpreter<'a> {
     pub(crate) fn initial_states(&self) -> Outcome<Vec<State<'a>>> {
         let mut states = Vec::new();
         for state in self.apply(&self.initial, &vec![Value::None; self.elements.len()], &[])? {
+            let state = self.with_history(state, true)?;
             if self.is_initial(&state)? {
                 states.push(state);
             }
@@ -365,7 +396,14 @@ impl<'a> Interpreter<'a> {
             }
         }
 
+        for (place, initial) in &self.counters {
+            if Scope::new(self, state, None).value(initial)? != *self.read(place, state) {
+                return Ok(false);
+            }
+        }
+
         let conditions = self.declarations.assumptions.iter().chain(&self.declarations.initial);
-        Scope::new(self, state, None).all_hold(conditions.copied())
+        Ok(Scope::new(self, state, None).all_hold(conditions.copied())?
+            && self.with_history(state.to_vec(), true)? == state)
     }
 }

@@ -190,6 +190,8 @@ impl<'a, 's> Steps<'a, 's> {
             if targets.is_empty() {
                 return Ok(());
             }
+            let targets =
+                targets.into_iter().map(|target| interpreter.with_history(target, false)).try_collect()?;
             let is_cut = has_large_argument || writes.iter().any(|write| interpreter.exceeds_bounds(write));
             step.exceeds_bounds = is_cut || writes.iter().any(|write| interpreter.is_free(write));
             step.targets = Some(if is_cut { Vec::new() } else { targets });

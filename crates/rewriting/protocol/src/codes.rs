@@ -21,6 +21,8 @@ paramcheck_text::codes! {
     UNBOUNDED_PARAMETER = "E1118";
     CONTRADICTORY = "E1119";
     AMBIGUOUS_OTHER = "E1120";
+    BAD_HINT = "E1125";
+    BAD_HISTORY = "E1126";
     SWALLOWED = "W1101";
     NEVER_READ = "W1102";
     NEVER_ASSIGNED = "W1103";

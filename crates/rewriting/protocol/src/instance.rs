@@ -115,7 +115,7 @@ pub struct Instance<'a> {
     pub links: IndexVec<LinkId, FxHashSet<Vec<ComponentId>>>,
     /// The components of each type, as references in ascending order.
     members: IndexVec<TypeId, Vec<i64>>,
-    /// The type of each variable. That of a parameter is narrowed by the sizes.
+    /// The type of each variable. That of a parameter or a counter is narrowed by the sizes.
     types: IndexVec<VariableId, Type>,
     /// The first slot of each variable, unless it is an array without elements.
     first: FxHashMap<(VariableId, Option<ComponentId>), SlotId>,
@@ -141,6 +141,7 @@ pub fn signature<'a>(protocol: &'a Protocol, conditions: impl IntoIterator<Item 
         _ => {}
     };
     protocol.visit(&mut note);
+    protocol.hinted_sets.iter().for_each(|set| set.condition.body.visit(&mut note));
     conditions.into_iter().chain(&protocol.passive.open).for_each(|condition| condition.visit(&mut note));
     let mut signature = Signature::of(formulas);
     signature.relations.extend(relations);
@@ -200,6 +201,9 @@ impl<'a> Instance<'a> {
             return Err(NotBuilt::TooLarge("subsets for a parameter"));
         }
         instance.bound_parameters()?;
+        for (&counter, &bound) in &protocol.counters.bounds {
+            instance.types[counter] = Type::range(0, instance.size(bound));
+        }
         instance.add_interactions();
         let overrides = instance.read_rules();
 
@@ -302,6 +306,9 @@ impl<'a> Instance<'a> {
                 let neighbor = neighbor.and_then(|number| self.members[self.type_of(owner)].get(number));
                 Initial::OneOf(vec![neighbor.copied().unwrap_or(NONE)])
             }
+            _ if self.protocol.counters.bounds.contains_key(&variable) => {
+                self.initial_count(variable).map_or(Initial::Any, |value| Initial::OneOf(vec![value]))
+            }
             _ => initial.clone(),
         };
         let dimensions = self.protocol.variables[variable]
@@ -327,6 +334,11 @@ impl<'a> Instance<'a> {
     /// Returns the position of a component among those of its type. That of a natural number is its value.
     pub fn ordinal(&self, component: ComponentId) -> usize {
         self.members[self.type_of(component)].partition_point(|other| *other < reference(component))
+    }
+
+    /// Returns the type of a variable's values in this instance.
+    pub fn variable_type(&self, variable: VariableId) -> &Type {
+        &self.types[variable]
     }
 
     /// Returns the type of a slot's values.

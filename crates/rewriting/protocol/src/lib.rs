@@ -8,6 +8,7 @@
 //! The language is described in `docs/reference/variables.md`.
 
 pub mod codes;
+pub mod condition;
 pub mod goal;
 pub mod instance;
 mod lint;

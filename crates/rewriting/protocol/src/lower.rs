@@ -4,7 +4,7 @@
 //! 2. `declarations` builds the symbol tables, the `types` and the variables.
 //! 3. `steps` lowers initial values, actions, transitions and properties, using `statement` and `expression`.
 //!    Records, sets and sequences exist only during this pass; see `value`. `assumptions` then analyzes the parameters, and
-//!    `temporal` lowers the fairness declarations.
+//!    `temporal` lowers the fairness declarations. [`history`] adds the variables for `longer`, and [`hints`] resolves `by`.
 //! 4. The module `lint` of this crate adds warnings.
 //! 5. `encoding` expresses natural numbers by the components that `passive` has added to the architecture.
 //!
@@ -15,12 +15,15 @@
 pub(crate) mod architecture;
 mod assumptions;
 mod binders;
+mod counters;
 mod counts;
 mod declarations;
 mod encoding;
 pub(crate) mod expression;
 mod faults;
 mod filters;
+pub mod hints;
+pub mod history;
 mod numbers;
 mod operators;
 mod passive;
@@ -36,6 +39,7 @@ mod value;
 
 use std::collections::BTreeMap;
 
+pub use counts::compare_count;
 use expression::Scope;
 use paramcheck_rewriting_model::error::ErrorFormula;
 use paramcheck_rewriting_model::lower::{Constants, expand_shape};
@@ -123,7 +127,14 @@ enum NamedCondition {
 /// Lowers a syntax tree, with these values for its constants. This function is total.
 pub fn lower(model: &ast::Model, constants: &Constants) -> Lowered {
     let mut diagnostics = Vec::new();
-    let protocol = passes(model, constants, &mut diagnostics);
+    let mut protocol = passes(model, constants, &[], &mut diagnostics);
+
+    // All history variables have been checked, but instances need only those that a property reads.
+    if let Some(unread) = protocol.as_ref().map(history::unread).filter(|unread| !unread.is_empty()) {
+        diagnostics.clear();
+        protocol = passes(model, constants, &unread, &mut diagnostics);
+    }
+
     diagnostics.sort_by_key(Diagnostic::span);
     // A definition repeats its diagnostics at each use.
     diagnostics.dedup();
@@ -150,6 +161,7 @@ pub fn lower_safety(
     protocol: &Protocol,
     safety: &ast::data::Safety,
 ) -> Result<(Safety, Vec<Diagnostic>), Diagnostic> {
+    hints::check_absent(&safety.hints)?;
     let mut scope = Scope::new(protocol);
     let lowered = steps::safety(&mut scope, safety)?;
     let error =
@@ -162,7 +174,13 @@ fn relocated(error: Diagnostic, span: Span) -> Diagnostic {
     Diagnostic { help: error.help, ..Diagnostic::new(error.code, error.message, span, "") }
 }
 
-fn passes(model: &ast::Model, constants: &Constants, report: &mut Vec<Diagnostic>) -> Option<Protocol> {
+/// Runs all passes. The definitions that are `unread` get no history variable.
+fn passes(
+    model: &ast::Model,
+    constants: &Constants,
+    unread: &[String],
+    report: &mut Vec<Diagnostic>,
+) -> Option<Protocol> {
     let is_valid = |report: &[Diagnostic]| !report.iter().any(Diagnostic::is_error);
     let written = expand_shape(model).map_err(|error| report.push(error)).ok()?;
     let extension = passive::Extension::new(&written).map_err(|error| report.push(error)).ok()?;
@@ -172,9 +190,19 @@ fn passes(model: &ast::Model, constants: &Constants, report: &mut Vec<Diagnostic
 
     let mut protocol = declarations::declare(&model, architecture.system?, &extension, constants, report);
     is_valid(report).then(|| steps::check_definitions(&model, &protocol, report))?;
+    let mut histories = Vec::new();
+    for definition in items!(model, Definition).filter(|definition| !unread.contains(&definition.name.text)) {
+        let declared = is_valid(report).then(|| history::declare(&mut protocol, definition))?;
+        histories.extend(declared.map_err(|error| report.push(error)).ok()?);
+    }
+
     is_valid(report).then(|| steps::lower(&model, &mut protocol, report))?;
+    for history in histories {
+        is_valid(report).then(|| report.extend(history.record(&mut protocol).err()))?;
+    }
     is_valid(report).then(|| report.extend(extension.admit_initial_values(&mut protocol).err()))?;
     is_valid(report).then(|| report.extend(assumptions::lower(&model, &mut protocol).err()))?;
+    is_valid(report).then(|| report.extend(assumptions::check_counters(&protocol).err()))?;
     protocol.fairness = is_valid(report).then(|| temporal::fairness(&model, &protocol, report))?;
     for written in items!(model, Response) {
         match temporal::ideal_response(&protocol, written) {
@@ -186,6 +214,7 @@ fn passes(model: &ast::Model, constants: &Constants, report: &mut Vec<Diagnostic
         }
     }
 
+    protocol.hints = hints::lower(&model, &protocol, report);
     let warnings = is_valid(report).then(|| lint::declarations(&model, &protocol))?;
     encoding::protocol(&mut protocol).map_err(|error| report.push(error)).ok()?;
     report.extend(warnings);

@@ -4,13 +4,16 @@
 //! blocks are bounded by lowering, so clients may recurse over them.
 
 pub mod build;
+pub mod counters;
 mod expression;
 mod faults;
+pub mod hints;
 pub(crate) mod notation;
 pub mod passive;
 pub mod plain;
 mod types;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 pub use expression::{Evaluation, Expr, ExprKind, Local, OwnFault, Place, Reads, Relation, Statement};
@@ -70,12 +73,20 @@ pub struct Protocol {
     pub numbers: crate::numbers::Numbers,
     /// The types of natural numbers, and the opaque types that are indices.
     pub passive: passive::Passive,
+    /// The variables of a type `0..#C`.
+    pub counters: counters::Counters,
     /// The symbolic parameters and the assumptions.
     pub parameters: Parameters,
     /// The declared safety properties, in source order.
     pub properties: Vec<Safety>,
     /// The liveness properties whose sides are conditions. The others are those of the architecture.
     pub responses: Vec<crate::temporal::Response>,
+    /// The hints, by the name of their property.
+    pub hints: BTreeMap<String, hints::Hints>,
+    /// The sets that the search for a proof tries first. Only a copy of the protocol for one property has any.
+    pub hinted_sets: Vec<hints::HintedSet>,
+    /// The history variables. Lowering adds only those that a declared property reads.
+    pub histories: Vec<hints::History>,
     /// The fairness declarations.
     pub fairness: Fairness,
     /// The symbol tables, for properties that are defined later.

@@ -93,19 +93,28 @@ impl Protocol {
             _ => {}
         }
 
+        if self.is_history(variable) && !indices.is_empty() {
+            return format!("{}({})", self.variables[variable].name, indices.join(", "));
+        }
+
         let member = self.member_text(variable, indices).map(|member| member + " in ");
         let length = self.cells(variable).map(|_| "#".to_owned());
         let owner = owner.map(|owner| format!("{owner}."));
         member.into_iter().chain(length).chain(owner).chain([self.part_text(variable, indices)]).collect()
     }
 
-    /// Whether only the encoding of numbers and sequences has `variable`.
+    /// Whether only the encoding of numbers and sequences has `variable`, or a count has replaced it.
     pub fn is_auxiliary(&self, variable: VariableId) -> bool {
-        self.is_arithmetic(variable) || self.length_of(variable).is_some()
+        self.is_arithmetic(variable)
+            || self.length_of(variable).is_some()
+            || self.counters.eliminated.contains(&variable)
     }
 
     /// Formats the type of a variable's values. The length of a sequence stands for the sequence.
     pub fn value_type_name(&self, variable: VariableId) -> String {
+        if let Some(bound) = self.counters.bounds.get(&variable) {
+            return format!("0..#{}", self.architecture.types[*bound].name);
+        }
         match self.names.notation.sequences.get(&variable) {
             Some(elements) => format!("seq of {}", self.data_type_name(&elements.ty)),
             None => self.type_name(&self.variables[variable].ty),

@@ -18,6 +18,7 @@ use rustc_hash::FxHashMap;
 
 use crate::goal;
 use crate::goal::LiveGoal;
+use crate::lower::hints::check_absent;
 use crate::lower::{FAULT, lower_ltl, lower_response, lower_safety};
 use crate::model::plain;
 use crate::model::{Expr, Protocol, Safety, SafetyKind};
@@ -238,6 +239,7 @@ impl Definitions<'_> {
         }
 
         let safety = well_formed(parser::parse_safety(text, kind))?;
+        check_absent(&safety.hints).map_err(|error| vec![error])?;
         lower::plain_error(&safety, self.constants).ok_or_else(|| {
             let message = "in a model without variables, this condition must be declared in the file";
             let error = Diagnostic::new(&UNSUPPORTED, message, safety.body.span, "");
@@ -246,6 +248,7 @@ impl Definitions<'_> {
     }
 
     fn liveness(&self, item: &Item) -> Lowering {
+        check_absent(item.hints()).map_err(|error| vec![error])?;
         let live = match item {
             Item::Liveness(live) => live,
             Item::Response(_) if self.is_plain => {

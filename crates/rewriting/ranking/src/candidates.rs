@@ -5,12 +5,13 @@ use std::slice;
 use itertools::Itertools;
 use paramcheck_rewriting_certificate::data::ranking::Set;
 use paramcheck_rewriting_protocol::model::build::{
-    all, any, compare, constant, equal, exists, having, none, not, read, value,
+    all, any, compare, constant, equal, exists, fits, having, none, not, read, value,
 };
+use paramcheck_rewriting_protocol::model::hints::HintedSet;
 use paramcheck_rewriting_protocol::model::{
     Action, Domain, Expr, ExprKind, Local, LocalId, Protocol, Statement, Type, VariableId,
 };
-use paramcheck_rewriting_translation::monitor::{FairAction, Monitor};
+use paramcheck_rewriting_translation::monitor::{Condition, FairAction, Monitor, Rewriter};
 use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::Idx;
 
@@ -25,16 +26,17 @@ const MAX_SUBSET_VALUES: usize = 6;
 /// The maximum number of components in a member of a set.
 const MAX_ARITY: usize = 3;
 
-/// The maximum number of sets of one kind.
+/// The maximum number of sets of one kind, and of the tests of targets.
 const MAX_SETS: usize = 600;
+const MAX_TARGET_TESTS: usize = 64;
 
 /// The condition of the set of all tuples.
 pub(crate) const ALL: &str = "true";
 
 /// A condition on some components.
-struct Template {
-    names: Vec<Local>,
-    body: Expr,
+pub(crate) struct Template {
+    pub(crate) names: Vec<Local>,
+    pub(crate) body: Expr,
 }
 
 fn finite_values(ty: &Type) -> Vec<Expr> {
@@ -48,13 +50,13 @@ fn finite_values(ty: &Type) -> Vec<Expr> {
 }
 
 /// Adds a name of a type, and returns its value.
-fn add_name(names: &mut Vec<Local>, ty: Type) -> Expr {
+pub(crate) fn add_name(names: &mut Vec<Local>, ty: Type) -> Expr {
     names.push(Local { id: LocalId::new(names.len()), name: String::new(), ty });
     value(&names[names.len() - 1])
 }
 
 /// Returns a read of each element of a variable, with names for the operands that are components.
-fn elements(protocol: &Protocol, id: VariableId) -> Vec<Template> {
+pub(crate) fn elements(protocol: &Protocol, id: VariableId) -> Vec<Template> {
     let variable = &protocol.variables[id];
     let owner = variable.owner.map(|owner| Type::from(Domain::Component(owner)));
     let mut names = Vec::new();
@@ -67,7 +69,7 @@ fn elements(protocol: &Protocol, id: VariableId) -> Vec<Template> {
 }
 
 /// Returns the comparisons of an element with one value.
-fn value_tests(Template { names, body }: &Template) -> Vec<Template> {
+pub(crate) fn value_tests(Template { names, body }: &Template) -> Vec<Template> {
     let test =
         |comparison, other| Template { names: names.clone(), body: compare(body.clone(), comparison, other) };
     let values = finite_values(&body.ty).into_iter();
@@ -90,7 +92,7 @@ fn value_tests(Template { names, body }: &Template) -> Vec<Template> {
 }
 
 /// Returns the tests of an enumeration for several values, which may form a loop that is left for good.
-fn subset_tests(Template { names, body }: &Template) -> Vec<Template> {
+pub(crate) fn subset_tests(Template { names, body }: &Template) -> Vec<Template> {
     let Domain::Enumeration(symbols) = &body.ty.domain else { return Vec::new() };
     let tests = finite_values(&body.ty).into_iter().map(|symbol| equal(body.clone(), symbol)).collect_vec();
     let subsets = if symbols.len() <= MAX_SUBSET_VALUES {
@@ -182,6 +184,50 @@ fn branch_tests(protocol: &Protocol, action: &Action) -> Vec<Template> {
         .collect()
 }
 
+/// Returns the ways to give `names` distinct positions of their types in `scope`.
+fn injections(names: &[Local], scope: &[Local]) -> Vec<Vec<usize>> {
+    let choices = names.iter().map(|name| scope.iter().positions(|other| other.ty == name.ty).collect_vec());
+    choices.multi_cartesian_product().take(MAX_SETS).filter(|numbers| numbers.iter().all_unique()).collect()
+}
+
+/// Returns the comparisons of a component with the target of a reference, in an order from history. They find the
+/// components that a traversal has yet to pass.
+fn cursor_tests(protocol: &Protocol, Template { names, body: cursor }: &Template) -> Vec<Template> {
+    let ty = Type::from(cursor.ty.domain.clone());
+    let mut names = names.clone();
+    let other = add_name(&mut names, ty.clone());
+
+    let mut tests = Vec::new();
+    for order in protocol.histories.iter().map(|history| history.variable) {
+        if protocol.variables[order].indices == [ty.clone(), ty.clone()] {
+            for pair in [[cursor, &other], [&other, cursor]] {
+                let precedes = read(protocol, order, pair.map(Expr::clone).into());
+                tests.push(Template { names: names.clone(), body: all([fits(cursor, &ty), precedes]) });
+            }
+        }
+    }
+    tests
+}
+
+/// Applies each of `tests` that is about one component to the target of a reference. The results find the components
+/// that hold a stale reference.
+fn target_tests(protocol: &Protocol, reference: &Template, tests: &[Template]) -> Vec<Template> {
+    let ty = Type::from(reference.body.ty.domain.clone());
+    let mut applied = Vec::new();
+    for Template { names, body } in
+        tests.iter().filter(|test| matches!(&test.names[..], [only] if only.ty == ty))
+    {
+        let test = Condition { names: names.clone(), body: body.clone() };
+        if let Ok(passes) = Rewriter::new(protocol).apply(&test, slice::from_ref(&reference.body)) {
+            for value in [true, false] {
+                let body = all([fits(&reference.body, &ty), having(value, passes.clone())]);
+                applied.push(Template { names: reference.names.clone(), body });
+            }
+        }
+    }
+    applied
+}
+
 /// The sets for one monitor.
 pub(crate) struct Candidates<'a> {
     monitor: &'a Monitor,
@@ -190,6 +236,8 @@ pub(crate) struct Candidates<'a> {
     orders: Vec<Template>,
     /// The tests of branches and of subsets.
     compounds: Vec<Template>,
+    /// The tests of the targets of references.
+    targets: Vec<Template>,
 }
 
 impl<'a> Candidates<'a> {
@@ -206,14 +254,21 @@ impl<'a> Candidates<'a> {
             .collect_vec();
         let pairs = unbounded.iter().cartesian_product(&unbounded);
         let is_narrow = |template: &Template| template.names.len() <= MAX_ARITY;
+        let values = elements.iter().flat_map(value_tests).filter(is_narrow).take(MAX_SETS).collect_vec();
+        let targets = elements.iter().flat_map(|element| target_tests(protocol, element, &values));
+
         Candidates {
             monitor,
-            values: elements.iter().flat_map(value_tests).filter(is_narrow).take(MAX_SETS).collect(),
+            targets: targets.filter(is_narrow).take(MAX_TARGET_TESTS).collect(),
+            values,
             orders: pairs
                 .flat_map(|(left, right)| order_tests(protocol, [*left, *right]))
                 .take(MAX_SETS)
                 .collect(),
-            compounds: branches
+            compounds: elements
+                .iter()
+                .flat_map(|element| cursor_tests(protocol, element))
+                .chain(branches)
                 .chain(elements.iter().flat_map(subset_tests))
                 .filter(is_narrow)
                 .take(MAX_SETS)
@@ -233,11 +288,7 @@ impl<'a> Candidates<'a> {
     /// Writes a template in every way in which its names can be distinct waiters or components of `tuple`.
     fn placings(&self, template: &Template, tuple: &[Local]) -> Vec<String> {
         let scope = [self.monitor.waiters(), tuple].concat();
-        let choices = template
-            .names
-            .iter()
-            .map(|name| scope.iter().positions(|other| other.ty == name.ty).collect_vec());
-        let choices = choices.multi_cartesian_product().filter(|numbers| numbers.iter().all_unique());
+        let choices = injections(&template.names, &scope).into_iter();
         choices.filter_map(|numbers| self.text(template, numbers, scope.len())).collect()
     }
 
@@ -272,7 +323,49 @@ impl<'a> Candidates<'a> {
 
     /// Returns the sets that may be monotone and test one value.
     pub(crate) fn simple_ranks(&self) -> Vec<Set> {
-        self.ranks_of(&self.values)
+        self.hinted_ranks().into_iter().chain(self.ranks_of(&self.values)).unique().collect()
+    }
+
+    /// Returns the hinted sets, with each parameter as a waiter or as a component of a member.
+    pub(crate) fn hinted_ranks(&self) -> Vec<Set> {
+        let waiters = self.monitor.waiters();
+        let mut sets = Vec::new();
+        for hint in &self.monitor.protocol.hinted_sets {
+            let parameters = &hint.condition.names;
+            let roles = parameters.iter().map(|own| {
+                waiters.iter().positions(|waiter| waiter.ty == own.ty).map(Some).chain([None]).collect_vec()
+            });
+            for roles in roles
+                .multi_cartesian_product()
+                .take(MAX_SETS)
+                .filter(|roles| roles.iter().flatten().all_unique())
+            {
+                let mut tuple = Vec::new();
+                let mut numbers = Vec::new();
+                for (parameter, waiter) in parameters.iter().zip(roles) {
+                    numbers.push(waiter.unwrap_or(waiters.len() + tuple.len()));
+                    tuple.extend(waiter.is_none().then(|| parameter.clone()));
+                }
+                sets.push(self.set(&tuple, self.call(hint, &numbers)));
+            }
+        }
+        sets
+    }
+
+    /// Applies the hinted sets in every way to distinct waiters and components of `tuple`.
+    fn hinted_choices(&self, tuple: &[Local]) -> Vec<String> {
+        let scope = [self.monitor.waiters(), tuple].concat();
+        let mut conditions = Vec::new();
+        for hint in &self.monitor.protocol.hinted_sets {
+            let choices = injections(&hint.condition.names, &scope);
+            conditions.extend(choices.iter().map(|numbers| self.call(hint, numbers)));
+        }
+        conditions
+    }
+
+    fn call(&self, hint: &HintedSet, numbers: &[usize]) -> String {
+        let arguments = numbers.iter().map(|number| name(&self.monitor.protocol, *number)).join(", ");
+        if numbers.is_empty() { hint.name.clone() } else { format!("{}({arguments})", hint.name) }
     }
 
     /// Returns the other sets that may be monotone. Among them are the phases of a wait: two facts, of which one is about
@@ -292,6 +385,7 @@ impl<'a> Candidates<'a> {
                 .into_iter()
                 .sorted_by_key(|set| set.names.len() == self.monitor.waiters().len()),
         );
+        sets.extend(self.ranks_of(&self.targets));
         sets
     }
 
@@ -314,7 +408,8 @@ impl<'a> Candidates<'a> {
         self.set(&action.enabled.names, ALL.to_owned())
     }
 
-    /// Returns the choices of components for an action in which some are waiters, and then the set of all choices.
+    /// Returns the choices of components for an action in which some are waiters, the set of all choices, and then
+    /// the hinted ones.
     pub(crate) fn simple_choices(&self, action: &FairAction) -> Vec<Set> {
         let tuple = &action.enabled.names;
         let equations = self.equations(tuple);
@@ -326,6 +421,7 @@ impl<'a> Candidates<'a> {
         both.into_iter()
             .chain(equations)
             .chain([ALL.to_owned()])
+            .chain(self.hinted_choices(tuple))
             .map(|condition| self.set(tuple, condition))
             .collect()
     }

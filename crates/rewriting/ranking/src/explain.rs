@@ -3,11 +3,15 @@
 use itertools::Itertools;
 use paramcheck_rewriting_certificate::data::ranking::{Argument, Assumed, Claim, Set};
 use paramcheck_rewriting_protocol::model::ActionId;
-use paramcheck_rewriting_translation::monitor::Monitor;
+use paramcheck_rewriting_translation::monitor::{LivenessLemma, Monitor};
 
 use crate::Gap;
 use crate::candidates::ALL;
+use crate::examples::{Examples, Role};
 use crate::print::name;
+
+/// The maximum number of lemmas that are listed for an incomplete argument.
+const MAX_LISTED: usize = 6;
 
 /// An argument that may have any value.
 const ANY: &str = "_";
@@ -57,8 +61,28 @@ fn applied(monitor: &Monitor, members: &[ActionId], components: &[String]) -> St
     format!("`{}({})`", action.name, written.iter().map(|(_, text)| text).join(", "))
 }
 
+/// Names the waits of a liveness lemma for the members of a set.
+fn wait_of(monitor: &Monitor, lemma: &LivenessLemma, set: &Set) -> String {
+    let [subject, member] = [0, monitor.waiters().len()].map(|number| name(&monitor.protocol, number));
+    let side = lemma
+        .is_left
+        .map(|is_left| format!("{member} {} of {subject}", if is_left { "left" } else { "right" }));
+    let condition = side.iter().chain([&set.condition]).filter(|part| *part != ALL).join(" & ");
+
+    let wait = format!("a wait of `{}`", lemma.name);
+    match tuple(monitor, set) {
+        _ if condition.is_empty() => wait,
+        tuple if tuple.is_empty() => format!("{wait} with `{condition}`"),
+        tuple => format!("{wait} for `{tuple}: {condition}`"),
+    }
+}
+
 /// Names an action with the components for which it is helpful.
 fn restricted(monitor: &Monitor, action: usize, set: &Set) -> String {
+    if let Some(lemma) = &monitor.actions[action].lemma {
+        return wait_of(monitor, lemma, set);
+    }
+
     let members = &monitor.actions[action].members;
     if set.condition == ALL {
         return monitor.action_name(members);
@@ -83,6 +107,9 @@ fn statement(monitor: &Monitor, claim: &Claim) -> String {
                 if *grows { "grow" } else { "shrink" }
             ),
         },
+        Claim::Disabled { action, set, .. } if monitor.actions[*action].lemma.is_some() => {
+            format!("{} cannot begin", restricted(monitor, *action, set))
+        }
         Claim::Disabled { action, set, .. } => {
             format!("{} stays disabled", restricted(monitor, *action, set))
         }
@@ -113,6 +140,13 @@ pub fn argument(monitor: &Monitor, argument: &Argument) -> Vec<String> {
         let consequence = match lemma.claim {
             Claim::Stops(_) => "",
             Claim::Constant { .. } => ", so it stops changing",
+            Claim::Disabled { action, .. } if let Some(lemma) = &monitor.actions[action].lemma => {
+                if lemma.is_left.is_some() {
+                    ", since it would never end, contrary to the induction hypothesis"
+                } else {
+                    ", since it would never end"
+                }
+            }
             Claim::Disabled { by: Assumed::Progress, .. } => ", since the run has ended",
             Claim::Disabled { by: Assumed::Weak, .. } => ", or weak fairness would make it fire",
             Claim::Disabled { by: Assumed::Strong, .. } => ", or strong fairness would make it fire",
@@ -136,23 +170,106 @@ pub fn argument(monitor: &Monitor, argument: &Argument) -> Vec<String> {
 /// Says which part of a proof is missing.
 pub fn gap(monitor: &Monitor, gap: &Gap) -> String {
     match gap {
-        Gap::Cycle(steps) => {
+        Gap::Cycle(steps, _) => {
             let steps = listed(steps.iter().map(|step| monitor.step_name(*step)), "and");
             format!("{steps} may repeat forever, since no ranking was found that bounds this cycle")
         }
-        Gap::Blocked => {
+        Gap::Blocked(_) => {
             let steps = listed((0..monitor.steps.len()).map(|step| monitor.step_name(step)), "and");
             format!("a wait may never end, because {steps} may be disabled or unfair")
         }
-        Gap::Lemma(claim) => format!("it was not proved that late in a wait, {}", statement(monitor, claim)),
+        Gap::Lemma(argument, position) => format!(
+            "it was not proved that late in a wait, {}",
+            statement(monitor, &argument.lemmas[*position].claim)
+        ),
         Gap::Enabledness(argument) if argument.helpful.is_empty() => {
             "no wait was seen in small instances, but it was not proved that there is none".to_owned()
         }
         Gap::Enabledness(argument) => format!(
-            "a wait may block: it was not proved that {} is enabled throughout; an invariant can supply the reason",
+            "a wait may block: it was not proved that {} is enabled throughout",
             helpful(monitor, argument)
         ),
         Gap::Unsupported(reason) => format!("the lemmas of a ranking cannot be proved, because {reason}"),
         Gap::Stopped(stop) => format!("the search for a ranking was stopped: {stop}"),
     }
+}
+
+fn set_name(monitor: &Monitor, set: &Set) -> String {
+    match tuple(monitor, set) {
+        tuple if tuple.is_empty() => format!("`{}`", set.condition),
+        tuple => format!("the set `{tuple}: {}`", set.condition),
+    }
+}
+
+/// Returns the name of the subject at this position.
+pub fn subject(monitor: &Monitor, position: usize) -> String {
+    if position < monitor.waiters().len() {
+        name(&monitor.protocol, position)
+    } else {
+        monitor.subjects()[position].name.clone()
+    }
+}
+
+/// Returns the lines that say how far the search for an argument came.
+pub fn progress(monitor: &Monitor, examples: &Examples) -> Vec<String> {
+    let mut lines = Vec::new();
+    let mut stopped = Vec::new();
+    for claim in &examples.lemmas {
+        match claim {
+            Claim::Stops(step) => stopped.push(monitor.step_name(*step)),
+            _ => lines.push(format!("  {}", statement(monitor, claim))),
+        }
+    }
+    if lines.len() > MAX_LISTED {
+        let omitted = lines.split_off(MAX_LISTED - 1).len();
+        lines.push(format!("  {omitted} more such lemmas hold"));
+    }
+
+    if !stopped.is_empty() {
+        let verb = if stopped.len() == 1 { "stops" } else { "stop" };
+        lines.push(format!("  {} {verb} firing", listed(stopped.into_iter(), "and")));
+    }
+    for set in &examples.unchanged {
+        lines.push(format!("  no remaining step changes {}", set_name(monitor, set)));
+    }
+    if !lines.is_empty() {
+        lines.insert(0, "small instances suggest that late in a wait:".to_owned());
+    }
+    lines
+}
+
+/// Says what an example shows.
+pub fn role(monitor: &Monitor, role: &Role) -> String {
+    match role {
+        Role::Repeats(step) => format!("no ranking decreases with {}", monitor.step_name(*step)),
+        Role::Adds(set) if tuple(monitor, set).is_empty() => format!("`{}` becomes true", set.condition),
+        Role::Removes(set) if tuple(monitor, set).is_empty() => format!("`{}` becomes false", set.condition),
+        Role::Adds(set) => format!("{} grows", set_name(monitor, set)),
+        Role::Removes(set) => format!("{} shrinks", set_name(monitor, set)),
+        Role::Violates(claim) => format!("a step violates the lemma that {}", statement(monitor, claim)),
+        Role::NotPreserved(name) => format!("the proof relies on `{name}`, which is not preserved"),
+        Role::Blocks(_) => "no helpful action is known to be enabled".to_owned(),
+    }
+}
+
+/// Returns the next step toward a proof, if there is one.
+pub fn advice(gap: &Gap, examples: &Examples) -> Option<&'static str> {
+    Some(match (gap, examples.states.first()) {
+        (_, Some(example)) if !example.is_reachable => {
+            "add an invariant that is false in this state, and so says why no run reaches it"
+        }
+        (_, Some(example)) if matches!(example.role, Role::Adds(_)) => {
+            "change the set after `by`, so that no step of a wait adds a member"
+        }
+        (Gap::Cycle(..), _) => {
+            "define a set of components that such a step shrinks, with a Boolean `def`, and name it after `by`; \
+             or check the fairness of the action that should end the wait"
+        }
+        (Gap::Blocked(_), _) => "check the guard and the fairness of the action that should end the wait",
+        (Gap::Lemma(..), _) => {
+            "add an invariant that excludes the states from which a step violates this lemma"
+        }
+        (Gap::Enabledness(_), _) => "add an invariant that says why one of these actions is enabled",
+        (Gap::Unsupported(_) | Gap::Stopped(_), _) => return None,
+    })
 }

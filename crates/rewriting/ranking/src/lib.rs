@@ -5,14 +5,15 @@
 //! properties, which the clause engine must prove. `docs/internals/rankings.md` describes the method.
 //!
 //! `samples` explores instances, `waits` evaluates sets on their waits, `candidates` proposes sets, which `print` writes
-//! in the model's language, `search` selects lemmas, and [`explain`] puts them into words.
+//! in the model's language, `search` selects lemmas, and [`explain`] puts them into words. [`orders`] proposes orders from history.
 
 mod candidates;
 pub mod explain;
+pub mod orders;
 mod print;
 mod samples;
 mod search;
 mod waits;
 
 pub use samples::Samples;
-pub use search::{Gap, Hints, conjecture};
+pub use search::{Gap, Hints, conjecture, examples};

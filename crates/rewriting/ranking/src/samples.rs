@@ -7,7 +7,7 @@ use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::structure::Signature;
 use paramcheck_rewriting_instance::unfold::try_unfold;
 use paramcheck_rewriting_model::tree::RewritingTree;
-use paramcheck_rewriting_protocol::instance::{Instance, State, reference, signature};
+use paramcheck_rewriting_protocol::instance::{Instance, State, reference};
 use paramcheck_rewriting_protocol::semantics::Interpreter;
 use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_rewriting_translation::validation::initial_state;
@@ -48,6 +48,8 @@ const WALK: u64 = 25;
 pub(crate) struct Step {
     /// Its position in [`Monitor::steps`].
     pub(crate) kind: usize,
+    /// Its position among the steps of its source.
+    pub(crate) number: usize,
     /// The arguments that are components.
     pub(crate) components: Vec<i64>,
     pub(crate) source: usize,
@@ -73,10 +75,11 @@ impl Graph {
         {
             let known = self.states.len();
             let state = &self.states[source];
-            for step in interpreter.steps(state, &interpreter.known(state))?.into_iter().take(MAX_STEPS) {
+            for (number, step) in (0..MAX_STEPS).zip(interpreter.steps(state, &interpreter.known(state))?) {
                 let Ok(target) = &step.target else { continue };
                 self.steps.push(Step {
                     kind: step.origin.action().map_or(instance.protocol.actions.len(), Idx::index),
+                    number,
                     components: step.components(instance).into_iter().map(reference).collect(),
                     source,
                     target: self.states.insert_full(interpreter.spread(target)).0,
@@ -113,7 +116,7 @@ pub struct Samples<'a> {
 impl<'a> Samples<'a> {
     /// Creates an empty collection.
     pub fn new(monitor: &'a Monitor) -> Self {
-        let signature = signature(&monitor.protocol, [&monitor.goes_on.body]);
+        let signature = monitor.signature();
         let smallest = smallest_size(&monitor.protocol.architecture).min(u8::MAX.into()) as usize;
         let sizes = smallest..(smallest + MAX_EXCLUDED).min(u8::MAX.into());
         Samples { monitor, signature, instances: Vec::new(), sizes, sampled: 0 }

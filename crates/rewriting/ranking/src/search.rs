@@ -3,6 +3,8 @@
 //! A sampled state or step is *late* if no lemma so far excludes it. A new lemma must hold of all late steps. In the
 //! end, the search goes backward from the contradiction, and keeps only the lemmas and premises that some sample needs.
 
+pub mod examples;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 use std::rc::Rc;
@@ -18,7 +20,8 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
-use crate::candidates::Candidates;
+use self::examples::Examples;
+use crate::candidates::{ALL, Candidates};
 use crate::samples::Samples;
 use crate::waits::{Members, Move, Point, Table, Waits};
 
@@ -35,11 +38,11 @@ pub struct Hints {
 #[derive(Clone, Debug)]
 pub enum Gap {
     /// These kinds of steps may fire forever during a wait.
-    Cycle(Vec<usize>),
+    Cycle(Vec<usize>, Examples),
     /// All steps stop, but no fair action is known to be enabled then.
-    Blocked,
-    /// An obligation of this claim was not proved.
-    Lemma(Claim),
+    Blocked(Examples),
+    /// An obligation of the lemma at this position was not proved.
+    Lemma(Argument, usize),
     /// It was not proved that one of the helpful actions of this argument is enabled.
     Enabledness(Argument),
     /// The clause engine does not apply. The text is a clause that names the construct.
@@ -64,6 +67,17 @@ pub fn conjecture(
     hints: &Hints,
     budget: &Budget,
 ) -> Result<Argument, Gap> {
+    with_search(samples, granted, hints, budget, |search| search.saturate().map(|()| search.argument()))
+}
+
+/// Calls `run` on a search without lemmas.
+fn with_search<T, E: From<Stop>>(
+    samples: &Samples<'_>,
+    granted: &Fairness,
+    hints: &Hints,
+    budget: &Budget,
+    run: impl FnOnce(&mut Search<'_>) -> Result<T, E>,
+) -> Result<T, E> {
     let monitor = samples.monitor;
     let instances = samples
         .instances
@@ -90,9 +104,9 @@ pub fn conjecture(
         points: waits.points.clone(),
         moves: waits.moves.iter().collect(),
     };
-    let argument = search.saturate().map(|()| search.argument());
+    let result = run(&mut search);
     waits.check()?;
-    argument
+    result
 }
 
 /// A set with its members in the samples.
@@ -168,8 +182,7 @@ impl Search<'_> {
             if !has_progress {
                 let helpful = self.helpful(|action| candidates.compound_choices(action))?;
                 if !self.add_all(helpful) {
-                    let kinds = self.moves.iter().map(|step| step.kind).unique().sorted().collect_vec();
-                    return Err(if kinds.is_empty() { Gap::Blocked } else { Gap::Cycle(kinds) });
+                    return Err(self.gap()?);
                 }
             }
         }
@@ -184,6 +197,23 @@ impl Search<'_> {
             Some(Rc::new(Sampled { set: set.clone(), table }))
         };
         Ok(self.sets.entry(set.clone()).or_insert_with(read).clone())
+    }
+
+    /// Like [`Search::sampled`], for the choices of components for `action`.
+    fn sampled_choices(&mut self, action: &FairAction, set: &Set) -> Result<Option<Rc<Sampled>>, Stop> {
+        if action.lemma.is_none() {
+            return self.sampled(set);
+        }
+
+        self.budget.check()?;
+        let monitor = self.waits.monitor;
+        let Ok(Ok(condition)) = read_set(monitor, set).map(|whole| monitor.restricted(action, whole)) else {
+            return Ok(None);
+        };
+        Ok(Some(Rc::new(Sampled {
+            set: set.clone(),
+            table: self.waits.table(condition, monitor.waiters().len()),
+        })))
     }
 
     /// Returns the position of the lemma that a kind of steps stops.
@@ -326,7 +356,7 @@ impl Search<'_> {
                 |lemma: &&Guess| matches!(lemma, Claim::Disabled { action, .. } if *action == position);
             let is_missing = !self.lemmas.iter().filter(is_its_own).any(is_general);
             if self.hints.needs_all_actions && *levels[0] == Assumed::Progress && is_missing {
-                let set = self.sampled(&self.candidates.all_choices(action))?;
+                let set = self.sampled_choices(action, &self.candidates.all_choices(action))?;
                 found.extend(set.map(|set| Claim::Disabled { action: position, set, by: Assumed::Progress }));
                 continue;
             }
@@ -334,14 +364,18 @@ impl Search<'_> {
             let is_enabled = |point: &Point| self.waits.members(&self.enabled[position], *point) != 0;
             let points = self.points.iter().copied().filter(is_enabled).collect_vec();
             for set in choices(action).iter().filter(|_| !points.is_empty()) {
-                let Some(set) = self.sampled(set)? else { continue };
+                let Some(set) = self.sampled_choices(action, set)? else { continue };
                 if points.iter().any(|point| self.enabled(position, &set, *point) != 0) {
                     let mut guesses = levels.iter().map(|&&by| Claim::Disabled {
                         action: position,
                         set: Rc::clone(&set),
                         by,
                     });
-                    found.extend(guesses.find(|guess| self.is_plausible(guess)));
+                    let Some(guess) = guesses.find(|guess| self.is_plausible(guess)) else { continue };
+                    found.push(guess);
+                    if set.set.condition == ALL {
+                        break;
+                    }
                 }
             }
         }

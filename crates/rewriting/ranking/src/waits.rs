@@ -5,7 +5,7 @@ use std::cell::{Cell, RefCell};
 use itertools::Itertools;
 use paramcheck_rewriting_protocol::instance::State;
 use paramcheck_rewriting_protocol::model::Local;
-use paramcheck_rewriting_protocol::semantics::Interpreter;
+use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
 use paramcheck_rewriting_translation::monitor::{Condition, Monitor};
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::random::Random;
@@ -23,18 +23,20 @@ const OPERATIONS_PER_CHECK: u32 = 1_024;
 pub(crate) type Members = u64;
 
 /// A state in which some subjects wait.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Point {
-    instance: usize,
-    state: usize,
+    pub(crate) instance: usize,
+    pub(crate) state: usize,
     /// The position of the subjects among the tuples of their types.
-    subjects: usize,
+    pub(crate) subjects: usize,
 }
 
 /// A step in the middle of a wait.
 pub(crate) struct Move<'a> {
     /// Its position in [`Monitor::steps`].
     pub(crate) kind: usize,
+    /// Its position among the steps of its source.
+    number: usize,
     components: &'a [i64],
     pub(crate) source: Point,
     pub(crate) target: Point,
@@ -69,10 +71,10 @@ fn tuples(interpreter: &Interpreter<'_>, names: &[Local]) -> Vec<Vec<i64>> {
 /// The waits of all samples.
 pub(crate) struct Waits<'a> {
     pub(crate) monitor: &'a Monitor,
-    samples: &'a Samples<'a>,
+    pub(crate) samples: &'a Samples<'a>,
     interpreters: Vec<Interpreter<'a>>,
     /// The choices of subjects in each instance.
-    subjects: Vec<Vec<Vec<i64>>>,
+    pub(crate) subjects: Vec<Vec<Vec<i64>>>,
     pub(crate) points: Vec<Point>,
     /// The steps, in a random order so that a wrong guess fails early.
     pub(crate) moves: Vec<Move<'a>>,
@@ -112,6 +114,7 @@ impl<'a> Waits<'a> {
                 for step in graph.steps.iter().filter(|step| is_on[step.source] && is_on[step.target]) {
                     waits.moves.push(Move {
                         kind: step.kind,
+                        number: step.number,
                         components: &step.components,
                         source: point(step.source),
                         target: point(step.target),
@@ -183,6 +186,20 @@ impl<'a> Waits<'a> {
             });
             members.fold(0, |members, position| members | 1 << position)
         })
+    }
+
+    /// Lists the members of a set.
+    pub(crate) fn tuples_in(&self, table: &Table, point: Point) -> Vec<Vec<i64>> {
+        let members = self.members(table, point);
+        let tuples = table.tuples[point.instance].iter().enumerate();
+        tuples.filter(|(position, _)| members >> position & 1 == 1).map(|(_, tuple)| tuple.clone()).collect()
+    }
+
+    /// Returns a step as the reference semantics has computed it.
+    pub(crate) fn replay(&self, step: &Move<'_>) -> Result<Step, Stop> {
+        let interpreter = &self.interpreters[step.source.instance];
+        let state = &self.samples.instances[step.source.instance].1.states[step.source.state];
+        Ok(interpreter.steps(state, &interpreter.known(state))?.swap_remove(step.number))
     }
 
     /// Whether a step changes the membership of some tuple from the value `from`.

@@ -45,7 +45,7 @@ fn a_violated_property_has_no_argument() {
         ("fair weak *", "unfair end; fair weak *"),
     ] {
         let found = argument(&COUNTDOWN.replace(old, new), &Hints::default());
-        assert!(matches!(found, Err(Gap::Cycle(_) | Gap::Blocked)), "{new}: {found:?}");
+        assert!(matches!(found, Err(Gap::Cycle(..) | Gap::Blocked(_))), "{new}: {found:?}");
     }
 }
 

@@ -8,13 +8,14 @@
 //! | layer | modules |
 //! | --- | --- |
 //! | the loop | [`schedule`]; [`decide`] is a shortcut for a system without variables |
-//! | the methods | `methods`, and [`remarks`] for facts that change no verdict |
+//! | the methods | `methods`, [`counters`] for their equations, and [`remarks`] for facts that change no verdict |
 //! | their input and output | [`subject`], [`problem`], [`task`], [`Tuning`] |
 //! | many instances | [`instances`], which also serves fixed sizes |
 //! | one engine, and the recheck of its evidence | [`plain`], [`live`], [`protocol`], [`net`] |
 //!
 //! This crate reads no file and starts no process. Other verifiers run on the host that the caller provides.
 
+pub mod counters;
 pub mod instances;
 pub mod live;
 mod methods;

@@ -17,8 +17,7 @@ use paramcheck_text::limits::{Budget, Phase};
 use crate::plain::lemmas;
 use crate::recheck::accepted;
 
-/// The maximum number of joins per proof attempt, at the last fairness level and below it.
-const MAX_EFFORT: u64 = 20_000_000;
+/// The maximum number of joins per proof attempt below the last fairness level. Only the budget limits that one.
 const MAX_EFFORT_BELOW: u64 = 300_000;
 
 /// Tries to prove `claim`, with less effort unless its fairness level `is_last`. The checker has accepted the proof.
@@ -45,7 +44,7 @@ pub fn prove_claim(
             is_last.then(|| fallback(system, error, invariants, budget)).flatten()
         },
         reachable: |net, max_states, budget, each| reachable(net, max_states, budget, each),
-        effort: if is_last { MAX_EFFORT } else { MAX_EFFORT_BELOW },
+        effort: if is_last { u64::MAX } else { MAX_EFFORT_BELOW },
         budget,
     };
     let outcome = engine::decide(&problem, is_real);

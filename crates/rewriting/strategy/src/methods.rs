@@ -13,7 +13,9 @@ use Start::{Each, Joint};
 
 mod clauses;
 mod counter;
+mod equations;
 mod exhaustive;
+mod guided;
 mod instances;
 mod lemmas;
 mod limits;
@@ -39,12 +41,16 @@ pub(crate) const TABLE: &[Row] = &[
     Row::search("lassos",     Liveness, Each(instances::liveness), [    0,  1_500,      0,  10_000,       0, FULL]),
     Row::prover("types",      Safety,   Each(types::start),        [    0,   FULL,      0,       0,       0, FULL]),
     Row::prover("mona",       Safety,   Each(mona::start),         [ FULL,   FULL,      0,       0,       0,    0]),
+    Row::prover("equations",  All,      Joint(equations::start),   [    0,   FULL,   FULL,    FULL,    FULL,    0]),
     Row::prover("counter",    Safety,   Each(counter::start),      [    0,  3_000,      0,  30_000, 100_000,    0]),
     Row::prover("clauses",    Safety,   Joint(clauses::start),     [    0,    200,    800,   4_000,  25_000,    0]),
     Row::prover("control",    Safety,   Each(sets::control),       [2_000,  1_500, 30_000,  40_000,  70_000,    0]),
     Row::prover("sets",       Safety,   Each(sets::start),         [4_000,  1_500, 30_000,  60_000, 110_000,    0]),
     Row::prover("limits",     Liveness, Each(limits::start),       [    0,  2_000, 12_000,  40_000, 200_000,    0]),
+    Row::prover("hints",      All,      Each(guided::hints),       [    0,  8_000,  8_000,  12_000,   8_000, 5_000]),
     Row::prover("ranking",    Liveness, Each(ranking::start),      [    0,  2_000,  6_000,  25_000,  80_000,    0]),
+    Row::prover("orders",     Liveness, Each(guided::orders),      [    0,      0, 16_000,       0,       0,    0]),
+    Row::prover("orders",     Safety,   Each(guided::orders),      [    0,      0,      0,  10_000,       0,    0]),
     Row::prover("projection", Liveness, Each(limits::control),     [    0, 12_000, 40_000,       0, 200_000,    0]),
     Row::search("exhaustive", All,      Joint(exhaustive::start),  [    0, 30_000,      0, 500_000,       0, FULL]),
     Row::search("suspects",   Safety,   Each(suspects::start),     [    0,      0, 50_000,       0,       0, FULL]),
@@ -67,6 +73,8 @@ pub(crate) type JointMethod<'p, 's> =
 pub(crate) struct Turn<'a> {
     /// The budget. For a prover, its work limit is the allowance.
     pub(crate) budget: &'a Budget,
+    /// The round.
+    pub(crate) round: usize,
     /// For a search, the allowance.
     pub(crate) states: usize,
     /// Whether the method may get no further turn, so that it should say why it has failed.

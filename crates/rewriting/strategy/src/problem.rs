@@ -5,26 +5,32 @@
 //! | instances | their nets | their guarded commands |
 //! | a system without variables | the model itself | a product |
 //! | a theory | that of its embedding | its translation, or that of the embedding of its product |
-//! | monitors | none | the model with history variables |
+//! | a model without counters | none | the reduced model, with its obligations |
+//! | guides | none | the model with history variables, hints and monitors |
 //!
 //! This is the only place in the search for a proof that knows which kind of model it has.
 
+mod guides;
+mod reduced;
 mod search;
 mod system;
 mod theory;
 
+pub(crate) use guides::Guide;
+pub use reduced::ReducedView;
 pub(crate) use search::checks_for;
 pub(crate) use system::{LiveView, SystemView};
 pub use theory::TheoryView;
 
 use std::cell::{Cell, OnceCell, RefCell};
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 use std::sync::Arc;
 
 use paramcheck_interface::PropertyId;
 use paramcheck_rewriting_protocol::property::{Goal, Violation};
-use paramcheck_rewriting_translation::monitor::Monitor;
+use paramcheck_rewriting_ranking::orders::Order;
 use paramcheck_rewriting_translation::plain::Embedding;
 use paramcheck_rewriting_translation::product::Product;
 use paramcheck_text::index::Idx;
@@ -32,7 +38,7 @@ use paramcheck_text::index::Idx;
 use crate::instances::sizes::searched_sizes;
 use crate::instances::sweep::Observations;
 use crate::subject::Subject;
-use crate::task::{Ending, Obstacle, Task};
+use crate::task::Ending;
 use crate::{Decider, Tuning};
 
 /// A value that is computed once, unless the allowance ends first.
@@ -61,6 +67,8 @@ impl<T> Lazy<T> {
 #[derive(Default)]
 pub struct Storage {
     embedding: Lazy<Embedding>,
+    reduced: Lazy<Box<reduced::Reduced>>,
+    orders: Lazy<Vec<Order>>,
     by_property: OnceCell<Vec<OnceCell<Box<Translations>>>>,
 }
 
@@ -71,7 +79,9 @@ struct Translations {
     cone: Lazy<Arc<Product>>,
     /// The embedding of `cone`.
     embedding: Lazy<Embedding>,
-    monitors: Lazy<Vec<Monitor>>,
+    with_sets: Lazy<Guide>,
+    with_lemmas: Lazy<Vec<Guide>>,
+    with_orders: Lazy<Vec<Guide>>,
 }
 
 /// The views for one property.
@@ -95,8 +105,11 @@ pub struct Problem<'s> {
     /// The engine for a model that is its own product. It serves all properties.
     decider: Rc<Decider<'s>>,
     theory: Lazy<TheoryView<'s>>,
+    reduced: OnceCell<Box<ReducedView<'s>>>,
     sizes: OnceCell<RangeInclusive<usize>>,
     has_sought_start: Cell<bool>,
+    /// The liveness lemmas that have been proved so far.
+    established: RefCell<BTreeMap<PropertyId, guides::Established>>,
 }
 
 impl<'s> Problem<'s> {
@@ -111,8 +124,10 @@ impl<'s> Problem<'s> {
             views: subject.goals.iter().map(|_| OnceCell::new()).collect(),
             decider: Rc::new(Decider::new(subject.architecture())),
             theory: Lazy::default(),
+            reduced: OnceCell::new(),
             sizes: OnceCell::new(),
             has_sought_start: Cell::new(false),
+            established: RefCell::default(),
         }
     }
 
@@ -140,15 +155,5 @@ impl<'s> Problem<'s> {
 
     fn views(&self, id: PropertyId) -> &Views<'s> {
         self.views[id.index()].get_or_init(Box::default)
-    }
-
-    /// Returns the monitors of a liveness property, on which rankings are stated.
-    pub(crate) fn monitors(&self, task: &Task<'_>) -> Result<&'s [Monitor], Ending> {
-        crate::task::require(self.subject.exact.is_none())?;
-        let monitors = self.translations(task.id).monitors.get(|| {
-            let monitors = Monitor::all(self.subject.protocol, task.live_goal());
-            monitors.map_err(|reason| Ending::Declined(Some(Obstacle::NoMonitor(reason.to_string()))))
-        });
-        Ok(monitors?)
     }
 }

@@ -10,6 +10,7 @@ use itertools::Itertools;
 use paramcheck_driver::schedule::{self, take_turns};
 use paramcheck_driver::share;
 use paramcheck_interface::PropertyId;
+use paramcheck_text::graph::reachable;
 use paramcheck_text::limits::{Budget, Instant};
 
 use crate::methods::{FULL, JointMethod, Method, ROUNDS, Role, Row, Start, TABLE, Turn};
@@ -31,7 +32,7 @@ pub fn method_names() -> Vec<String> {
     let attempts = paramcheck_rewriting_clauses::ATTEMPTS.iter().map(|name| format!("clauses/{name}"));
     let choice = crate::InvariantChoice::default();
     let kinds = choice.kinds().into_iter().chain(choice.last_resort).map(|kind| format!("sets/{kind}"));
-    TABLE.iter().map(|row| row.name.to_owned()).chain(attempts).chain(kinds).collect()
+    TABLE.iter().map(|row| row.name.to_owned()).dedup().chain(attempts).chain(kinds).collect()
 }
 
 /// Decides the properties `ids` for all sizes, and returns one task for each. If `budget` is exhausted, these have the
@@ -45,16 +46,31 @@ pub fn solve<'s>(
     budget: &Budget,
     report: Report<'_, 's>,
 ) -> Result<Vec<Task<'s>>, Invalid> {
-    let tasks = ids.iter().map(|id| Task::new(problem.subject, *id)).collect();
-    let states = TABLE.iter().map(|_| RowState::default()).collect();
-    let mut scheduler = Scheduler { problem, tasks, states, budget, report };
+    // The liveness lemmas that are not selected get further tasks, of which the caller learns nothing.
+    let lemmas = reachable(ids.iter().copied(), |id| problem.lemmas(id).into_iter());
+    let hidden = lemmas.into_iter().filter(|id| !ids.contains(id)).sorted();
+    let mut scheduler = Scheduler::new(problem, &ids.iter().copied().chain(hidden).collect_vec());
+
+    let announce = &mut |tasks: &[Task<'s>], position: usize| {
+        if position >= ids.len() {
+            return Ok(());
+        }
+        if let Some(Ok(Decision::Violated(_))) = tasks[position].decision {
+            problem.subject.announce_violation(tasks[position].property, budget);
+        } else {
+            problem.survey(budget)?;
+        }
+        report(&tasks[..ids.len()], position);
+        Ok(())
+    };
 
     take_turns::<_, (), Invalid>(&turns(problem), |turn| {
-        if scheduler.tasks.iter().all(|task| task.decision.is_some()) || budget.check().is_err() {
+        if scheduler.tasks[..ids.len()].iter().all(|task| task.decision.is_some()) || budget.check().is_err()
+        {
             return Ok(ControlFlow::Break(()));
         }
 
-        scheduler.take(turn)?;
+        scheduler.take(turn, budget, announce)?;
         Ok(ControlFlow::Continue(()))
     })?;
 
@@ -63,6 +79,7 @@ pub fn solve<'s>(
             scheduler.tasks[position].is_cut_short = true;
         }
     }
+    scheduler.tasks.truncate(ids.len());
     Ok(scheduler.tasks)
 }
 
@@ -121,18 +138,54 @@ struct Cost {
     time: Duration,
 }
 
-struct Scheduler<'p, 'r, 's> {
+/// Like [`Report`], but it may find a mistake in the input.
+type Announce<'r, 's> = &'r mut dyn FnMut(&[Task<'s>], usize) -> Result<(), Invalid>;
+
+/// The state of all methods on one problem.
+pub(crate) struct Scheduler<'p, 's> {
     problem: &'p Problem<'s>,
-    tasks: Vec<Task<'s>>,
+    pub(crate) tasks: Vec<Task<'s>>,
     /// The state of each row of the table.
     states: Vec<RowState<'p, 's>>,
-    budget: &'p Budget,
-    report: Report<'r, 's>,
+    /// The first round that [`Scheduler::advance`] has not run.
+    next_round: usize,
 }
 
-impl Scheduler<'_, '_, '_> {
+impl<'p, 's> Scheduler<'p, 's> {
+    pub(crate) fn new(problem: &'p Problem<'s>, ids: &[PropertyId]) -> Self {
+        let tasks = ids.iter().map(|id| Task::new(problem.subject, *id)).collect();
+        let states = TABLE.iter().map(|_| RowState::default()).collect();
+        Scheduler { problem, tasks, states, next_round: 0 }
+    }
+
+    /// Gives some methods their remaining turns up to the end of `round`, on a problem that another method has derived.
+    pub(crate) fn advance(&mut self, methods: &[&str], round: usize, budget: &Budget) -> Result<(), Invalid> {
+        for turn in turns(self.problem) {
+            let is_due = (self.next_round..=round).contains(&turn.method.round);
+            if is_due && methods.contains(&TABLE[turn.method.row].name) && budget.check().is_ok() {
+                self.take(turn, budget, &mut |_, _| Ok(()))?;
+            }
+        }
+        self.next_round = round + 1;
+        Ok(())
+    }
+
+    /// Returns the end of a turn for the open task at `position`. A later round may bring further methods and lemmas.
+    pub(crate) fn ending(&self, position: usize) -> Ending {
+        if self.states.iter().any(|state| state.paused.contains(&position)) {
+            Ending::Paused
+        } else {
+            Ending::Postponed
+        }
+    }
+
     /// Gives one method its turn on all tasks that it may still decide.
-    fn take(&mut self, turn: schedule::Turn<Slot>) -> Result<(), Invalid> {
+    fn take(
+        &mut self,
+        turn: schedule::Turn<Slot>,
+        budget: &Budget,
+        announce: Announce<'_, 's>,
+    ) -> Result<(), Invalid> {
         let number = turn.method.row;
         let row = &TABLE[number];
         let open = self.tasks.iter().positions(|task| task.decision.is_none() && row.applies_to(task.goal));
@@ -147,24 +200,28 @@ impl Scheduler<'_, '_, '_> {
         match row.start {
             Start::Joint(start) => {
                 let method = self.states[number].joint.get_or_insert_with(|| start(self.problem));
-                let (attempts, cost) =
-                    run(row, turn, self.budget, |turn| method(&mut self.tasks, &due, turn));
+                let (attempts, cost) = run(row, turn, budget, |turn| method(&mut self.tasks, &due, turn));
                 let attempts = attempts.unwrap_or_else(|ending| vec![Err(ending); due.len()]);
                 for (position, attempt) in due.into_iter().zip_eq(attempts) {
-                    self.record(number, position, attempt, cost)?;
+                    self.record(number, position, attempt, cost, announce)?;
                 }
             }
             Start::Each(start) => {
+                // A property relies on more lemmas than each of its lemmas does, so these come first.
+                due.sort_by_cached_key(|position| {
+                    reachable([self.tasks[*position].id], |id| self.problem.lemmas(id).into_iter()).len()
+                });
+
                 for (done, &position) in due.iter().enumerate() {
                     // Without a limit on work, only its share of the time keeps one proof from starving the others.
                     let is_unlimited = row.role == Role::Prover && turn.work.is_none();
-                    let budget = share(self.budget, if is_unlimited { due.len() - done } else { 1 });
+                    let budget = share(budget, if is_unlimited { due.len() - done } else { 1 });
 
                     let method =
                         self.states[number].each.entry(position).or_insert_with(|| start(self.problem));
                     let (attempt, cost) =
                         run(row, turn, &budget, |turn| method(&mut self.tasks[position], turn));
-                    self.record(number, position, attempt, cost)?;
+                    self.record(number, position, attempt, cost, announce)?;
                 }
             }
         }
@@ -172,7 +229,14 @@ impl Scheduler<'_, '_, '_> {
     }
 
     /// Records the result of a turn of the method in `row`.
-    fn record(&mut self, row: usize, position: usize, attempt: Attempt, cost: Cost) -> Result<(), Invalid> {
+    fn record(
+        &mut self,
+        row: usize,
+        position: usize,
+        attempt: Attempt,
+        cost: Cost,
+        announce: Announce<'_, 's>,
+    ) -> Result<(), Invalid> {
         let task = &mut self.tasks[position];
         task.elapsed += cost.time;
         if let Some(outcome) = outcome(&attempt) {
@@ -200,16 +264,12 @@ impl Scheduler<'_, '_, '_> {
             }
         }
 
-        if let Some(decision) = &task.decision {
-            if let Ok(Decision::Violated(_)) = decision {
-                self.problem.subject.announce_violation(task.property, self.budget);
-            } else {
-                self.problem.survey(self.budget)?;
-            }
+        if task.decision.is_some() {
+            self.problem.establish(task);
             for state in &mut self.states {
                 state.each.remove(&position);
             }
-            (self.report)(&self.tasks, position);
+            announce(&self.tasks, position)?;
         }
         Ok(())
     }
@@ -229,7 +289,7 @@ fn run<T>(
     let begin = Instant::now();
     budget.bounded(if row.role == Role::Prover { allowance } else { FULL }, |budget| {
         let granted = budget.work.left();
-        let result = method(&Turn { budget, states, is_last });
+        let result = method(&Turn { budget, round: turn.method.round, states, is_last });
         (result, Cost { work: granted - budget.work.left(), time: begin.elapsed() })
     })
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use paramcheck_interface::{Bug, Property, PropertyId, Reason, Unknown};
-use paramcheck_rewriting_certificate::data::document::AnyProof;
+use paramcheck_rewriting_certificate::data::document::{AnyProof, Extension};
 use paramcheck_rewriting_certificate::data::live::LivenessCertificate;
 use paramcheck_rewriting_certificate::data::ranking::RankingCertificate;
 use paramcheck_rewriting_clauses::Outcomes;
@@ -15,9 +15,11 @@ use paramcheck_rewriting_direct::record::QueryRecord;
 use paramcheck_rewriting_model::live::{Fairness, Strength};
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_rewriting_protocol::goal::LiveGoal;
+use paramcheck_rewriting_protocol::model::VariableId;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal, Violation};
 use paramcheck_rewriting_protocol::temporal::Assumption;
 use paramcheck_rewriting_ranking::Gap;
+use paramcheck_rewriting_translation::counters::NoReduction;
 use paramcheck_rewriting_translation::monitor::Monitor;
 use paramcheck_rewriting_translation::product::{LiveProduct, NoProduct, Product};
 use paramcheck_rewriting_translation::theory::NoTheory;
@@ -92,6 +94,15 @@ pub enum Proof {
     Exhaustive(Exhaustive),
     /// An inductive invariant of the model, or else of this product.
     Invariant(Box<Proved>, Option<Arc<Product>>),
+    /// A proof about the model in which counts replace the counters.
+    Counters {
+        /// The invariants that contain the equations, as texts.
+        equations: Vec<String>,
+        /// The certificates of the obligations.
+        obligations: Vec<AnyProof>,
+        /// The proof for the reduced model.
+        proof: Box<Proof>,
+    },
     /// A liveness proof by the limits of fair runs.
     Limits(LimitProof),
     /// A liveness proof by rankings.
@@ -100,20 +111,38 @@ pub enum Proof {
         strength: Strength,
         /// The certificate.
         certificate: RankingCertificate,
+        /// The additions to the model that it is about.
+        extension: Extension,
         /// The argument, as lines of text.
         argument: Vec<String>,
     },
 }
 
 impl Proof {
+    /// Returns the fairness that the certificate of a liveness proof assumes.
+    pub(crate) fn strength(&self) -> Option<Strength> {
+        match self {
+            Proof::Limits(LimitProof { strength, .. }) | Proof::Ranking { strength, .. } => Some(*strength),
+            Proof::Counters { proof, .. } => proof.strength(),
+            Proof::Types | Proof::Exhaustive(_) | Proof::Invariant(..) => None,
+        }
+    }
+
     /// Returns the certificate. An exhaustive search and a proof by MONA have none.
     pub fn certificate(&self) -> Option<AnyProof> {
         match self {
             Proof::Types => Some(AnyProof::Types),
             Proof::Exhaustive(_) => None,
+            Proof::Counters { equations, obligations, proof } => Some(AnyProof::Counters {
+                equations: equations.clone(),
+                obligations: obligations.clone(),
+                proof: proof.certificate()?.into(),
+            }),
             Proof::Invariant(proved, product) => {
                 let proof = match &proved.clauses {
-                    Some(clauses) => AnyProof::Clauses(clauses.certificate.clone().into()),
+                    Some(clauses) => {
+                        clauses.extension.around(AnyProof::Clauses(clauses.certificate.clone().into()))
+                    }
                     None => AnyProof::Sets(proved.certificate.clone()?.into()),
                 };
                 Some(match product {
@@ -126,7 +155,9 @@ impl Proof {
                 let is_coarse = product.as_ref().is_some_and(|product| product.is_coarse);
                 Some(if is_coarse { AnyProof::Product { is_coarse, proof: proof.into() } } else { proof })
             }
-            Proof::Ranking { certificate, .. } => Some(AnyProof::Ranking(certificate.clone())),
+            Proof::Ranking { certificate, extension, .. } => {
+                Some(extension.around(AnyProof::Ranking(certificate.clone())))
+            }
         }
     }
 }
@@ -179,10 +210,29 @@ pub enum Obstacle {
     /// No invariant of the model, or else of this product, excludes a limit of fair runs. The limit is missing if there
     /// are too many kinds of infinite runs.
     Limits(Option<Box<Limit>>, Option<Arc<LiveProduct>>),
+    /// Replacing the counters by counts has not led to a proof.
+    Counters(CounterGap),
     /// No ranking can be stated, for this reason.
     NoMonitor(String),
+    /// The liveness lemma of this name has no proof.
+    OpenLemma(String),
     /// A part of the argument for this monitor is missing.
     Ranking(Box<Monitor>, Box<Gap>),
+}
+
+/// The missing part of a proof about [`Problem::reduced`](crate::problem::Problem::reduced).
+#[derive(Clone)]
+pub enum CounterGap {
+    /// No equation is known for this variable of a type `0..#C`.
+    NoEquation(VariableId),
+    /// The translation declines.
+    NoReduction(NoReduction),
+    /// The obligation at this position is violated in this instance.
+    Refuted(usize, RewritingTree),
+    /// The obligation at this position is open, for these reasons.
+    Obligation(usize, Vec<Obstacle>),
+    /// The property is open in the reduced model, for these reasons.
+    Property(Vec<Obstacle>),
 }
 
 /// One turn of a method, or one attempt within it.

@@ -3,6 +3,7 @@
 use paramcheck_interface::{Reason, Unknown};
 use paramcheck_rewriting_certificate::data::Certificate;
 use paramcheck_rewriting_certificate::data::clauses::ClauseCertificate;
+use paramcheck_rewriting_certificate::data::document::Extension;
 use paramcheck_rewriting_certificate::data::network::Behaviors;
 use paramcheck_rewriting_direct::firing::InteractionFiring;
 use paramcheck_rewriting_direct::kind::InvariantKind;
@@ -142,6 +143,8 @@ pub struct Explored {
 pub struct ClauseProof {
     /// The certificate, which the checker has accepted.
     pub certificate: ClauseCertificate,
+    /// The additions to the model that it is about.
+    pub extension: Extension,
     /// The number of clauses and lemmas that this property needs.
     pub size: usize,
     /// The clauses, as lines of text in the model's language.

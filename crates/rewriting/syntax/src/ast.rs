@@ -69,6 +69,16 @@ pub enum Item {
 }
 
 impl Item {
+    /// Returns the names after the `by` of a property.
+    pub fn hints(&self) -> &[Ident] {
+        match self {
+            Item::Liveness(live::LivenessDefinition { hints, .. })
+            | Item::Response(live::ResponseDefinition { hints, .. })
+            | Item::Safety(data::Safety { hints, .. }) => hints,
+            _ => &[],
+        }
+    }
+
     /// Returns the span of the item.
     pub fn span(&self) -> Span {
         match self {

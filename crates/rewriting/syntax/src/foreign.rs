@@ -1,7 +1,7 @@
 //! Recognizes input that is in another language, so that it gets one diagnostic instead of many syntax
 //! errors.
 //!
-//! The check runs only on text that fails to parse and has no component or error definition, so it never
+//! The check runs only on text that fails to parse and has no component, action or property, so it never
 //! rejects a valid model. It counts the lines that look typical of each language, and chooses the language
 //! with the most.
 
@@ -32,7 +32,7 @@ const LANGUAGES: [Language; 9] = [
         has: |line, _| {
             begins(line, "array transition unsafe number_procs") && !line.starts_with("unsafe {")
                 || ["type ", "var ", "const ", "init ("].iter().any(|begin| line.starts_with(begin))
-                    && !line.ends_with(';')
+                    && !line.contains(';')
         },
     },
     Language {
@@ -113,7 +113,7 @@ pub(crate) fn recognized(text: &str) -> Option<Diagnostic> {
     let mut begin = 0;
     for whole in line::split_inclusive(text).take(MAX_LINES) {
         let line = whole.trim();
-        if begins(line, "component error critical link forbid") {
+        if begins(line, "component error critical link forbid action") || is_invariant(line) {
             return None;
         }
         let start = begin + (whole.len() - whole.trim_start().len());
@@ -133,6 +133,11 @@ pub(crate) fn recognized(text: &str) -> Option<Diagnostic> {
     let number = counts.iter().position(|count| *count == most)?;
     let language = &LANGUAGES[number];
     Some(looks_like(language.what, first[number]?).help(language.help))
+}
+
+/// Whether a line starts with `invariant NAME =`. In Cubicle, parentheses follow that keyword.
+fn is_invariant(line: &str) -> bool {
+    begins(line, "invariant") && line.split_once('=').is_some_and(|(head, _)| !head.contains(['(', '{']))
 }
 
 fn looks_like(what: &str, span: Span) -> Diagnostic {
@@ -228,6 +233,9 @@ mod tests {
             "error two = #busy >= 2",
             "two = #busy >= 2;",
             "error e = wsks { ex1 x y: x -> y == x };",
+            "var s: seq of bool = []; // a queue\ndef busy = s # <<>>;",
+            "var x: nat = 0\naction a() when x == 0 { x += 1; }",
+            "var x: nat = 0;\ninvariant low = x == 0 /\\ true;",
             "system Ring",
             "link Ring.1",
             "",

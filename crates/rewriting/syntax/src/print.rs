@@ -57,7 +57,8 @@ pub fn expression(expression: &ErrorExpression) -> String {
 
 /// Prints the part of a liveness property after the `=`, on one line.
 pub fn live(definition: &LivenessDefinition) -> String {
-    itertools::join(pieces::live(definition).pieces().map(|piece| &piece.text), " ")
+    let formula = LivenessDefinition { hints: Vec::new(), ..definition.clone() };
+    itertools::join(pieces::live(&formula).pieces().map(|piece| &piece.text), " ")
 }
 
 /// Prints the part of a property with conditions after the `=`, on one line.
@@ -143,10 +144,7 @@ fn item(item: &Item, source: Source<'_>) -> Doc {
         Item::Parameters(parameters) => {
             arranged(Construct::filled("param", pieces::name_pieces(&parameters.names)))
         }
-        Item::Safety(safety) => {
-            let head = format!("{} {} =", safety.kind.word(), safety.name.text);
-            printer.defined(Doc::plain(head), &safety.body)
-        }
+        Item::Safety(safety) => printer.safety(safety),
     };
     on_new_line(start, doc, source)
 }

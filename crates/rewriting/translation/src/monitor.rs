@@ -5,170 +5,26 @@
 //! refinement mappings*, 1991). It also has the conditions under which steps fire and fair actions are enabled. A
 //! [`Rewriter`] combines these into safety properties. `docs/internals/rankings.md` has the proof rule.
 
-mod faults;
-mod precondition;
+mod lemma;
 
-use std::collections::BTreeSet;
 use std::slice;
 
 use itertools::Itertools;
 use paramcheck_rewriting_model::live::fairness::Subject;
 use paramcheck_rewriting_model::live::{Fairness, Liveness, Strength};
+pub use paramcheck_rewriting_protocol::condition::{Condition, Inexpressible, Rewriter, StepKind, Time};
 use paramcheck_text::index::Idx;
 use paramcheck_text::source::Span;
-pub use precondition::{Rewriter, Time};
 
-use self::precondition::{Binding, Bindings, bindings};
+pub use self::lemma::LivenessLemma;
 use paramcheck_rewriting_protocol::goal::LiveGoal;
-use paramcheck_rewriting_protocol::model::build::{
-    all, any, exists, is, not, place, read, truth, value, values,
-};
+use paramcheck_rewriting_protocol::model::build::{all, any, is, not, place, read, truth, values};
 use paramcheck_rewriting_protocol::model::{
-    ActionId, Body, Expr, ExprKind, Initial, Local, Protocol, Quantifier, Reads, Statement, Type, Variable,
-    VariableId,
+    ActionId, Expr, ExprKind, Initial, Local, Protocol, Quantifier, Statement, Type, Variable, VariableId,
 };
 
 /// The number of subjects up to which an `exists` on the left of `~>` adds one.
 const MAX_SUBJECTS: usize = 3;
-
-/// An expression has no translation.
-#[derive(Clone, Copy, Debug, thiserror::Error)]
-#[error("a condition is too large, or mentions `deadlock`")]
-pub struct Inexpressible;
-
-/// A condition on a state and on some values. It never has a fault.
-#[derive(Clone, Debug)]
-pub struct Condition {
-    /// The names of the values. Their ids are their positions.
-    pub names: Vec<Local>,
-    /// The condition.
-    pub body: Expr,
-}
-
-impl Condition {
-    /// Returns the condition that `body`, whose free names are among `names`, is true and has no fault.
-    ///
-    /// # Errors
-    /// The condition is too large, or mentions `deadlock`.
-    pub fn new(protocol: &Protocol, names: &[Local], body: &Expr) -> Result<Condition, Inexpressible> {
-        let mut rewriter = Rewriter::new(protocol);
-        let renamed = rewriter.names(names);
-        let body = rewriter.copy(body, &mut bindings(names, &values(&renamed)), Time::Now)?;
-        Ok(Condition { names: renamed, body: rewriter.holds(&body)? })
-    }
-
-    fn negated(self) -> Condition {
-        Condition { body: not(self.body), ..self }
-    }
-
-    /// Whether the condition depends on one of its first `count` names.
-    pub fn mentions_first(&self, count: usize) -> bool {
-        self.body.contains(&|part| matches!(part.kind, ExprKind::Local(name) if name.index() < count))
-    }
-
-    /// Whether the condition has an operand that only properties may have.
-    pub fn is_only_for_properties(&self) -> bool {
-        self.body.contains(&|part| match part.kind.reads() {
-            Reads::States | Reads::Guards => true,
-            Reads::Nothing | Reads::Variable(_) => false,
-        })
-    }
-}
-
-/// The steps of one action, or those of all interactions of the rules.
-#[derive(Clone, Debug)]
-pub struct StepKind {
-    /// The action; `None` for the interactions.
-    pub action: Option<ActionId>,
-    /// A condition on the parameters that is necessary for a step without a fault. For an action without ports, it is
-    /// also sufficient.
-    pub fires: Condition,
-    /// The variables that the action's block assigns.
-    assigned: BTreeSet<VariableId>,
-    /// The variables that transitions on ports assign. Their new values count as unknown.
-    assigned_by_ports: BTreeSet<VariableId>,
-}
-
-fn assigned<'a>(bodies: impl IntoIterator<Item = &'a Body>) -> BTreeSet<VariableId> {
-    let mut variables = BTreeSet::new();
-    for body in bodies {
-        Statement::visit(&body.block, &mut |statement| {
-            if let Statement::Assign { place, .. } = statement {
-                variables.insert(place.variable);
-            }
-        });
-    }
-    variables
-}
-
-impl StepKind {
-    fn of_action(protocol: &Protocol, id: ActionId) -> Result<StepKind, Inexpressible> {
-        let action = &protocol.actions[id];
-        let mut rewriter = Rewriter::new(protocol);
-        let names = rewriter.names(&action.parameters);
-        let bindings = &mut bindings(&action.parameters, &values(&names));
-        let guard = rewriter.copy(&action.body.guard, bindings, Time::Now)?;
-        let body = all([rewriter.holds(&guard)?, rewriter.completes(&action.body.block, bindings)?]);
-        let on_ports = protocol
-            .port_transitions
-            .iter()
-            .filter(|transition| action.ports.iter().any(|(port, _)| *port == transition.port));
-        Ok(StepKind {
-            action: Some(id),
-            fires: Condition { names, body },
-            assigned: assigned([&action.body]),
-            assigned_by_ports: assigned(on_ports.map(|transition| &transition.body)),
-        })
-    }
-
-    /// Returns `None` if the rules have no interactions.
-    fn of_interactions(protocol: &Protocol) -> Option<StepKind> {
-        let has_steps = protocol.architecture.rules.iter().any(|rule| !rule.interactions.is_empty());
-        has_steps.then(|| StepKind {
-            action: None,
-            fires: Condition { names: Vec::new(), body: truth(true) },
-            assigned: BTreeSet::new(),
-            assigned_by_ports: assigned(protocol.port_transitions.iter().map(|transition| &transition.body)),
-        })
-    }
-
-    /// Whether such a step may change the value of `condition`.
-    pub fn affects(&self, condition: &Condition) -> bool {
-        let is_assigned =
-            |variable| self.assigned.contains(&variable) || self.assigned_by_ports.contains(&variable);
-        condition.is_only_for_properties() || condition.body.mentions(is_assigned)
-    }
-
-    /// Returns the parameters that are components.
-    pub fn components(&self) -> impl Iterator<Item = &Local> {
-        self.fires.names.iter().filter(|name| name.ty.component().is_some())
-    }
-
-    /// Returns a sufficient condition for `fires`, if the first component parameters are `components`. Opaque and
-    /// ordered parameters get fresh values, so a guard that asks only for a new or a greater value holds.
-    fn can_fire(&self, rewriter: &mut Rewriter<'_>, components: &[Local]) -> Result<Expr, Inexpressible> {
-        let mut bindings = Bindings::default();
-        let mut components = components.iter();
-        let mut chosen = Vec::new();
-        for name in &self.fires.names {
-            if name.ty.sort().is_some() {
-                bindings.insert(name.id, Binding::Fresh(name.id.index()));
-            } else if let Some(component) = name.ty.component().and_then(|_| components.next()) {
-                bindings.insert(name.id, Binding::Value(value(component)));
-            } else {
-                chosen.push(rewriter.rename(name, &mut bindings));
-            }
-        }
-        let body = match rewriter.copy(&self.fires.body, &mut bindings, Time::Now) {
-            Ok(exact) => exact,
-            Err(Inexpressible) => {
-                let may_fail = rewriter.weakened(false, &self.fires.body, &mut bindings, Time::Now);
-                rewriter.holds(&not(may_fail))?
-            }
-        };
-        Ok(exists(&chosen, body))
-    }
-}
 
 /// An action, or a union of actions. Fairness applies to it for each choice of its components.
 #[derive(Clone, Debug)]
@@ -177,6 +33,8 @@ pub struct FairAction {
     pub members: Vec<ActionId>,
     /// A sufficient condition for a step without a fault. Its names are the first component parameters of each member.
     pub enabled: Condition,
+    /// The liveness property that this entry stands for. Then it has no members, and is enabled where a wait begins.
+    pub lemma: Option<LivenessLemma>,
 }
 
 fn fair_actions(protocol: &Protocol, steps: &[StepKind]) -> Result<Vec<FairAction>, Inexpressible> {
@@ -202,7 +60,7 @@ fn fair_actions(protocol: &Protocol, steps: &[StepKind]) -> Result<Vec<FairActio
             .iter()
             .map(|member| steps[member.index()].can_fire(&mut rewriter, &names))
             .try_collect()?;
-        actions.push(FairAction { members, enabled: Condition { names, body: any(cases) } });
+        actions.push(FairAction { members, enabled: Condition { names, body: any(cases) }, lemma: None });
     }
     Ok(actions)
 }
@@ -265,7 +123,7 @@ pub struct Monitor {
     pub goes_on: Condition,
     /// The kinds of steps: the actions in their order, and then the interactions, if there are any.
     pub steps: Vec<StepKind>,
-    /// The fair actions without ports.
+    /// The fair actions without ports, and then the liveness lemmas.
     pub actions: Vec<FairAction>,
     /// Whether only infinite runs violate the property.
     pub is_termination: bool,
@@ -381,6 +239,14 @@ impl Monitor {
         match &self.steps[step].action {
             Some(action) => self.action_name(slice::from_ref(action)),
             None => "an interaction".to_owned(),
+        }
+    }
+
+    /// Returns the name of a fair action or a liveness lemma, for messages.
+    pub fn fair_name(&self, action: &FairAction) -> String {
+        match &action.lemma {
+            Some(lemma) => format!("`{}`", lemma.name),
+            None => self.action_name(&action.members),
         }
     }
 

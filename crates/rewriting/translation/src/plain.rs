@@ -133,6 +133,7 @@ impl<'a> Builder<'a> {
             states: states.collect(),
             termination: None,
             passive: Default::default(),
+            counters: Default::default(),
             numbers: Numbers::default(),
             parameters: Default::default(),
             overrides: overrides.collect(),
@@ -142,6 +143,9 @@ impl<'a> Builder<'a> {
             properties: Vec::new(),
             fairness: Default::default(),
             responses: Vec::new(),
+            hints: Default::default(),
+            hinted_sets: Vec::new(),
+            histories: Vec::new(),
             names: Default::default(),
             architecture: Arc::new(architecture),
         };

@@ -4,6 +4,7 @@
 //! This file declares the fields. `expression` translates expressions, `conditions` the operands that only properties
 //! have, `steps` actions and blocks, and `interactions` the interactions of the rules. `tables` keeps the formulas for
 //! large automata small. `counts` translates counts, and `intervals` abstracts variables with many values.
+//! `subsets` eliminates the sets of components that a step chooses.
 //!
 //! The theory does not depend on the property that is checked, so one certificate can use several properties. A property
 //! can only add threshold variables, which a certificate defines again.
@@ -11,16 +12,19 @@
 mod conditions;
 mod counts;
 mod expression;
+mod hints;
 mod interactions;
 mod intervals;
 mod numbers;
 mod steps;
+mod subsets;
 mod tables;
 mod tuples;
 
 use std::sync::Arc;
 
 use expression::Cases;
+pub use hints::HintedFormula;
 use intervals::{Interval, approximated};
 use itertools::Itertools;
 use paramcheck_rewriting_logic::formula::{self, Atom, Formula, Mask, Name};
@@ -41,7 +45,7 @@ use paramcheck_rewriting_protocol::model::{
 };
 
 /// The maximum number of values of a finite type that a field can have.
-pub(crate) const MAX_VALUES: usize = 64;
+pub const MAX_VALUES: usize = 64;
 
 /// The maximum number of fields, and of steps.
 const MAX_ITEMS: usize = 2_000;
@@ -140,6 +144,8 @@ pub struct Translation<'a> {
     pub actions: IndexVec<StepId, Option<ActionId>>,
     /// For each threshold variable, whether the model writes it with `>` rather than with `>=`.
     pub is_strict: FxHashMap<FieldId, bool>,
+    /// The [hinted sets](Protocol::hinted_sets) that have a translation.
+    pub hinted: Vec<HintedFormula>,
     variables: FxHashMap<(VariableId, Vec<Option<i64>>), FieldId>,
     /// The relations of the interactions, with the port and the possible types of each named participant.
     meetings: Vec<interactions::Meeting>,
@@ -204,6 +210,7 @@ impl<'a> Translation<'a> {
             translation.action(id, action)?;
         }
         translation.interactions()?;
+        translation.add_hints()?;
         Ok(translation)
     }
 
@@ -230,6 +237,7 @@ impl<'a> Translation<'a> {
             relations: FxHashMap::default(),
             actions: IndexVec::new(),
             is_strict: FxHashMap::default(),
+            hinted: Vec::new(),
             variables: FxHashMap::default(),
             meetings: Vec::new(),
             faults: Vec::new(),

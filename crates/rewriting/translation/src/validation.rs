@@ -11,6 +11,7 @@
 //! `sample` chooses the instances and their states. Each other module checks one translation.
 //! No proof depends on this module.
 
+mod counters;
 mod embedding;
 mod exact;
 mod liveness;
@@ -31,10 +32,12 @@ use paramcheck_rewriting_model::live::fairness::Fairness;
 use paramcheck_rewriting_model::rule::RuleId;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
+use paramcheck_rewriting_protocol::property;
 use paramcheck_text::limits::{Budget, Stop};
 
 use self::sample::Samples;
 pub use self::sample::{initial_state, trees};
+use crate::counters::Reduction;
 use crate::monitor::Monitor;
 use crate::plain::{Exact, embed};
 use crate::product::{LiveProduct, Product, Variables};
@@ -318,6 +321,66 @@ impl<'a> Validator<'a> {
             self.protocol(&monitor.protocol, &none)?;
         }
         self.budget.check().map_err(NotValidated::Stopped)
+    }
+
+    /// Validates the elimination of the counters of `original`, for these properties, and the theory and the monitors of
+    /// the reduced protocol.
+    ///
+    /// # Errors
+    /// A translation is wrong, or the budget is exhausted.
+    pub fn reduction(
+        &mut self,
+        original: &Protocol,
+        reduction: &Reduction,
+        goals: &[property::Goal],
+    ) -> Result<(), NotValidated> {
+        let system = &*original.architecture;
+        let counts = reduction.equations.iter().map(|equation| &equation.value);
+        let signature = signature(original, goals.iter().flat_map(property::Goal::conditions).chain(counts));
+        let states = self.states;
+        for tree in &sample::trees(system, self.budget).map_err(NotValidated::Stopped)? {
+            self.record("the model without counters", system, tree, &|budget| {
+                let net = unfold(system, tree, budget)?;
+                let instance = Instance::new(original, &net, &signature, budget)?;
+                let reduced = Instance::new(&reduction.protocol, &net, &signature, budget)?;
+                counters::compare(
+                    reduction,
+                    goals,
+                    &Samples::new(&instance, states, budget)?,
+                    &reduced,
+                    budget,
+                )
+            })?;
+        }
+
+        // The provers translate the reduced protocol further.
+        let protocol = &reduction.protocol;
+        let images = goals.iter().filter_map(|goal| reduction.goal(goal).ok()).collect_vec();
+        let mut safety = Vec::new();
+        let mut monitored = Vec::new();
+        for obligation in &reduction.obligations {
+            safety.push(Safety {
+                name: &obligation.name,
+                goal: Goal::Condition(&obligation.error),
+                products: Vec::new(),
+            });
+        }
+        for image in &images {
+            let name = "a property without counters";
+            match image {
+                property::Goal::Safety(violation) => {
+                    safety.push(Safety { name, goal: violation.goal(), products: Vec::new() })
+                }
+                property::Goal::Temporal(temporal) => {
+                    monitored.extend(temporal.goal().and_then(|goal| Monitored::new(protocol, name, goal)))
+                }
+                property::Goal::Marking(_) => {}
+            }
+        }
+        self.protocol(
+            protocol,
+            &Properties { safety, liveness: Vec::new(), monitored, fairness: &protocol.fairness },
+        )
     }
 
     /// Runs the comparison of a translation with the instance of `tree`, and records its outcome.

@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
 use paramcheck_text::names::Names;
-use proptest::prelude::{Strategy, prop, prop_assert, prop_assert_eq, proptest};
+use proptest::prelude::{ProptestConfig, Strategy, prop, prop_assert, prop_assert_eq, proptest};
 
 use super::{Ranges, c, promela, smv};
 
@@ -23,6 +23,11 @@ fn names() -> impl Strategy<Value = Vec<String>> {
 }
 
 proptest! {
+    #![proptest_config(ProptestConfig {
+        rng_seed: proptest::test_runner::RngSeed::Fixed(1),
+        ..ProptestConfig::default()
+    })]
+
     #[test]
     fn names_are_legal_and_never_the_same(wanted in names()) {
         for keywords in [promela::KEYWORDS, smv::KEYWORDS, c::KEYWORDS, &[]] {

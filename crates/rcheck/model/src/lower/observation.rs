@@ -97,13 +97,31 @@ impl ObservationLowering<'_, '_> {
 
     fn atom(&self, context: &mut Context<'_>, expr: &Expr, nesting: Nesting) -> Option<Observation> {
         let lowering = Lowering { names: self.names, system: self.system, scope: self };
-        let term = lowering.condition(context, expr)?;
+        let term = lowering.condition(context, self.with_sender_instance(expr).as_ref().unwrap_or(expr))?;
         let atom = Observation::Atom(term);
         if nesting == Nesting::Inside || atom.properties().is_empty() {
             return Some(atom);
         }
         self.check_properties(context, &atom, expr.span)?;
         Some(Observation::Addressed { is_universal: true, body: Box::new(atom) })
+    }
+
+    /// Resolves `x == sender` and `x != sender` if an instance has that name. The right side denotes the instance, unless
+    /// `x` is an instance too.
+    fn with_sender_instance(&self, expr: &Expr) -> Option<Expr> {
+        let is_instance = |name: &str| instance_ref(self.names, self.system, self.bound, name).is_some();
+        let mut resolved = is_instance("sender").then(|| expr.clone())?;
+        let ExprKind::Chain(left, rest) = &mut resolved.kind else { return None };
+        let [(_, right @ Expr { kind: ExprKind::Word(Word::Sender), .. })] = &mut rest[..] else {
+            return None;
+        };
+
+        match &left.kind {
+            ExprKind::Name(name) if is_instance(name) => return None,
+            ExprKind::Qualified(of, _) if is_instance(&of.text) => return None,
+            _ => right.kind = ExprKind::Name("sender".to_owned()),
+        }
+        Some(resolved)
     }
 
     /// Checks that the property variables in `body` and in all send guards have finite types, because

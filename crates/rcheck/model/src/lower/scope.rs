@@ -129,6 +129,9 @@ impl Scope for ModelScope<'_, '_> {
     }
 
     fn word(&self, context: &mut Context<'_>, word: Word, span: Span) -> Option<Value<Atom>> {
+        if word == Word::Sender && self.names.global("sender").is_some() {
+            return self.name(context, "sender", span, false);
+        }
         match word {
             Word::Chan if self.has_channel => Some(Value::atom(Atom::Channel, Type::Channel)),
             Word::Myself if self.agent.is_some() => Some(Value::atom(Atom::Myself, Type::Location)),

@@ -379,6 +379,9 @@ impl Scope for StateScope<'_, '_> {
     }
 
     fn word(&self, context: &mut Context<'_>, word: Word, span: Span) -> Option<Value<StateAtom>> {
+        if word == Word::Sender && self.names.global("sender").is_some() {
+            return self.name(context, "sender", span, false);
+        }
         let word = word.spelling(self.system.syntax);
         let message = format!("`{word}` cannot be used in a state condition");
         context.report(

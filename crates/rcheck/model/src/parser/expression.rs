@@ -304,6 +304,12 @@ fn operand_of_word<'a>(input: Input<'a>, scope: Scope<'_>, keyword: Keyword) -> 
             word(Word::Chan)
         }
         Keyword::Myself => word(Word::Myself),
+        Keyword::Sender
+            if input.is_ahead(1, Symbol::Minus)
+                && !matches!(scope.context, Context::Plain | Context::ArticleGuard) =>
+        {
+            qualified(input)
+        }
         Keyword::Sender => word(Word::Sender),
         Keyword::Getter => word(Word::Getter),
         Keyword::Next => temporal(input, scope, Temporal::Next),

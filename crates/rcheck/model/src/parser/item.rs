@@ -190,7 +190,11 @@ fn instance<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Instance>
     let start = input.peek().span;
     let (rest, agent) = name(input, "an agent")?;
     let (rest, paren) = open(rest, Symbol::LeftParen, "after the agent type")?;
-    let (rest, name): (_, Ident) = name(rest, "the name of an instance")?;
+    let (rest, name): (_, Ident) = if rest.kind() == TokenKind::Keyword(Keyword::Sender) {
+        (rest.advance(), rest.ident())
+    } else {
+        name(rest, "the name of an instance")?
+    };
     if !rest.at(Symbol::Comma) {
         return rest.fail(
             rest.missing(&codes::MISSING_COMMA, ",")

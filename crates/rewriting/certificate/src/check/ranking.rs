@@ -55,7 +55,19 @@ pub fn check(
     certificate: &RankingCertificate,
     budget: &Budget,
 ) -> Result<(), Rejection> {
-    let monitors = Monitor::all(protocol, goal)?;
+    check_monitors(&Monitor::all(protocol, goal)?, granted, certificate, budget)
+}
+
+/// Like [`check`], for the monitors of a property. The caller must have proofs of their liveness lemmas.
+///
+/// # Errors
+/// A [`Rejection`] that names the first failure.
+pub fn check_monitors(
+    monitors: &[Monitor],
+    granted: &Fairness,
+    certificate: &RankingCertificate,
+    budget: &Budget,
+) -> Result<(), Rejection> {
     compare([("number of rankings", certificate.rankings.len().to_string(), monitors.len().to_string())])?;
     for (monitor, Ranking { argument, proofs }) in monitors.iter().zip(&certificate.rankings) {
         Obligations::new(monitor, granted, argument, budget)?.check(proofs, budget)?;
@@ -129,8 +141,12 @@ impl Obligations {
         let mut known = Known { monitor, claims: Vec::new() };
         let mut all = Vec::new();
         for (position, lemma) in argument.lemmas.iter().enumerate() {
-            let claim = lemma.claim.try_map(|set| read_set(monitor, set))?;
+            let mut claim = lemma.claim.try_map(|set| read_set(monitor, set))?;
             known.check_side_conditions(&claim, granted)?;
+            if let Claim::Disabled { action, set, .. } = &mut claim {
+                *set = monitor.restricted(&monitor.actions[*action], set.clone())?;
+            }
+
             for step in known.remaining_steps() {
                 budget.check()?;
                 let error = known.counterexample(&claim, step, &lemma.premises)?;
@@ -223,7 +239,7 @@ impl Known<'_> {
         let Some(action) = monitor.actions.get(*action) else {
             return reject(format!("there is no action {action}"));
         };
-        let name = monitor.action_name(&action.members);
+        let name = monitor.fair_name(action);
         if !have_same_types(&set.names[monitor.waiters().len()..], &action.enabled.names) {
             reject(format!("a set does not have the components of {name}"))
         } else if monitor.strength(action, granted) < Strength::from(*by) {

@@ -51,10 +51,71 @@ pub enum AnyProof {
         /// The proof, by sets or by clauses. For the control product, it may also be by limits.
         proof: Box<AnyProof>,
     },
+    /// A proof about the model in which counts replace the counters.
+    Counters {
+        /// Invariants in the model's syntax, whose equations define the counters.
+        equations: Vec<String>,
+        /// One safety proof for each obligation of the reduction, in their order.
+        obligations: Vec<AnyProof>,
+        /// The proof of the property in the reduced model.
+        proof: Box<AnyProof>,
+    },
     /// A liveness proof by the limits of fair runs.
     Liveness(Box<LivenessCertificate>),
     /// A liveness proof by rankings.
     Ranking(RankingCertificate),
+    /// A proof by clauses or by rankings that uses further definitions or liveness lemmas.
+    Extended {
+        /// The additions to the model.
+        extension: Extension,
+        /// The proof.
+        proof: Box<AnyProof>,
+    },
+}
+
+/// Additions to a model that change none of its fair runs.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Extension {
+    /// The texts of new definitions, and the names of the model's definitions by `longer` that no property reads.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub definitions: Vec<String>,
+    /// The liveness lemmas. In each monitor, they follow the fair actions.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub lemmas: Vec<ProvedLemma>,
+    /// The side of the first subject on which the property itself is assumed, as the last lemma.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub induction: Option<Side>,
+}
+
+impl Extension {
+    /// Turns a proof about the extended model into one about the model.
+    pub fn around(&self, proof: AnyProof) -> AnyProof {
+        if *self == Extension::default() {
+            return proof;
+        }
+        AnyProof::Extended { extension: self.clone(), proof: proof.into() }
+    }
+}
+
+/// A liveness property of the model, with its proof.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ProvedLemma {
+    /// The name of the property.
+    pub property: String,
+    /// The proof.
+    pub proof: AnyProof,
+}
+
+/// The direction of an induction over components.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Side {
+    /// The hypothesis is about the components strictly left of the subject.
+    Left,
+    /// It is about those strictly right of it.
+    Right,
 }
 
 /// An initial state of one instance.

@@ -42,8 +42,11 @@ pub fn every_instance_starts(protocol: &Protocol) -> bool {
         return false;
     }
 
+    // The condition on a history variable only defines its value.
+    let mut conditions = Vec::from_iter(&protocol.initial[protocol.parameters.conditions..]);
+    conditions.retain(|condition| !condition.mentions(|variable| protocol.is_history(variable)));
+
     // Patterns are chosen when they are first needed, and revised in reverse order.
-    let conditions = &protocol.initial[protocol.parameters.conditions..];
     while search.work < MAX_WORK {
         search.bound.clear();
         if conditions.iter().all(|condition| search.is_valid(condition)) && search.fits_integers() {
@@ -447,6 +450,9 @@ impl<'a> Search<'a> {
             if ty.component().is_some() { arguments.push(value) } else { cell.indices.push(value) }
         }
 
+        if let Some(initial) = protocol.counters.initial.get(&place.variable) {
+            return self.value(&initial.value);
+        }
         if !self.choices.contains_key(&cell) {
             let patterns = self.patterns(place.variable);
             self.choices.insert(cell.clone(), patterns);

@@ -5,6 +5,7 @@
 
 mod arithmetic;
 mod clauses;
+mod extensions;
 mod induction;
 mod rankings;
 

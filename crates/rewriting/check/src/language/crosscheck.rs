@@ -13,10 +13,12 @@ use paramcheck_interface::{
 use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_strategy::counters::equations;
 use paramcheck_rewriting_strategy::instances::encoded::search_limits;
 use paramcheck_rewriting_strategy::instances::sweep::{Query, Sweep, Totals, Unsearched};
 use paramcheck_rewriting_strategy::live::granted;
 use paramcheck_rewriting_strategy::subject::{Invalid, net_error};
+use paramcheck_rewriting_translation::counters::Reduction;
 use paramcheck_rewriting_translation::product::LiveProduct;
 use paramcheck_rewriting_translation::validation::{Monitored, Projected, Properties, Safety};
 use paramcheck_text::limits::Budget;
@@ -299,6 +301,12 @@ fn validation(model: &RewritingModel, results: &[CheckResult], budget: &Budget) 
         Some(_) => validator.system(&model.core.system, &errors),
         None => {
             validator.protocol(&model.protocol, &properties)?;
+            if let Ok(found) = equations(model.subject(), budget)
+                && !found.invariants.is_empty()
+                && let Ok(reduction) = Reduction::new(&model.protocol, &found.invariants)
+            {
+                validator.reduction(&model.protocol, &reduction, &model.goals)?;
+            }
             validator.embedded_products(&properties)
         }
     })

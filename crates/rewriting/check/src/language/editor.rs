@@ -167,6 +167,8 @@ impl<'a> Indexer<'a> {
             }
             Item::Error(error) => self.builder.announce(ERROR, "", &error.name),
             Item::Safety(safety) => self.builder.announce(kind_of(safety), "", &safety.name),
+            Item::Liveness(live) => self.builder.announce(LIVENESS, "", &live.name),
+            Item::Response(response) => self.builder.announce(LIVENESS, "", &response.name),
             Item::Type(definition) => self.builder.announce(DATA_TYPE, "", &definition.name),
             Item::Definition(definition) => self.builder.announce(DEFINITION, "", &definition.name),
             Item::Action(action) => self.builder.announce(ACTION, "", &action.name),
@@ -301,15 +303,17 @@ impl<'a> Indexer<'a> {
             }
             Item::Response(response) => {
                 self.builder.declare(LIVENESS, "", &response.name, response.span);
-                response
-                    .binder
-                    .iter()
-                    .for_each(|binder| self.bind_typed(LOCAL, &binder.names, &binder.domain));
+                if let Some(binder) = &response.binder {
+                    binder.groups().for_each(|group| self.bind_typed(LOCAL, &group.names, &group.domain));
+                }
                 self.values(response.from.iter().chain([&response.to]));
             }
             Item::Fairness(fairness) => {
                 fairness.items.iter().flat_map(|item| &item.members).for_each(|item| self.transitions(item))
             }
+        }
+        for hint in item.hints() {
+            self.first_declared(&[DEFINITION, LIVENESS], hint);
         }
         self.builder.leave(scope);
     }

@@ -7,9 +7,10 @@ use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_strategy::instances::encoded::reduction;
 use paramcheck_rewriting_strategy::instances::starts::Starts;
 use paramcheck_rewriting_strategy::instances::sweep::{Observations, Query, Sweep, Totals};
-use paramcheck_rewriting_strategy::subject::net_error;
+use paramcheck_rewriting_strategy::subject::{Subject, net_error};
 use paramcheck_rewriting_strategy::task::Exhaustive;
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::conclusion::{Coverage, Early, Engine, Provisional, Purpose, Support};
@@ -32,8 +33,28 @@ impl Engine for FixedSizes<'_> {
         budget: &Budget,
         _: &mut dyn FnMut(Early),
     ) -> Result<Vec<Result<Provisional, Bug>>, Failure> {
+        let subject = self.model.subject();
+        let mut conditions = properties.iter().flat_map(|id| subject.goals[id.index()].conditions());
+        let reads_history =
+            conditions.any(|condition| condition.mentions(|id| subject.protocol.is_history(id)));
+        if subject.protocol.histories.is_empty() || reads_history {
+            return self.search(subject, properties, budget);
+        }
+
+        // The history variables only multiply the states.
+        self.search(Subject { protocol: &subject.protocol.without_history(), ..subject }, properties, budget)
+    }
+}
+
+impl FixedSizes<'_> {
+    /// Searches the instances of `subject`, which is the model with or without its history variables.
+    fn search(
+        &self,
+        subject: Subject<'_>,
+        properties: &[PropertyId],
+        budget: &Budget,
+    ) -> Result<Vec<Result<Provisional, Bug>>, Failure> {
         let FixedSizes { model, selected, options } = *self;
-        let subject = model.subject();
         let mut queries = properties.iter().map(|id| Query::with_all_levels(subject, *id)).collect_vec();
         let instances =
             selected.all(&model.core.system, subject.signature(queries.iter().map(|query| query.goal)));
@@ -59,14 +80,20 @@ impl Engine for FixedSizes<'_> {
         } else {
             Vec::new()
         };
-        Ok(queries
-            .into_iter()
-            .map(|query| self.finish(query, &totals, &seen.starts, &idle, budget))
-            .collect())
-    }
-}
 
-impl FixedSizes<'_> {
+        // A trace must have the values of all variables, or it could not be replayed.
+        let lacks_history = subject.protocol.histories.len() < model.protocol.histories.len();
+        let mut results = Vec::new();
+        for (query, id) in queries.into_iter().zip_eq(properties) {
+            if lacks_history && query.result.is_some() {
+                results.extend(self.search(model.subject(), &[*id], budget)?);
+            } else {
+                results.push(self.finish(query, &totals, &seen.starts, &idle, budget));
+            }
+        }
+        Ok(results)
+    }
+
     /// Returns the result of a query after the pass.
     fn finish(
         &self,

@@ -1,5 +1,7 @@
 //! Presents the reason why a property has no proof by induction, as text and as JSON. The web page reads the JSON.
 
+pub(super) mod liveness;
+
 use itertools::Itertools;
 use paramcheck_driver::text::{Binding, detail_row, join_records};
 use paramcheck_interface::{Advice, Detail};
@@ -8,9 +10,10 @@ use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_logic::theory::Meaning;
 use paramcheck_rewriting_protocol::goal::Goal;
 use paramcheck_rewriting_protocol::instance::{Instance, State};
-use paramcheck_rewriting_protocol::model::{ActionId, Expr, ExprKind, Initial};
+use paramcheck_rewriting_protocol::model::{ActionId, Expr, ExprKind, Initial, Protocol};
 use paramcheck_rewriting_protocol::semantics::{Entry, Interpreter, Origin, Step, Unmet};
 use paramcheck_rewriting_strategy::protocol::clauses::Claim;
+use paramcheck_rewriting_strategy::subject::Subject;
 use paramcheck_rewriting_syntax::vocabulary::Rewriting;
 use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_text::limits::{Budget, Stop};
@@ -88,10 +91,14 @@ fn bindings(instance: &Instance<'_>, entries: &[Entry], state: &State) -> Vec<Bi
     join_records(entries.iter().map(binding).collect())
 }
 
-fn rows(instance: &Instance<'_>, before: &State, after: &State) -> Vec<Row> {
+/// Returns the values of the variables that the user has declared.
+fn rows(model: &RewritingModel, instance: &Instance<'_>, before: &State, step: Option<&Step>) -> Vec<Row> {
+    let after = step.and_then(|step| step.target.as_ref().ok()).unwrap_or(before);
     let components = instance.net.components();
-    let mut entries =
-        instance.entries().into_iter().into_group_map_by(|entry| instance.slots[entry.first].owner);
+    let mut entries = instance.entries();
+    entries.retain(|entry| model.protocol.variables.get(instance.slots[entry.first].variable).is_some());
+    let mut entries = entries.into_iter().into_group_map_by(|entry| instance.slots[entry.first].owner);
+
     let owners = components.indices().filter(|id| !instance.is_passive(*id));
     let rows = [None].into_iter().chain(owners.map(Some)).map(|owner| {
         let own = entries.remove(&owner).unwrap_or_default();
@@ -147,22 +154,27 @@ impl Reporter<'_> {
         Ok(facts)
     }
 
-    /// Explains why an action is disabled, once for each reason. Components in other states than its source are omitted.
-    fn reasons(&self, action: ActionId) -> Result<Vec<String>, Stop> {
+    /// Explains why an action is disabled for the arguments that pass `is_relevant`, once for each reason. Components in
+    /// other states than its source are omitted.
+    fn reasons(&self, action: ActionId, is_relevant: impl Fn(&[i64]) -> bool) -> Result<Vec<String>, Stop> {
         let instance = self.interpreter.instance;
-        let unmet = self.interpreter.unmet(action, self.state)?;
+        let mut unmet = self.interpreter.unmet(action, self.state)?;
+        let choices = unmet.len();
+        unmet.retain(|(arguments, _)| is_relevant(arguments));
+
         let mut reasons = Vec::new();
         for (position, (_, reason)) in unmet.iter().enumerate() {
             let need = match reason {
                 _ if unmet[..position].iter().any(|(_, earlier)| earlier == reason) => continue,
                 Unmet::Source => continue,
+                Unmet::Ports if instance.protocol.actions[action].ports.is_empty() => continue,
                 Unmet::Conjunct(span) => self.quoted(*span),
                 Unmet::Ports => "distinct participants that can take their ports".to_owned(),
             };
             let alike = unmet.iter().filter(|(_, other)| other == reason).collect_vec();
             let name = |arguments| instance.origin_name(Some(self.state), Origin::Action(action), arguments);
             let mut names = alike.iter().take(MAX_NAMED).map(|(arguments, _)| name(arguments)).collect_vec();
-            if alike.len() == unmet.len() {
+            if alike.len() == choices {
                 names = vec![instance.protocol.actions[action].name.clone()];
             } else if alike.len() > MAX_NAMED {
                 names.push(format!("{} more", alike.len() - MAX_NAMED));
@@ -180,7 +192,7 @@ impl Reporter<'_> {
     fn deadlock(&self) -> Result<Vec<Fact>, Stop> {
         let instance = self.interpreter.instance;
         let reasons: Vec<_> =
-            instance.protocol.actions.indices().map(|action| self.reasons(action)).try_collect()?;
+            instance.protocol.actions.indices().map(|action| self.reasons(action, |_| true)).try_collect()?;
         let mut texts = reasons.concat();
         if reasons.iter().any(Vec::is_empty) {
             texts.push("the other steps begin in states that no component is in".to_owned());
@@ -196,31 +208,59 @@ impl Reporter<'_> {
 /// Describes a counterexample to induction for `claim`. Returns `None` if the budget is exhausted.
 fn detail(
     model: &RewritingModel,
+    protocol: &Protocol,
     claim: &Claim<'_>,
     Counterexample { tree, state, step, .. }: &Counterexample,
     budget: &Budget,
 ) -> Option<Detail> {
     let system = &*model.core.system;
     let unfolded = instance::Instance::unfold(system, tree.clone(), budget).ok()?;
-    let instance = model.subject().instance(&unfolded.net, budget).ok()?;
+    let instance = Subject { protocol, ..model.subject() }.instance(&unfolded.net, budget).ok()?;
     let reporter = Reporter { model, interpreter: Interpreter::new(&instance, budget), state };
-    let rows =
-        rows(&instance, state, step.as_ref().and_then(|step| step.target.as_ref().ok()).unwrap_or(state));
-    let links = instance.linked().map(|(link, arguments)| instance.link_name(link, arguments)).join(", ");
-    let mut facts = vec![Fact { label: "links", text: links }];
-    facts.extend(
-        step.as_ref().map_or_else(|| reporter.deadlock(), |step| reporter.step(step, claim, &rows)).ok()?,
-    );
-    facts.retain(|fact| !fact.text.is_empty());
+    let rows = rows(model, &instance, state, step.as_ref());
+    let facts =
+        step.as_ref().map_or_else(|| reporter.deadlock(), |step| reporter.step(step, claim, &rows)).ok()?;
 
     let problem = match step {
         None => "the invariants allow a deadlock".to_owned(),
         Some(Step { target: Err(_), .. }) => "the invariants allow a runtime error".to_owned(),
         Some(_) => format!("`{}` is not preserved", claim.name),
     };
+    Some(shown(&instance, claim.name, &problem, &rows, facts, Reachability::Unknown))
+}
+
+/// What is known about the state that is shown.
+#[derive(Clone, Copy)]
+enum Reachability {
+    Reachable,
+    /// It satisfies all invariants.
+    Unknown,
+}
+
+/// Returns the detail for a state that shows a `problem` in the proof of `property`.
+fn shown(
+    instance: &Instance<'_>,
+    property: &str,
+    problem: &str,
+    rows: &[Row],
+    mut facts: Vec<Fact>,
+    reachability: Reachability,
+) -> Detail {
+    let system = &instance.protocol.architecture;
+    let tree = instance.net.tree();
+    let links = instance.linked().map(|(link, arguments)| instance.link_name(link, arguments)).join(", ");
+    facts.insert(0, Fact { label: "links", text: links });
+    facts.retain(|fact| !fact.text.is_empty());
+
     let summary = format!("{problem}, with {}", sizes::of_tree(system, tree));
-    let mut lines =
-        vec![summary.clone(), "this state satisfies all invariants, but may be unreachable:".to_owned()];
+    let mut lines = vec![summary.clone()];
+    let key = match reachability {
+        Reachability::Reachable => "reachable-state",
+        Reachability::Unknown => {
+            lines.push("this state satisfies all invariants, but may be unreachable:".to_owned());
+            "counterexample-to-induction"
+        }
+    };
     lines.extend(rows.iter().map(Row::line));
     if rows.iter().flat_map(|row| &row.cells).any(|cell| cell.before.is_unchanged_element()) {
         lines.push("  all other array elements have their initial values".to_owned());
@@ -229,14 +269,15 @@ fn detail(
     if facts.len() > MAX_LISTED {
         lines.push(format!("and {} more, which --json lists", facts.len() - MAX_LISTED));
     }
+
     let value = json!({
-        "property": claim.name,
+        "property": property,
         "summary": summary,
         "instance": print_term(system, tree),
         "state": rows.iter().map(Row::json).collect_vec(),
         "facts": facts.iter().map(|Fact { label, text }| json!({ "label": label, "text": text })).collect_vec(),
     });
-    Some(Detail::new("counterexample-to-induction", lines.join("\n")).with_value(value))
+    Detail::new(key, lines.join("\n")).with_value(value)
 }
 
 /// Describes an obligation of `claim` on which the prover has given up.
@@ -275,8 +316,24 @@ fn abstractions(translation: &Translation<'_>) -> Option<String> {
     for variable in translation.abstracted() {
         all.push(format!("knows only bounds for {}", words::variable(protocol, variable)));
     }
-    if theory.fields.iter().any(|field| field.is_threshold()) {
-        all.push("combines at most four comparisons of counts at a time".to_owned());
+
+    // A large offset of a natural number is encoded as a count of numbers.
+    for field in theory.fields.iter() {
+        let Meaning::Threshold(threshold) = &field.meaning else { continue };
+        let counted = theory.component_type(threshold.sort).and_then(|ty| protocol.passive_type(ty));
+        let limit = if counted.is_some_and(|ty| ty.natural.is_some()) {
+            "knows little about numbers that differ by more than 4 or by a `param`"
+        } else {
+            "combines at most four comparisons of counts at a time"
+        };
+        if all.iter().all(|known| known != limit) {
+            all.push(limit.to_owned());
+        }
+    }
+
+    let mut parameters = protocol.actions.iter().flat_map(|action| &action.parameters);
+    if parameters.any(|own| own.ty.member().is_some_and(|member| member.component().is_some())) {
+        all.push("knows only which components a chosen set may contain".to_owned());
     }
     if theory
         .fields
@@ -315,7 +372,9 @@ pub(super) fn explain(
 
     let mut details = Vec::new();
     match diagnosis {
-        Diagnosis::NotInductive(found) => details.extend(detail(model, claim, found, &budget.for_evidence())),
+        Diagnosis::NotInductive(found) => {
+            details.extend(detail(model, translation.protocol, claim, found, &budget.for_evidence()))
+        }
         Diagnosis::GaveUp(impasse) => {
             remarks.extend(abstractions(translation));
             details.push(impasse_detail(claim, impasse));

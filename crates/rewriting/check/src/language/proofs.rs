@@ -25,7 +25,7 @@ use serde_json::json;
 
 use super::evidence::Evidence;
 use super::model::RewritingModel;
-use super::{fairness, sizes, words};
+use super::{counters, fairness, sizes, words};
 
 /// The maximum number of MONA's automata that are listed per formula.
 const MAX_AUTOMATA: usize = 8;
@@ -48,6 +48,14 @@ pub(super) fn result(
             let reason = "no step reads through an optional reference and every assigned value and every index is in its type";
             evidence.explanation.push(reason.to_owned());
             new(by_types())
+        }
+        task::Proof::Counters { equations, proof: reduced, .. } => {
+            let mut result = result(model, problem, task, (**reduced).clone(), evidence, budget);
+            if let paramcheck_interface::Status::Proved { proof } = &mut result.status {
+                *proof = counters::method(proof.clone());
+            }
+            evidence.explanation.splice(0..0, counters::explanation(problem, equations));
+            result
         }
         task::Proof::Exhaustive(proof) => {
             let reason = "the model has finitely many instances and all their reachable states were visited";
@@ -153,7 +161,8 @@ pub(super) fn by_types() -> Proof {
 pub(super) fn certified(proof: &AnyProof) -> Proof {
     match proof {
         AnyProof::Types => Proof::new(BY_TYPES, CheckedBy::Certificate),
-        AnyProof::Product { proof, .. } => certified(proof),
+        AnyProof::Extended { proof, .. } | AnyProof::Product { proof, .. } => certified(proof),
+        AnyProof::Counters { proof, .. } => counters::method(certified(proof)),
         AnyProof::Sets(sets) => {
             let kinds = sets.proofs().flat_map(|proof| &proof.sets).filter_map(|set| set.kind.parse().ok());
             with_invariants(

@@ -425,7 +425,7 @@ impl Semantics for Reference<'_> {
                 agent: slot.owner.map(|owner| self.name(owner)).unwrap_or_default(),
                 name: (!is_state).then(|| instance.entry_name(entry)),
                 internal: instance.constant(entry.first).is_some(),
-                is_channel: entry.is_sequence || entry.is_set && instance.protocol.has_passive_types(),
+                is_channel: entry.is_sequence || entry.is_set,
                 key: Some(slot.owner.map_or(pictures::SHARED.to_owned(), pictures::component_key)),
                 colors: slot
                     .owner

@@ -11,7 +11,6 @@ use paramcheck_rewriting_instance::term::print_term;
 use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_protocol::property::{Goal, Temporal};
-use paramcheck_rewriting_ranking::explain;
 use paramcheck_rewriting_strategy::instances::sizes::{balanced_counts, counts_of};
 use paramcheck_rewriting_strategy::instances::starts::Starts;
 use paramcheck_rewriting_strategy::problem::Problem;
@@ -21,10 +20,11 @@ use paramcheck_text::limits::Budget;
 use serde_json::json;
 
 use super::evidence::Evidence;
+use super::induction::liveness::add_gap;
 use super::model::RewritingModel;
 use super::pictures::Scene;
 use super::proofs::{dropped, kind_names};
-use super::{clauses, fairness, sizes, words};
+use super::{clauses, counters, fairness, sizes, words};
 
 /// The maximum number of steps that are listed for a potential counterexample.
 const MAX_RECURRING: usize = 12;
@@ -113,7 +113,11 @@ pub(super) fn result(
         unknown.text += &format!("{start} in an instance with {}", sizes::of_tree(system, largest));
     }
 
-    for obstacle in &task.obstacles {
+    // If the model has been reduced, or must be, the other methods have failed because of its counters.
+    let is_by_counters = |obstacle: &Obstacle| matches!(obstacle, Obstacle::Counters(_));
+    let needs_counters = task.obstacles.iter().any(is_by_counters)
+        && (problem.reduced().is_some() || !model.protocol.counters.bounds.is_empty());
+    for obstacle in task.obstacles.iter().filter(|obstacle| !needs_counters || is_by_counters(obstacle)) {
         add_obstacle(model, problem, task, obstacle, &mut result, evidence, budget);
     }
     if fairness::matters(task.goal) {
@@ -153,6 +157,14 @@ fn next_sizes(
         let value: serde_json::Map<_, _> =
             names.zip(counts_of(system, &tree).into_iter().map_into()).collect();
         result.details.push(Detail::verbose("next-sizes", sizes::of_tree(system, &tree)).with_value(value));
+        if !system.bounded.is_empty() {
+            let bounds = system.bounds(&tree);
+            let names = system.bounded.iter().map(|bounded| system.types[bounded.ty].name.clone());
+            let value: serde_json::Map<_, _> = names.zip(bounds.iter().copied().map_into()).collect();
+            result
+                .details
+                .push(Detail::verbose("next-bounds", system.bounds_text(&bounds)).with_value(value));
+        }
         (sizes::of_tree(system, &tree), sizes::options(system, &tree))
     };
 
@@ -177,6 +189,12 @@ fn add_obstacle(
         |text: String| Detail { is_verbose: problem.tuning.uses_clauses(), ..Detail::new("product", text) };
 
     match obstacle {
+Obstacle::Counters(gap) => {
+if let Some((reduced, obstacles)) = counters::add_gap(problem, gap, result) {
+for obstacle in obstacles { add_obstacle(model, reduced, task, obstacle, result, evidence, budget); }
+}
+}
+
         Obstacle::NoTheory(reason) => result.remarks.push(clauses::no_theory(model, reason)),
         Obstacle::Clauses(outcomes, position) => {
             let Some(view) = problem.translated() else { unreachable!("the clause engine has run") };
@@ -223,12 +241,13 @@ fn add_obstacle(
 
         Obstacle::NoMonitor(_) if model.protocol.has_passive_types() => result.remarks.push(
 "with unbounded types, liveness is not proved for all sizes; an `ordered` type can replace tickets and timestamps".to_owned()),
-        Obstacle::NoMonitor(reason) => {
+Obstacle::OpenLemma(name) => {
+result.details.push(Detail::new("lemma", format!("`{name}` was not proved, so it could not be used")))
+}
+Obstacle::NoMonitor(reason) => {
             result.details.push(Detail::new("ranking", format!("none can be stated, because {reason}")))
         }
-        Obstacle::Ranking(monitor, gap) => {
-            result.details.push(Detail::new("ranking", explain::gap(monitor, gap)))
-        }
+        Obstacle::Ranking(monitor, gap) => add_gap(model, monitor, gap, result, budget),
     }
 }
 

@@ -193,13 +193,6 @@ pub(super) fn idle_actions(
     warnings
 }
 
-fn conjuncts(condition: &Expr) -> Vec<&Expr> {
-    match &condition.kind {
-        ExprKind::And(operands) => operands.iter().flat_map(conjuncts).collect(),
-        _ => vec![condition],
-    }
-}
-
 /// Whether constants alone disable an action, as in `when BUG == 1`. That is intended.
 fn is_switched_off(action: &Action) -> bool {
     constant_truth(&action.body.guard) == Some(false)
@@ -235,7 +228,7 @@ fn may_be_enabled(action: &Action) -> Expr {
         action.parameters.iter().cloned().partition(|name| name.ty.sort().is_none());
     let is_ignored =
         |part: &Expr| matches!(part.kind, ExprKind::Local(id) if ignored.iter().any(|name| name.id == id));
-    let kept = conjuncts(&action.body.guard).into_iter().filter(|conjunct| !conjunct.contains(&is_ignored));
+    let kept = action.body.guard.conjuncts().into_iter().filter(|conjunct| !conjunct.contains(&is_ignored));
     build::exists(&finite, build::all(kept.cloned()))
 }
 

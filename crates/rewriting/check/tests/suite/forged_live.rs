@@ -10,6 +10,7 @@ use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::component::Transition;
 use paramcheck_rewriting_model::live::{NamedLiveness, Strength, print};
 use paramcheck_rewriting_model::system::System;
+use paramcheck_test_support::scale::count;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::limits::{Budget, Stop};
 use serde_json::{Value, json};
@@ -307,18 +308,19 @@ fn mutations(proof: &LivenessCertificate, mut random: Random) -> impl Iterator<I
 /// A mutation may still be a proof, if it claims less or changes unused data. But no mutation proves a false
 /// property.
 #[test]
-fn a_thousand_mutations_prove_nothing_false() {
+fn mutations_prove_nothing_false() {
+    let each = count(24, 150) as usize;
     let mut rejected = 0;
     for (seed, (offer, strength)) in (1..).zip(offers()) {
         let corrupt = |it: &mut Offer| it.demote(strength);
         assert!(!offer.with(corrupt).violations().is_empty(), "{seed}");
-        for proof in mutations(&offer.proof, Random::new(seed)).take(150) {
+        for proof in mutations(&offer.proof, Random::new(seed)).take(each) {
             let mutated = offer.with(|it| it.proof = proof);
             rejected += usize::from(mutated.check().is_err());
             assert!(mutated.with(corrupt).check().is_err(), "{:?}", mutated.proof);
         }
     }
-    assert!((500..1_000).contains(&rejected), "{rejected}");
+    assert!((3 * each..7 * each).contains(&rejected), "{rejected}");
 }
 
 /// Variants of the proved query: weaker fairness, other properties, or one more transition.

@@ -74,7 +74,9 @@ fn validate(label: &str, text: &str) -> bool {
 
 #[test]
 fn random_protocols_keep_their_meaning() {
-    for fragment in [Fragment::Relational, Fragment::Whole, Fragment::Notation, Fragment::Thresholds] {
+    for fragment in
+        [Fragment::Relational, Fragment::Whole, Fragment::Notation, Fragment::Thresholds, Fragment::Progress]
+    {
         let texts = seeds(15, 1_000).map(|seed| (seed, random::protocol::text(seed, fragment)));
         let compared = texts.filter(|(seed, text)| validate(&format!("seed {seed}"), text)).count();
         assert_enough!(compared >= 10, "{fragment:?}: {compared}");
@@ -95,6 +97,28 @@ fn random_numbers_and_sequences_keep_their_meaning() {
     assert_enough!(compared >= 10, "{compared}");
 }
 
+#[test]
+fn longer_keeps_its_meaning() {
+    let model = |operands: &str| {
+        format!(
+            "component P {{ var on: bool = any; var peer: P? = none; }} system many P;
+             action flip(p: P) {{ p.on := !p.on; }} action point(p: P, q: P?) {{ p.peer := q; }}
+             action spread(p: P) {{ for j in P {{ if j.peer == p {{ j.on := true; }} }} }}
+             action poke(p: P) {{ p.peer.on := false; }}
+             def order(p, q: P) = longer({operands}); error e = exists p in P: order(p, p.peer);"
+        )
+    };
+    for operands in
+        ["p.on, q.on", "p.peer.on, !q.peer.on", "p.peer == q, forall j in P: j.on", "true, p left of q"]
+    {
+        assert!(validate(operands, &model(operands)));
+    }
+    assert!(matches!(
+        compare(&model("p.on, q.on"), &model("q.on, p.on"), 10),
+        Some(Err(Failure::Mismatch(_)))
+    ));
+}
+
 /// The random models have no ports, no `param`, no optional values and no arrays with several indices.
 #[test]
 fn rare_uses_of_numbers_and_sequences_keep_their_meaning() {
@@ -109,6 +133,17 @@ fn rare_uses_of_numbers_and_sequences_keep_their_meaning() {
             two,
             "var o: P? = any; var r: seq of P = []; action f() { r += o; } action g() { last(r).s := []; }",
         ),
+        (counters, "var q: seq of nat = []; action f() when [1, x] != q { q := append([1], x); }"),
+        (
+            counters,
+            "var q: seq of nat = []; action f() when [1] != [x] { q := if x > y then [1] else tail([0, 2]); }",
+        ),
+        (counters, "var s: set of nat = {}; action f() when y in {1, x, 2} - s { s += x; }"),
+        (
+            counters,
+            "var m[nat, nat]: bool = false; action f() when count(i < x, j <= i: m[i, j]) < 2 { for i < y, j <= i { m[i, j] := true; } }",
+        ),
+        (two, "live l = forall p in P, v in bool: v in p.s ~> p.s == [];"),
         (counters, "var a[nat, nat]: nat = 1; action f() { a[x + 1, y - 1] := a[y + 2, x - 1] + 1; }"),
         (counters, "var a[nat, nat]: bool = true; action f() { b := a[x + 1, if b then y + 1 else y - 1]; }"),
         (
@@ -137,6 +172,14 @@ fn rare_uses_of_numbers_and_sequences_keep_their_meaning() {
     for (common, case) in cases {
         assert!(validate(case, &format!("{common} {case}")), "{case}");
     }
+}
+
+/// Lowering must reject a name unless its values beyond the bound affect neither a result nor a runtime error.
+#[test]
+fn random_unbounded_names_are_rejected_or_keep_their_meaning() {
+    let texts = seeds(70, 6_000).map(|seed| (seed, random::ranges::unbounded_name(seed)));
+    let compared = texts.filter(|(seed, text)| validate(&format!("seed {seed}"), text)).count();
+    assert_enough!(compared >= 8, "{compared}");
 }
 
 #[test]

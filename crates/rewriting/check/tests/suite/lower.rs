@@ -8,11 +8,11 @@ use paramcheck_rewriting_model::lower::{Lowered, load, lower};
 use paramcheck_rewriting_syntax::ast::{Atom, Item, Model};
 use paramcheck_rewriting_syntax::parser::parse;
 use paramcheck_test_support::root;
-use paramcheck_test_support::scale::count;
+use paramcheck_test_support::scale::{count, first_seed};
 use paramcheck_text::reading::Ident;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
-use proptest::test_runner::FileFailurePersistence;
+use proptest::test_runner::{FileFailurePersistence, RngSeed};
 
 mod invariants;
 mod live;
@@ -262,6 +262,7 @@ proptest! {
     #![proptest_config(ProptestConfig {
         cases: count(400, 4_000) as u32,
         failure_persistence: Some(Box::new(FileFailurePersistence::WithSource("regressions"))),
+        rng_seed: RngSeed::Fixed(first_seed()),
         ..ProptestConfig::default()
     })]
 

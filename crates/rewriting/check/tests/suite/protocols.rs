@@ -2,6 +2,7 @@
 
 mod bounds;
 mod clauses;
+mod counters;
 mod decidable;
 mod diagnostics;
 mod differential;
@@ -15,6 +16,7 @@ mod meaning;
 mod metamorphic;
 mod notation;
 mod product;
+mod progress;
 mod rankings;
 mod refutation;
 mod schedule;

@@ -37,7 +37,7 @@ pub struct Counterexample {
     pub tree: RewritingTree,
     /// The state.
     pub state: State,
-    /// The step that violates an invariant, or that has a fault; `None` for a deadlock.
+    /// The step that violates an invariant, or that has a fault; `None` for a deadlock or a proof obligation.
     pub step: Option<Step>,
 }
 
@@ -105,11 +105,13 @@ impl Prover<'_, '_> {
         position: usize,
         template: &Template,
     ) -> Result<Option<Counterexample>, Stop> {
-        // Guesses can hide a counterexample, such as a long cycle.
-        for max_elements in (0..=template.max_elements).rev() {
+        // Guesses can hide a counterexample, such as a long cycle. An obligation has no other diagnosis.
+        let without_guesses = self.search.properties[position].is_obligation.then_some(None);
+        for width in (0..=template.max_elements).rev().map(Some).chain(without_guesses) {
+            let max_elements = width.unwrap_or(0);
             *self.views = Views::new(Template { max_elements, ..template.clone() });
             self.search.effort.allow(WORK);
-            let found = self.nearest_counterexample(position, max_elements);
+            let found = self.nearest_counterexample(position, width);
             if let Some(Some(found)) = self.search.effort.unless_spent(found)? {
                 return Ok(Some(found));
             }
@@ -121,7 +123,7 @@ impl Prover<'_, '_> {
     fn nearest_counterexample(
         &mut self,
         position: usize,
-        width: usize,
+        width: Option<usize>,
     ) -> Result<Option<Counterexample>, Stop> {
         let mut suspects = vec![position];
         let mut next = 0;
@@ -140,13 +142,13 @@ impl Prover<'_, '_> {
         Ok(None)
     }
 
-    /// Returns the invariants that are not violated, and the universal guesses with at most `width` elements.
-    fn assumed(&self, width: usize) -> Vec<usize> {
+    /// Returns the invariants that are not violated, and the universal guesses with at most `width` elements, if any.
+    fn assumed(&self, width: Option<usize>) -> Vec<usize> {
         let lemmas = self.claims.all.iter().positions(|claim| match &claim.source {
             Source::Property(property) => !matches!(self.endings[*property], Some(Ending::Violated(_))),
             Source::Guess(cube, _) => {
                 let mut fields = cube.literals.iter().map(|literal| literal.place.field());
-                cube.sorts.len() <= width
+                width.is_some_and(|width| cube.sorts.len() <= width)
                     && !claim.is_dropped
                     && fields.all(|field| !is_defined(&self.search.theory, field))
             }
@@ -161,7 +163,7 @@ impl Prover<'_, '_> {
         encoded: usize,
         property: usize,
         claim: usize,
-        width: usize,
+        width: Option<usize>,
         suspects: &mut Vec<usize>,
     ) -> Result<Option<Counterexample>, Stop> {
         let failure = if self.claims.all[claim].is_lemma() { Failure::After(None) } else { Failure::Allowed };
@@ -188,7 +190,7 @@ impl Prover<'_, '_> {
                     }
                 }
                 break;
-            } else if self.exclude(encoded)? {
+            } else if width.is_some() && self.exclude(encoded)? {
                 continue;
             } else if let Some(confirmed) = self.confirmed(&self.encoded[encoded], property)? {
                 return Ok(Some(confirmed));
@@ -220,7 +222,7 @@ impl Prover<'_, '_> {
         let with =
             |step| Counterexample { property, tree: sampled.net.tree().clone(), state: state.clone(), step };
         if let (Goal::Condition(error), true) =
-            (properties[property].source, properties[property].goal.is_deadlock)
+            (properties[property].source, !properties[property].is_invariant())
         {
             return Ok(violates(error, &state)?.then(|| with(None)));
         }

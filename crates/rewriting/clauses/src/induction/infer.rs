@@ -1,5 +1,6 @@
 //! Works on the obligations of the claims: tests them in instances, guesses clauses, and calls the refuter.
 
+mod chains;
 mod rounds;
 mod testing;
 
@@ -109,8 +110,10 @@ impl Prover<'_, '_> {
         let has_failed = matches!(brief, Refuted::With(_) | Refuted::No);
 
         if has_failed && self.test(task, failure, CONFLICTS[1])?
+            || has_failed && self.follow_chain(task, false)?
             || self.advance(task, brief)?
             || self.test(task, failure, CONFLICTS[2])?
+            || self.follow_chain(task, true)?
         {
             return Ok(());
         }

@@ -25,6 +25,8 @@ const MAX_TYPES: usize = 8;
 const MAX_SIZE: usize = 9;
 /// The minimum number of natural numbers in an instance without counts. With fewer, many false clauses seem to hold.
 const MIN_NUMBERS: usize = 4;
+/// The maximum size of a counted type if steps choose sets of components, whose number is exponential.
+const MAX_CHOSEN: usize = 4;
 /// The sizes of the counted types, the ordered types and the others, for a model with counts.
 const PROFILES: [[usize; 3]; 10] = [
     [1, 2, 2],
@@ -120,7 +122,11 @@ fn profiles(search: &Search<'_>) -> Vec<Sizes> {
         }
     } else {
         let ordered = ordered_sorts(search);
-        for &[voters, rounds, others] in table {
+        let chooses_sets =
+            search.samples.translation.protocol.chosen_subsets().any(|member| member.component().is_some());
+        for &[voters, rounds, others] in
+            table.iter().filter(|[voters, ..]| !chooses_sets || *voters <= MAX_CHOSEN)
+        {
             let sizes = sorts.iter().map(|sort| match sort {
                 _ if voting.contains(sort) => voters,
                 _ if ordered.contains(sort) => rounds,

@@ -4,8 +4,18 @@ use itertools::Itertools;
 use paramcheck_rewriting_logic::cube::{element, position};
 use paramcheck_rewriting_logic::formula::{Atom, Formula, NONE, Name, TRUE};
 use paramcheck_rewriting_logic::least::Least;
+use paramcheck_rewriting_logic::proof::Inference;
 use paramcheck_rewriting_logic::theory::{FieldId, Meaning, Range, SortId, Step, Theory};
 use paramcheck_rewriting_model::error::structure::Relation;
+use paramcheck_rewriting_translation::theory::HintedFormula;
+
+use super::LAW_PRICE;
+use super::instances::ordered_sorts;
+use crate::refute::Premise;
+use crate::search::Search;
+
+/// The work of stating a law, for each of its subformulas.
+const NODE_COST: usize = 100;
 
 /// The maximum number of instances that are tried for one error.
 const MAX_TRIED: usize = 40;
@@ -73,9 +83,11 @@ pub(super) fn common(theory: &Theory) -> Vec<Least> {
 }
 
 /// Returns instances that may exclude `error`, the most likely first. They should be tried one at a time.
-pub(super) fn for_error(theory: &Theory, error: &Formula, is_deadlock: bool) -> Vec<Least> {
+pub(super) fn for_error(search: &Search<'_>, error: &Formula, is_deadlock: bool) -> Vec<Least> {
+    let theory = &search.theory;
     let mut all = Vec::new();
-    let mut sets = witnesses(theory, error);
+    let mut sets = hinted_sets(search);
+    sets.extend(witnesses(theory, error));
     for step in theory.steps.iter().filter(|_| is_deadlock) {
         for Contenders { name, set, blockers } in contenders(theory, step) {
             let spelled =
@@ -86,10 +98,90 @@ pub(super) fn for_error(theory: &Theory, error: &Formula, is_deadlock: bool) -> 
     }
     sets.extend(by_variable(theory));
 
+    for (set, (sort, order)) in sets.iter().cartesian_product(hinted_orders(search)) {
+        if set.sort == sort {
+            all.push(set.ordered_by(order));
+        }
+    }
     for set in sets.into_iter().unique() {
         all.extend(orders(theory, set.sort).into_iter().map(|order| set.ordered_by(order)));
     }
     all.into_iter().unique().take(MAX_TRIED).collect()
+}
+
+/// Returns the orders that hints and history variables define, in both directions, each with its type.
+pub(super) fn hinted_orders(search: &Search<'_>) -> Vec<(SortId, Formula)> {
+    let translation = search.samples.translation;
+    let mut orders = Vec::new();
+    for HintedFormula { sorts, formula } in &translation.hinted {
+        if let [first, second] = sorts[..]
+            && first == second
+        {
+            let converse = search.theory.normalized(formula, &[1, 0].map(element));
+            orders.extend([(first, converse), (first, formula.clone())]);
+        }
+    }
+
+    for (id, field) in translation.theory.fields.enumerate() {
+        if let [Some(first), Some(second)] = field.arguments[..]
+            && first == second
+            && translation
+                .sources
+                .get(&id)
+                .is_some_and(|source| translation.protocol.is_history(source.variable))
+        {
+            orders.extend(by_relation(id).map(|order| (first, order)));
+        }
+    }
+    orders.into_iter().unique().collect()
+}
+
+/// Returns the instances for an induction along a chain: by the [`hinted_orders`], by position if the architecture
+/// matters, and by each ordered variable. The order by position extends those of a line and of a tree.
+pub(super) fn for_chains(search: &Search<'_>) -> Vec<Least> {
+    let theory = &search.theory;
+    let components = theory.sorts.indices().filter(|sort| theory.is_component(*sort)).collect_vec();
+
+    let mut sets = hinted_sets(search);
+    sets.extend(theory.steps.iter().flat_map(|step| contenders(theory, step)).map(|own| own.set));
+    sets.extend(components.iter().map(|&sort| Set { sort, condition: Formula::constant(true) }));
+    sets.extend(by_variable(theory));
+
+    let compared = ordered_sorts(search);
+    let mut positions = Vec::new();
+    if !search.relations.is_empty() {
+        let sorts = if compared.is_empty() { &components } else { &compared };
+        positions.extend(sorts.iter().copied().cartesian_product(by_relation(theory.left)));
+    }
+
+    let mut values = Vec::new();
+    for (field, &sort) in theory.fields.indices().cartesian_product(&components) {
+        if theory.fields[field].range.sort().is_some_and(|range| !theory.is_component(range)) {
+            values.extend(by_value(theory, sort, field).into_iter().flatten().map(|order| (sort, order)));
+        }
+    }
+
+    let mut all = Vec::new();
+    for orders in [hinted_orders(search), positions, values] {
+        for (set, (sort, order)) in sets.iter().cartesian_product(&orders) {
+            if set.sort == *sort {
+                all.push(set.ordered_by(order.clone()));
+            }
+        }
+    }
+    all.into_iter().unique().take(MAX_TRIED).collect()
+}
+
+fn hinted_sets(search: &Search<'_>) -> Vec<Set> {
+    let unary = search.samples.translation.hinted.iter().filter(|hinted| hinted.sorts.len() == 1);
+    unary.map(|hinted| Set { sort: hinted.sorts[0], condition: hinted.formula.clone() }).collect()
+}
+
+/// Returns an instance of the law as a premise, and counts the work of stating it.
+pub(super) fn premise(search: &Search<'_>, least: Least) -> Premise {
+    let formula = least.law(&search.theory);
+    search.effort.count(NODE_COST * formula.subformulas().count());
+    Premise { formula, inference: Inference::Least(least.into()), price: LAW_PRICE }
 }
 
 /// Whether `name` occurs in a literal of `formula`.

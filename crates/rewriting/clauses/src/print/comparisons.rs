@@ -33,6 +33,8 @@ pub(super) struct Compared {
 pub(super) struct Simplified {
     pub(super) cube: Cube,
     pub(super) comparisons: Vec<Compared>,
+    /// The variables whose literals the comparisons have replaced.
+    pub(super) places: Vec<Atom>,
 }
 
 /// A cube whose last elements occur only as the values of variables.
@@ -80,7 +82,7 @@ impl Separated {
             if atom.arguments.iter().any(|name| cube.sorts[position(*name)] == sort) {
                 let is_order = matches!(field.meaning, Meaning::Less) || orders_numbers(theory, cube, atom);
                 is_order.then(|| values.literals.push(literal))?;
-            } else if field.range.sort() == Some(sort) {
+            } else if field.range.sort() == Some(sort) && (listed.mask != 0 || !listed.names.is_empty()) {
                 places.push(literal.0.clone());
                 values.literals.push(literal);
             } else {
@@ -149,7 +151,11 @@ impl Separated {
         let shortest = conjunctions.find(|chosen| {
             outside.iter().all(|valuation| chosen.iter().any(|compared| !compared.holds(valuation)))
         })?;
-        Some(Simplified { cube: self.rest.clone(), comparisons: shortest.into_iter().cloned().collect() })
+        Some(Simplified {
+            cube: self.rest.clone(),
+            comparisons: shortest.into_iter().cloned().collect(),
+            places: self.places.clone(),
+        })
     }
 }
 
@@ -173,9 +179,11 @@ pub(super) fn simplify(theory: &Theory, cubes: &[&Cube]) -> Vec<Simplified> {
         });
         if !is_covered {
             let simplified = parts.and_then(|parts| parts.simplified(theory, &separated));
-            all.push(
-                simplified.unwrap_or_else(|| Simplified { cube: cube.clone(), comparisons: Vec::new() }),
-            );
+            all.push(simplified.unwrap_or_else(|| Simplified {
+                cube: cube.clone(),
+                comparisons: Vec::new(),
+                places: Vec::new(),
+            }));
         }
     }
     all

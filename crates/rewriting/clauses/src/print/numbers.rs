@@ -1,8 +1,8 @@
-//! Prints the literals about natural numbers, and finds the clauses that hold only for their encoding.
+//! Prints the literals about natural numbers.
 
 use paramcheck_rewriting_logic::cube::{Cube, position};
-use paramcheck_rewriting_logic::formula::{Atom, FALSE, Formula, NONE, Values};
-use paramcheck_rewriting_logic::theory::{FieldId, Meaning, SortId, Theory};
+use paramcheck_rewriting_logic::formula::{Atom, FALSE, NONE, Values};
+use paramcheck_rewriting_logic::theory::{FieldId, SortId, Theory};
 
 use super::{Printer, Text};
 
@@ -60,20 +60,20 @@ impl Printer<'_> {
         )
     }
 
-    /// Writes a literal if it says that a number is 0, or that it lacks a successor or a predecessor.
+    /// Writes a literal if it says that a number is 0, or that it lacks a predecessor.
     pub(super) fn end_of_numbers(&self, atom: &Atom, values: &Values, names: &[String]) -> Option<Text> {
-        let end = match self.arithmetic(atom.field)? {
+        match self.arithmetic(atom.field)? {
             Arithmetic::Zero => {
                 let [name] = values.names[..] else { return None };
                 return Some(
                     Text::compare(&names[position(name)], ["==", "!="], "0").negated_if(values.is_complement),
                 );
             }
-            _ if values.mask != NONE => return None,
-            Arithmetic::Successor => "the bound",
-            Arithmetic::Predecessor => "0",
-        };
-        let mut text = Text::compare(&names[position(atom.arguments[0])], ["==", "!="], end);
+            Arithmetic::Predecessor if values.mask == NONE => {}
+            Arithmetic::Predecessor | Arithmetic::Successor => return None,
+        }
+
+        let mut text = Text::compare(&names[position(atom.arguments[0])], ["==", "!="], "0");
         for name in values.names.iter() {
             let other = Text::compare(&self.place(atom, names), ["==", "!="], &names[position(*name)]);
             text = Text::new(
@@ -82,60 +82,5 @@ impl Printer<'_> {
             );
         }
         Some(text.negated_if(values.is_complement))
-    }
-
-    /// Whether a clause may be invalid or false as an invariant of the model. It may mention the bound, read beyond the
-    /// end of a sequence, order unrelated values, or have an inner quantifier over an infinite type.
-    pub(super) fn depends_on_bounds(&self, cube: &Cube) -> bool {
-        self.translation.protocol.has_passive_types()
-            && cube.literals.iter().any(|(atom, values)| self.literal_depends_on_bounds(cube, atom, values))
-    }
-
-    fn literal_depends_on_bounds(&self, cube: &Cube, atom: &Atom, values: &Values) -> bool {
-        let field = &self.theory.fields[atom.field];
-        match &field.meaning {
-            Meaning::Witness(cubes) => cubes.iter().any(|inner| {
-                inner.sorts[atom.arguments.len()..].iter().any(|sort| self.is_passive(*sort))
-                    || self.depends_on_bounds(inner)
-            }),
-            Meaning::Threshold(threshold) => {
-                let mut parts = threshold.counts.iter().flat_map(|count| count.condition.subformulas());
-                let mut sizes =
-                    threshold.coefficients.iter().rev().take(self.theory.architecture.bounded.len());
-                self.is_passive(threshold.sort)
-                    || sizes.any(|factor| *factor != 0)
-                    || parts.any(|part| self.is_encoded(part))
-            }
-            Meaning::Variable { .. } => {
-                self.is_cell(atom.field)
-                    || values.mask == NONE && self.arithmetic(atom.field) == Some(Arithmetic::Successor)
-            }
-            _ => {
-                !orders_numbers(self.theory, cube, atom)
-                    && atom.arguments.iter().any(|name| self.is_passive(cube.sorts[position(*name)]))
-            }
-        }
-    }
-
-    /// Whether a part of a counted condition may have no counterpart in the model's language.
-    fn is_encoded(&self, part: &Formula) -> bool {
-        match part {
-            Formula::Exists(_, sort, _) | Formula::Forall(_, sort, _) => self.is_passive(*sort),
-            Formula::Test(atom, _) | Formula::Target(_, atom, _) => {
-                self.is_cell(atom.field)
-                    || self.theory.fields[atom.field].is_order()
-                    || self.arithmetic(atom.field).is_some_and(|role| role != Arithmetic::Zero)
-            }
-            Formula::And(_) | Formula::Or(_) | Formula::Same(..) => false,
-        }
-    }
-
-    fn is_passive(&self, sort: SortId) -> bool {
-        self.theory.component_type(sort).is_some_and(|ty| self.theory.architecture.is_bounded(ty))
-    }
-
-    fn is_cell(&self, field: FieldId) -> bool {
-        let source = self.translation.sources.get(&field);
-        source.is_some_and(|source| self.translation.protocol.length_of(source.variable).is_some())
     }
 }

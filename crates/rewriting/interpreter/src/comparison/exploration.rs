@@ -8,7 +8,6 @@ use paramcheck_text::limits::Budget;
 
 use super::Lowering;
 use crate::Outcome;
-use crate::declarations::Declarations;
 use crate::expression::Scope;
 use crate::state::{Interpreter, State};
 use crate::value::canonical;
@@ -29,7 +28,7 @@ impl Lowering<'_> {
     /// instance or its initial states cannot be built.
     pub fn explore(&self, tree: &RewritingTree, max_states: usize, budget: &Budget) -> Option<Exploration> {
         let (syntax, _) = self.written();
-        let declarations = Declarations::new(&syntax, self.fixed);
+        let declarations = self.declarations(&syntax);
         self.with_instance(&declarations, tree, budget, |pair, properties| {
             Ok(search(&pair.written, properties, max_states)?)
         })

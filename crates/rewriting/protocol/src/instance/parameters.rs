@@ -1,10 +1,10 @@
-//! The values that the symbolic parameters can have in one instance.
+//! The values that the symbolic parameters can have in one instance, and those with which its counters start.
 
 use itertools::Itertools;
 use paramcheck_rewriting_model::component::TypeId;
 
 use super::{Instance, NotBuilt};
-use crate::model::Type;
+use crate::model::{Expr, ExprKind, Type, VariableId};
 
 /// The maximum number of combinations of values of the parameters.
 const MAX_COMBINATIONS: i128 = 1 << 18;
@@ -18,6 +18,24 @@ impl Instance<'_> {
     /// Returns the unknowns of the assumptions, given the values of the parameters.
     pub fn unknowns(&self, parameters: &[i64]) -> Vec<i64> {
         parameters.iter().copied().chain(self.members.indices().map(|ty| self.size(ty))).collect()
+    }
+
+    /// Returns the initial value of a counter, if it depends only on the sizes. In an instance that the assumptions
+    /// exclude, it may be out of range, and is then omitted too.
+    pub(super) fn initial_count(&self, variable: VariableId) -> Option<i64> {
+        let value = self.size_term(&self.protocol.counters.initial.get(&variable)?.value)?;
+        self.types[variable].contains(value).then_some(value)
+    }
+
+    fn size_term(&self, term: &Expr) -> Option<i64> {
+        match &term.kind {
+            ExprKind::Constant(value) => Some(*value),
+            ExprKind::Size(ty) => Some(self.size(*ty)),
+            ExprKind::Arithmetic(operator, both) => {
+                operator.apply(self.size_term(&both[0])?, self.size_term(&both[1])?)
+            }
+            _ => None,
+        }
     }
 
     /// Narrows the type of each parameter to a range that includes all values that the assumptions allow.

@@ -14,21 +14,16 @@ pub(crate) fn swallowed(
     binder: &Binder,
     mut body: &Expression,
 ) -> Option<Diagnostic> {
-    // In `forall a in A, b in B: …`, a condition on `a` alone is meant to be inside.
-    if binder.follows_comma {
-        return None;
-    }
-
     // A nested quantifier of the same kind gets its own warning.
-    let mut bound = binder.names.iter().collect_vec();
+    let mut bound = binder.all_names().collect_vec();
     while let Kind::Quantified(inner, binder, rest) = &body.kind
         && *inner != quantifier
     {
-        bound.extend(&binder.names);
+        bound.extend(binder.all_names());
         body = rest;
     }
 
-    let is_nested = bound.len() > binder.names.len();
+    let is_nested = bound.len() > binder.all_names().count();
     let operands = match (quantifier, &body.kind) {
         (Quantifier::Forall, Kind::And(operands)) | (Quantifier::Exists, Kind::Or(operands)) => &operands[..],
         (Quantifier::Exists, Kind::Binary(Operator::Implies | Operator::Iff, sides)) if !is_nested => {
@@ -51,7 +46,7 @@ pub(crate) fn swallowed(
 fn depends_on(expression: &Expression, bound: &[&Ident]) -> bool {
     match &expression.kind {
         Kind::Quantified(_, binder, _) | Kind::Cardinality(binder, _) | Kind::Filter(binder, _)
-            if binder.is_other =>
+            if binder.groups().any(|group| group.is_other) =>
         {
             true
         }

@@ -14,6 +14,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::source::Span;
 
+use super::counters;
 use super::expression::{Lowering, Scope, too_large};
 use super::items;
 use crate::codes;
@@ -96,6 +97,33 @@ pub(super) fn lower(model: &Model, protocol: &mut Protocol) -> Lowering<()> {
         items!(model, Assumption).map(|item| print::one_line(&item.condition)).collect();
     protocol.parameters.conditions = conditions.len();
     protocol.initial.splice(0..0, conditions);
+    Ok(())
+}
+
+/// Checks that each counter starts within its range, in every instance that the assumptions allow.
+pub(super) fn check_counters(protocol: &Protocol) -> Lowering<()> {
+    let rows = Rows { protocol };
+    for (counter, initial) in &protocol.counters.initial {
+        let value = &initial.value;
+        let bound = protocol.counters.bounds[counter];
+        let size = Expr { kind: ExprKind::Size(bound), ..value.clone() };
+        let limits = [
+            (Comparison::Less, build::constant(0, &value.ty), ">= 0".to_owned()),
+            (Comparison::Greater, size, format!("<= #{}", protocol.architecture.types[bound].name)),
+        ];
+
+        for (comparison, limit, required) in limits {
+            let mut outside = protocol.parameters.assumptions.clone();
+            outside.push(rows.bound(1, rows.size_position(bound), 0));
+            let exceeds = Expr::compare(value.clone(), comparison, limit, value.span);
+            rows.add(&exceeds, &mut outside).map_err(|_| counters::bad_initial_value(value.span))?;
+            if !is_infeasible(outside) {
+                let message = format!("this value may be outside `{}`", protocol.value_type_name(*counter));
+                let help = format!("choose another value, or add `assume {} {required};`", initial.text);
+                return Err(Diagnostic::new(&codes::BAD_INITIAL_VALUE, message, value.span, "").help(help));
+            }
+        }
+    }
     Ok(())
 }
 

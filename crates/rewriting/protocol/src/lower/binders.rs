@@ -36,6 +36,13 @@ impl Scope<'_> {
                 self.operand(&Expression { kind: Kind::Name(name.clone()), span })?
             }
             data::Type::Below(comparison, bound) => return self.below(*comparison, bound),
+            data::Type::Range(ends) if let Err(error) = resolve(self.protocol, domain) => {
+                let is_natural =
+                    self.value(&ends[1]).is_ok_and(|last| self.protocol.natural(&last.ty).is_some());
+                let help =
+                    "write `i < #s` for the positions of a sequence, or `i <= x` for the numbers up to `x`";
+                return Err(if is_natural { error.help(help) } else { error });
+            }
             _ => return Ok((Range::All, resolve(self.protocol, domain)?)),
         };
 
@@ -125,6 +132,11 @@ impl Scope<'_> {
             {
                 *filter = Some(Expr::all(filters, name.span));
             }
+        }
+
+        if let Some(next) = &binder.next {
+            let inner = self.nested(2 * bound.len(), span, |scope| scope.binder(next, what))?;
+            bound.extend(inner);
         }
         Ok(bound)
     }

@@ -43,7 +43,7 @@ fn is_positive(sum: Expr) -> Expr {
 }
 
 /// Builds a comparison. One that only tests whether a count is zero becomes a quantifier, which all provers support.
-pub(super) fn compare_count(left: Expr, comparison: Comparison, right: Expr, span: Span) -> Expr {
+pub fn compare_count(left: Expr, comparison: Comparison, right: Expr, span: Span) -> Expr {
     use Comparison::{AtLeast, AtMost, Equal, Greater, Less, NotEqual};
     let (ExprKind::Sum(..), &ExprKind::Constant(bound)) = (&left.kind, &right.kind) else {
         return Expr::compare(left, comparison, right, span);

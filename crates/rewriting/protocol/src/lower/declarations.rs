@@ -51,8 +51,12 @@ pub(super) fn declare(
         properties: Vec::new(),
         fairness: Default::default(),
         responses: Vec::new(),
+        hints: Default::default(),
+        hinted_sets: Vec::new(),
+        histories: Vec::new(),
         termination: None,
         passive: Default::default(),
+        counters: Default::default(),
         numbers: Numbers::default(),
         parameters: Default::default(),
         names: Names { constants: constants.clone(), ..Names::default() },
@@ -280,11 +284,23 @@ impl Declarer<'_> {
     }
 
     fn variables(&mut self, variables: &Variables, owner: Option<TypeId>) {
+        let bound = match super::counters::bound(self.protocol, variables) {
+            Ok(bound) => bound,
+            Err(error) => return self.report.push(error),
+        };
+        let ty = match bound {
+            Some(_) => Ok(DataType::Scalar(Type::range(0, MAX_COUNT))),
+            None => resolve_optional(self.protocol, &variables.domain, variables.is_optional),
+        };
+
         for declared in &variables.declared {
             let indices: Lowering<Vec<_>> =
                 declared.indices.iter().map(|index| resolve_index(self.protocol, index)).collect();
-            match (resolve_optional(self.protocol, &variables.domain, variables.is_optional), indices) {
-                (Ok(ty), Ok(indices)) => _ = self.add(&declared.name, owner, &indices, ty),
+            match (ty.clone(), indices) {
+                (Ok(ty), Ok(indices)) => {
+                    let id = self.add(&declared.name, owner, &indices, ty);
+                    self.protocol.counters.bounds.extend(bound.map(|bound| (id, bound)));
+                }
                 (Err(error), _) | (_, Err(error)) => self.report.push(error),
             }
         }

@@ -7,6 +7,7 @@
 //! `confinement` rejects the quantifiers and loops for which that would be wrong. `numbers` encodes arithmetic, with
 //! the help of `facts`. `steps` encodes blocks, and derives the conditions under which an instance lacks a step.
 
+mod beyond;
 mod confinement;
 mod facts;
 mod numbers;

@@ -17,7 +17,7 @@ use super::places::declared_name;
 use super::sequences::FUNCTIONS;
 use super::types::resolve_optional;
 use super::value::{Measure, Value};
-use super::{Global, NamedCondition, did_you_mean};
+use super::{Global, NamedCondition, did_you_mean, history};
 use crate::codes;
 use crate::model::notation::DataType;
 use crate::model::{
@@ -529,6 +529,9 @@ impl<'a> Scope<'a> {
             {
                 self.function(name, arguments, span)
             }
+            _ if name.text == history::LONGER && !self.protocol.names.links.contains_key(&name.text) => {
+                Err(history::misplaced(span))
+            }
             _ => self.link(name, arguments, Relation::Link, span).map(Value::from),
         }
     }
@@ -599,6 +602,12 @@ impl<'a> Scope<'a> {
             // The body was checked for the declared type, so a narrower one must not make it invalid.
             let value = self.typed(argument, &declared)?.widened(&declared);
             bindings.push(Binding { name: name.clone(), value, origin: Origin::Parameter, declared });
+        }
+
+        if history::operands(self.protocol, definition).is_some() {
+            let components =
+                bindings.into_iter().map(|binding| self.scalar(binding.value, span)).try_collect()?;
+            return self.history(&name.text, components, span).map(Value::from);
         }
         self.within(&name, definition.body.span, bindings, |scope| scope.operand(&definition.body))
     }

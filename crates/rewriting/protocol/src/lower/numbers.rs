@@ -157,7 +157,7 @@ impl Scope<'_> {
         let name = format!("`{}`", protocol.type_name(other));
         let (other, help) = match other.domain {
             Domain::Range { high: crate::model::MAX_COUNT.., .. } => {
-                ("a count", "keep the counted components in a set, and compare its size, as in `#holders`")
+                ("a count", "to count components, use a counter, as in `var n: 0..#Proc = 0;`")
             }
             Domain::Range { .. } => {
                 (&*name, "give both the same type; only a constant or a `param` fits either")

@@ -240,7 +240,7 @@ impl Scope<'_> {
         span: Span,
     ) -> Lowering<Expr> {
         // The right side decides whether the literals on the left are natural numbers.
-        let is_literal = matches!(right.kind, Kind::Record(_) | Kind::Set(_) | Kind::Sequence(_));
+        let is_literal = matches!(right.kind, Kind::Record(_) | Kind::Set(_));
         let lowered = if is_literal { self.typed(right, &left.ty())? } else { self.operand(right)? };
         let left = &self.adapted_value(left.clone(), &lowered.ty());
         let lowered = self.adapted_value(lowered, &left.ty());

@@ -47,6 +47,25 @@ pub(super) enum Form {
 }
 
 impl Form {
+    fn has_variable(&self) -> bool {
+        match self {
+            Form::Empty => false,
+            Form::Stored(_) => true,
+            Form::Append(inner, _) | Form::Take(inner, _) | Form::Tail(inner) => inner.has_variable(),
+            Form::If(_, both) => both.iter().any(Form::has_variable),
+        }
+    }
+
+    /// Returns the elements that are listed in a literal or appended.
+    fn listed_mut(&mut self) -> Vec<&mut Value> {
+        match self {
+            Form::Empty | Form::Stored(_) => Vec::new(),
+            Form::Append(front, added) => front.listed_mut().into_iter().chain(added).collect(),
+            Form::Take(whole, _) | Form::Tail(whole) => whole.listed_mut(),
+            Form::If(_, both) => both.iter_mut().flat_map(Form::listed_mut).collect(),
+        }
+    }
+
     pub(super) fn measure(&self) -> Measure {
         match self {
             Form::Empty => Measure::above([]),
@@ -142,12 +161,21 @@ impl<'a> Scope<'a> {
 
     /// Returns `sequence`, followed by the `written` elements.
     pub(super) fn appended(&mut self, mut sequence: Sequence, written: &[Expression]) -> Lowering<Sequence> {
-        let expected = sequence.element.clone();
+        // Literals alone do not fix the type, because a later element may show that they are natural numbers.
+        let is_typed = matches!(sequence.form, Form::Empty) || sequence.form.has_variable();
+        let expected = sequence.element.clone().filter(|_| is_typed);
         for expression in written {
-            let value = match &expected {
+            let mut value = match &expected {
                 Some(ty) => self.typed(expression, ty)?,
                 None => self.operand(expression)?,
             };
+            if let (None, Some(earlier)) = (&expected, &sequence.element) {
+                value = self.adapted_value(value, earlier);
+                if earlier.join(&value.ty()).is_none() {
+                    sequence = self.adapted_sequence(sequence, &value.ty());
+                }
+            }
+
             let ty = value.ty();
             check_element(self.protocol, &ty, expression.span)?;
             let common = self.joined(sequence.element.as_deref().unwrap_or(&ty), &ty, expression.span)?;
@@ -161,13 +189,17 @@ impl<'a> Scope<'a> {
         Ok(sequence)
     }
 
-    /// [Adapts](Scope::adapted) the elements of a literal to `ty`.
-    pub(super) fn adapted_sequence(&self, sequence: Sequence, ty: &DataType) -> Sequence {
-        if let Form::Append(front, added) = &sequence.form
-            && let Form::Empty = **front
-            && let Some((added, element)) = self.adapted_list(added, ty)
-        {
-            return Sequence { element: Some(Box::new(element)), form: Form::Append(front.clone(), added) };
+    /// [Adapts](Scope::adapted) the elements of a sequence that is built from literals to `ty`.
+    pub(super) fn adapted_sequence(&self, mut sequence: Sequence, ty: &DataType) -> Sequence {
+        if sequence.form.has_variable() {
+            return sequence;
+        }
+
+        let listed = sequence.form.listed_mut();
+        let written = listed.iter().map(|element| Value::clone(element)).collect_vec();
+        if let Some((adapted, common)) = self.adapted_list(&written, ty) {
+            listed.into_iter().zip_eq(adapted).for_each(|(element, value)| *element = value);
+            sequence.element = Some(Box::new(common));
         }
         sequence
     }

@@ -101,10 +101,25 @@ impl<'a> Scope<'a> {
         let mut members = Vec::new();
         let mut common: Option<Box<DataType>> = None;
         for expression in written {
-            let member = match expected {
+            let mut member = match expected {
                 Some(ty) => self.typed(expression, ty)?,
                 None => self.operand(expression)?,
             };
+
+            // Any member may show that the constants among the others are natural numbers.
+            if let Some(earlier) = &mut common {
+                member = self.adapted_value(member, earlier);
+                if earlier.join(&member.ty()).is_none()
+                    && let Some(adapted) = self.adapted_list(&members, &member.ty())
+                {
+                    (members, **earlier) = adapted;
+                    members
+                        .iter()
+                        .zip(written)
+                        .try_for_each(|(own, text)| self.check_sign(own, text.span))?;
+                }
+            }
+
             let ty = member.ty();
             if ty.scalars().len() < ty.leaves().len() {
                 let error = Diagnostic::new(

@@ -6,6 +6,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
+use super::counters;
 use super::expression::{Lowering, Origin, Scope, too_large};
 use super::places::Target;
 use super::sets::{Change, Set};
@@ -229,6 +230,7 @@ impl<'a> Scope<'a> {
                     );
                     return Err(error.help("give the step a parameter, and store that"));
                 }
+                counters::check_choice(self.protocol, &place, value.span)?;
                 statements.push(match ty {
                     DataType::Set(_) => self.fill(&place, None)?,
                     _ => Statement::Assign { place, value: None },
@@ -256,7 +258,9 @@ impl<'a> Scope<'a> {
         let value = self.scalar(value, place.span)?;
         self.check_storable(&value, &self.protocol.variables[place.variable].ty)?;
         let mut statements = Vec::from_iter(self.check_cell(&place, &value)?);
+        let range_check = counters::range_check(self.protocol, &place, &value);
         statements.push(Statement::Assign { place, value: Some(value) });
+        statements.extend(range_check);
         Ok(statements)
     }
 

@@ -15,6 +15,7 @@ use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
 use super::architecture::{atoms, bracketed_atoms};
+use super::counters;
 use super::declarations::{defined_twice, field};
 use super::expression::{Context, Lowering, Origin, Scope};
 use super::numbers::MAX_STORED;
@@ -22,7 +23,7 @@ use super::places::known_field;
 use super::sequences;
 use super::types::{check_bindable, resolve_optional};
 use super::value::{Value, field_values};
-use super::{Global, did_you_mean, items};
+use super::{Global, did_you_mean, history, items};
 use crate::codes;
 use crate::model::notation::DataType;
 use crate::model::{
@@ -33,7 +34,7 @@ use crate::model::{
 /// Checks each `def` by itself, so that its errors are reported once and at their own positions.
 pub(super) fn check_definitions(model: &Model, protocol: &Protocol, report: &mut Vec<Diagnostic>) {
     let mut scope = Scope::new(protocol);
-    for definition in items!(model, Definition) {
+    for definition in items!(model, Definition).filter(|own| history::operands(protocol, own).is_none()) {
         scope.enter(Context::Definition);
         let bound = definition.parameters.iter().try_for_each(|group| {
             let ty = resolve_optional(protocol, &group.domain, group.is_optional)?;
@@ -284,6 +285,10 @@ impl<'a> Lowerer<'a> {
                 );
                 return Err(error.help(format!("add {example}`= any` for every value of the type")));
             };
+            if declarations.counters.bounds.contains_key(&id) {
+                counters::initialize(self.protocol, &mut self.scope, id, value)?;
+                continue;
+            }
             for (leaf, initial) in self.initial_values(id, value)? {
                 self.protocol.variables[leaf].initial = initial;
             }
@@ -397,6 +402,9 @@ impl<'a> Lowerer<'a> {
         }
         for data::NamedValue { name, value } in &atom.values {
             let variable = known_field(declarations, owner, name)?;
+            if declarations.counters.bounds.contains_key(&variable) {
+                return Err(counters::bad_initial_value(value.span));
+            }
             if values.iter().any(|(earlier, _)| *earlier == variable) {
                 return Err(defined_twice("the initial value of", name, atom.name.span));
             }

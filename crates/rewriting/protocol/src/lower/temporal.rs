@@ -221,7 +221,7 @@ pub(super) fn ideal_response(
         check_eventuality(protocol, definition, &guards)?;
     }
     let mut to = scope.condition(&definition.to)?;
-    for guard in guards.into_iter().flatten() {
+    for guard in guards.into_iter().flatten().rev() {
         match from {
             Some(waits) => from = Some(Expr::all(vec![guard, waits], definition.span)),
             None => to = Expr::any(vec![guard.negated(), to], definition.span),

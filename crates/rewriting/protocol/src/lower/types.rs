@@ -29,6 +29,10 @@ const ONE_ENTRY: &str = "use one message or one step for each entry, with its po
 /// Resolves a written type.
 pub(super) fn resolve(protocol: &Protocol, written: &data::Type) -> Lowering<DataType> {
     let Names { types, constants, .. } = &protocol.names;
+    if let data::Type::Range(bounds) = written {
+        bounds.iter().try_for_each(super::counters::check_fixed)?;
+    }
+
     match written {
         data::Type::Named(name) => match types.get(&name.text) {
             Some(ty) => Ok(ty.clone()),

@@ -265,7 +265,8 @@ impl Place {
         self.owner.as_deref().into_iter().chain(&self.indices)
     }
 
-    pub(crate) fn operands_mut(&mut self) -> impl Iterator<Item = &mut Expr> {
+    /// Like [`Place::operands`], for changing them.
+    pub fn operands_mut(&mut self) -> impl Iterator<Item = &mut Expr> {
         self.owner.as_deref_mut().into_iter().chain(&mut self.indices)
     }
 }
@@ -290,7 +291,22 @@ impl Expr {
         }
     }
 
-    pub(crate) fn operands_mut(&mut self) -> Vec<&mut Expr> {
+    /// Returns the operands of nested conjunctions, or else the expression itself.
+    pub fn conjuncts(&self) -> Vec<&Expr> {
+        if let ExprKind::And(operands) = &self.kind {
+            operands.iter().flat_map(Expr::conjuncts).collect()
+        } else {
+            vec![self]
+        }
+    }
+
+    /// Whether one of `names` occurs in the expression.
+    pub fn uses(&self, names: &[LocalId]) -> bool {
+        self.contains(&|part| names.iter().any(|name| part.is_local(*name)))
+    }
+
+    /// Like [`Expr::operands`], for changing them.
+    pub fn operands_mut(&mut self) -> Vec<&mut Expr> {
         match &mut self.kind {
             ExprKind::Constant(_)
             | ExprKind::Local(_)

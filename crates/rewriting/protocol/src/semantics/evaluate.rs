@@ -291,6 +291,17 @@ impl<'a> Evaluator<'a> {
         Ok(())
     }
 
+    /// Binds `local` to the first value for which `body` has the value `truth`, and returns it.
+    fn choose(&mut self, local: &Local, body: &Expr, truth: bool) -> Result<Option<i64>, Halt> {
+        for value in self.interpreter.instance.values(&local.ty) {
+            self.bind(local, value);
+            if self.holds(body)? == truth {
+                return Ok(Some(value));
+            }
+        }
+        Ok(None)
+    }
+
     /// Appends the reasons why `condition` has the value `truth`.
     pub(super) fn witnesses(
         &mut self,
@@ -313,14 +324,22 @@ impl<'a> Evaluator<'a> {
                     }
                 }
             }
-            ExprKind::Quantified(quantifier, local, body) if truth == (*quantifier == Quantifier::Exists) => {
-                for value in instance.values(&local.ty) {
-                    self.bind(local, value);
-                    if self.holds(body)? == truth {
-                        found.push(format!("{} = {}", local.name, instance.value_name(&local.ty, value)));
-                        return self.witnesses(body, truth, found);
-                    }
+            ExprKind::Quantified(quantifier, local, _) if truth == (*quantifier == Quantifier::Exists) => {
+                // A record has one quantifier for each field.
+                let (root, _) = split_path(&local.name);
+                let mut fields = Vec::new();
+                let mut rest = condition;
+                while let ExprKind::Quantified(inner, local, body) = &rest.kind
+                    && let (own, path) = split_path(&local.name)
+                    && (fields.is_empty()
+                        || inner == quantifier && own == root && is_new_field(&fields, path))
+                {
+                    let Some(value) = self.choose(local, body, truth)? else { return Ok(()) };
+                    fields.push((path, instance.value_name(&local.ty, value)));
+                    rest = body;
                 }
+                found.push(format!("{root} = {}", record_text(&fields)));
+                self.witnesses(rest, truth, found)?;
             }
             ExprKind::Compare(..) | ExprKind::Arithmetic(..) => {
                 for operand in
@@ -346,6 +365,30 @@ impl<'a> Evaluator<'a> {
         }
         Ok(())
     }
+}
+
+/// Splits `a.b.c` into `a` and `b.c`.
+fn split_path(path: &str) -> (&str, &str) {
+    path.split_once('.').unwrap_or((path, ""))
+}
+
+/// Whether `path` can belong to the same record as the paths of `fields`.
+fn is_new_field(fields: &[(&str, String)], path: &str) -> bool {
+    !path.is_empty() && fields.iter().all(|(other, _)| !other.is_empty() && *other != path)
+}
+
+/// Formats a value, given the path and the text of each of its leaves.
+fn record_text(leaves: &[(&str, String)]) -> String {
+    if let [("", text), ..] = leaves {
+        return text.clone();
+    }
+
+    let mut fields = Vec::new();
+    for field in leaves.chunk_by(|(left, _), (right, _)| split_path(left).0 == split_path(right).0) {
+        let inner = field.iter().map(|(path, text)| (split_path(path).1, text.clone())).collect_vec();
+        fields.push(format!("{}: {}", split_path(field[0].0).0, record_text(&inner)));
+    }
+    format!("{{{}}}", fields.join(", "))
 }
 
 fn compare(comparison: Comparison, left: i64, right: i64) -> bool {

@@ -59,6 +59,13 @@ fn other_names_stay_within_the_stored_values() {
             ("E1111", "action f() when #(used + {x + 1}) > 1;"),
             ("E1111", "action f() { used := if b then {x + 1} else used; }"),
             ("E1111", "action f() { used := any; }"),
+            ("", "action f() { for t in nat - used { a[t] := 0; } }"),
+            // Every instance would cut these steps in the round for its last number.
+            ("E1111", "var m[nat, nat]: nat = 0; action f() { for t in nat - used { m[t, t + 1] := 0; } }"),
+            (
+                "E1111",
+                "var m[nat, nat, nat]: nat = 0; action f() { for t in nat - used, u <= t { m[t, u, u + 1] := 0; } }",
+            ),
             ("E1111", "action f() when exists e in append(append(s, 0), 1): e == 1;"),
             ("E1103", "action f() when forall i < 3: a[i] == 0;"),
         ],

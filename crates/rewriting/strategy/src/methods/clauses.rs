@@ -172,7 +172,13 @@ impl<'p, 's> Search<'p, 's> {
 
         let size = proof.clauses.len() + proof.lemmas().len();
         let stated = stated_lemmas(printer, proof, &view.claims);
-        let clauses = Some(Box::new(ClauseProof { certificate, size, invariant, stated }));
+        let clauses = Some(Box::new(ClauseProof {
+            certificate,
+            extension: Default::default(),
+            size,
+            invariant,
+            stated,
+        }));
         Proof::Invariant(Box::new(Proved { clauses, ..Proved::default() }), view.product.cloned()).into()
     }
 

@@ -70,7 +70,9 @@ impl<'s> TheoryView<'s> {
             }
         }
 
-        for source in protocol.passive.lemmas.iter().map(goal::Goal::Condition) {
+        for source in
+            protocol.passive.lemmas.iter().chain(protocol.history_lemmas()).map(goal::Goal::Condition)
+        {
             let goal = translation.goal(source)?;
             let property = clauses::Property { source, goal, is_wanted: false, is_obligation: false };
             claims.push(Claim { property, name: BUILT_IN_LEMMA });

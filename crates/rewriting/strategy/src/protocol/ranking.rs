@@ -2,6 +2,9 @@
 //!
 //! A counterexample to an obligation adds samples, and a lemma that stays unknown is avoided in the next argument.
 
+mod diagnosis;
+
+pub use diagnosis::examples;
 use itertools::Itertools;
 use paramcheck_interface::Bug;
 use paramcheck_rewriting_certificate::check::Rejection;
@@ -12,10 +15,11 @@ use paramcheck_rewriting_engine::system::ProtocolSystem;
 use paramcheck_rewriting_model::live::Fairness;
 use paramcheck_rewriting_protocol::goal::Goal;
 use paramcheck_rewriting_protocol::model::build::{all, any, exists, not};
-use paramcheck_rewriting_protocol::model::{Expr, ExprKind};
+use paramcheck_rewriting_protocol::model::passive::BUILT_IN_LEMMA;
+use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
 use paramcheck_rewriting_ranking::{Gap, Hints, Samples, conjecture};
 use paramcheck_rewriting_translation::monitor::{Condition, Monitor};
-use paramcheck_rewriting_translation::theory::NoTheory;
+use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::clauses::{Claim, Searched, search};
@@ -48,7 +52,9 @@ pub struct RankingProver<'a> {
     hints: Hints,
     /// The arguments that have failed, each with the reason.
     failed: Vec<(Argument, Gap)>,
-    /// The number of those whose helpful actions were not proved to be enabled.
+    /// The first open obligation of the last argument, if a limit has interrupted its proof.
+    interrupted: Option<Gap>,
+    /// The number of failed arguments whose helpful actions were not proved to be enabled.
     blocked: usize,
     /// The progress under the fairness of the last call.
     level: Option<Level>,
@@ -72,6 +78,7 @@ impl<'a> RankingProver<'a> {
             samples,
             hints: Hints::default(),
             failed: Vec::new(),
+            interrupted: None,
             blocked: 0,
             level: None,
         }
@@ -118,7 +125,7 @@ impl<'a> RankingProver<'a> {
             };
 
             match self.discharge(&argument, &level.granted, depth, budget) {
-                Err(NoRanking::Gap(gap @ (Gap::Lemma(_) | Gap::Enabledness(_)))) => {
+                Err(NoRanking::Gap(gap @ (Gap::Lemma(..) | Gap::Enabledness(_)))) => {
                     self.failed.push((argument, gap))
                 }
                 other => {
@@ -129,10 +136,14 @@ impl<'a> RankingProver<'a> {
             level.tried += 1;
         }
 
+        Err(NoRanking::Gap(self.closest().unwrap_or_else(|| unreachable!("an argument has failed")).clone()))
+    }
+
+    /// Returns the gap of the argument that came closest to a proof, if any has been tried.
+    pub fn closest(&self) -> Option<&Gap> {
         // If only the last obligation of some argument is open, that says the most.
-        let closest =
-            self.failed.iter().rev().map(|(_, gap)| gap).min_by_key(|gap| matches!(gap, Gap::Lemma(_)));
-        Err(NoRanking::Gap(closest.unwrap_or_else(|| unreachable!("an argument has failed")).clone()))
+        let gaps = self.interrupted.iter().chain(self.failed.iter().rev().map(|(_, gap)| gap));
+        gaps.min_by_key(|gap| matches!(gap, Gap::Lemma(..)))
     }
 
     /// Proves the obligations of an argument, or learns from those that fail.
@@ -160,10 +171,10 @@ impl<'a> RankingProver<'a> {
         for (obligation, certificate) in obligations.all.iter().zip(certificates) {
             match certificate {
                 Some(certificate) => proofs.push(certificate?),
-                None => open.push(obligation.lemma.map(|lemma| argument.lemmas[lemma].claim.clone())),
+                None => open.push(obligation.lemma),
             }
         }
-        let Some(first) = open.first().cloned() else {
+        let Some(&first) = open.first() else {
             for later in proofs.iter_mut().skip(1) {
                 later.witnesses.clear();
                 later.clauses.clear();
@@ -172,8 +183,14 @@ impl<'a> RankingProver<'a> {
             return Ok(Ranking { argument: argument.clone(), proofs });
         };
 
+        let gap = match first {
+            Some(position) => Gap::Lemma(argument.clone(), position),
+            None => Gap::Enabledness(argument.clone()),
+        };
+
         // An obligation that has lacked work has not failed.
-        budget.check()?;
+        self.interrupted = None;
+        budget.check().inspect_err(|_| self.interrupted = Some(gap.clone()))?;
         let is_refuted = self.sample_counterexamples(&outcomes.outcomes[..obligations.all.len()], budget)?;
 
         // New samples get one chance to suggest the helpful action that is missing.
@@ -181,9 +198,11 @@ impl<'a> RankingProver<'a> {
         self.hints.needs_all_actions |= may_block && !(is_refuted && self.failed.is_empty());
         if !is_refuted {
             self.blocked += usize::from(may_block);
-            self.hints.unproved.extend(open.into_iter().flatten());
+            self.hints
+                .unproved
+                .extend(open.into_iter().flatten().map(|lemma| argument.lemmas[lemma].claim.clone()));
         }
-        Err(NoRanking::Gap(first.map_or_else(|| Gap::Enabledness(argument.clone()), Gap::Lemma)))
+        Err(NoRanking::Gap(gap))
     }
 
     /// Runs the clause engine. The model's own invariants serve as lemmas.
@@ -193,10 +212,12 @@ impl<'a> RankingProver<'a> {
         depth: Depth,
         budget: &Budget,
     ) -> Result<Searched, NoRanking> {
-        let (mut translation, goals) = obligations.translate(budget).map_err(|reason| match reason {
-            NoTheory::Stopped(stop) => stop.into(),
-            other => NoRanking::Gap(Gap::Unsupported(other.to_string())),
-        })?;
+        // The translation has limits on its size. It checks its budget far more often than the provers do.
+        let (mut translation, goals) =
+            obligations.translate(&budget.with_work(u64::MAX)).map_err(|reason| match reason {
+                NoTheory::Stopped(stop) => stop.into(),
+                other => NoRanking::Gap(Gap::Unsupported(other.to_string())),
+            })?;
         let sources = obligations
             .all
             .iter()
@@ -219,19 +240,7 @@ impl<'a> RankingProver<'a> {
             claims.push(Claim { property, name: &obligation.name });
         }
 
-        let declared = self
-            .monitor
-            .protocol
-            .properties
-            .iter()
-            .map(|invariant| (invariant.name.as_str(), &invariant.error));
-        for (name, error) in declared.chain(generated.iter().map(|error| ("the premise of a wait", error))) {
-            let source = Goal::Condition(error);
-            if let Some(goal) = translation.goal(source).ok().filter(|goal| !goal.is_deadlock) {
-                let property = Property { source, goal, is_wanted: false, is_obligation: false };
-                claims.push(Claim { property, name });
-            }
-        }
+        claims.extend(lemmas(&self.monitor.protocol, generated.as_ref(), &mut translation));
         search(&translation, &claims, depth, budget).map_err(NoRanking::Bug)
     }
 
@@ -263,4 +272,26 @@ impl<'a> RankingProver<'a> {
         }
         Ok(is_refuted)
     }
+}
+
+/// Returns the invariants that the obligations may rely on, and a `generated` one.
+pub(crate) fn lemmas<'a>(
+    protocol: &'a Protocol,
+    generated: Option<&'a Expr>,
+    translation: &mut Translation<'_>,
+) -> Vec<Claim<'a>> {
+    let mut claims = Vec::new();
+    let declared = protocol
+        .properties
+        .iter()
+        .map(|invariant| (invariant.name.as_str(), &invariant.error))
+        .chain(protocol.history_lemmas().map(|error| (BUILT_IN_LEMMA, error)));
+    for (name, error) in declared.chain(generated.map(|error| ("the premise of a wait", error))) {
+        let source = Goal::Condition(error);
+        if let Some(goal) = translation.goal(source).ok().filter(|goal| !goal.is_deadlock) {
+            let property = Property { source, goal, is_wanted: false, is_obligation: false };
+            claims.push(Claim { property, name });
+        }
+    }
+    claims
 }

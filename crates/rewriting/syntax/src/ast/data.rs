@@ -156,10 +156,22 @@ pub struct Binder {
     pub names: Vec<Ident>,
     /// Whether the type is preceded by `other`.
     pub is_other: bool,
-    /// Whether it continues the enclosing quantifier, like `b in B` in `forall a in A, b in B: e`.
-    pub follows_comma: bool,
     /// The type.
     pub domain: Type,
+    /// The binder after a comma, like `b in B` in `a in A, b in B`. It is in the scope of this one.
+    pub next: Option<Box<Binder>>,
+}
+
+impl Binder {
+    /// Returns this binder and those that follow it.
+    pub fn groups(&self) -> impl Iterator<Item = &Binder> {
+        std::iter::successors(Some(self), |binder| binder.next.as_deref())
+    }
+
+    /// Returns the names of all [groups](Binder::groups).
+    pub fn all_names(&self) -> impl Iterator<Item = &Ident> {
+        self.groups().flat_map(|group| &group.names)
+    }
 }
 
 /// A type, as written.
@@ -373,6 +385,8 @@ pub struct Safety {
     pub name: Ident,
     /// The condition.
     pub body: Expression,
+    /// The names after `by`, which guide the search for a proof.
+    pub hints: Vec<Ident>,
     /// The span of the item.
     pub span: Span,
 }
@@ -464,10 +478,13 @@ impl Expression {
             | Kind::Size(inner) => vec![inner],
             Kind::Quantified(_, binder, body)
             | Kind::Cardinality(binder, body)
-            | Kind::Filter(binder, body) => match &binder.domain {
-                Type::Members(operand) | Type::Below(_, operand) => vec![operand, body],
-                _ => vec![body],
-            },
+            | Kind::Filter(binder, body) => {
+                let domains = binder.groups().filter_map(|group| match &group.domain {
+                    Type::Members(operand) | Type::Below(_, operand) => Some(&**operand),
+                    _ => None,
+                });
+                domains.chain([&**body]).collect()
+            }
             Kind::Record(fields) => fields.iter().map(|field| &field.value).collect(),
             Kind::Index(first, rest) => [&**first].into_iter().chain(rest).collect(),
             Kind::Call(_, all)

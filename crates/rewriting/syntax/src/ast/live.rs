@@ -18,6 +18,8 @@ pub struct LivenessDefinition {
     pub from: Vec<States>,
     /// The target states. The list is empty if and only if the form is [`Form::Terminates`].
     pub to: Vec<States>,
+    /// The names after `by`, which guide the search for a proof.
+    pub hints: Vec<Ident>,
     /// The span of the item, excluding the `;`.
     pub span: Span,
 }
@@ -36,6 +38,7 @@ impl LivenessDefinition {
             binder: None,
             from: Some(from),
             to,
+            hints: self.hints.clone(),
             span: self.span,
         })
     }
@@ -52,6 +55,8 @@ pub struct ResponseDefinition {
     pub from: Option<Expression>,
     /// The condition with which it ends.
     pub to: Expression,
+    /// The names after `by`, which guide the search for a proof.
+    pub hints: Vec<Ident>,
     /// The span of the item, excluding the `;`.
     pub span: Span,
 }

@@ -86,6 +86,9 @@ pub(super) fn exceeds_counts(mut input: Input<'_>) -> bool {
             // `#busy => 2` is a misspelled `>=`.
             "=>" => !is_before_number,
             "<=>" => true,
+            "by" if input.peek_at(1).kind == TokenKind::Name => {
+                matches!(input.advance().advance().word(), ";" | ",")
+            }
             "*" => is_before_number || input.is_ahead(1, Symbol::Hash),
             _ => begins_quantifier(input) || begins_count(input),
         };
@@ -152,7 +155,16 @@ fn safety(kind: SafetyKind, start: Span, input: Input<'_>) -> ParseResult<'_, Sa
     let (input, name) = name("a name for the property").parse(input)?;
     let (input, ()) = equals("a property").parse(input)?;
     let (input, body) = expression(input)?;
-    Ok((input, Safety { kind, name, body, span: input.span_from(start) }))
+    let (input, hints) = proof_hints(input)?;
+    Ok((input, Safety { kind, name, body, hints, span: input.span_from(start) }))
+}
+
+/// Parses `by NAME, …` at the end of a property, if it comes next.
+pub(super) fn proof_hints(input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
+    if !input.at_word("by") || is_rule_head(input) {
+        return Ok((input, Vec::new()));
+    }
+    names("the name of a `def` or of a liveness property").parse(input.advance())
 }
 
 /// Parses `NAME = e` as the entire input. The keyword and the `;` are optional.
@@ -382,7 +394,7 @@ fn statement(input: Input<'_>, depth: usize) -> ParseResult<'_, Statement> {
         "if" if is_keyword => conditional(input, depth + 1)?,
         "for" if is_keyword => {
             let (rest, binder) = binder(rest, 0)?;
-            let (rest, body) = block(rest, depth + binder.names.len())?;
+            let (rest, body) = block(rest, depth + binder.all_names().count())?;
             (rest, StatementKind::For(binder, body))
         }
         "let" if is_keyword => {

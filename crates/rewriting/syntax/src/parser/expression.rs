@@ -264,7 +264,7 @@ fn prefixed(input: Input<'_>, depth: usize) -> ParseResult<'_, Expression> {
         }
         word @ ("forall" | "exists") if rest.kind() == TokenKind::Name && infix(rest).is_none() => {
             let quantifier = if word == "forall" { Quantifier::Forall } else { Quantifier::Exists };
-            return quantified(start, rest, quantifier, false, depth);
+            return quantified(start, rest, quantifier, depth);
         }
         "if" if begins_operand(rest) || rest.at(Symbol::LeftBrace) => {
             let (rest, condition) = climb(rest, Level::Arrow, depth)?;
@@ -280,31 +280,20 @@ fn prefixed(input: Input<'_>, depth: usize) -> ParseResult<'_, Expression> {
     node(rest, start, kind)
 }
 
-/// Parses the binders and the body of a quantifier that begins at `start`. Further binders become nested quantifiers.
+/// Parses the binders and the body of a quantifier that begins at `start`.
 fn quantified(
     start: Span,
     input: Input<'_>,
     quantifier: Quantifier,
-    follows_comma: bool,
     depth: usize,
 ) -> ParseResult<'_, Expression> {
     within_limit(input, depth)?;
     let hinted = |error| hints::add(error, Some(hints::QUANTIFIER));
     let (rest, binder) = binder(input, depth).map_err(hinted)?;
-    let depth = depth + binder.names.len();
-
-    let (rest, body) = if rest.at(Symbol::Comma) && begins_domain(last_name(rest.advance()).advance()) {
-        quantified(rest.peek_at(1).span, rest.advance(), quantifier, true, depth + 1)?
-    } else {
-        let (rest, _) =
-            symbol(Symbol::Colon, "`:` before the body of the quantifier").parse(rest).map_err(hinted)?;
-        climb(rest, Level::Arrow, depth)?
-    };
-    node(
-        rest,
-        start,
-        Kind::Quantified(quantifier, Box::new(Binder { follows_comma, ..binder }), Box::new(body)),
-    )
+    let (rest, _) =
+        symbol(Symbol::Colon, "`:` before the body of the quantifier").parse(rest).map_err(hinted)?;
+    let (rest, body) = climb(rest, Level::Arrow, depth + binder.all_names().count())?;
+    node(rest, start, Kind::Quantified(quantifier, Box::new(binder), Box::new(body)))
 }
 
 /// Whether `x in T:` comes next, rather than an expression that begins with a membership test.
@@ -433,7 +422,7 @@ fn size(input: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
 fn count(open: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
     let (rest, binder) = binder(open.advance(), depth)?;
     let (rest, _) = symbol(Symbol::Colon, "`:` before the condition").parse(rest)?;
-    let (rest, body) = climb(rest, Level::Arrow, depth + binder.names.len())?;
+    let (rest, body) = climb(rest, Level::Arrow, depth + binder.all_names().count())?;
     let (rest, ()) = rest.close(open.peek().span, Symbol::RightParen)?;
     Ok((rest, Kind::Cardinality(Box::new(binder), Box::new(body))))
 }
@@ -448,7 +437,7 @@ fn braced(open: Input<'_>, depth: usize) -> ParseResult<'_, Kind> {
         let (rest, fields) = inside.list(Symbol::Comma, |input| field_value(input, depth))?;
         (rest, Kind::Record(fields))
     } else if begins_binder(inside) {
-        let (rest, binder) = binder(inside, depth)?;
+        let (rest, binder) = binder_group(inside, depth)?;
         let (rest, _) = symbol(Symbol::Colon, "`:` before the condition").parse(rest)?;
         let (rest, condition) = climb(rest, Level::Arrow, depth + 1)?;
         (rest, Kind::Filter(Box::new(binder), Box::new(condition)))
@@ -498,20 +487,28 @@ fn bracketed(input: Input<'_>, closing: Symbol, depth: usize) -> ParseResult<'_,
     Ok((rest.close(input.peek().span, closing)?.0, all))
 }
 
-/// Parses `i, j in other Proc` or `i, j < e`.
+/// Parses one or more groups of names, as in `a in A, i, j < e`.
 pub(super) fn binder(input: Input<'_>, depth: usize) -> ParseResult<'_, Binder> {
+    let (rest, first) = binder_group(input, depth)?;
+    if !(rest.at(Symbol::Comma) && begins_domain(last_name(rest.advance()).advance())) {
+        return Ok((rest, first));
+    }
+
+    let depth = depth + first.names.len() + 1;
+    within_limit(rest, depth)?;
+    let (rest, next) = binder(rest.advance(), depth)?;
+    Ok((rest, Binder { next: Some(Box::new(next)), ..first }))
+}
+
+/// Parses `i, j in other Proc` or `i, j < e`.
+fn binder_group(input: Input<'_>, depth: usize) -> ParseResult<'_, Binder> {
     let (input, names) = input.list(Symbol::Comma, |input| name("a name").parse(input))?;
     if matches!(input.word(), "<" | "<=") {
         let comparison = if input.at(Symbol::AtMost) { Comparison::AtMost } else { Comparison::Less };
         let (rest, bound) = climb(input.advance(), Level::Sum, depth + 1)?;
         return Ok((
             rest,
-            Binder {
-                names,
-                is_other: false,
-                follows_comma: false,
-                domain: Type::Below(comparison, Box::new(bound)),
-            },
+            Binder { names, is_other: false, next: None, domain: Type::Below(comparison, Box::new(bound)) },
         ));
     }
 
@@ -519,7 +516,7 @@ pub(super) fn binder(input: Input<'_>, depth: usize) -> ParseResult<'_, Binder> 
     let is_other =
         input.at_word("other") && matches!(input.peek_at(1).kind, TokenKind::Name | TokenKind::Number);
     let (input, domain) = domain(if is_other { input.advance() } else { input }, depth)?;
-    Ok((input, Binder { names, is_other, follows_comma: false, domain }))
+    Ok((input, Binder { names, is_other, next: None, domain }))
 }
 
 /// Parses the type or the set after the `in` of a binder. Braces enclose a set, and declare no enumeration.

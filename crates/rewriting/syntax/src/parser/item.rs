@@ -121,7 +121,7 @@ pub(super) fn is_rule_head(input: Input<'_>) -> bool {
 fn is_component_with_other_word(input: Input<'_>) -> bool {
     input.peek_at(1).kind == TokenKind::Name
         && input.is_ahead(2, Symbol::LeftBrace)
-        && !input.at_word("action")
+        && !matches!(input.word(), "action" | "assume")
         && !input.is_ahead(4, Symbol::Comma)
 }
 

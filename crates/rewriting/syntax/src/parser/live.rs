@@ -10,10 +10,11 @@ use paramcheck_text::reading::{Ident, shortened};
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashSet;
 
-use super::Conditions;
+use super::data::proof_hints;
 use super::expression::{begins_quantifier, binder, expression};
 use super::input::{Input, ParseResult, list, name, semicolon, symbol};
 use super::item::{equals, qualified};
+use super::{Conditions, while_at};
 use crate::ast::Item;
 use crate::ast::live::{
     FairItem, FairnessDeclaration, Form, LivenessDefinition, ResponseDefinition, States, Strength,
@@ -95,12 +96,16 @@ fn named_form(start: Span, input: Input<'_>, grammar: Conditions) -> ParseResult
             (rest, from) => (rest, (from, Form::Response)),
         },
     };
-    let (input, to) = if form == Form::Terminates { (input, Vec::new()) } else { list(input, states)? };
+    let (input, to) = if form == Form::Terminates { (input, Vec::new()) } else { targets(input)? };
     if input.at(Symbol::LeadsTo) {
         return input
             .fail(no_form(input, "forms cannot be combined; write a separate `live` item for each part"));
     }
-    Ok((input, Item::Liveness(LivenessDefinition { name, form, from, to, span: input.span_from(start) })))
+    let (input, hints) = proof_hints(input)?;
+    Ok((
+        input,
+        Item::Liveness(LivenessDefinition { name, form, from, to, hints, span: input.span_from(start) }),
+    ))
 }
 
 /// Turns each `a ~> b` between shared variables or definitions into a property about conditions. Only the declarations
@@ -189,7 +194,7 @@ fn response(start: Span, name: Ident, mut input: Input<'_>) -> ParseResult<'_, I
     if begins_quantifier(input) {
         let message = "it is unclear whether this quantifier extends over `~>`";
         let diagnostic = Diagnostic::new(&codes::UNEXPECTED, message, input.peek().span, "");
-        return input.fail(diagnostic.help("put the left side in parentheses; only one `forall`, such as `forall p, q in T:`, can apply to both sides"));
+        return input.fail(diagnostic.help("put the left side in parentheses; only one `forall`, such as `forall p, q in T, r in U:`, can apply to both sides"));
     }
     let (input, from) = match begins_eventually(input) {
         true => (input.advance(), None),
@@ -199,10 +204,23 @@ fn response(start: Span, name: Ident, mut input: Input<'_>) -> ParseResult<'_, I
         return input.fail(no_form(input, "after a condition, write `exists c in T: …` or `#t >= 1`"));
     }
     let (input, to) = expression(input)?;
+    let (input, hints) = proof_hints(input)?;
     Ok((
         input,
-        Item::Response(ResponseDefinition { name, binder: bound, from, to, span: input.span_from(start) }),
+        Item::Response(ResponseDefinition {
+            name,
+            binder: bound,
+            from,
+            to,
+            hints,
+            span: input.span_from(start),
+        }),
     ))
+}
+
+/// Whether `by NAME` comes next.
+fn begins_hints(input: Input<'_>) -> bool {
+    input.at_word("by") && input.peek_at(1).kind == TokenKind::Name
 }
 
 fn is_terminates(input: Input<'_>) -> bool {
@@ -217,6 +235,19 @@ fn prefix(input: Input<'_>) -> Option<(Input<'_>, Form)> {
         let rest = words.try_fold(input, |rest, word| (rest.word() == word).then(|| rest.advance()))?;
         (rest.kind() == TokenKind::Name || rest.at(Symbol::Hash)).then_some((rest, form))
     })
+}
+
+/// Parses the states at the end of a property. A `by` after them is not a state that lacks its comma.
+fn targets(input: Input<'_>) -> ParseResult<'_, Vec<States>> {
+    let end =
+        input.advance().skip_to(|rest| begins_hints(rest) || rest.at(Symbol::Semicolon) || begins_item(rest));
+    if !begins_hints(end) {
+        return list(input, states);
+    }
+    let is_comma = |kind| kind == TokenKind::Symbol(Symbol::Comma);
+    let (rest, first) = states(input)?;
+    let (rest, others) = while_at(is_comma, |comma| states(Input::advance(comma))).parse(rest)?;
+    Ok((rest, [vec![first], others].concat()))
 }
 
 /// Parses `s, t ~>`.
@@ -245,7 +276,7 @@ fn no_form(input: Input<'_>, help: &str) -> Diagnostic {
 /// state.
 fn misplaced(input: Input<'_>) -> Option<&'static str> {
     let next = input.advance();
-    let has_operand = (next.kind() == TokenKind::Name && !next.peek().starts_line)
+    let has_operand = (next.kind() == TokenKind::Name && !next.peek().starts_line && !begins_hints(next))
         || [Symbol::Hash, Symbol::LeftParen, Symbol::Not].into_iter().any(|sign| next.at(sign));
     Some(match input.word() {
         "#" => {

@@ -10,7 +10,7 @@ use paramcheck_text::reading::Ident;
 use super::pieces;
 use crate::ast::data::{
     Action, Behavior, Binder, Block, Definition, Expression, Fields, Kind, NamedValue, Operator, Parameters,
-    Statement, StatementKind, Type, TypeBody, TypeDefinition, Variables,
+    Safety, Statement, StatementKind, Type, TypeBody, TypeDefinition, Variables,
 };
 use crate::ast::live::ResponseDefinition;
 
@@ -114,9 +114,6 @@ impl<'a> Printer<'a> {
 
     /// Lays out `keyword i, j in Proc`.
     fn binder(&mut self, keyword: &str, binder: &Binder, tail: usize) -> Doc {
-        if binder.follows_comma {
-            return self.bound_names(binder, tail);
-        }
         Doc::group(vec![text(keyword), Doc::Blank, self.bound_names(binder, tail)])
     }
 
@@ -126,7 +123,13 @@ impl<'a> Printer<'a> {
             _ if binder.is_other => " in other ",
             _ => " in ",
         };
-        indented(self.typed(&binder.names, separator, &binder.domain, tail))
+        let Some(next) = &binder.next else {
+            return indented(self.typed(&binder.names, separator, &binder.domain, tail));
+        };
+
+        let first = indented(self.typed(&binder.names, separator, &binder.domain, 1));
+        let others = self.filled(next.names[0].span.start, tail, |this| this.bound_names(next, tail));
+        Doc::group(vec![first, text(","), indented(others)])
     }
 
     fn field_value(&mut self, field: &NamedValue, tail: usize) -> Doc {
@@ -194,7 +197,7 @@ impl<'a> Printer<'a> {
             Kind::Binary(operator, operands) => self.binary(operator, operands, tail),
             Kind::If(_) => self.conditional(expression, tail),
             Kind::Quantified(quantifier, binder, body) => {
-                vec![self.binder(quantifier.word(), binder, 1), after_binder(body), self.body(body, tail)]
+                vec![self.binder(quantifier.word(), binder, 1), text(":"), self.body(body, tail)]
             }
         };
         Doc::group_with_margin(parts, tail)
@@ -243,7 +246,7 @@ impl<'a> Printer<'a> {
         let mut parts = Vec::new();
         while let Kind::Quantified(quantifier, binder, body) = &rest.kind {
             parts.push(self.filled(rest.span.start, 1, |this| this.binder(quantifier.word(), binder, 1)));
-            parts.push(after_binder(body));
+            parts.push(text(":"));
             rest = body;
         }
         parts.push(self.filled(rest.span.start, tail, |this| this.expression(rest, tail)));
@@ -275,7 +278,20 @@ impl<'a> Printer<'a> {
         let head = text(format!("live {} =", definition.name.text));
         let first = definition.from.as_ref().unwrap_or(&definition.to);
         let line = self.line(definition.binder.as_ref().map_or(first.span, |own| own.names[0].span).start);
-        Doc::group(vec![head, indented(Doc::group(vec![line, self.leads_to(definition)])), text(";")])
+        let formula = indented(Doc::group(vec![line, self.leads_to(definition)]));
+        Doc::group(vec![head, formula, self.hints(&definition.hints), text(";")])
+    }
+
+    /// Lays out an `invariant` or an `error` item.
+    pub(super) fn safety(&mut self, safety: &Safety) -> Doc {
+        let head = text(format!("{} {} =", safety.kind.word(), safety.name.text));
+        Doc::group(vec![head, indented(self.body(&safety.body, 1)), self.hints(&safety.hints), text(";")])
+    }
+
+    /// Lays out `by NAME, …`, unless there is no name.
+    fn hints(&mut self, hints: &[Ident]) -> Doc {
+        let Some(first) = hints.first() else { return text("") };
+        indented(self.filled(first.span.start, 1, |this| Doc::group(vec![text("by "), this.names(hints, 1)])))
     }
 
     /// Lays out `forall c in T: A ~> B`.
@@ -427,11 +443,6 @@ impl<'a> Printer<'a> {
             }
         }
     }
-}
-
-/// Returns the punctuation between a quantifier's binder and its `body`.
-fn after_binder(body: &Expression) -> Doc {
-    text(if matches!(&body.kind, Kind::Quantified(_, next, _) if next.follows_comma) { "," } else { ":" })
 }
 
 /// Whether an operand of `&` or `|` is itself built from conditions.

@@ -126,6 +126,7 @@ pub(crate) fn live(definition: &LivenessDefinition) -> Construct {
         None => to.push(Piece::new(definition.span.end.saturating_sub(words.len()), words)),
     }
     pieces.append(&mut to);
+    pieces.extend(enclosed("by ", name_pieces(&definition.hints), ""));
     Construct::filled(format!("live {} =", definition.name.text), pieces)
 }
 

@@ -13,7 +13,8 @@ use paramcheck_rewriting_protocol::model::{Initial, Variable};
 /// The system omits the model's types, variables and definitions with parameters, provided that they are valid and
 /// that no step or property mentions them.
 pub fn lower_system(model: &Model, constants: &Constants) -> Option<Lowered> {
-    if !model.items.iter().any(declares_data) {
+    // Only the lowering of protocols checks hints.
+    if !model.items.iter().any(|item| declares_data(item) || !item.hints().is_empty()) {
         return (!is_protocol(model, constants)).then(|| lower_with(model, constants));
     }
     // What remains has no guard, block or action, so only a bare name in a condition could refer to a variable.

@@ -120,6 +120,8 @@ pub(super) struct Splitter<'a> {
     pub(super) keeps_arguments: bool,
     /// Whether cases record if they are certain. That is needed only once all states are known.
     pub(super) tests_certainty: bool,
+    /// Whether no step may depend on an omitted variable.
+    pub(super) is_bisimulation: bool,
     /// Whether some port could not be divided as `each` requires.
     pub(super) drops_each: bool,
     states: IndexVec<TypeId, IndexSet<Valuation, FxBuildHasher>>,
@@ -135,6 +137,7 @@ impl<'a> Splitter<'a> {
             layout,
             keeps_arguments: false,
             tests_certainty: false,
+            is_bisimulation: false,
             drops_each: false,
             states,
             budget,

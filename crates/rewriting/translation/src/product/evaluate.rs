@@ -615,7 +615,7 @@ impl<'r, 'a> Run<'r, 'a> {
                 &protocol.port_transitions[transitions[self.choose(transitions.len())?]];
             self.require_source(who, arrow)?;
             self.locals.insert(LocalId::new(0), who as i64);
-            blocks.push(match self.satisfy(&body.guard, true) {
+            blocks.push(match self.require_guard(&body.guard) {
                 Err(Exit::Fault) => Err(Exit::Fault),
                 result => Ok(result.map(|()| (who, &body.block))?),
             });
@@ -669,7 +669,7 @@ impl<'r, 'a> Run<'r, 'a> {
         if let Some(arrow) = &action.arrow {
             self.require_source(arguments[&LocalId::new(0)] as usize, arrow)?;
         }
-        self.satisfy(&action.body.guard, true)?;
+        self.require_guard(&action.body.guard)?;
         self.take_ports(&takers)?;
         self.locals = arguments;
         self.test_certainty(|run| run.can_act(id, &takers))?;

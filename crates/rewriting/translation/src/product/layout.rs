@@ -82,7 +82,7 @@ impl<'a> Layout<'a> {
     fn add_cells(&mut self, id: VariableId) -> Result<(), NoProduct> {
         let variable = &self.protocol.variables[id];
         if variable.indices.iter().chain([&variable.ty]).any(|ty| self.protocol.is_passive(ty)) {
-            return Err(NoProduct::Unsupported("the property depends on an unbounded type".to_owned()));
+            return Err(NoProduct::Unsupported("a variable has an unbounded type".to_owned()));
         }
 
         let components = variable.indices.iter().filter_map(Type::component);

@@ -20,7 +20,7 @@ use super::cases::{Case, Party, Splitter};
 use super::cone::Cone;
 use super::evaluate::{Purpose, SHARED};
 use super::layout::{Layout, compared_sort};
-use super::projection::candidates;
+use super::projection::{candidates, is_only_tested};
 use super::rules::{Builder, Origin, hidden};
 use super::{NoProduct, Variables};
 use paramcheck_rewriting_protocol::goal::LiveGoal;
@@ -47,7 +47,7 @@ pub struct LiveProduct {
     drops_each: bool,
 }
 
-/// The maximum number of variables that a projection tries to keep.
+/// The maximum number of variables that a projection tries one by one.
 const MAX_KEPT: usize = 24;
 
 impl LiveProduct {
@@ -61,11 +61,18 @@ impl LiveProduct {
             Err(NoProduct::Stopped(stop)) => Err(stop),
             other => Ok(other),
         };
-        let reason = match attempt(&[])? {
-            Ok(whole) => return Ok(whole),
-            Err(reason) => reason,
-        };
+        let mut whole = attempt(&[])?;
         let candidates = LiveProduct::omissible(protocol, goal, budget)?;
+
+        // The projection for `possible` loses no information, so the smallest is the best.
+        if goal.is_possibility() {
+            for variable in candidates.iter().rev().take(MAX_KEPT) {
+                let omitted = whole.iter().flat_map(|product| &product.omitted).chain([variable]);
+                whole = attempt(&omitted.copied().collect_vec())?.or(whole);
+            }
+        }
+
+        let Err(reason) = whole else { return whole };
         let mut best = attempt(&candidates)?.map_err(|_| reason)?;
         for variable in candidates.iter().take(MAX_KEPT) {
             best = attempt(&best.omitted.iter().copied().filter(|id| id != variable).collect_vec())?
@@ -84,7 +91,7 @@ impl LiveProduct {
         budget: &Budget,
     ) -> Result<LiveProduct, NoProduct> {
         let omitted = LiveProduct::omissible(protocol, goal, budget)?;
-        if omitted.is_empty() {
+        if omitted.is_empty() || goal.is_possibility() {
             return Err(NoProduct::Unsupported("no variable can be omitted".to_owned()));
         }
         Ok(LiveProduct { is_coarse: true, ..LiveProduct::omitting(protocol, goal, &omitted, budget)? })
@@ -101,14 +108,13 @@ impl LiveProduct {
     ) -> Result<Vec<VariableId>, Stop> {
         let Cone { protocol, kept } =
             Cone::new(protocol, &goal.conditions(), (Variables::Cone, &[]), budget)?;
-        // More behavior can make a goal reachable.
-        Ok(if goal.is_possibility() { Vec::new() } else { candidates(&protocol, &kept, &goal.conditions()) })
+        Ok(candidates(&protocol, &kept, &goal.conditions()))
     }
 
     /// Builds the product without some [omissible](LiveProduct::omissible) variables.
     ///
     /// # Errors
-    /// As for [`LiveProduct::new`].
+    /// As for [`LiveProduct::new`], or the goal is `possible` and a step depends on one of the variables.
     pub fn omitting(
         protocol: &Protocol,
         goal: LiveGoal<'_>,
@@ -129,10 +135,15 @@ impl LiveProduct {
             return unsupported("the property compares opaque or ordered values");
         }
         let cone = Cone::new(protocol, &conditions, (Variables::Cone, omitted), budget)?;
+        if goal.is_possibility() && !omitted.iter().all(|id| is_only_tested(&cone.protocol, *id)) {
+            return unsupported("a step depends on an omitted variable");
+        }
+
         let layout = Layout::new(&cone, &conditions)?;
         let mut splitter = Splitter::new(&layout, budget)?;
         splitter.keeps_arguments = true;
-        let behavior = splitter.behavior(true)?;
+        splitter.is_bisimulation = goal.is_possibility();
+        let behavior = splitter.behavior(!goal.is_possibility())?;
         let mut builder = Builder::new(splitter, &behavior)?;
         let (mut violation, is_partial) = match goal {
             LiveGoal::States(live) => (builder.of_states(live.violation(&protocol.architecture)), false),

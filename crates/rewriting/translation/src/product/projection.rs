@@ -4,6 +4,9 @@
 //! protocol is therefore a run of the product. It is also fair there, because a step counts as enabled only if it is
 //! *certain*: it can fire, without a fault, for *all* valuations. This is the abstraction of fair systems by Kesten and
 //! Pnueli (*Verification by augmented finitary abstraction*, 2000).
+//!
+//! That does not suffice for `possible`, since a further step can make a goal reachable. Its projection must be a
+//! *bisimulation*: only guards read the omitted variables, and each holds for all valuations if it does for one.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -44,6 +47,18 @@ pub(super) fn candidates(
         .collect()
 }
 
+/// Whether a variable has finitely many values in all instances, and is read only by the guards of steps.
+pub(super) fn is_only_tested(protocol: &Protocol, id: VariableId) -> bool {
+    let mut reads = 0;
+    protocol.visit(&mut |part| reads += usize::from(part.kind.variable() == Some(id)));
+    for body in protocol.bodies() {
+        body.guard.visit(&mut |part| reads -= usize::from(part.kind.variable() == Some(id)));
+    }
+
+    let domain = &protocol.variables[id].ty.domain;
+    reads == 0 && matches!(domain, Domain::Bool | Domain::Range { .. } | Domain::Enumeration(_))
+}
+
 impl Run<'_, '_> {
     /// Returns the value of an omitted cell in the current valuation.
     pub(super) fn assumed_value(&mut self, key: (usize, Cell), ty: &Type) -> Running<i64> {
@@ -68,24 +83,47 @@ impl Run<'_, '_> {
 
     /// Records whether the case is certain, which `can_fire` decides for one valuation.
     pub(super) fn test_certainty(&mut self, can_fire: impl Fn(&mut Self) -> Running<bool>) -> Running<()> {
-        if !self.splitter.tests_certainty {
+        if self.splitter.tests_certainty {
+            self.premises.is_uncertain = !self.for_all_valuations(can_fire)?;
+        }
+        Ok(())
+    }
+
+    /// Requires the guard of a step. In a bisimulation, it must then hold for all valuations.
+    pub(super) fn require_guard(&mut self, guard: &Expr) -> Running<()> {
+        self.satisfy(guard, true)?;
+        let kept = &self.splitter.layout.kept;
+        if !self.splitter.is_bisimulation || !guard.mentions(|id| !kept.contains(&id)) {
             return Ok(());
         }
-        (self.assumed, self.premises.is_uncertain) = (Some(Vec::new()), true);
+
+        match self.for_all_valuations(|run| run.holds(guard)) {
+            Ok(true) => Ok(()),
+            Ok(false) | Err(Exit::Unknown | Exit::Fault) => {
+                Err(Exit::Unsupported("depends on an omitted variable"))
+            }
+            Err(exit) => Err(exit),
+        }
+    }
+
+    /// Whether `test` is known to hold for all valuations of the omitted variables.
+    fn for_all_valuations(&mut self, test: impl Fn(&mut Self) -> Running<bool>) -> Running<bool> {
+        let mut holds = false;
+        self.assumed = Some(Vec::new());
         for _ in 0..MAX_VALUATIONS {
-            if !can_fire(self)? {
+            if !test(self)? {
                 break;
             }
             let assumed = self.assumed.get_or_insert_default();
             while assumed.pop_if(|(_, left)| left.start + 1 == left.end).is_some() {}
             let Some((_, left)) = assumed.last_mut() else {
-                self.premises.is_uncertain = false;
+                holds = true;
                 break;
             };
             left.start += 1;
         }
         self.assumed = None;
-        Ok(())
+        Ok(holds)
     }
 
     /// Whether a body is known to fire without a fault in the current valuation, if its first parameter is `first`.

@@ -5,7 +5,7 @@ use std::cmp::Ordering;
 
 use itertools::Itertools;
 use paramcheck_rewriting_logic::cube::element;
-use paramcheck_rewriting_logic::formula::{Atom, Formula, Name, TRUE};
+use paramcheck_rewriting_logic::formula::{Atom, FALSE, Formula, Name, TRUE};
 use paramcheck_rewriting_logic::theory::{MAX_ARITY, SortId};
 use paramcheck_rewriting_logic::threshold::{Count, MAX_COUNTS, MAX_WEIGHT, Threshold};
 use paramcheck_text::index::Idx;
@@ -18,6 +18,8 @@ use paramcheck_rewriting_protocol::model::{Arithmetic, Domain, Expr, ExprKind, L
 
 /// The greatest number of components that quantifiers count.
 pub(super) const MAX_QUANTIFIED: i64 = 3;
+/// The maximum number of threshold variables inside the counts of one comparison.
+const MAX_INNER: usize = 4;
 /// The greatest absolute value of a number in a linear term. No operation on two of them overflows.
 const MAX_NUMBER: i64 = 1 << 30;
 
@@ -68,6 +70,19 @@ impl Linear {
         self
     }
 
+    /// Returns the term for the case that a Boolean atom has the value `truth`.
+    fn assuming(&self, atom: &Atom, truth: bool) -> Linear {
+        let value = if truth { TRUE } else { FALSE };
+        let mut linear = self.clone();
+        for count in &mut linear.counts {
+            count.condition = count.condition.map_literals(&|literal| match literal {
+                Formula::Test(own, values) if own == atom => Formula::constant(values.bits() & value != 0),
+                _ => literal.clone(),
+            });
+        }
+        linear
+    }
+
     fn plus(mut self, other: Linear) -> Linear {
         self.counts.extend(other.counts);
         self.coefficients.iter_mut().zip(other.coefficients).for_each(|(sum, term)| *sum += term);
@@ -90,6 +105,13 @@ fn free_locals(sum: &Expr) -> Vec<(LocalId, &Expr)> {
         }
     });
     free.into_iter().unique_by(|(id, _)| *id).collect()
+}
+
+/// Whether quantifiers should express that a sum is at least `needed`: it is only tested for 0, or no threshold variable
+/// can compare it.
+fn is_small_sum(counts: &[Counted], needed: i64) -> bool {
+    let is_mixed = counts.len() <= MAX_COUNTS && !counts.iter().map(|count| count.sort).all_equal();
+    counts.iter().all(|count| count.factor > 0) && needed <= if is_mixed { MAX_QUANTIFIED } else { 1 }
 }
 
 fn gcd(left: i64, right: i64) -> i64 {
@@ -211,8 +233,57 @@ impl Translation<'_> {
         right: &Term,
         is_wanted: impl Fn(Ordering) -> bool,
     ) -> Translated<Formula> {
-        let mut difference = self.linear_arithmetic(Arithmetic::Subtract, left, right)?;
-        let mut wanted = [Ordering::Less, Ordering::Equal, Ordering::Greater].map(is_wanted);
+        let difference = self.linear_arithmetic(Arithmetic::Subtract, left, right)?;
+        self.has_sign(difference, [Ordering::Less, Ordering::Equal, Ordering::Greater].map(is_wanted))
+    }
+
+    /// Returns a threshold variable inside the counts of a term that has the same value for all counted components.
+    fn inner_threshold(&self, linear: &Linear) -> Option<Atom> {
+        let mut inner = Vec::new();
+        for count in &linear.counts {
+            let is_anchor = |name: &Name| count.anchors.iter().any(|(anchor, _)| anchor == name);
+            let thresholds =
+                count.condition.atoms().filter(|atom| self.theory.fields[atom.field].is_threshold());
+            inner.extend(thresholds.filter(|atom| atom.arguments.iter().all(is_anchor)));
+        }
+        inner.first().copied().filter(|_| inner.iter().unique().count() <= MAX_INNER).cloned()
+    }
+
+    /// Removes the pairs of counts whose sum is 0.
+    fn cancel(&self, linear: &mut Linear) {
+        let normal = |count: &Counted| {
+            let names = count.anchors.iter().map(|(name, _)| *name).chain([count.name]).collect_vec();
+            self.theory.normalized(&count.condition, &names)
+        };
+
+        for count in std::mem::take(&mut linear.counts) {
+            let opposite = linear.counts.iter().position(|other| {
+                other.factor == -count.factor
+                    && other.sort == count.sort
+                    && other.anchors == count.anchors
+                    && ![other, &count].iter().any(|own| intervals::is_inexact(&own.condition))
+                    && normal(other) == normal(&count)
+            });
+            match opposite {
+                Some(position) => _ = linear.counts.remove(position),
+                None => linear.counts.push(count),
+            }
+        }
+    }
+
+    /// Returns the formula that a term has a `wanted` sign. The signs are negative, zero and positive.
+    fn has_sign(&mut self, mut difference: Linear, mut wanted: [bool; 3]) -> Translated<Formula> {
+        // A threshold variable cannot be defined by another, so each value of that is a separate case.
+        if let Some(inner) = self.inner_threshold(&difference) {
+            let mut cases = Vec::new();
+            for truth in [true, false] {
+                let has_sign = self.has_sign(difference.assuming(&inner, truth), wanted)?;
+                cases.push(Formula::all([inner.within(TRUE).negated_if(!truth), has_sign]));
+            }
+            return Ok(Formula::any(cases));
+        }
+        self.cancel(&mut difference);
+
         // A comparison and its mirror image share one threshold variable.
         if difference.numbers().find(|number| **number != 0).is_some_and(|first| *first < 0) {
             difference = difference.times(-1);
@@ -230,13 +301,14 @@ impl Translation<'_> {
     fn reaches(&mut self, linear: &Linear, least: i64) -> Translated<Formula> {
         let constant = linear.constant - least;
 
-        // A constant needs no threshold variable. Nor does one count with a small bound.
+        // A constant needs no threshold variable. Nor does one count with a small bound, or a small sum.
         if linear.coefficients.iter().all(|coefficient| *coefficient == 0) {
             match &linear.counts[..] {
                 [] => return Ok(Formula::constant(constant >= 0)),
                 [count] if count.factor * MAX_QUANTIFIED + constant >= 0 => {
                     return Ok(self.several(count, -constant.div_euclid(count.factor), &[]));
                 }
+                counts if is_small_sum(counts, -constant) => return Ok(self.sum_reaches(counts, -constant)),
                 _ => {}
             }
         }
@@ -286,6 +358,20 @@ impl Translation<'_> {
             return linear.declined("depends on a variable that has many values");
         }
         Ok(())
+    }
+
+    /// Returns the formula that a sum of counts with positive factors is at least `needed`.
+    fn sum_reaches(&mut self, counts: &[Counted], needed: i64) -> Formula {
+        let Some((first, others)) = counts.split_first().filter(|_| needed > 0) else {
+            return Formula::constant(needed <= 0);
+        };
+
+        let mut cases = Vec::new();
+        for share in 0..=(needed + first.factor - 1) / first.factor {
+            let rest = self.sum_reaches(others, needed - share * first.factor);
+            cases.push(Formula::all([self.several(first, share, &[]), rest]));
+        }
+        Formula::any(cases)
     }
 
     /// Returns the formula that at least `needed` components other than `used` satisfy the condition of a count.

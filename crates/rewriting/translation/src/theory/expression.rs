@@ -12,7 +12,7 @@ use paramcheck_text::index::Idx;
 use super::conditions::Weights;
 use super::counts::Linear;
 use super::intervals::{Interval, inexact};
-use super::{MAX_ITEMS, Translated, Translation, finite_values, unsupported};
+use super::{MAX_ITEMS, Translated, Translation, finite_values, subsets, unsupported};
 use paramcheck_rewriting_protocol::model::{
     Arithmetic, Expr, ExprKind, Local, NONE, Place, Quantifier, Type, subset_members,
 };
@@ -544,6 +544,19 @@ impl Translation<'_> {
             }
             ExprKind::And(operands) => self.junction(true, operands)?,
             ExprKind::Or(operands) => self.junction(false, operands)?,
+
+            ExprKind::Quantified(_, set, _) if subsets::is_eliminated(set) => {
+                let Some(condition) =
+                    subsets::eliminate_choice(self.protocol, expression, self.locals.keys().copied())
+                else {
+                    return unsupported(format!(
+                        "a runtime error may depend on the choice of the set `{}`",
+                        set.name
+                    ));
+                };
+                self.locals.insert(set.id, only(Interval { low: 0, high: 1 }.term()));
+                self.condition(&condition)?
+            }
 
             // The body is evaluated for every value, so any of them can cause a fault.
             ExprKind::Quantified(quantifier, local, body) => {

@@ -11,7 +11,7 @@ use paramcheck_text::index::Idx;
 use super::expression::{self, Condition, Term, denotes, only, quantify};
 use super::intervals::{Interval, approximated, widened};
 use super::{
-    MAX_ITEMS, MAX_VALUES, Source, Translated, Translation, argument, component_sort, finite_values,
+    MAX_ITEMS, MAX_VALUES, Source, Translated, Translation, argument, component_sort, finite_values, subsets,
     unsupported,
 };
 use paramcheck_rewriting_protocol::model::{
@@ -144,7 +144,13 @@ fn overlay(
 impl Translation<'_> {
     /// Adds one step for each combination of values of the finite parameters.
     pub(super) fn action(&mut self, id: ActionId, action: &Action) -> Translated<()> {
-        let finite = action.parameters.iter().filter(|parameter| self.sort(&parameter.ty).is_none());
+        let without_sets = subsets::eliminate(self.protocol, action);
+        let action = without_sets.as_ref().unwrap_or(action);
+
+        let finite = action
+            .parameters
+            .iter()
+            .filter(|own| self.sort(&own.ty).is_none() && !subsets::is_eliminated(own));
         let sizes = finite
             .map(|parameter| finite_values(&parameter.ty, MAX_ITEMS).map_or(MAX_ITEMS, |all| all.len()));
         // If there are many combinations, a parameter with many values is an unknown value of its type.
@@ -160,6 +166,9 @@ impl Translation<'_> {
             choices.push(match (element, finite_values(&parameter.ty, limit)) {
                 (Some((name, _)), _) => vec![Term::Element(name)],
                 (None, Some(values)) => values.into_iter().map(Term::Constant).collect(),
+                (None, None) if subsets::is_eliminated(parameter) => {
+                    vec![Interval { low: 0, high: 1 }.term()]
+                }
                 (None, None) if parameter.ty.member().is_some() => {
                     let advice = "use one step for each member, or a `count` for a quorum";
                     return unsupported(format!("`{}` chooses among too many sets; {advice}", action.name));

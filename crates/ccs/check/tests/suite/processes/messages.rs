@@ -9,14 +9,14 @@ use paramcheck_ccs_model::{Language, load};
 use paramcheck_driver::codes::explanation;
 use paramcheck_interface::{Language as _, Settings};
 use paramcheck_test_support::corpus;
-use paramcheck_test_support::scale::count;
+use paramcheck_test_support::scale::{count, first_seed};
 use paramcheck_text::diagnostic::codes;
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
-use proptest::test_runner::FileFailurePersistence;
+use proptest::test_runner::{FileFailurePersistence, RngSeed};
 
 use super::{language_of, text};
 
@@ -287,7 +287,12 @@ const WORDS: [&str; 40] = [
 
 fn config(cases: u32) -> ProptestConfig {
     let persistence = FileFailurePersistence::Off;
-    ProptestConfig { cases, failure_persistence: Some(Box::new(persistence)), ..ProptestConfig::default() }
+    ProptestConfig {
+        cases,
+        failure_persistence: Some(Box::new(persistence)),
+        rng_seed: RngSeed::Fixed(first_seed()),
+        ..ProptestConfig::default()
+    }
 }
 
 proptest! {

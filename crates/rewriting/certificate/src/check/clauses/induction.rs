@@ -94,6 +94,7 @@ impl Checker<'_> {
                     let sort = counted_sort(obligation.theory, over)?;
                     let set = formula(&self.vocabulary, &[sort], set, 0)?;
                     let order = formula(&self.vocabulary, &[sort, sort], order, 0)?;
+                    self.budget.check()?;
                     ground.assume(&Least { sort, set, order }.law(obligation.theory), &[])?;
                 }
                 Inference::Split { over, bounds, above } => {

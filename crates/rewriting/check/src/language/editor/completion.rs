@@ -5,7 +5,7 @@ mod data;
 use paramcheck_driver::editor::Cursor;
 
 use super::environment::Environment;
-use super::{ACTION, ERROR, FIELD, LINK, PORT, PREDICATE, STATE, TYPE, VARIABLE};
+use super::{ACTION, DEFINITION, ERROR, FIELD, LINK, LIVENESS, PORT, PREDICATE, STATE, TYPE, VARIABLE};
 
 /// Adds the completions for the cursor position.
 pub(super) fn suggest(cursor: &mut Cursor<'_>, environment: &Environment<'_>) {
@@ -19,6 +19,8 @@ pub(super) fn suggest(cursor: &mut Cursor<'_>, environment: &Environment<'_>) {
         }
         ["component", name, "{", body @ ..] => component(cursor, environment, name, body),
         ["component", ..] => {}
+        ["error" | "invariant", _, "=", _, .., "by"] => cursor.symbols(&[DEFINITION]),
+        ["live", _, "=", _, rest @ ..] if rest.contains(&"by") => cursor.symbols(&[DEFINITION, LIVENESS]),
         ["error", ..] => condition(cursor, environment, item),
         ["final"] => cursor.keywords(&["when"]),
         ["init" | "final", ..] => data::suggest(cursor, environment, "", item),

@@ -166,7 +166,7 @@ impl<'a> Indexer<'a> {
                 }
                 StatementKind::For(binder, body) => {
                     let scope = self.builder.enter();
-                    self.bind_typed(LOCAL, &binder.names, &binder.domain);
+                    binder.groups().for_each(|group| self.bind_typed(LOCAL, &group.names, &group.domain));
                     self.block(body);
                     self.builder.leave(scope);
                 }
@@ -226,7 +226,7 @@ impl<'a> Indexer<'a> {
             | Kind::Cardinality(binder, body)
             | Kind::Filter(binder, body) => {
                 let scope = self.builder.enter();
-                self.bind_typed(LOCAL, &binder.names, &binder.domain);
+                binder.groups().for_each(|group| self.bind_typed(LOCAL, &group.names, &group.domain));
                 self.value(body);
                 self.builder.leave(scope);
             }

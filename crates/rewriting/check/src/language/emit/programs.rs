@@ -48,12 +48,13 @@ pub(super) fn emit(
             "ordered values over-approximate its numbers; `emit --as rws` prints that translation",
         ));
     }
-    if export::is_lts(format) && model.protocol.has_passive_types() {
+    if export::is_lts(format) && model.protocol.passive.has_free_start {
         return Err(Failure::unsupported(
-            "the state space of a model with infinite types cannot be exported or compared",
-            "its bounds would look like deadlocks; use ranges, or `--as promela` or `--as smv`",
+            "a state space with infinitely many initial states cannot be exported",
+            "give each number and each `param` one initial value, or use `--as promela` or `--as smv`",
         ));
     }
+
     let system = &model.core.system;
     let name = &model.core.source.name;
     let unfolded = model.representative(budget)?;
@@ -65,10 +66,17 @@ pub(super) fn emit(
     }
     let instance = &model.subject().instance(&unfolded.net, budget).map_err(not_built)?;
     let commands = ground::commands(instance, budget).map_err(not_built)?;
-    let mut triples = Triples::new(instance, &commands, budget).map_err(not_built)?;
+    let mut triples = Triples::new(instance, &commands, budget).map_err(not_built)?.with_numerals(instance);
     let line =
         format!("instance:  {}; {}\n", of_net(system, instance.net), print_term(system, &unfolded.tree));
     triples.structure.notes.insert_str(0, &line);
+
+    // A state space has no header. A loop states the bounds wherever they may hide a step, so they cause no deadlock.
+    if let Some(open) = model.protocol.passive.open.as_ref().filter(|_| export::is_lts(format)) {
+        let label = format!("may_exceed({})", system.bounds_text(&system.bounds(&unfolded.tree)));
+        triples.add_loop(label, ground::error_condition(instance, open, budget).map_err(not_built)?.if_live);
+    }
+
     let structure = &triples.structure;
     let translate = |name: &str, violation| {
         foreign::query(instance, &triples, name, violation, budget).map_err(not_built)

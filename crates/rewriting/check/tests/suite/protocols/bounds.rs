@@ -1,15 +1,16 @@
-//! The bounds on infinite types never cause a verdict, and their encoding never shows in a trace.
+//! The bounds on infinite types never cause a verdict, and their encoding never shows.
 
 use paramcheck_driver::{Request, check_with_defaults};
 use paramcheck_interface::Verdict::{Proved, Unknown, Violated};
 use paramcheck_interface::{
     About, Bounds, Certified, CheckResult, Model, Options, PropertyId, Selection, Verdict,
 };
+use paramcheck_test_support::corpus;
 use paramcheck_test_support::traces::{examine, replay};
 use paramcheck_text::limits::Budget;
 use paramcheck_text::random::Random;
 
-use super::{load, sized, source};
+use super::{count_states, load, sized, source};
 use crate::suite::support::ALL;
 
 /// The instances of a model that has only one size.
@@ -199,7 +200,7 @@ fn slow_verdicts_within_any_bound_agree_with_those_for_ranges() {
 }
 
 #[test]
-fn traces_and_pictures_show_numbers_and_sequences() {
+fn traces_pictures_and_exports_show_numbers_and_sequences() {
     let text = "type Data; type Term: nat; type Entry = {term: Term, from: Node, value: Data};
         component Node { var now: Term = 0; var inbox[bool]: seq of Entry = []; } system Node, Node;
         action send(n, k: Node, v: Data) when n != k { k.inbox[true] += {term: n.now, from: n, value: v}; n.now += 1; }
@@ -222,10 +223,88 @@ fn traces_and_pictures_show_numbers_and_sequences() {
                 .unwrap(),
         );
     }
-    for output in outputs {
-        assert!(
-            ["Term#", "nat#", "inbox[]", "zero"].iter().all(|hidden| !output.contains(hidden)),
-            "{output}"
-        );
+    for format in ["promela", "smv", "triples", "triples-dot", "lts", "lts-dot"] {
+        let output = emitted(&*bounded(text, 1), format);
+        assert!(output.contains("Term=1,nat=1") || format == "triples-dot", "{format}: {output}");
+        outputs.push(output);
     }
+    outputs.iter().for_each(|output| assert_decoded(output));
+}
+
+#[track_caller]
+fn assert_decoded(output: &str) {
+    let names =
+        ["Term#", "nat#", "Term_1", "term_1", "nat_1", "inbox[]", ".zero", "_zero", ".up", "== the bound"];
+    for hidden in
+        names.into_iter().chain(["value == none", "value != none", "+ 1 != none", "topology", "in nat: j <"])
+    {
+        assert!(!output.contains(hidden), "{hidden}: {output}");
+    }
+}
+
+fn emitted(model: &dyn Model, format: &str) -> String {
+    String::from_utf8(model.emit(format, &About::default(), &Budget::unlimited()).unwrap()).unwrap()
+}
+
+#[test]
+fn an_exported_state_space_is_that_of_the_instance() {
+    let queue = "var q: seq of nat = []; var z, a[nat]: nat = 1; component P {} system P;
+        action put() when z + 5 > #q + 4 { q += z + 1; } action get() when q != [] { a[z - 1] := head(q); z := head(q) - 1; q := tail(q); }";
+    let texts = (0..20).map(|seed| format!("type N: nat; {}", finite_model(&mut Random::new(seed))));
+    for text in texts.chain([queue.to_owned()]) {
+        let states = count_states(&*load(&source(&text)), 1);
+        let lts = emitted(&*bounded(&text, 3), "lts");
+        assert!(lts.lines().next().unwrap().ends_with(&format!(", {states})")), "{states}: {lts}\n{text}");
+    }
+}
+
+#[test]
+fn a_witness_is_a_whole_record() {
+    let text = "type Stamp = {at: nat, up: bool}; type Note = {stamp: Stamp, id: 0..1}; var net: set of Note = {};
+        action send() { net += {stamp: {at: 1, up: true}, id: 0}; } invariant early = forall m, k in net: m.stamp.at < 1;";
+    let note = "{stamp: {at: 1, up: true}, id: 0}";
+    let result = decide(&mut *bounded(text, 1), "early");
+    assert_eq!(result.trace().unwrap().witnesses, [format!("m = {note}"), format!("k = {note}")]);
+}
+
+#[test]
+fn an_open_obligation_shows_numbers() {
+    let text =
+        "type Data; var s: seq of Data = []; action put(d: Data) { s += d; } invariant short = #s < 1000;";
+    let result = serde_json::to_string(&decide(&mut *load(&source(text)), "short")).unwrap();
+    assert!(result.contains("open-obligation") && !result.contains("counts at a time"), "{result}");
+    assert_decoded(&result);
+}
+
+/// Asserts that the inferred clauses show no encoding, and hold in an instance if they are pasted into the model.
+fn assert_pastable(text: &str, property: &str) {
+    let mut model = load(&source(text));
+    let result = decide(&mut *model, property);
+    let explanation =
+        model.family().unwrap().explain(&result, &Selection::Typical, false, &Budget::unlimited());
+    let clauses = explanation.unwrap().remarks.join("\n");
+    assert!(clauses.contains("why1") && !clauses.contains("none"), "{clauses}");
+    assert_decoded(&clauses);
+
+    let mut pasted = sized(&*load(&source(&format!("{text}\n{clauses}"))), 1..=1).unwrap();
+    for result in super::check(&mut *pasted, None).unwrap() {
+        assert_eq!(result.verdict(), Proved, "{}\n{clauses}", result.property.name);
+    }
+}
+
+#[test]
+fn inferred_clauses_about_sequences_can_be_pasted() {
+    let text = "type Data; var own: Data = any; var q: seq of Data = []; var ok: bool = true;
+        action put() { q += own; } action get() when q != [] { ok := head(q) == own; q := tail(q); } invariant fine = ok;";
+    assert_pastable(text, "fine");
+}
+
+#[test]
+#[ignore = "slow"]
+fn slow_inferred_clauses_about_logs_can_be_pasted() {
+    let text = corpus::read("tests/cases/rewriting/unbounded/primary-backup.rws").text;
+    let (without_lemmas, _) = text.split_once("invariant genuine").unwrap();
+    assert_pastable(without_lemmas, "prefix");
+    assert_pastable(without_lemmas, "durable");
+    assert_pastable(&corpus::read("tests/cases/rewriting/unbounded/bakery-without-lemmas.rws").text, "mutex");
 }

@@ -7,7 +7,7 @@ use itertools::Itertools;
 use paramcheck_driver::{Request, check_with_defaults};
 use paramcheck_interface::{Options, Verdict};
 use paramcheck_test_support::corpus;
-use paramcheck_test_support::scale::every;
+use paramcheck_test_support::scale::{every, percent};
 use paramcheck_text::limits::Budget;
 
 use super::{load, source};
@@ -35,10 +35,6 @@ fn lost_verdicts(path: &str, properties: &[&str]) -> Vec<String> {
 
     let mut variants = Vec::new();
     for edit in Edit::ALL.into_iter().filter(|_| !decided.is_empty()) {
-        // A proof of `possible` can omit no variable, so it must cope with all the further states.
-        if matches!(edit, Edit::Toggle) && text.contains("= possible") {
-            continue;
-        }
         variants.extend(edit.apply(&text).map(|edited| (format!("{edit:?}"), verdicts(&edited, &decided))));
     }
     for name in decided.iter().filter(|_| decided.len() > 1) {
@@ -78,7 +74,7 @@ fn slow_a_harmless_edit_loses_no_verdict_of_the_corpus() {
     });
 
     let mut lost = Vec::new();
-    for entry in every(1, 1, entries) {
+    for entry in every(1, 100_u64.div_ceil(percent().max(1)), entries) {
         let decided = entry.case.results.iter().filter(|result| result.outcome.verdict != Verdict::Unknown);
         let names = decided.map(|result| result.property.as_str()).collect_vec();
         if !names.is_empty() {

@@ -281,7 +281,7 @@ fn proofs_for_all_sizes_hold_on_instances() {
             states.chain(protocol.responses.iter().map(|own| (&own.name, LiveGoal::Response(own))))
         {
             let mut omitted = LiveProduct::omissible(&protocol, goal, &budget).unwrap();
-            omitted.retain(|_| seed % 2 == 1 && random.chance(80));
+            omitted.retain(|_| seed % 2 == 1 && random.chance(if goal.is_possibility() { 20 } else { 80 }));
             let Ok(product) = LiveProduct::omitting(&protocol, goal, &omitted, &budget.with_work(20)) else {
                 continue;
             };
@@ -360,6 +360,39 @@ fn a_step_is_ready_only_if_it_is_for_all_values_of_an_omitted_variable() {
             *holds,
             "{text}"
         );
+    }
+}
+
+/// `x` keeps its initial value, so the goal is unreachable from some state unless no step depends on it.
+#[test]
+fn a_projection_for_possible_is_a_bisimulation() {
+    let ports = |transitions| {
+        format!("{transitions} }} S() <- new p . <go(p)> (P(p)) | new p . <go(p)> (P(p), S());")
+    };
+    let actions = |actions| format!("}} system many P; {actions}");
+    let models = [
+        (ports("a -go-> b when x < 2 | x > 0;"), true),
+        (ports("a -go-> b when x < 2; a -go-> a;"), false),
+        (actions("action go(p: P) when p.x < 2 | p.x > 0 { p.state := b; }"), true),
+        (actions("action go(p: P) when p.x < 2 { p.state := b; }"), false),
+        (actions("action go(p: P) { if p.x < 2 { p.state := b; } }"), false),
+        (actions("action go(p: P) { let low = p.x < 2; p.state := if low then b else a; }"), false),
+        (actions("action go(p: P) when forall q in P: q.x == p.x { p.state := b; }"), false),
+        (
+            actions(
+                "action go(p: P) when p.x < 2 { p.state := b; } action spin(p: P) { } fair weak go | spin;",
+            ),
+            false,
+        ),
+    ];
+    for (model, holds) in models {
+        let text =
+            format!("live it = possible b; component P {{ states a, b; init a; var x: 0..2 = any; {model}");
+        let protocol = paramcheck_rewriting_protocol::lower::load(&text).protocol.expect(&text);
+        let goal = LiveGoal::States(&protocol.architecture.lives[0].form);
+        let product = LiveProduct::new(&protocol, goal, &Budget::unlimited()).unwrap();
+        assert_eq!(product.omitted.len(), usize::from(holds), "{text}");
+        assert_eq!(is_proved(&protocol, &product), holds, "{text}");
     }
 }
 

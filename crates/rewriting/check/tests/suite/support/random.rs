@@ -19,6 +19,7 @@ pub(crate) mod idioms;
 pub(crate) mod live;
 pub(crate) mod protocol;
 pub(crate) mod quantified_interaction;
+pub(crate) mod ranges;
 pub(crate) mod structure;
 pub(crate) mod unbounded;
 

@@ -281,8 +281,15 @@ fn live() -> BoxedStrategy<LivenessDefinition> {
         3 => (side(), prop::sample::select(vec![Form::Response, Form::ResponseBySome]), side()),
         4 => (Just(Vec::new()), prop::sample::select(Form::PREFIXED.to_vec()), side()),
     ];
-    (name(), form)
-        .prop_map(|(name, (from, form, to))| LivenessDefinition { name, form, from, to, span: NOWHERE })
+    (name(), form, vec(name(), 0..3))
+        .prop_map(|(name, (from, form, to), hints)| LivenessDefinition {
+            name,
+            form,
+            from,
+            to,
+            hints,
+            span: NOWHERE,
+        })
         .boxed()
 }
 

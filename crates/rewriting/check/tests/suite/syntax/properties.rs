@@ -2,7 +2,7 @@
 
 use paramcheck_rewriting_syntax::vocabulary::{Keyword, Rewriting, Symbol};
 use paramcheck_rewriting_syntax::{format, parse, parse_error_definition, print};
-use paramcheck_test_support::scale::{count, every};
+use paramcheck_test_support::scale::{count, every, first_seed};
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::line::with_ending;
 use paramcheck_text::reading::{Lexed, MAX_DIAGNOSTICS, Spelled, lex};
@@ -10,7 +10,7 @@ use paramcheck_text::source::SourceFile;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
-use proptest::test_runner::FileFailurePersistence;
+use proptest::test_runner::{FileFailurePersistence, RngSeed};
 
 use super::same_tree::same_tree;
 use super::{corpus, generate};
@@ -144,6 +144,7 @@ proptest! {
     #![proptest_config(ProptestConfig {
         cases: count(64, 800) as u32,
         failure_persistence: Some(Box::new(FileFailurePersistence::WithSource("regressions"))),
+        rng_seed: RngSeed::Fixed(first_seed()),
         ..ProptestConfig::default()
     })]
 
@@ -194,6 +195,16 @@ proptest! {
     ) {
         let files = corpus();
         assert_total(&mutated(&which.get(files).1, &mutations));
+    }
+}
+
+#[test]
+fn a_condition_with_a_brace_is_not_mistaken_for_a_component() {
+    for keyword in ["assume", "init", "final when"] {
+        for condition in ["if {a: b} then 1 else 2", "if {a} == b then 1 else 2", "wsks { true }"] {
+            let text = format!("const N = 1; {keyword} {condition};");
+            assert!(parse(&text).diagnostics.is_empty(), "{text}");
+        }
     }
 }
 
@@ -297,11 +308,11 @@ fn read_large_texts() {
             "-",
             "a.",
         ] {
-            parse(&format!("{prefix}{}", pattern.repeat(10_000)));
+            parse(&format!("{prefix}{}", pattern.repeat(count(2_000, 10_000) as usize)));
         }
     }
     for pattern in every(4, 1, patterns) {
-        let text = pattern.repeat(50_000 / pattern.len());
+        let text = pattern.repeat(count(10_000, 50_000) as usize / pattern.len());
         let parsed = parse(&text);
         assert!(parsed.diagnostics.len() <= MAX_DIAGNOSTICS + 1);
         print(&parsed.model);

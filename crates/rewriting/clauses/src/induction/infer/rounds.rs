@@ -7,6 +7,7 @@ use paramcheck_rewriting_logic::theory::{FieldId, Meaning};
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_text::limits::Stop;
 
+use super::chains::Chains;
 use super::{Encoded, PATIENCE, Prover};
 use crate::cube::Pattern;
 use crate::defined::is_defined;
@@ -62,6 +63,8 @@ pub(super) struct Course {
     /// The work on obligations after which more samples are due.
     pub(super) until_walk: u64,
     pub(super) patience: u64,
+    /// The attempts with least elements.
+    pub(super) chains: Chains,
     /// The guesses that were given up although no sample refutes them.
     pub(super) rejected: Vec<Pattern>,
     /// Each guess, once for each claim that it has relied on and that was given up.

@@ -18,6 +18,9 @@ const STEPS: usize = 600;
 const WALKS: usize = 3;
 /// The number of samples of an instance in which the reference semantics tests a property.
 const MAX_SUSPECTS: usize = 20;
+/// The work of testing an obligation in one instance, beyond which it is tested in no larger one. That work is
+/// exponential in the depth of the formula.
+const MAX_TEST_WORK: u64 = 1_000_000;
 
 impl Prover<'_, '_> {
     /// Adds samples to the instance at this position, and postpones the next walks in proportion to that work.
@@ -75,6 +78,7 @@ impl Prover<'_, '_> {
     /// Ends the properties that a reachable sample violates.
     pub(super) fn find_violations(&mut self) -> Result<(), Stop> {
         let Search { theory, samples, effort, .. } = &*self.search;
+        let mut expensive = Vec::new();
         for (instance, sampled) in
             samples.instances.iter().enumerate().sorted_by_key(|(_, sampled)| sampled.size())
         {
@@ -82,7 +86,16 @@ impl Prover<'_, '_> {
                 let claim = &self.claims.all[position];
                 let is_open = |property: &usize| Ending::is_open(self.endings[*property].as_ref());
                 let Some(property) = claim.property().filter(is_open) else { continue };
+                if expensive.contains(&position) {
+                    continue;
+                }
+
+                let before = effort.spent();
                 let suspects = sampled.satisfying(theory, &claim.formula.negated(), effort);
+                if self.search.properties[property].is_obligation && effort.spent() - before > MAX_TEST_WORK {
+                    expensive.push(position);
+                }
+
                 for sample in suspects.into_iter().take(MAX_SUSPECTS) {
                     let hit = Hit { instance, sample, image: Elements::new() };
                     if self.search.violates(property, &hit)? {

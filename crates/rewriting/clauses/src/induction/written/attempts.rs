@@ -12,8 +12,8 @@ use paramcheck_text::limits::Stop;
 use crate::cube::{Cube, Pattern};
 use crate::induction::finite::Finite;
 use crate::induction::topology::{impossible_shape, shape_relations};
-use crate::induction::{Claims, Duty, ENCODING_WORK, GENERATION, LAW_PRICE, Task, least};
-use crate::refute::{Directed, Premise, Refuter, Sketch, Structure};
+use crate::induction::{Claims, Duty, ENCODING_WORK, GENERATION, Task, least};
+use crate::refute::{Directed, Refuter, Sketch, Structure};
 use crate::search::Search;
 use crate::witnesses;
 
@@ -185,12 +185,8 @@ impl<'s, 'a> Attempts<'s, 'a> {
             _ => true,
         });
 
-        for least in least::for_error(&search.theory, case, search.properties[*property].goal.is_deadlock) {
-            let law = Premise {
-                formula: least.law(&search.theory),
-                inference: Inference::Least(least.into()),
-                price: LAW_PRICE,
-            };
+        for least in least::for_error(search, case, search.properties[*property].goal.is_deadlock) {
+            let law = least::premise(search, least);
             let mut refuter = Refuter::new(&obligation, &given, &self.claims.arithmetic, &search.effort)?;
             refuter.assume_at_once(&law);
             let mut directed = Directed::new(refuter);

@@ -20,7 +20,7 @@ use crate::outcome::Halt;
 use crate::strategy::InvariantChoice;
 
 /// The number of joins between two budget checks.
-const JOINS_PER_CHECK: u64 = 256;
+const JOINS_PER_CHECK: u64 = 128;
 
 /// The number of comparisons, or of states and transitions that are tested, that cost about as much as one join.
 pub(super) const LOOKUPS_PER_JOIN: usize = 16;

@@ -6,7 +6,8 @@ use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
 use super::Encoder;
-use super::confinement::{self, free_parameters, holds_beyond, may_fault_by, uses};
+use super::beyond::may_fault;
+use super::confinement::{self, free_parameters, holds_beyond};
 use crate::lower::expression::Lowering;
 use crate::lower::statement::is_same;
 use crate::model::{Body, Domain, Expr, ExprKind, Local, LocalId, Place, Protocol, Statement, Type, build};
@@ -52,7 +53,7 @@ fn step(protocol: &Protocol, parameters: &[Local], body: &mut Body, span: Span) 
 
     // A quantifier cannot range over the opaque and ordered types that are not passive.
     let sorted = parameters.iter().filter(|own| own.ty.sort().is_some()).map(|own| own.id).collect_vec();
-    let (surely, possibly) = if uses(&cut, &sorted) || uses(&guard, &sorted) {
+    let (surely, possibly) = if cut.uses(&sorted) || guard.uses(&sorted) {
         let is_cut = build::all([guard.clone(), cut.clone()]);
         (
             encoder.holds(without(&is_cut, &sorted, false), span)?,
@@ -71,16 +72,19 @@ fn step(protocol: &Protocol, parameters: &[Local], body: &mut Body, span: Span) 
     let mut does_choose = build::truth(false);
     let unknown = [&sorted[..], &free].concat();
     if !free.is_empty() || chooses_value(protocol, &body.block) {
-        let conjuncts =
-            conjuncts(&body.guard).into_iter().take_while(|own| !may_fault_by(protocol, own, &unknown));
-        let weakened = conjuncts.filter(|own| !uses(own, &unknown)).cloned().collect();
+        let conjuncts = body
+            .guard
+            .conjuncts()
+            .into_iter()
+            .take_while(|own| !(own.uses(&unknown) && may_fault(protocol, own)));
+        let weakened = conjuncts.filter(|own| !own.uses(&unknown)).cloned().collect();
         let weakened = encoder.expression(&Expr::all(weakened, span))?;
         may_choose = encoder.may_hold(weakened, span)?;
     }
 
     // They certainly exist if the guard accepts all such values, as in `t > n.term` or `!(id in used)`.
     let (dependent, others): (Vec<_>, Vec<_>) =
-        conjuncts(&body.guard).into_iter().cloned().partition(|own| uses(own, &unknown));
+        body.guard.conjuncts().into_iter().cloned().partition(|own| own.uses(&unknown));
     if !dependent.is_empty() && dependent.iter().all(|own| holds_beyond(protocol, own, &free)) {
         let others = encoder.expression(&Expr::all(others, span))?;
         does_choose = encoder.holds(others, span)?;
@@ -101,22 +105,15 @@ fn for_some(protocol: &Protocol, parameters: &[Local], condition: Expr) -> Expr 
     // Only a component type can be empty.
     let mut needed = parameters.to_vec();
     needed.retain(|own| {
-        uses(&condition, &[own.id]) || own.ty.component().is_some() && !protocol.is_passive(&own.ty)
+        condition.uses(&[own.id]) || own.ty.component().is_some() && !protocol.is_passive(&own.ty)
     });
     build::exists(&needed, condition)
-}
-
-fn conjuncts(condition: &Expr) -> Vec<&Expr> {
-    match &condition.kind {
-        ExprKind::And(operands) => operands.iter().flat_map(conjuncts).collect(),
-        _ => vec![condition],
-    }
 }
 
 /// Replaces the literals that use one of `names` by `truth`. So `true` weakens the condition, and `false` strengthens it.
 fn without(condition: &Expr, names: &[LocalId], truth: bool) -> Expr {
     match &condition.kind {
-        _ if !uses(condition, names) => condition.clone(),
+        _ if !condition.uses(names) => condition.clone(),
         ExprKind::Not(inner) => build::not(without(inner, names, !truth)),
         ExprKind::And(operands) => build::all(operands.iter().map(|operand| without(operand, names, truth))),
         ExprKind::Or(operands) => build::any(operands.iter().map(|operand| without(operand, names, truth))),
@@ -148,7 +145,7 @@ impl Encoder<'_> {
     fn holds(&mut self, condition: Expr, span: Span) -> Lowering<Expr> {
         let protocol = self.protocol;
         let mut parts = Vec::new();
-        for conjunct in conjuncts(&condition) {
+        for conjunct in condition.conjuncts() {
             let mut limit = |part| {
                 let part = Expr { span, ..part };
                 self.charge(&part).map(|()| part)

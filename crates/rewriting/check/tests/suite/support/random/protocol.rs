@@ -6,6 +6,7 @@
 mod expression;
 mod limits;
 mod notation;
+mod progress;
 mod spelling;
 mod thresholds;
 mod whole;
@@ -37,6 +38,8 @@ pub(crate) enum Fragment {
     Notation,
     /// Voting protocols on a clique, whose guards and invariants compare counts with linear thresholds.
     Thresholds,
+    /// Protocols with references, counters, `by` and `longer`.
+    Progress,
 }
 
 /// The text and the protocol of `seed`.
@@ -62,6 +65,8 @@ fn template(seed: u64, fragment: Fragment) -> String {
     let mut random = Random::new(seed);
     if fragment == Fragment::Thresholds {
         return thresholds::model(&mut random);
+    } else if fragment == Fragment::Progress {
+        return progress::model(&mut random);
     }
     let is_whole = fragment == Fragment::Whole;
     let topology = *random.pick(&TOPOLOGIES);

@@ -129,22 +129,27 @@ fn domain() -> BoxedStrategy<Type> {
 }
 
 fn binder() -> BoxedStrategy<Binder> {
+    let groups = (binder_group(), proptest::option::weighted(0.2, binder_group()));
+    groups.prop_map(|(first, next)| Binder { next: next.map(Box::new), ..first }).boxed()
+}
+
+fn binder_group() -> BoxedStrategy<Binder> {
     prop_oneof![
         (names(), domain()).prop_map(|(names, mut domain)| {
             if let Type::Enumeration(values) = domain {
                 let members = values.into_iter().map(Kind::Name).map(node).collect();
                 domain = Type::Members(Box::new(node(Kind::Set(members))));
             }
-            Binder { names, is_other: false, follows_comma: false, domain }
+            Binder { names, is_other: false, next: None, domain }
         }),
         (names(), name(), name()).prop_map(|(names, owner, field)| {
             let set = node(Kind::Field(Box::new(node(Kind::Name(owner))), field));
-            Binder { names, is_other: false, follows_comma: false, domain: Type::Members(Box::new(set)) }
+            Binder { names, is_other: false, next: None, domain: Type::Members(Box::new(set)) }
         }),
         (names(), name()).prop_map(|(names, of)| Binder {
             names,
             is_other: true,
-            follows_comma: false,
+            next: None,
             domain: Type::Named(of)
         }),
     ]
@@ -183,12 +188,8 @@ fn expression() -> BoxedStrategy<Expression> {
             1 => (binder(), boxed(Level::Open)).prop_map(|(binder, body)| Kind::Cardinality(Box::new(binder), body)),
             1 => (binder(), boxed(Level::Open)).prop_map(|(mut binder, body)| {
                 binder.names.truncate(1);
+                binder.next = None;
                 Kind::Filter(Box::new(binder), body)
-            }),
-            1 => (binder(), binder(), boxed(Level::Open)).prop_map(|(first, second, body)| {
-                let second = Box::new(Binder { follows_comma: true, ..second });
-                let body = node(Kind::Quantified(Quantifier::Exists, second, body));
-                Kind::Quantified(Quantifier::Exists, Box::new(first), Box::new(body))
             }),
             1 => [inner.clone(), inner.clone(), inner.clone()].prop_map(|all| Kind::If(Box::new(all))),
             2 => (select(vec![Quantifier::Forall, Quantifier::Exists]), binder(), boxed(Level::Open))
@@ -331,8 +332,8 @@ pub(super) fn model() -> BoxedStrategy<Model> {
         1 => names().prop_map(move |names| Item::Parameters(ModelParameters { names, span })),
         1 => (name(), parameters(), expression.clone())
             .prop_map(move |(name, parameters, body)| Item::Definition(Definition { name, parameters, body, span })),
-        2 => (select(vec![SafetyKind::Error, SafetyKind::Invariant]), name(), expression.clone())
-            .prop_map(move |(kind, name, body)| Item::Safety(Safety { kind, name, body, span })),
+        2 => (select(vec![SafetyKind::Error, SafetyKind::Invariant]), name(), expression.clone(), vec(name(), 0..3))
+            .prop_map(move |(kind, name, body, hints)| Item::Safety(Safety { kind, name, body, hints, span })),
         3 => (name(), vec(port, 0..4), behavior)
             .prop_map(move |(name, ports, behavior)| Item::Action(Action { name, ports, behavior, span })),
     ];

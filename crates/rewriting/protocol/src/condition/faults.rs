@@ -5,8 +5,8 @@
 use itertools::Itertools;
 
 use super::precondition::{Binding, Bindings, Rewriter, Rewritten, Time, bounded};
-use paramcheck_rewriting_protocol::model::build::{all, by_cases, fits, forall, truth};
-use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Place, Statement};
+use crate::model::build::{all, by_cases, fits, forall, truth};
+use crate::model::{Expr, ExprKind, Place, Statement};
 
 impl Rewriter<'_> {
     /// Returns the condition that `condition` is true and has no fault.
@@ -19,7 +19,11 @@ impl Rewriter<'_> {
         bounded(all(conjuncts))
     }
 
-    fn is_defined(&self, expression: &Expr) -> Rewritten {
+    /// Returns the condition that `expression` has no fault.
+    ///
+    /// # Errors
+    /// The result is too large.
+    pub fn is_defined(&self, expression: &Expr) -> Rewritten {
         self.protocol.is_defined(expression, &mut bounded)
     }
 

@@ -11,11 +11,11 @@ use paramcheck_text::index::Idx;
 use rustc_hash::FxHashMap;
 
 use super::{Condition, Inexpressible, StepKind};
-use paramcheck_rewriting_protocol::model::build::{
+use crate::model::build::{
     all, any, choice, compare, constant, decided, equal, exists, fits, forall, having, is, junction, not,
     read, truth, value,
 };
-use paramcheck_rewriting_protocol::model::{
+use crate::model::{
     Domain, Expr, ExprKind, Local, LocalId, Place, Protocol, Quantifier, Statement, VariableId,
 };
 
@@ -117,6 +117,11 @@ impl<'a> Rewriter<'a> {
         Rewriter { protocol, next: 0 }
     }
 
+    /// Creates a rewriter whose names differ from those that are `taken`.
+    pub fn avoiding(protocol: &'a Protocol, taken: &[Local]) -> Self {
+        Rewriter { protocol, next: taken.iter().map(|name| name.id.index() + 1).fold(0, usize::max) }
+    }
+
     fn name(&mut self, like: &Local) -> Local {
         self.next += 1;
         Local { id: LocalId::new(self.next - 1), ..like.clone() }
@@ -138,7 +143,20 @@ impl<'a> Rewriter<'a> {
     /// # Errors
     /// The result is too large.
     pub fn apply(&mut self, condition: &Condition, arguments: &[Expr]) -> Result<Expr, Inexpressible> {
-        self.copy(&condition.body, &mut bindings(&condition.names, arguments), Time::Now)
+        self.at(condition, arguments, Time::Now)
+    }
+
+    /// Like [`Rewriter::apply`], for the state at `time`.
+    ///
+    /// # Errors
+    /// The result is too large, or depends on a value that `any` or a port assigns.
+    pub fn at(
+        &mut self,
+        condition: &Condition,
+        arguments: &[Expr],
+        time: Time<'_>,
+    ) -> Result<Expr, Inexpressible> {
+        self.copy(&condition.body, &mut bindings(&condition.names, arguments), time)
     }
 
     /// Returns a necessary condition for `condition` to have the value `wanted` at `time`: in that case, the result is
@@ -330,19 +348,19 @@ impl<'a> Rewriter<'a> {
     }
 
     /// Returns one new name for each type that has a state among `places`.
-    pub(super) fn owners(&mut self, places: &Places) -> Vec<Local> {
+    pub fn owners(&mut self, places: &Places) -> Vec<Local> {
         let owner =
             |ty| Local { id: LocalId::new(0), name: "x".to_owned(), ty: Domain::Component(ty).into() };
         places.iter().map(|(ty, _)| *ty).unique().map(|ty| self.name(&owner(ty))).collect()
     }
 
     /// Returns the condition that some component is in one of these states.
-    pub(super) fn some_in(&mut self, places: &Places) -> Expr {
+    pub fn some_in(&mut self, places: &Places) -> Expr {
         any(self.owners(places).iter().map(|name| exists(slice::from_ref(name), self.is_in(name, places))))
     }
 
     /// Returns the condition that `component` is in one of these states.
-    pub(super) fn is_in(&self, component: &Local, places: &Places) -> Expr {
+    pub fn is_in(&self, component: &Local, places: &Places) -> Expr {
         let places = places.iter().filter(|(ty, _)| component.ty.component() == Some(*ty));
         any(places.map(|&(ty, state)| {
             // A type that declares no states has only one.

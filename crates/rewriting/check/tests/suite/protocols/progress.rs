@@ -1,0 +1,84 @@
+//! No small instance refutes a proof by counter equations, orders from history, hinted sets or liveness lemmas.
+
+use std::collections::BTreeMap;
+
+use itertools::Itertools;
+use paramcheck_driver::{Request, check_with_defaults, select};
+use paramcheck_interface::{Certified, CheckResult, Model, Options, Verdict};
+use paramcheck_test_support::scale::{assert_enough, seeds};
+use paramcheck_text::limits::Budget;
+
+use super::{load, sized, source};
+use crate::suite::support::random::protocol::{Fragment, protocol};
+
+/// The searches that would find a counterexample before a wrong proof, and the provers that use none of these rules.
+const SKIPPED: &str = "instances,lassos,exhaustive,suspects,sizes,counter,control,sets,limits,projection,embedded,lemmas,network,linear";
+
+/// The work for the proofs of one model, in budget checks.
+const MAX_WORK: u64 = 3_000;
+
+/// The rules, each with a part of the certificates that use it.
+const RULES: [(&str, &str); 5] = [
+    ("counter", r#""equations""#),
+    ("history", r#""definitions":[""#),
+    ("least element", r#""least""#),
+    ("lemma", r#""lemmas":[{"property""#),
+    ("induction", r#""induction":""#),
+];
+
+fn results(
+    model: &mut dyn Model,
+    names: &[&str],
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Vec<CheckResult> {
+    let requests: Vec<_> =
+        names.iter().map(|name| Request { text: (*name).to_owned(), kind: None }).collect();
+    let properties = select(model, &requests).properties;
+    check_with_defaults(model, &properties, options, budget).unwrap()
+}
+
+#[test]
+fn no_proof_with_counters_or_hints_is_refuted() {
+    let mut tally: BTreeMap<&str, usize> = BTreeMap::new();
+    let unlimited = &Budget::unlimited();
+
+    // The proofs for the model of seed 2 take seconds.
+    let wanted = seeds(5, 2_000);
+    let models = (wanted.start + 2..).map(|seed| (seed, protocol(seed, Fragment::Progress)));
+    for (seed, (text, protocol)) in models.unique_by(|(_, (text, _))| text.clone()).take(wanted.count()) {
+        let mut model = load(&source(&text));
+
+        // These instances have up to three components of each type.
+        let mut instances = sized(&*model, 1..=2 + protocol.architecture.types.len()).unwrap();
+        let searched = results(&mut *instances, &["it", "fault"], &Options::default(), unlimited);
+        assert!(searched.iter().all(|result| result.stop().is_none()));
+        let is_violated = searched.iter().any(|result| result.verdict() == Verdict::Violated);
+
+        // A ranking without the lemmas would often come first.
+        let has_lemmas = protocol.hints.values().any(|hints| !hints.lemmas.is_empty());
+        let skipped = format!("{SKIPPED}{}", if has_lemmas { ",ranking" } else { "" });
+        let options = Options { skip: Some(&skipped), max_states: Some(200), ..Options::default() };
+        let general = results(&mut *model, &["it", "fault"], &options, &unlimited.with_work(MAX_WORK));
+        let result = general.iter().find(|result| result.property.name == "it").unwrap();
+        if result.verdict() != Verdict::Proved {
+            *tally.entry(if is_violated { "false" } else { "open" }).or_default() += 1;
+            continue;
+        }
+        assert!(!is_violated, "seed {seed}: a false property is proved\n{text}");
+        *tally.entry("proved").or_default() += 1;
+
+        let family = model.family().unwrap();
+        let certificate = family.certificate(result).unwrap();
+        if let Certified::Rejected(reason) = family.certify(&source(&certificate), unlimited).unwrap() {
+            panic!("seed {seed}: {reason}\n{text}");
+        }
+        let compact: String = certificate.split_whitespace().collect();
+        for (rule, mark) in RULES {
+            *tally.entry(rule).or_default() += usize::from(compact.contains(mark));
+        }
+    }
+
+    println!("{tally:?}");
+    assert_enough!(["proved", "false", "history"].iter().all(|kind| tally.get(kind) > Some(&0)), "{tally:?}");
+}

@@ -1,0 +1,183 @@
+//! Tries least elements on an obligation that no small instance satisfies, and that the refuter has not refuted.
+//!
+//! Its models are probably infinite chains. Each attempt assumes one instance of the law, since several distract the
+//! refuter from the right one.
+
+use itertools::Itertools;
+use paramcheck_rewriting_logic::least::Least;
+use paramcheck_rewriting_logic::obligation::Obligation;
+use paramcheck_rewriting_logic::proof::Inference;
+use paramcheck_rewriting_logic::theory::{Goal, Meaning};
+use paramcheck_text::limits::Stop;
+
+use super::{Prover, Refuted};
+use crate::induction::topology::impossible_shape;
+use crate::induction::views::Unwanted;
+use crate::induction::{Duty, GENERATION, Task, least};
+use crate::refute::{Directed, Refuter};
+
+/// The work of one attempt: for the directed refuter, and then for the one that goes by generations.
+const DIRECTED_WORK: u64 = 200_000;
+const ATTEMPT_WORK: u64 = 1_500_000;
+
+/// The maximum number of laws for the obligation of a step. Most of these fail for other reasons.
+const MAX_STEP_LAWS: usize = 4;
+
+/// The number of laws whose failures suggest guesses, and the maximum numbers of guesses and shape clauses for each.
+const GUESSING_LAWS: usize = 4;
+const MAX_GUESSES: usize = 6;
+const MAX_SHAPES: usize = 6;
+
+/// The ratio of all work to that of failed attempts, below which an obligation gets none: with hints, and without.
+const HINTED_SHARE: u64 = 2;
+const SHARE: u64 = 5;
+
+/// The results of the attempts so far.
+#[derive(Default)]
+pub(super) struct Chains {
+    /// The instances of the law, those that have helped first; `None` before the first attempt.
+    laws: Option<Vec<Least>>,
+    /// The work on the obligations for which none has helped.
+    wasted: u64,
+    /// The last of these obligations, with the number of claims and clauses at that time.
+    last: Option<(Task, usize)>,
+}
+
+/// The use of a least element.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Aim {
+    /// To refute the obligation.
+    Refute,
+    /// To derive its lemma from the others. Such a lemma is rarely inductive, and its users can do without it.
+    Derive,
+}
+
+impl Prover<'_, '_> {
+    /// Returns whether a least element has made progress on an obligation. If this chance `is_last`, an error gets
+    /// its attempts whatever has been wasted.
+    pub(super) fn follow_chain(&mut self, task: Task, is_last: bool) -> Result<bool, Stop> {
+        let search = &*self.search;
+        let has_hints =
+            !search.samples.translation.hinted.is_empty() || !least::hinted_orders(search).is_empty();
+        let is_wanted =
+            self.claims.all[task.claim].property().is_some_and(|own| search.properties[own].is_wanted);
+        let aims = match self.claims.duty(task) {
+            Duty::Error(..) => &[Aim::Refute][..],
+            Duty::Step(_) if has_hints && is_wanted => &[Aim::Refute],
+            Duty::Step(_) if has_hints => &[Aim::Derive, Aim::Refute],
+            Duty::Step(_) | Duty::Start => return Ok(false),
+        };
+
+        let before = search.effort.spent();
+        let share = if has_hints { HINTED_SHARE } else { SHARE };
+        let is_error = matches!(self.claims.duty(task), Duty::Error(..));
+        let is_due = is_last && is_error || self.course.chains.wasted * share <= before;
+        let situation = (task, self.claims.all.len() + self.claims.clauses.len());
+        if !is_due || self.course.chains.last.replace(situation) == Some(situation) {
+            return Ok(false);
+        }
+
+        let mut laws = self.course.chains.laws.get_or_insert_with(|| least::for_chains(search)).clone();
+        let count = if is_error { laws.len() } else { laws.len().min(MAX_STEP_LAWS) };
+        for position in 0..count {
+            for &aim in aims {
+                let guesses =
+                    if has_hints && position < GUESSING_LAWS && aim == aims[0] { MAX_GUESSES } else { 0 };
+                let is_settled = self.attempt(task, aim, &laws[position], guesses)?;
+                if is_settled {
+                    laws[..=position].rotate_right(1);
+                    self.course.chains.laws = Some(laws);
+                    self.course.chains.last = None;
+                    return Ok(true);
+                }
+            }
+        }
+        self.course.chains.wasted += self.search.effort.spent() - before;
+        Ok(self.claims.all.len() + self.claims.clauses.len() > situation.1)
+    }
+
+    /// Pursues an aim with one law, and adds the shape clauses and up to this many guesses that it lacks. Returns whether
+    /// the obligation is settled.
+    fn attempt(&mut self, task: Task, aim: Aim, law: &Least, mut guesses: usize) -> Result<bool, Stop> {
+        for _ in 0..=guesses + MAX_SHAPES {
+            let refuted = self.refute_by(task, aim, law, guesses > 0)?;
+            match refuted {
+                Refuted::Yes(_) if aim == Aim::Derive => self.reject(task.claim),
+                Refuted::Yes(_) => return self.advance(task, refuted),
+                Refuted::With(_) | Refuted::Unless(_) | Refuted::No => {
+                    guesses -= usize::from(matches!(refuted, Refuted::With(_)));
+                    if !self.advance(task, refuted)? {
+                        break;
+                    }
+                }
+            }
+            if self.claims.all[task.claim].is_dropped {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    fn refute_by(&mut self, task: Task, aim: Aim, law: &Least, may_guess: bool) -> Result<Refuted, Stop> {
+        let search = &*self.search;
+        let violation = Goal { condition: self.claims.all[task.claim].formula.negated(), is_deadlock: false };
+        let obligation = match aim {
+            Aim::Refute => self.claims.obligation(search, task),
+            Aim::Derive => Obligation::error(&search.theory, &violation, &violation.condition),
+        };
+
+        let mut premises = self.claims.premises(search, task, &obligation.formula);
+        premises.retain(|premise| match premise.inference {
+            Inference::Lemma(claim) => aim == Aim::Refute || claim != task.claim,
+            Inference::Least(_) => false,
+            _ => true,
+        });
+        let law = least::premise(search, law.clone());
+        let [directed, refuter] = [(); 2].map(|()| {
+            let mut refuter = Refuter::new(&obligation, &premises, &self.claims.arithmetic, &search.effort)?;
+            refuter.assume_at_once(&law);
+            Ok::<_, Stop>(refuter)
+        });
+
+        // The directed refuter follows references that no formula names. But it never ends with the wrong law.
+        if let Some(Ok(refutation)) =
+            search.effort.at_most(DIRECTED_WORK, || Directed::new(directed?).run())?
+        {
+            return Ok(Refuted::Yes(refutation));
+        }
+
+        // The least element has generation 0, and a smaller one is usually among its neighbors.
+        let end = search.effort.spent() + ATTEMPT_WORK;
+        let mut refuter = refuter?;
+        let mut last = None;
+        for generation in 0..=GENERATION {
+            match search
+                .effort
+                .at_most(end.saturating_sub(search.effort.spent()), || refuter.run(generation))?
+            {
+                Some(Ok(refutation)) => return Ok(Refuted::Yes(refutation)),
+                Some(Err(structure)) => last = Some(structure),
+                None => break,
+            }
+        }
+        let Some(structure) = last else { return Ok(Refuted::No) };
+
+        let rejected = &self.course.rejected;
+        if !self.course.relations.is_empty() {
+            let links = self.course.relations.iter().copied().filter(|field| {
+                !matches!(search.theory.fields[*field].meaning, Meaning::Tree(_) | Meaning::Closure(_))
+            });
+            let relations = links.chain([search.theory.left]).collect_vec();
+            if let Some(shape) = impossible_shape(search, &structure, &relations, rejected)? {
+                return Ok(Refuted::Unless(shape));
+            }
+        }
+        if !may_guess {
+            return Ok(Refuted::No);
+        }
+        Ok(self
+            .views
+            .separate(search, Unwanted::Structure(&structure), rejected)?
+            .map_or(Refuted::No, Refuted::With))
+    }
+}

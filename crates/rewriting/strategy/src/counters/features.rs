@@ -1,0 +1,225 @@
+//! The tests from which the condition of a count is guessed.
+//!
+//! They are about some *names*: the owner and the indices of the counter, and last the counted component.
+
+use std::collections::BTreeSet;
+
+use itertools::Itertools;
+use paramcheck_rewriting_protocol::instance::{Instance, State, component};
+use paramcheck_rewriting_protocol::model::{Domain, Local, NONE, Protocol, Statement, Type, VariableId};
+
+/// The maximum number of features.
+const MAX_FEATURES: usize = 20;
+
+/// The maximum number of values of a range that are distinguished.
+const MAX_VALUES: u64 = 8;
+
+/// The maximum number of elements of one array that are read, and of terms.
+const MAX_ELEMENTS: usize = 32;
+const MAX_TERMS: usize = 200;
+
+/// A value that depends on a state and on the names.
+#[derive(Clone)]
+pub(super) struct Term {
+    form: Form,
+    ty: Type,
+    text: String,
+}
+
+#[derive(Clone)]
+enum Form {
+    /// The name at this position.
+    Name(usize),
+    Constant(i64),
+    /// A variable with its owner and its indices, which are names or constants of their types.
+    Read(VariableId, Vec<Term>),
+}
+
+/// A test with a few possible outcomes.
+pub(super) enum Feature {
+    /// The value of a term of a finite type.
+    Value(Term),
+    /// 1 if the terms are equal, and otherwise 0.
+    Equal(Term, Term),
+    /// 1 if some component has this value of this `state`, and otherwise 0. It indicates a phase of the protocol.
+    Occupied(VariableId, i64),
+}
+
+impl Term {
+    fn value(&self, instance: &Instance<'_>, names: &[i64], state: &State) -> i64 {
+        match &self.form {
+            Form::Name(position) => names[*position],
+            Form::Constant(value) => *value,
+            Form::Read(variable, operands) => {
+                let mut operands = operands.iter().map(|operand| operand.value(instance, names, state));
+                let owner =
+                    instance.protocol.variables[*variable].owner.and_then(|_| component(operands.next()?));
+                let slot = instance.slot(*variable, owner, &operands.collect_vec());
+                state[slot.unwrap_or_else(|| unreachable!("the operands are in their types"))]
+            }
+        }
+    }
+
+    fn mentions(&self, name: usize) -> bool {
+        match &self.form {
+            Form::Name(position) => *position == name,
+            Form::Constant(_) => false,
+            Form::Read(_, operands) => operands.iter().any(|operand| operand.mentions(name)),
+        }
+    }
+}
+
+impl Feature {
+    /// Returns the outcome for these values of the names.
+    pub(super) fn value(&self, instance: &Instance<'_>, names: &[i64], state: &State) -> i64 {
+        match self {
+            Feature::Value(term) => term.value(instance, names, state),
+            Feature::Occupied(variable, value) => instance
+                .slots
+                .enumerate()
+                .any(|(id, slot)| slot.variable == *variable && state[id] == *value)
+                .into(),
+            Feature::Equal(left, right) => {
+                (left.value(instance, names, state) == right.value(instance, names, state)).into()
+            }
+        }
+    }
+
+    /// Formats the condition that the outcome is among `outcomes`, which are neither all nor none.
+    pub(super) fn text(&self, protocol: &Protocol, outcomes: &BTreeSet<i64>) -> String {
+        let is_true = outcomes.contains(&1);
+        match self {
+            Feature::Equal(left, right) => {
+                format!("{} {} {}", left.text, if is_true { "==" } else { "!=" }, right.text)
+            }
+            Feature::Occupied(variable, value) => {
+                let Some(owner) = protocol.variables[*variable].owner else {
+                    unreachable!("a state has an owner")
+                };
+                let ty = &protocol.architecture.types[owner].name;
+                format!("#{ty}.{} {} 0", protocol.symbol(*value), if is_true { ">" } else { "==" })
+            }
+            Feature::Value(Term { ty, text, .. }) if *ty == Type::BOOL => {
+                if is_true {
+                    text.clone()
+                } else {
+                    format!("!{text}")
+                }
+            }
+            Feature::Value(Term { ty, text, .. }) => {
+                let listed = outcomes.iter().map(|value| protocol.constant_name(ty, *value)).join(", ");
+                if outcomes.len() == 1 {
+                    format!("{text} == {listed}")
+                } else {
+                    format!("{text} in {{{listed}}}")
+                }
+            }
+        }
+    }
+}
+
+/// Formats a read of a variable, given the texts of its owner and its indices.
+pub(super) fn read_text(protocol: &Protocol, variable: VariableId, operands: &[String]) -> String {
+    let (owner, indices) = operands.split_at(protocol.variables[variable].owner.is_some().into());
+    let text = protocol.place_text(variable, owner.first().map(String::as_str), indices);
+    if protocol.is_set(variable) { format!("({text})") } else { text }
+}
+
+/// Returns the features for the count of `counter`, the most promising first. They read no `excluded` variable.
+pub(super) fn all(
+    protocol: &Protocol,
+    counter: VariableId,
+    names: &[Local],
+    excluded: &BTreeSet<VariableId>,
+) -> Vec<Feature> {
+    let counted = names.len() - 1;
+    let (own, others): (Vec<_>, Vec<_>) =
+        terms(protocol, counter, names, excluded).into_iter().partition(|term| term.mentions(counted));
+
+    let mut features = Vec::new();
+    for term in &own {
+        features.extend(test(term));
+        for other in others.iter().filter(|other| other.ty.join(&term.ty).is_some()) {
+            features.push(Feature::Equal(term.clone(), other.clone()));
+        }
+    }
+    features.extend(others.iter().filter_map(test));
+    for states in protocol.states.iter().flatten() {
+        features.extend(states.values.iter().map(|value| Feature::Occupied(states.variable, *value)));
+    }
+    features.truncate(MAX_FEATURES);
+    features
+}
+
+/// Returns the test of a single term, if it has one.
+fn test(term: &Term) -> Option<Feature> {
+    if term.ty.is_optional {
+        let none = Term { form: Form::Constant(NONE), ty: Domain::Empty.into(), text: "none".to_owned() };
+        return Some(Feature::Equal(term.clone(), none));
+    }
+    (!constants(&term.ty).is_empty()).then(|| Feature::Value(term.clone()))
+}
+
+/// Returns the values of a small finite type, and no values of any other type.
+fn constants(ty: &Type) -> Vec<i64> {
+    match &ty.domain {
+        Domain::Bool => vec![0, 1],
+        Domain::Enumeration(values) => values.to_vec(),
+        Domain::Range { low, high } if high.abs_diff(*low) < MAX_VALUES => (*low..=*high).collect(),
+        _ => Vec::new(),
+    }
+}
+
+/// Returns the reads whose operands are names or constants, and then the names.
+fn terms(
+    protocol: &Protocol,
+    counter: VariableId,
+    names: &[Local],
+    excluded: &BTreeSet<VariableId>,
+) -> Vec<Term> {
+    let mut bare = Vec::new();
+    for (position, name) in names.iter().enumerate().rev() {
+        bare.push(Term { form: Form::Name(position), ty: name.ty.clone(), text: name.name.clone() });
+    }
+
+    let companions = companions(protocol, counter);
+    let mut terms = Vec::new();
+    for id in protocol.variables.indices().sorted_by_key(|id| !companions.contains(id)) {
+        if excluded.contains(&id) || protocol.is_auxiliary(id) || super::is_wide(protocol, id) {
+            continue;
+        }
+
+        let mut choices = Vec::new();
+        for Local { ty, .. } in protocol.operand_names(id) {
+            let mut operands = bare.iter().filter(|name| name.ty == ty).cloned().collect_vec();
+            for value in constants(&ty) {
+                let text = protocol.constant_name(&ty, value);
+                operands.push(Term { form: Form::Constant(value), ty: ty.clone(), text });
+            }
+            choices.push(operands);
+        }
+
+        for operands in choices.into_iter().multi_cartesian_product().take(MAX_ELEMENTS) {
+            let text = read_text(protocol, id, &operands.iter().map(|own| own.text.clone()).collect_vec());
+            terms.push(Term { form: Form::Read(id, operands), ty: protocol.variables[id].ty.clone(), text });
+        }
+    }
+    terms.into_iter().take(MAX_TERMS).chain(bare).collect()
+}
+
+/// Returns the variables that some action assigns together with `counter`.
+fn companions(protocol: &Protocol, counter: VariableId) -> BTreeSet<VariableId> {
+    let mut companions = BTreeSet::new();
+    for action in &protocol.actions {
+        let mut assigned = Vec::new();
+        Statement::visit(&action.body.block, &mut |statement| {
+            if let Statement::Assign { place, .. } = statement {
+                assigned.push(place.variable);
+            }
+        });
+        if assigned.contains(&counter) {
+            companions.extend(assigned);
+        }
+    }
+    companions
+}

@@ -1,0 +1,192 @@
+//! The views of a problem that hints, liveness lemmas and orders from history extend.
+
+use itertools::Itertools;
+use paramcheck_interface::PropertyId;
+use paramcheck_rewriting_certificate::check::Rejection;
+use paramcheck_rewriting_certificate::data::document::{Extension, ProvedLemma, Side};
+use paramcheck_rewriting_model::live::Strength;
+use paramcheck_rewriting_protocol::lower::hints::hinted_set;
+use paramcheck_rewriting_protocol::lower::history::{unrecorded, with_definitions};
+use paramcheck_rewriting_protocol::lower::lower_safety;
+use paramcheck_rewriting_protocol::model::hints::Hints;
+use paramcheck_rewriting_protocol::model::{Protocol, SafetyKind};
+use paramcheck_rewriting_protocol::property::Goal;
+use paramcheck_rewriting_ranking::orders::{Order, propose};
+use paramcheck_rewriting_syntax::parser::parse_safety;
+use paramcheck_rewriting_translation::monitor::Monitor;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+
+use super::Problem;
+use crate::task::{Decision, Ending, Obstacle, Task, require};
+
+/// The model with the additions for one attempt at one property.
+pub(crate) struct Guide {
+    /// The additions that a certificate lists.
+    pub(crate) extension: Extension,
+    /// The extended protocol, with its hinted sets and the conjectured invariants.
+    pub(crate) protocol: Protocol,
+    /// The monitors, if the property is a liveness property.
+    pub(crate) monitors: Vec<Monitor>,
+    /// The fairness that the liveness lemmas need.
+    pub(crate) strength: Strength,
+    /// The order that the search has added, if any.
+    order: Option<Order>,
+}
+
+/// The proof of a liveness lemma, with the fairness that it needs.
+pub(super) struct Established {
+    lemma: ProvedLemma,
+    strength: Strength,
+}
+
+fn declined(reason: String) -> Ending {
+    Ending::Declined(Some(Obstacle::NoMonitor(reason)))
+}
+
+impl Guide {
+    /// Returns the lines that make the additions part of the model, given the name of the property.
+    pub(crate) fn lines(&self, property: &str) -> Vec<String> {
+        let mut lines = Vec::new();
+        if let Some(Order { name, definition, lemmas }) = &self.order {
+            lines.push(definition.clone());
+            lines.extend(
+                lemmas.iter().zip(1..).map(|(lemma, number)| format!("invariant {name}_{number} = {lemma};")),
+            );
+        }
+
+        let sets = self.protocol.hinted_sets.iter().map(|set| set.name.as_str());
+        let lemmas = self.extension.lemmas.iter().map(|lemma| lemma.property.as_str());
+        let names = sets.chain(lemmas).chain(self.extension.induction.map(|_| property)).join(", ");
+        if !names.is_empty() {
+            lines.push(format!("// at the end of `{property}`: by {names}"));
+        }
+        lines
+    }
+}
+
+impl<'s> Problem<'s> {
+    /// Returns the hints of a property. No method for a model without variables or with unbounded types uses any.
+    pub(crate) fn hints(&self, id: PropertyId) -> Option<&'s Hints> {
+        let subject = self.subject;
+        let hints = subject.protocol.hints.get(&subject.properties[id.index()].name);
+        hints.filter(|_| subject.exact.is_none() && !subject.protocol.has_passive_types())
+    }
+
+    /// Returns the other liveness properties that a property names after `by`.
+    pub(crate) fn lemmas(&self, id: PropertyId) -> Vec<PropertyId> {
+        let Some(hints) = self.hints(id) else { return Vec::new() };
+        let named =
+            self.subject.properties.iter().positions(|property| hints.lemmas.contains(&property.name));
+        named.map(PropertyId::new).filter(|lemma| *lemma != id).collect()
+    }
+
+    /// Makes the proof of a task available as a lemma, if it has one that some property asks for.
+    pub(crate) fn establish(&self, task: &Task<'_>) {
+        let property = task.property.name.clone();
+        if self.subject.protocol.hints.values().any(|hints| hints.lemmas.contains(&property))
+            && let Some(Ok(Decision::Proved(proof))) = &task.decision
+            && let (Some(strength), Some(proof)) = (proof.strength(), proof.certificate())
+        {
+            let lemma = ProvedLemma { property, proof };
+            self.established.borrow_mut().insert(task.id, Established { lemma, strength });
+        }
+    }
+
+    /// Returns the model with the sets that a property names.
+    pub(crate) fn with_sets(&self, task: &Task<'_>) -> Result<&'s Guide, Ending> {
+        require(self.subject.exact.is_none())?;
+        self.translations(task.id).with_sets.get(|| self.guide(task, Extension::default(), None))
+    }
+
+    /// Like [`Problem::with_sets`], but also with its liveness lemmas. An induction has one view for each direction.
+    pub(crate) fn with_lemmas(&self, task: &mut Task<'_>) -> Result<&'s [Guide], Ending> {
+        let hints =
+            self.hints(task.id).filter(|hints| !hints.lemmas.is_empty()).ok_or(Ending::Declined(None))?;
+
+        let established = self.established.borrow();
+        let mut extension = Extension::default();
+        let mut strength = Strength::Progress;
+        task.obstacles.retain(|obstacle| !matches!(obstacle, Obstacle::OpenLemma(_)));
+        for id in self.lemmas(task.id) {
+            let Some(proved) = established.get(&id) else {
+                task.note(Obstacle::OpenLemma(self.subject.properties[id.index()].name.clone()));
+                return Err(Ending::Postponed);
+            };
+            extension.lemmas.push(proved.lemma.clone());
+            strength = strength.max(proved.strength);
+        }
+
+        let has_induction = hints.lemmas.contains(&task.property.name);
+        let sides = if has_induction { &[Some(Side::Right), Some(Side::Left)][..] } else { &[None] };
+        let guides = self.translations(task.id).with_lemmas.get(|| {
+            let mut guides = Vec::new();
+            for &induction in sides {
+                let guide = self.guide(task, Extension { induction, ..extension.clone() }, None)?;
+                guides.push(Guide { strength, ..guide });
+            }
+            Ok(guides)
+        });
+        Ok(guides?)
+    }
+
+    /// Like [`Problem::with_sets`], but with one view for each order from history that the samples suggest.
+    pub(crate) fn with_orders(&self, task: &Task<'_>, budget: &Budget) -> Result<&'s [Guide], Ending> {
+        require(self.subject.exact.is_none())?;
+        let orders = self.storage.orders.get(|| Ok(propose(self.subject.protocol, budget)?))?;
+        let guides = self.translations(task.id).with_orders.get(|| {
+            Ok(orders.iter().flat_map(|order| self.guide(task, Extension::default(), Some(order))).collect())
+        });
+        Ok(guides?)
+    }
+
+    fn guide(
+        &self,
+        task: &Task<'_>,
+        mut extension: Extension,
+        order: Option<&Order>,
+    ) -> Result<Guide, Ending> {
+        let original = self.subject.protocol;
+        let mut sets = self.hints(task.id).iter().flat_map(|hints| &hints.sets).collect_vec();
+        if sets.iter().any(|name| hinted_set(original, name).is_none()) {
+            extension.definitions = unrecorded(original);
+        }
+        sets.extend(order.map(|order| &order.name));
+        extension.definitions.extend(order.map(|order| order.definition.clone()));
+
+        let mut protocol = with_definitions(original, &extension.definitions).map_err(declined)?;
+        protocol.hinted_sets = sets.into_iter().filter_map(|name| hinted_set(&protocol, name)).collect();
+        if let Some(Order { name, lemmas, .. }) = order {
+            for (lemma, number) in lemmas.iter().zip(1..) {
+                let (written, _) = parse_safety(&format!("{name}_{number} = {lemma}"), SafetyKind::Invariant);
+                let lowered = written.and_then(|written| lower_safety(&protocol, &written).ok());
+                protocol.properties.extend(lowered.map(|(invariant, _)| invariant));
+            }
+        }
+
+        // The checker builds the monitors. No obligation depends on the two lists that the search adds to them.
+        let mut monitors = Vec::new();
+        if let Goal::Temporal(_) = task.goal {
+            let names = self.subject.properties.iter().map(|property| property.name.as_str());
+            let properties = &names.zip_eq(self.subject.goals).collect_vec();
+            let checker = paramcheck_rewriting_certificate::Subject {
+                protocol: original,
+                is_plain: false,
+                properties,
+                fairness: None,
+            };
+            monitors =
+                checker.monitors(&task.property.name, task.live_goal(), &extension).map_err(|rejection| {
+                    match rejection {
+                        Rejection::Ranking(reason) => declined(reason),
+                        other => declined(other.to_string()),
+                    }
+                })?;
+        }
+        for monitor in &mut monitors {
+            monitor.protocol.hinted_sets.clone_from(&protocol.hinted_sets);
+            monitor.protocol.properties.clone_from(&protocol.properties);
+        }
+        Ok(Guide { extension, protocol, monitors, strength: Strength::Progress, order: order.cloned() })
+    }
+}
