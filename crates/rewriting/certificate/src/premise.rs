@@ -27,7 +27,10 @@ impl Start {
     /// Returns the evidence for a protocol without `init` and `assume`, whose declared values are an initial state of
     /// every instance.
     pub fn declared(protocol: &Protocol) -> Option<Start> {
-        (protocol.initial.is_empty() && every_instance_starts(protocol)).then_some(Start { state: None })
+        // The condition on a history variable only defines its value.
+        let is_unconstrained =
+            protocol.initial.iter().all(|condition| condition.mentions(|id| protocol.is_history(id)));
+        (is_unconstrained && every_instance_starts(protocol)).then_some(Start { state: None })
     }
 
     /// Checks a state that a search has found.

@@ -102,7 +102,7 @@ fn longer_keeps_its_meaning() {
     let model = |operands: &str| {
         format!(
             "component P {{ var on: bool = any; var peer: P? = none; }} system many P;
-             action flip(p: P) {{ p.on := !p.on; }} action point(p: P, q: P?) {{ p.peer := q; }}
+             action flip(p: P) {{ p.on := !p.on; }} action point(p, q: P) {{ p.peer := if p.on then q else none; }}
              action spread(p: P) {{ for j in P {{ if j.peer == p {{ j.on := true; }} }} }}
              action poke(p: P) {{ p.peer.on := false; }}
              def order(p, q: P) = longer({operands}); error e = exists p in P: order(p, p.peer);"
