@@ -19,6 +19,8 @@ pub(crate) struct Step<'a> {
     pub(crate) targets: Option<Vec<State<'a>>>,
     /// Whether an argument or some outcome exceeds the bounds. Only then can the list of targets be empty.
     pub(crate) exceeds_bounds: bool,
+    /// The next states of a step whose writes beyond the bounds change nothing. An instance may have it, or cut it.
+    pub(crate) optional_targets: Vec<State<'a>>,
 }
 
 /// The identity of a step.
@@ -182,7 +184,12 @@ impl<'a, 's> Steps<'a, 's> {
         interpreter.tick()?;
         let mut arguments = label.parameters.iter().zip(&label.arguments);
         let has_large_argument = arguments.any(|((_, ty), value)| !interpreter.architecture.fits(ty, value));
-        let mut step = Step { label: label.clone(), targets: None, exceeds_bounds: has_large_argument };
+        let mut step = Step {
+            label: label.clone(),
+            targets: None,
+            exceeds_bounds: has_large_argument,
+            optional_targets: Vec::new(),
+        };
 
         if let Some(writes) = unless_fault(writes)? {
             // A step that chooses from a type without values is not enabled.
@@ -195,6 +202,13 @@ impl<'a, 's> Steps<'a, 's> {
             let is_cut = has_large_argument || writes.iter().any(|write| interpreter.exceeds_bounds(write));
             step.exceeds_bounds = is_cut || writes.iter().any(|write| interpreter.is_free(write));
             step.targets = Some(if is_cut { Vec::new() } else { targets });
+
+            let (beyond, within): (Vec<_>, Vec<_>) =
+                writes.into_iter().partition(|write| interpreter.exceeds_bounds(write));
+            let changes_nothing = |Write { place, effect }: &Write<'a>| matches!(effect, Effect::OneOf(values) if values.iter().all(|value| value == interpreter.read(place, self.state)));
+            if is_cut && !has_large_argument && beyond.iter().all(changes_nothing) {
+                step.optional_targets = interpreter.apply(&within, self.state, &label.arguments)?;
+            }
         }
         self.found.push(step);
         Ok(())

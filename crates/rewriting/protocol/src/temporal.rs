@@ -15,10 +15,13 @@ use paramcheck_temporal::system::Kind;
 use paramcheck_text::index::Idx;
 use paramcheck_text::source::Span;
 
-use crate::instance::{Instance, Participant, component, reference};
+use crate::instance::{Instance, NotBuilt, Participant, component, reference};
 use crate::model::build::{any, constant, equal, read, truth};
 use crate::model::{ActionId, Domain, Expr, ExprKind, Local, PortTransitionId, Protocol, Quantifier};
 use crate::semantics::Origin;
+
+/// The maximum number of obligations of one response in one instance.
+const MAX_RESPONSES: usize = 1 << 16;
 
 /// A liveness property `forall x in T: from ~> to`, whose sides are conditions.
 #[derive(Clone, Debug)]
@@ -312,8 +315,16 @@ impl Instance<'_> {
     }
 
     /// Returns the obligations of a response: one for each choice of values for its quantified names.
-    pub fn responses(&self, response: &Response) -> Vec<Obligation> {
-        let values = response.locals.iter().map(|local| self.values(&local.ty).collect_vec());
+    ///
+    /// # Errors
+    /// There are too many choices.
+    pub fn responses(&self, response: &Response) -> Result<Vec<Obligation>, NotBuilt> {
+        let values = response.locals.iter().map(|local| self.values(&local.ty));
+        let choices = values.multi_cartesian_product().take(MAX_RESPONSES + 1).collect_vec();
+        if choices.len() > MAX_RESPONSES {
+            return Err(NotBuilt::TooLarge("values for the quantified names of the property"));
+        }
+
         let obligation = |values: Vec<i64>| {
             let bound = |mut body: Expr| {
                 let span = body.span;
@@ -337,7 +348,7 @@ impl Instance<'_> {
                 },
             }
         };
-        values.multi_cartesian_product().map(obligation).collect()
+        Ok(choices.into_iter().map(obligation).collect())
     }
 
     /// Returns the obligation of an LTL property, which has no [`Atom::State`].

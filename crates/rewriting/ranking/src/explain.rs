@@ -255,6 +255,10 @@ pub fn role(monitor: &Monitor, role: &Role) -> String {
 /// Returns the next step toward a proof, if there is one.
 pub fn advice(gap: &Gap, examples: &Examples) -> Option<&'static str> {
     Some(match (gap, examples.states.first()) {
+        (_, Some(example)) if !example.is_reachable && example.has_begun_earlier => {
+            "add an invariant that is false in this state; if a run reaches it, but not during a wait, the property \
+             may fail only in large instances, or need a variable that records the wait"
+        }
         (_, Some(example)) if !example.is_reachable => {
             "add an invariant that is false in this state, and so says why no run reaches it"
         }

@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 
 use itertools::Itertools;
 use paramcheck_rewriting_protocol::instance::State;
-use paramcheck_rewriting_protocol::model::Local;
+use paramcheck_rewriting_protocol::model::{Initial, Local};
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Step};
 use paramcheck_rewriting_translation::monitor::{Condition, Monitor};
 use paramcheck_text::limits::{Budget, Stop};
@@ -186,6 +186,21 @@ impl<'a> Waits<'a> {
             });
             members.fold(0, |members, position| members | 1 << position)
         })
+    }
+
+    /// Whether the wait would begin at `point` if it had not begun before.
+    pub(crate) fn begins(&self, point: Point) -> bool {
+        let interpreter = &self.interpreters[point.instance];
+        let mut state = self.samples.instances[point.instance].1.states[point.state].clone();
+        for (id, slot) in interpreter.instance.slots.enumerate() {
+            // The only wait of `eventually` begins with the run.
+            if Some(slot.variable) == self.monitor.history && slot.initial == Initial::OneOf(vec![0]) {
+                state[id] = 0;
+            }
+        }
+
+        let subjects = &self.subjects[point.instance][point.subjects];
+        interpreter.holds_for(&self.monitor.has_begun.body, subjects, &state) == Ok(Ok(true))
     }
 
     /// Lists the members of a set.

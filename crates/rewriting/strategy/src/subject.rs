@@ -108,16 +108,19 @@ impl<'a> Subject<'a> {
     }
 }
 
-/// Returns the obligations of a temporal property in an instance.
+/// Returns the obligations of a temporal property in an instance, unless there are too many.
 ///
 /// # Errors
 /// The property names a component that the instance lacks.
-pub fn obligations(instance: &Instance<'_>, temporal: &Temporal) -> Result<Vec<Obligation>, Invalid> {
+pub fn obligations(
+    instance: &Instance<'_>,
+    temporal: &Temporal,
+) -> Result<Result<Vec<Obligation>, NotBuilt>, Invalid> {
     match temporal {
-        Temporal::Liveness(live) => Ok(instance.obligations(&live.form)),
+        Temporal::Liveness(live) => Ok(Ok(instance.obligations(&live.form))),
         Temporal::Response(response) => Ok(instance.responses(response)),
         Temporal::Ltl(ltl) => match instance.obligation(ltl) {
-            Ok(obligation) => Ok(vec![obligation]),
+            Ok(obligation) => Ok(Ok(vec![obligation])),
             Err(missing) => Err(Invalid::NoComponent(instance.net.tree().clone(), missing)),
         },
     }

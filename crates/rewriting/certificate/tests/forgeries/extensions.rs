@@ -162,6 +162,33 @@ fn an_added_definition_hides_no_name_and_adds_nothing_else() {
     );
 }
 
+/// A step with a fault does not fire, so a fault in the update of a history variable would remove runs.
+#[test]
+fn a_definition_that_reads_an_eliminated_counter_disables_no_step() {
+    let text = "component P { } system many P; type R = {low, high: 1..2};
+        var v: 1..2 = 1; var r: R = {low: 1, high: 1}; var a[1..2], bad: bool = false;
+        action spoil() { bad := true; } invariant safe = !bad;";
+    let clauses = |name: &str, induction: Value| {
+        let mut proof = json!(certificate(&json!({ "error": name, "induction": induction })));
+        proof["kind"] = json!("clauses");
+        proof
+    };
+    let start = clauses("the equations hold initially", json!({ "lemmas": [], "error": [] }));
+    let lemma = json!({ "formula": { "test": ["bad()", "false"] }, "start": [], "steps": [] });
+    let safe = clauses("safe", json!({ "lemmas": [lemma], "error": [[{ "lemma": 0 }]] }));
+
+    for (counter, index) in [("v", "3 - v"), ("v", "if bad then v else 1"), ("r.high", "3 - r.high")] {
+        let extension = json!({ "definitions": [format!("def order = longer(bad & a[{index}], false);")] });
+        let proof = json!({
+            "kind": "counters",
+            "equations": [format!("{counter} == 1 + count(p in P: false)")],
+            "obligations": [start],
+            "proof": { "kind": "extended", "extension": extension, "proof": safe },
+        });
+        assert!(check(text, "safe", &proof, None).is_err(), "the forgery with `{index}` is accepted");
+    }
+}
+
 #[test]
 fn no_extension_applies_to_unbounded_types() {
     let proof = by_lemma("either", "often").unwrap();

@@ -89,12 +89,17 @@ fn verification_condition(
 ) -> Result<String, Failure> {
     let id = about.properties.first().copied().unwrap_or(PropertyId::new(0));
     let (property, goal) = model.get(id)?;
-    let (Goal::Safety(violation), 0 | 1) = (goal, about.properties.len()) else {
+    let Goal::Safety(violation) = goal else {
+        let message = format!("`{}` is not a safety property, so it has no such formula", property.name);
+        return Err(Failure::unsupported(message, "`--certificate` saves the proof of a liveness property"));
+    };
+    if about.properties.len() > 1 {
         return Err(Failure::unsupported(
             "a formula needs exactly one error condition",
             "select one with `--error`",
         ));
-    };
+    }
+
     if format == clauses::SMT.name {
         return clauses::emit(model, id, budget);
     } else if model.plain.is_some() {

@@ -242,7 +242,8 @@ impl<'a> Reference<'a> {
         witness: Option<&str>,
     ) -> Result<Truth, Halt> {
         let obligations = obligations(self.instance, temporal)
-            .map_err(|invalid| Halt::Rejected(self.model.failure(invalid).to_string()))?;
+            .map_err(|invalid| Halt::Rejected(self.model.failure(invalid).to_string()))?
+            .map_err(|reason| Halt::Rejected(reason.to_string()))?;
         let lasso = Lasso {
             run: Counterexample { initial: run.initial.values.clone(), steps: run.steps.clone() },
             loop_from: if let End::Loop { from } = run.end { Some(from) } else { None },

@@ -288,3 +288,13 @@ fn omissions_are_reported() {
         assert_eq!(Vec::from_iter(omitted), ["runtime errors inside sets and records"]);
     }
 }
+
+#[test]
+fn a_write_beyond_the_bounds_that_changes_nothing_may_be_cut_or_kept() {
+    for write in ["for t in {x + 1} { m[t] := false; }", "m[x + 1] := false;", "m[x + 1] := true;"] {
+        let text = format!(
+            "var x: nat = 0; var m[nat]: bool = false; action go() {{ x += 1; }} action put() {{ {write} }}"
+        );
+        assert!(compare(&text, &text, 30).unwrap().is_ok(), "{write}");
+    }
+}

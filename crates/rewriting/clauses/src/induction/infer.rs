@@ -109,8 +109,7 @@ impl Prover<'_, '_> {
         // A concrete state gives a better guess than a structure, which has no derived fields.
         let has_failed = matches!(brief, Refuted::With(_) | Refuted::No);
 
-        if has_failed && self.test(task, failure, CONFLICTS[1])?
-            || has_failed && self.follow_chain(task, false)?
+        if has_failed && (self.test(task, failure, CONFLICTS[1])? || self.follow_chain(task, false)?)
             || self.advance(task, brief)?
             || self.test(task, failure, CONFLICTS[2])?
             || self.follow_chain(task, true)?

@@ -24,6 +24,13 @@ struct Edge<'a> {
     target: Option<State<'a>>,
 }
 
+/// The steps that a bounded instance must have, and those that it may also cut.
+#[derive(Default)]
+struct Edges<'a> {
+    required: BTreeSet<Edge<'a>>,
+    optional: BTreeSet<Edge<'a>>,
+}
+
 impl Edge<'_> {
     /// Renames the opaque and ordered values of the whole step together, since each side picks its own new ones.
     fn canonical(mut self) -> Self {
@@ -47,16 +54,16 @@ impl<'a> Pair<'a> {
     /// Compares the steps from `state`, and returns their targets.
     pub(super) fn compare_steps(&self, state: &instance::State) -> Compared<Vec<instance::State>> {
         let source = self.decoder.state(state);
-        let written = self.written_edges(&source)?;
+        let Edges { required, optional } = self.written_edges(&source)?;
         let steps = self.lowered.steps(state, &self.lowered.known(state))?;
         let lowered: BTreeSet<_> = steps.iter().map(|step| self.lowered_edge(&source, step)).collect();
 
         // A step that is cut need not report its runtime error, since a greater bound does.
         let is_open = self.is_open(state)?;
-        if let Some(edge) = written.difference(&lowered).find(|edge| edge.target.is_some() || !is_open) {
+        if let Some(edge) = required.difference(&lowered).find(|edge| edge.target.is_some() || !is_open) {
             return Err(Exit::Mismatch(format!("lacks the {}", self.describe(edge))));
         }
-        if let Some(edge) = lowered.difference(&written).next() {
+        if let Some(edge) = lowered.difference(&required).find(|edge| !optional.contains(edge)) {
             return Err(Exit::Mismatch(format!("has the additional {}", self.describe(edge))));
         }
 
@@ -104,9 +111,9 @@ impl<'a> Pair<'a> {
         Ok(())
     }
 
-    fn written_edges(&self, source: &State<'a>) -> Compared<BTreeSet<Edge<'a>>> {
-        let mut edges = BTreeSet::new();
-        for Step { label, targets, .. } in self.written.steps(source, 0)? {
+    fn written_edges(&self, source: &State<'a>) -> Compared<Edges<'a>> {
+        let mut edges = Edges::default();
+        for Step { label, targets, optional_targets, .. } in self.written.steps(source, 0)? {
             let arguments = label.parameters.iter().zip(&label.arguments);
             let edge = Edge {
                 action: label.action,
@@ -116,7 +123,9 @@ impl<'a> Pair<'a> {
                 target: None,
             };
             let outcomes = targets.map_or(vec![None], |targets| targets.into_iter().map(Some).collect());
-            edges.extend(outcomes.into_iter().map(|target| Edge { target, ..edge.clone() }.canonical()));
+            let leading_to = |target| Edge { target, ..edge.clone() }.canonical();
+            edges.required.extend(outcomes.into_iter().map(leading_to));
+            edges.optional.extend(optional_targets.into_iter().map(Some).map(leading_to));
         }
         Ok(edges)
     }

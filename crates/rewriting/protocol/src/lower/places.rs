@@ -145,6 +145,11 @@ impl<'a> Scope<'a> {
                 self.charge_copy(Measure::above(place.operands().map(Measure::of)), span)?;
             }
             leaves.push(match ty.clone() {
+                // The declared type may lack the value 0, and the types decide where a fault is possible.
+                DataType::Scalar(_) if self.protocol.counters.eliminated.contains(&place.variable) => {
+                    let ty = self.protocol.variables[place.variable].ty.clone();
+                    Expr::read(place, ty).into()
+                }
                 DataType::Scalar(ty) => Expr::read(place, ty).into(),
                 DataType::Set(member) => Set { member, form: Form::Stored(place) }.into(),
                 DataType::Sequence(element) => {

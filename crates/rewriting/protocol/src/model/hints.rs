@@ -39,6 +39,10 @@ impl Protocol {
     /// Returns the protocol in which all history variables stay false. It has the same runs, but fewer states.
     #[must_use]
     pub fn without_history(&self) -> Protocol {
+        assert!(
+            self.counters.eliminated.is_empty(),
+            "the count that replaces a counter may read a history variable"
+        );
         let mut protocol = self.clone();
         for history in std::mem::take(&mut protocol.histories) {
             protocol.variables[history.variable].initial = Initial::OneOf(vec![0]);

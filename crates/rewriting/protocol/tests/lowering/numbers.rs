@@ -42,6 +42,21 @@ fn only_the_witnesses_of_a_violation_range_over_an_infinite_type() {
     );
 }
 
+/// The elements beyond the bounds are assumed to have the declared initial value.
+#[test]
+fn an_atom_cannot_change_the_initial_value_of_an_unbounded_variable() {
+    assert_codes(
+        "component P { var a[nat]: bool = false; var used: set of nat = {}; var log: seq of bool = []; }",
+        &[
+            ("E1104", "system many P[a = true];"),
+            ("E1104", "system many P[a = any];"),
+            ("E1104", "system many P[used = any];"),
+            ("E1104", "system many P[log = any];"),
+            ("E1104", "system many P[log = [true]];"),
+        ],
+    );
+}
+
 #[test]
 fn other_names_stay_within_the_stored_values() {
     assert_codes(

@@ -37,6 +37,8 @@ pub struct Example {
     pub is_reachable: bool,
     /// The values of the subjects.
     pub subjects: Vec<i64>,
+    /// Whether the wait has begun in an earlier state, and the variables of the model do not show that.
+    pub has_begun_earlier: bool,
     /// The step that `role` is about. The wait goes on after it.
     pub step: Option<Step>,
 }
@@ -131,6 +133,7 @@ impl Search<'_> {
             state: graph.states[point.state].clone(),
             is_reachable: true,
             subjects: self.waits.subjects[point.instance][point.subjects].clone(),
+            has_begun_earlier: !self.waits.begins(point),
             step: None,
         }
     }

@@ -441,7 +441,10 @@ impl Sweep<'_> {
         limits: &Limits<'_>,
         totals: &mut Totals,
     ) -> Result<Found<Violated>, Invalid> {
-        let obligations = obligations(instance, temporal)?;
+        let obligations = match obligations(instance, temporal)? {
+            Ok(obligations) => obligations,
+            Err(reason) => return Ok(Ok(Status::Unknown(crate::protocol::not_built(reason)))),
+        };
         if query.assumptions.is_empty() {
             query.assumptions.push(self.subject.assumption(temporal));
         }

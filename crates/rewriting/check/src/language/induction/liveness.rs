@@ -30,6 +30,9 @@ pub(in crate::language) fn add_gap(
     let examples = &examples(monitor, &fairness, gap, budget);
     let mut lines = vec![explain::gap(monitor, gap)];
     lines.extend(explain::progress(monitor, examples));
+    if examples.states.is_empty() && matches!(gap, Gap::Lemma(..) | Gap::Enabledness(_)) {
+        result.remarks.push("no counterexample to induction was found in small instances".to_owned());
+    }
     result.details.push(Detail::new("ranking", lines.join("\n")));
 
     let budget = &budget.for_evidence();
@@ -50,7 +53,7 @@ fn detail(
     example: &Example,
     budget: &Budget,
 ) -> Option<Detail> {
-    let Example { role, tree, state, is_reachable, subjects, step } = example;
+    let Example { role, tree, state, is_reachable, subjects, has_begun_earlier, step } = example;
     let protocol = &monitor.protocol;
     let net = unfold(&protocol.architecture, tree);
     let instance = Instance::new(protocol, &net, &monitor.signature(), budget).ok()?;
@@ -64,6 +67,7 @@ fn detail(
             instance.value_name(&subject.ty, *value)
         ));
     }
+    waiting.extend(has_begun_earlier.then(|| "since an earlier state".to_owned()));
     let mut facts = vec![Fact { label: "waiting", text: waiting.join(", ") }];
 
     if let Some(step) = step {

@@ -39,6 +39,7 @@ fn results(
 }
 
 #[test]
+#[expect(clippy::print_stdout, reason = "a long run reports how often each rule was used")]
 fn no_proof_with_counters_or_hints_is_refuted() {
     let mut tally: BTreeMap<&str, usize> = BTreeMap::new();
     let unlimited = &Budget::unlimited();

@@ -69,6 +69,7 @@ fn counterexample(
             state: found.state.clone(),
             is_reachable: false,
             subjects: Vec::new(),
+            has_begun_earlier: false,
             step: found.step.clone(),
         });
     }
