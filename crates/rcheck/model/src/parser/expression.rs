@@ -306,6 +306,7 @@ fn operand_of_word<'a>(input: Input<'a>, scope: Scope<'_>, keyword: Keyword) -> 
         Keyword::Myself => word(Word::Myself),
         Keyword::Sender
             if input.is_ahead(1, Symbol::Minus)
+                && input.peek_at(2).span.start == input.peek().span.end + 1
                 && !matches!(scope.context, Context::Plain | Context::ArticleGuard) =>
         {
             qualified(input)

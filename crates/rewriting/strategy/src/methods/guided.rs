@@ -35,8 +35,7 @@ pub(super) fn hints<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
 pub(super) fn orders<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
     let mut search = Search::default();
     Box::new(move |task, turn| {
-        // If the invariants mention an order, the other methods use that one.
-        require(problem.tuning.uses_clauses() && problem.subject.protocol.histories.is_empty())?;
+        require(problem.tuning.uses_clauses())?;
         let guides = problem.with_orders(task, turn.budget)?;
         require(!guides.is_empty())?;
 
