@@ -200,7 +200,10 @@ impl<'a> Waits<'a> {
         }
 
         let subjects = &self.subjects[point.instance][point.subjects];
-        interpreter.holds_for(&self.monitor.has_begun.body, subjects, &state) == Ok(Ok(true))
+        let value =
+            self.check().and_then(|()| interpreter.holds_for(&self.monitor.has_begun.body, subjects, &state));
+        self.stop.set(value.as_ref().err().copied());
+        value == Ok(Ok(true))
     }
 
     /// Lists the members of a set.

@@ -22,7 +22,12 @@ pub(super) fn lower(
     bound: &Bound,
     expr: &Expr,
 ) -> Option<Observation> {
-    ObservationLowering { names, system, bound }.observation(context, expr, Nesting::Outside)
+    let is_sender_ambiguous = names.global("sender").is_some();
+    ObservationLowering { names, system, bound, is_sender_ambiguous }.observation(
+        context,
+        expr,
+        Nesting::Outside,
+    )
 }
 
 /// Whether a subexpression of an observation lies inside a quantifier over property variables.
@@ -36,6 +41,8 @@ struct ObservationLowering<'a, 'f> {
     names: &'a Names<'f>,
     system: &'a System,
     bound: &'a Bound,
+    /// Whether the word `sender` could also mean an instance with that name.
+    is_sender_ambiguous: bool,
 }
 
 impl ObservationLowering<'_, '_> {
@@ -96,8 +103,14 @@ impl ObservationLowering<'_, '_> {
     }
 
     fn atom(&self, context: &mut Context<'_>, expr: &Expr, nesting: Nesting) -> Option<Observation> {
-        let lowering = Lowering { names: self.names, system: self.system, scope: self };
-        let term = lowering.condition(context, self.with_sender_instance(expr).as_ref().unwrap_or(expr))?;
+        let resolved = self.sender_test(expr);
+        let scope = &ObservationLowering {
+            is_sender_ambiguous: self.is_sender_ambiguous && resolved.is_none(),
+            ..*self
+        };
+        let lowering = Lowering { names: self.names, system: self.system, scope };
+        let term = lowering.condition(context, resolved.as_ref().unwrap_or(expr))?;
+
         let atom = Observation::Atom(term);
         if nesting == Nesting::Inside || atom.properties().is_empty() {
             return Some(atom);
@@ -106,22 +119,24 @@ impl ObservationLowering<'_, '_> {
         Some(Observation::Addressed { is_universal: true, body: Box::new(atom) })
     }
 
-    /// Resolves `x == sender` and `x != sender` if an instance has that name. The right side denotes the instance, unless
-    /// `x` is an instance too.
-    fn with_sender_instance(&self, expr: &Expr) -> Option<Expr> {
-        let is_instance = |name: &str| instance_ref(self.names, self.system, self.bound, name).is_some();
-        let mut resolved = is_instance("sender").then(|| expr.clone())?;
+    /// Resolves a comparison of an ambiguous `sender` with an instance, which may be the one with that name.
+    fn sender_test(&self, expr: &Expr) -> Option<Expr> {
+        let mut resolved = self.is_sender_ambiguous.then(|| expr.clone())?;
         let ExprKind::Chain(left, rest) = &mut resolved.kind else { return None };
-        let [(_, right @ Expr { kind: ExprKind::Word(Word::Sender), .. })] = &mut rest[..] else {
-            return None;
-        };
+        let [(_, right)] = &mut rest[..] else { return None };
 
-        match &left.kind {
-            ExprKind::Name(name) if is_instance(name) => return None,
-            ExprKind::Qualified(of, _) if is_instance(&of.text) => return None,
-            _ => right.kind = ExprKind::Name("sender".to_owned()),
+        let is_sender = |side: &Expr| matches!(side.kind, ExprKind::Word(Word::Sender));
+        if is_sender(left) && is_sender(right) {
+            right.kind = ExprKind::Name("sender".to_owned());
         }
-        Some(resolved)
+
+        let is_instance = |side: &Expr| match &side.kind {
+            ExprKind::Name(name) | ExprKind::Qualified(Ident { text: name, .. }, _) => {
+                instance_ref(self.names, self.system, self.bound, name).is_some()
+            }
+            _ => false,
+        };
+        (is_sender(left) && is_instance(right) || is_instance(left) && is_sender(right)).then_some(resolved)
     }
 
     /// Checks that the property variables in `body` and in all send guards have finite types, because
@@ -188,6 +203,12 @@ impl Scope for ObservationLowering<'_, '_> {
     fn word(&self, context: &mut Context<'_>, word: Word, span: Span) -> Option<Value<MessageAtom>> {
         Some(match word {
             Word::Chan => Value::atom(MessageAtom::Channel, Type::Channel),
+            Word::Sender if self.is_sender_ambiguous => {
+                let message = "`sender` is ambiguous here, because an instance has that name";
+                let help = "rename the instance, or compare `sender` directly with an instance";
+                context.report(Diagnostic::new(&codes::MISPLACED_NAME, message, span, "").help(help));
+                return None;
+            }
             Word::Sender => Value::atom(MessageAtom::Sender, Type::Location),
             Word::Getter => Value::atom(MessageAtom::Getter, Type::Location),
             Word::Star | Word::Myself => {

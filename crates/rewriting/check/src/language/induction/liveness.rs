@@ -30,7 +30,10 @@ pub(in crate::language) fn add_gap(
     let examples = &examples(monitor, &fairness, gap, budget);
     let mut lines = vec![explain::gap(monitor, gap)];
     lines.extend(explain::progress(monitor, examples));
-    if examples.states.is_empty() && matches!(gap, Gap::Lemma(..) | Gap::Enabledness(_)) {
+    if examples.states.is_empty()
+        && matches!(gap, Gap::Lemma(..) | Gap::Enabledness(_))
+        && budget.check().is_ok()
+    {
         result.remarks.push("no counterexample to induction was found in small instances".to_owned());
     }
     result.details.push(Detail::new("ranking", lines.join("\n")));

@@ -64,6 +64,7 @@ fn a_harmless_edit_loses_no_verdict() {
     }
 }
 
+/// `PARAMCHECK_ONLY` selects the models whose path contains it.
 #[test]
 #[ignore = "it checks the corpus eight times"]
 fn slow_a_harmless_edit_loses_no_verdict_of_the_corpus() {
@@ -72,6 +73,9 @@ fn slow_a_harmless_edit_loses_no_verdict_of_the_corpus() {
     entries.retain(|entry| {
         entry.source.name.ends_with(".rws") && entry.case.position == 0 && !entry.is_rejected()
     });
+    if let Ok(part) = std::env::var("PARAMCHECK_ONLY") {
+        entries.retain(|entry| entry.source.name.contains(&part));
+    }
 
     let mut lost = Vec::new();
     for entry in every(1, 100_u64.div_ceil(percent().max(1)), entries) {
