@@ -236,13 +236,24 @@ impl Lowering<'_> {
             allow_all_initial_states(&mut instance);
         }
 
-        // The interpreter tries greater parameters than the lowered model allows, to notice a bound that is too low.
-        let greatest = instance.parameter_values().into_iter().flatten().fold(tree.size() as i64, i64::max);
         let architecture = decoding::architecture(declarations, &instance)?;
-        let written = Interpreter::new(declarations, architecture, greatest + 1, budget)?;
+        let written =
+            Interpreter::new(declarations, architecture, |name| max_parameter(&instance, name), budget)?;
         let decoder = Decoder::new(&written, &instance)?;
         let lowered = semantics::Interpreter::new(&instance, budget);
         run(Pair { written, lowered, decoder, budget }, &self.properties)
+    }
+}
+
+/// Returns the greatest value that the interpreter tries for a parameter. It exceeds those that the lowered model allows,
+/// to notice a limit that is too low, unless the bounds of the instance limit the parameters.
+fn max_parameter(instance: &Instance<'_>, name: &str) -> i64 {
+    let protocol = instance.protocol;
+    let allowed = instance.parameter_values();
+    let position = protocol.parameters.variables.iter().position(|id| protocol.variables[*id].name == name);
+    match position.filter(|_| !protocol.parameters.limits.is_empty()) {
+        Some(position) => allowed.iter().map(|values| values[position]).fold(0, i64::max),
+        None => allowed.into_iter().flatten().fold(instance.net.tree().size() as i64, i64::max) + 1,
     }
 }
 

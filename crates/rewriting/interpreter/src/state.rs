@@ -123,11 +123,11 @@ impl<'a> Place<'a> {
 }
 
 impl<'a> Interpreter<'a> {
-    /// Creates the variables of an instance. The symbolic parameters range up to `max_parameter`.
+    /// Creates the variables of an instance. Each symbolic parameter ranges up to `max_parameter` of its name.
     pub(crate) fn new(
         declarations: &'a Declarations<'a>,
         architecture: Architecture<'a>,
-        max_parameter: i64,
+        max_parameter: impl Fn(&str) -> i64,
         budget: &Budget,
     ) -> Outcome<Self> {
         let mut interpreter = Interpreter {
@@ -144,8 +144,11 @@ impl<'a> Interpreter<'a> {
         };
 
         for (name, fixed) in &declarations.parameters {
-            let place =
-                interpreter.add(Variable { owner: None, name }, Vec::new(), Type::Range(0, max_parameter));
+            let place = interpreter.add(
+                Variable { owner: None, name },
+                Vec::new(),
+                Type::Range(0, max_parameter(name)),
+            );
             let effect = fixed.map_or(Effect::Any, |value| Effect::OneOf(vec![Value::Integer(value)]));
             interpreter.initial.push(Write { place, effect });
         }

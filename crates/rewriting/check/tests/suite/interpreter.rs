@@ -298,3 +298,11 @@ fn a_write_beyond_the_bounds_that_changes_nothing_may_be_cut_or_kept() {
         assert!(compare(&text, &text, 30).unwrap().is_ok(), "{write}");
     }
 }
+
+#[test]
+fn the_bounds_of_an_instance_may_limit_a_parameter() {
+    for declared in ["param W;", "param W; assume W >= 2;", "param W, K; assume K <= 9;"] {
+        let text = format!("{declared} var x, y: nat = 0; action go() when x - y < W {{ x += 1; }}");
+        assert!(compare(&text, &text, 30).unwrap().is_ok(), "{declared}");
+    }
+}

@@ -52,12 +52,16 @@ pub(super) fn result(model: &dyn Model, property: &str) -> CheckResult {
     check_with_defaults(model, &named(model, property), &options, &Budget::unlimited()).unwrap().remove(0)
 }
 
-pub(super) fn certificate(text: &str, property: &str) -> ClauseCertificate {
-    let model = load(&source(text));
+/// Like [`result`], without the other provers.
+fn result_by_clauses(model: &dyn Model, property: &str) -> CheckResult {
     let skip = Some("counter,control,sets,embedded,lemmas,network,linear");
     let options = Options { max_states: Some(1), skip, ..Options::default() };
-    let results = check_with_defaults(&*model, &named(&*model, property), &options, &Budget::unlimited());
-    let result = results.unwrap().remove(0);
+    check_with_defaults(model, &named(model, property), &options, &Budget::unlimited()).unwrap().remove(0)
+}
+
+pub(super) fn certificate(text: &str, property: &str) -> ClauseCertificate {
+    let model = load(&source(text));
+    let result = result_by_clauses(&*model, property);
 
     let document: Document =
         serde_json::from_str(&model.family().unwrap().certificate(&result).unwrap()).unwrap();
@@ -208,7 +212,7 @@ const PROOFS: [(&str, &str); 9] = [
 fn the_printed_invariants_can_be_pasted_and_are_proved() {
     for (name, property) in PROOFS.into_iter().filter(|(name, _)| *name == "german" || is_sampled(name, 2)) {
         let model = load(&source(&case(name)));
-        let result = result(&*model, property);
+        let result = result_by_clauses(&*model, property);
         let why = model
             .family()
             .unwrap()
