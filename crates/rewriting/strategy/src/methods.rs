@@ -49,7 +49,7 @@ pub(crate) const TABLE: &[Row] = &[
     Row::prover("limits",     Liveness, Each(limits::start),       [    0,  2_000, 12_000,  40_000, 200_000,    0]),
     Row::prover("hints",      All,      Each(guided::hints),       [    0,  8_000,  8_000,  12_000,   8_000, 5_000]),
     Row::prover("ranking",    Liveness, Each(ranking::start),      [    0,  2_000,  6_000,  25_000,  80_000,    0]),
-    Row::prover("orders",     Liveness, Each(guided::orders),      [    0,      0, 16_000,       0,       0,    0]),
+    Row::prover("orders",     Liveness, Each(guided::orders),      [    0,      0, 16_000,   6_000,       0,    0]),
     Row::prover("orders",     Safety,   Each(guided::orders),      [    0,      0,      0,  10_000,       0,    0]),
     Row::prover("projection", Liveness, Each(limits::control),     [    0, 12_000, 40_000,       0, 200_000,    0]),
     Row::search("exhaustive", All,      Joint(exhaustive::start),  [    0, 30_000,      0, 500_000,       0, FULL]),

@@ -3,6 +3,7 @@
 //! A counterexample to an obligation adds samples, and a lemma that stays unknown is avoided in the next argument.
 
 mod diagnosis;
+mod restarts;
 
 pub use diagnosis::examples;
 use itertools::Itertools;
@@ -22,7 +23,8 @@ use paramcheck_rewriting_translation::monitor::{Condition, Monitor};
 use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::clauses::{Claim, Searched, search};
+use self::restarts::Restarts;
+use super::clauses::{Claim, Searched};
 
 /// The maximum number of arguments that are tried under one fairness assumption.
 const MAX_ARGUMENTS: usize = 6;
@@ -50,6 +52,7 @@ pub struct RankingProver<'a> {
     monitor: &'a Monitor,
     samples: Samples<'a>,
     hints: Hints,
+    restarts: Restarts,
     /// The arguments that have failed, each with the reason.
     failed: Vec<(Argument, Gap)>,
     /// The first open obligation of the last argument, if a limit has interrupted its proof.
@@ -77,6 +80,7 @@ impl<'a> RankingProver<'a> {
             monitor,
             samples,
             hints: Hints::default(),
+            restarts: Restarts::default(),
             failed: Vec::new(),
             interrupted: None,
             blocked: 0,
@@ -207,7 +211,7 @@ impl<'a> RankingProver<'a> {
 
     /// Runs the clause engine. The model's own invariants serve as lemmas.
     fn search(
-        &self,
+        &mut self,
         obligations: &Obligations,
         depth: Depth,
         budget: &Budget,
@@ -241,7 +245,7 @@ impl<'a> RankingProver<'a> {
         }
 
         claims.extend(lemmas(&self.monitor.protocol, generated.as_ref(), &mut translation));
-        search(&translation, &claims, depth, budget).map_err(NoRanking::Bug)
+        self.restarts.search(&translation, &claims, depth, budget).map_err(NoRanking::Bug)
     }
 
     /// Returns the condition that a wait has begun, although a part of its premise that no step changes is false.
