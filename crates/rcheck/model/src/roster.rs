@@ -7,7 +7,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::source::Span;
 
-use crate::ast::{Expr, ExprKind, File, ItemKind};
+use crate::ast::{Expr, ExprKind, File, ItemKind, Word};
 use crate::codes::meaning::{BAD_COUNT, SKIPPED};
 use crate::lower::{Lowered, MAX_INSTANCES, lower};
 use crate::model::{AgentId, InstanceId, System};
@@ -146,6 +146,14 @@ fn copies(
     }
     let copies: IndexVec<_, _> =
         system.instances.indices().map(|id| given.get(&id).copied().unwrap_or(1)).collect();
+
+    // Without that instance, the word would silently get its built-in meaning.
+    if instance_named(system, "sender").is_some_and(|id| copies[id] == 0) {
+        return Err(bad_count(
+            "an instance named `sender` cannot be removed".to_owned(),
+            "rename the instance".to_owned(),
+        ));
+    }
     if (1..=MAX_INSTANCES).contains(&copies.iter().sum()) { Ok(copies) } else { Err(out_of_range()) }
 }
 
@@ -205,15 +213,16 @@ pub fn groups(system: &System, agent: AgentId) -> Vec<Vec<InstanceId>> {
 }
 
 /// Returns the instances that an expression names, each with its first occurrence, in source order. No other
-/// name can hide that of an instance.
+/// name can hide that of an instance. Each use of `sender` counts as naming an instance of that name.
 pub fn mentions(system: &System, expr: &Expr) -> Vec<(InstanceId, Span)> {
     let mut names = Vec::new();
     let mut open = vec![expr];
     while let Some(expr) = open.pop() {
         match &expr.kind {
-            ExprKind::Name(name) => names.push((name, expr.span)),
+            ExprKind::Name(name) => names.push((name.as_str(), expr.span)),
+            ExprKind::Word(Word::Sender) => names.push(("sender", expr.span)),
             ExprKind::Qualified(owner, _) | ExprKind::Location(owner) => {
-                names.push((&owner.text, owner.span))
+                names.push((owner.text.as_str(), owner.span))
             }
             _ => expr.children(&mut |child| open.push(child)),
         }
