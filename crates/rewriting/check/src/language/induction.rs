@@ -229,7 +229,7 @@ fn detail(
     Some(shown(&instance, claim.name, &problem, &rows, facts, Reachability::Unknown))
 }
 
-/// What is known about the state that is shown.
+/// The reachability of a reported state.
 #[derive(Clone, Copy)]
 enum Reachability {
     Reachable,

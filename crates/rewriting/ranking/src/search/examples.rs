@@ -27,7 +27,7 @@ pub struct Examples {
 /// A state of a monitor in which some subjects wait.
 #[derive(Clone, Debug)]
 pub struct Example {
-    /// What it shows.
+    /// The fact that it shows.
     pub role: Role,
     /// The instance.
     pub tree: RewritingTree,
