@@ -13,8 +13,8 @@ use std::time::Duration;
 
 use paramcheck_driver::{self as driver, CheckEvent, Order, Plan, text};
 use paramcheck_interface::{
-    Bounds, CheckResult, CheckedBy, Explanation, Extent, Failure, Kind, Model, Options, PropertyId,
-    Selection, Settings, Status, Verdict,
+    CheckResult, CheckedBy, Explanation, Extent, Failure, Kind, Model, Options, PropertyId, Selection,
+    Settings, Status, Verdict,
 };
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Progress};
@@ -63,13 +63,10 @@ impl CheckRequest {
         let instances = match (&self.counts, self.size) {
             (None, None) => None,
             (Some(counts), _) => Some(super::subject::per_type(counts)?),
-            (None, size) => Some(InstanceChoice { size, tree: None }.selection()?),
+            (None, size) => Some(InstanceChoice { size, ..InstanceChoice::default() }.selection()?),
         };
-        Ok(match self.bounds.clone() {
-            Some(bounds) => Some(Selection::Bounded {
-                instances: instances.map(Box::new),
-                bounds: Bounds::PerType(bounds),
-            }),
+        Ok(match &self.bounds {
+            Some(bounds) => Some(super::subject::bounded(instances, bounds)),
             None => instances,
         })
     }

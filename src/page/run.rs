@@ -6,7 +6,8 @@ use std::collections::BTreeMap;
 use itertools::Itertools;
 use paramcheck_driver::{violated, with_simulator};
 use paramcheck_interface::{
-    About, Bug, Enabled, Event, Failure, Halt, Mismatch, Model, Picture, Selection, Simulator, Step, Trace,
+    About, Bound, Bug, Enabled, Event, Failure, Halt, Mismatch, Model, Picture, Selection, Simulator, Step,
+    Trace,
 };
 use paramcheck_picture::{ChartStyle, MAX_STEPS, chart, key, palette};
 use paramcheck_text::index::Idx;
@@ -75,6 +76,8 @@ pub struct StepResponse {
     pub enabled: Vec<Move>,
     /// The number of enabled steps, capped at 2^53 - 1.
     pub enabled_count: u64,
+    /// The bound of each infinite type. Only the steps within these bounds count as enabled.
+    pub bounds: Vec<Bound>,
 }
 
 /// An enabled step. If many steps are enabled, their changes are omitted.
@@ -283,7 +286,8 @@ impl Player<'_> {
             let handles = event.handles.clone();
             enabled.push(Move { step: Step { event, changes }, keys, handles });
         }
-        Ok(StepResponse { run, choices: self.choices.clone(), chosen, enabled, enabled_count: count })
+        let bounds = self.system.summary().scope.bounds;
+        Ok(StepResponse { run, choices: self.choices.clone(), chosen, enabled, enabled_count: count, bounds })
     }
 
     /// Builds the whole run. The simulator must be in the last state. `loaded` is the replayed trace, if

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use paramcheck_driver as driver;
 use paramcheck_interface::{
-    About, Extent, Failure, Family, Inclusion, Info, Loaded, Model, Needs, Picture, Property, Schedule,
-    Selection, Settings,
+    About, Bound, Bounds, Extent, Failure, Family, Inclusion, Info, Loaded, Model, Needs, Picture, Property,
+    Schedule, Selection, Settings,
 };
 use paramcheck_picture::MAX_COMPONENTS;
 use paramcheck_text::diagnostic::Diagnostic;
@@ -54,17 +54,28 @@ pub struct InstanceChoice {
     pub size: Option<usize>,
     /// A rewriting tree, as in `Ring.1(Chain.1)`. It takes precedence over the size.
     pub tree: Option<String>,
+    /// The bounds of some infinite types, as for `--bound`. They take precedence over those in the tree.
+    pub bounds: Option<BTreeMap<String, usize>>,
 }
 
 impl InstanceChoice {
     pub(super) fn selection(&self) -> Result<Selection, Failure> {
         at_most(MAX_SIZE, self.size.unwrap_or(0), "components")?;
-        Ok(match (&self.tree, self.size) {
+        let instances = match (&self.tree, self.size) {
             (Some(tree), _) => Selection::Tree(tree.clone()),
             (None, Some(size)) => Selection::Sizes(size..=size),
             (None, None) => Selection::Typical,
+        };
+        Ok(match &self.bounds {
+            Some(bounds) => bounded(Some(instances), bounds),
+            None => instances,
         })
     }
+}
+
+/// Selects `instances` with these bounds, by type.
+pub(super) fn bounded(instances: Option<Selection>, bounds: &BTreeMap<String, usize>) -> Selection {
+    Selection::Bounded { instances: instances.map(Box::new), bounds: Bounds::PerType(bounds.clone()) }
 }
 
 /// Selects the instances with these numbers of components, by type.
@@ -104,6 +115,8 @@ pub struct Overview {
     pub properties: Vec<Property>,
     /// The sizes that have an instance and can be drawn, in ascending order. Empty in the call `check`.
     pub sizes: Vec<usize>,
+    /// The infinite types, with their default bounds if an instance could be built. Empty in the call `check`.
+    pub bounds: Vec<Bound>,
     /// The pictures, the most informative first. Empty in the call `check`.
     pub pictures: Vec<Picture>,
 }
@@ -137,6 +150,8 @@ pub struct DrawRequest {
 pub struct Drawing {
     /// The number of components, if an instance is drawn.
     pub size: Option<usize>,
+    /// The bound of each infinite type.
+    pub bounds: Vec<Bound>,
     /// The pictures, the most informative first.
     pub pictures: Vec<Picture>,
 }
@@ -204,20 +219,23 @@ impl LoadResult {
                 .cloned()
                 .collect(),
             sizes: Vec::new(),
+            bounds: Vec::new(),
             pictures: Vec::new(),
         };
         let subject = model.map(|model| Subject { info, source, settings: text.settings.clone(), model });
         Ok(LoadResult { subject, overview, diagnostics })
     }
 
-    /// Adds sizes and pictures to the overview. They are optional, so they are omitted if a limit is reached.
+    /// Adds sizes, bounds and pictures to the overview. They are omitted if a limit is reached.
     pub(super) fn illustrate(&mut self, budget: &Budget) {
         let Some(subject) = &self.subject else { return };
         self.overview.sizes = subject.sizes(budget).unwrap_or_default();
-        self.overview.pictures = match subject.draw(&Selection::Typical, budget) {
-            Ok(drawing) => drawing.pictures,
-            Err(_) => subject.pictures(&*subject.model, About::default(), budget).collect(),
-        };
+
+        let drawing = subject
+            .draw(&Selection::Typical, budget)
+            .unwrap_or_else(|_| subject.drawing(&*subject.model, budget));
+        self.overview.bounds = drawing.bounds;
+        self.overview.pictures = drawing.pictures;
     }
 }
 
@@ -264,12 +282,15 @@ impl Subject {
     }
 
     pub(super) fn draw(&self, selection: &Selection, budget: &Budget) -> Result<Drawing, Failure> {
-        self.with_system(selection, budget, |system| {
-            Ok(Drawing {
-                size: size_of(system),
-                pictures: self.pictures(system, About::default(), budget).collect(),
-            })
-        })
+        self.with_system(selection, budget, |system| Ok(self.drawing(system, budget)))
+    }
+
+    fn drawing(&self, system: &dyn Model, budget: &Budget) -> Drawing {
+        Drawing {
+            size: size_of(system),
+            bounds: system.summary().scope.bounds,
+            pictures: self.pictures(system, About::default(), budget).collect(),
+        }
     }
 
     /// Draws the pictures of `system` that need neither a trace nor a result. Each is drawn in full if it

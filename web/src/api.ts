@@ -66,6 +66,15 @@ export type Calls = {
     };
     /** The pictures of a model in its initial state. */
     response: {
+      /** The bound of each infinite type. */
+      bounds: Array<{
+        /** Whether its values are natural numbers. Otherwise they are opaque. */
+        is_natural: boolean;
+        /** The greatest number, or the number of opaque values; absent if the type is unbounded. */
+        max: number | null;
+        /** The name of the type. */
+        name: string;
+      }>;
       /** The pictures, the most informative first. */
       pictures: Array<Picture>;
       /** The number of components, if an instance is drawn. */
@@ -717,6 +726,8 @@ export type Growth = {
 
 /** An instance of a parameterized model. The default is a small instance that shows the model's structure. */
 export type InstanceChoice = {
+  /** The bounds of some infinite types, as for `--bound`. They take precedence over those in the tree. */
+  bounds?: Record<string, number> | null;
   /** The number of components. The most balanced instance of this size is used. */
   size?: number | null;
   /** A rewriting tree, as in `Ring.1(Chain.1)`. It takes precedence over the size. */
@@ -754,6 +765,15 @@ export type Outcome = {
 
 /** An overview of a model. */
 export type Overview = {
+  /** The infinite types, with their default bounds if an instance could be built. Empty in the call `check`. */
+  bounds: Array<{
+    /** Whether its values are natural numbers. Otherwise they are opaque. */
+    is_natural: boolean;
+    /** The greatest number, or the number of opaque values; absent if the type is unbounded. */
+    max: number | null;
+    /** The name of the type. */
+    name: string;
+  }>;
   /** The constants, with their values. They can be overridden like parameters. */
   constants: Record<string, number>;
   /** Errors and warnings. A very long list is truncated. */
@@ -977,6 +997,15 @@ export type Step = {
 
 /** A run and its possible continuations. */
 export type StepResponse = {
+  /** The bound of each infinite type. Only the steps within these bounds count as enabled. */
+  bounds: Array<{
+    /** Whether its values are natural numbers. Otherwise they are opaque. */
+    is_natural: boolean;
+    /** The greatest number, or the number of opaque values; absent if the type is unbounded. */
+    max: number | null;
+    /** The name of the type. */
+    name: string;
+  }>;
   /** The choices made after the request's trace, including the random ones. */
   choices: Array<number>;
   /** The labels of the chosen initial values. */

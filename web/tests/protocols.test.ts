@@ -167,6 +167,46 @@ scenario("infinite types get a bound each", async (page) => {
   await shoot(page, "protocol-bounds");
 });
 
+/** Each node counts from 4 to 6, and then it is stuck. */
+const TERMS = `
+type Term: nat;
+var seen[Term]: bool = false;
+var log: seq of bool = [];
+component Node { var now: Term = 4; }
+action go(n: Node) when n.now < 6 { seen[n.now] := true; n.now += 1; }
+system many Node;
+`;
+
+scenario("the simulator and the pictures have a bound for each type", async (page) => {
+  const bound = page.getByLabel("Term up to");
+  await page.goto(server.address);
+  await upload(page, "Open a file", "terms.rws", TERMS);
+
+  // A counterexample has its own bounds.
+  await open(page, "deadlock", "violated");
+  await press(page, "Open in simulator");
+  await see(page, ".choices h3", /^No step is enabled$/);
+  assert.ok(Number(await bound.inputValue()) >= 6);
+
+  await bound.selectOption("3");
+  await see(page, ".failure", /is below an initial value\s+give a bound from 4/);
+  await bound.selectOption("5");
+  await see(page, ".choices h3", "Choose a step");
+  await press(page, "Larger");
+  await press(page, "Restart");
+  await press(page, "Random walk");
+  await see(page, ".player", "step 2 of 2");
+  await see(page, ".choices h3", "No step is enabled within the bounds");
+  assert.equal(await bound.inputValue(), "5");
+  await shoot(page, "protocol-simulator-bounds");
+
+  await show(page, "Pictures");
+  assert.equal(await bound.inputValue(), "4");
+  await bound.selectOption("7");
+  await see(page, ".of-architecture", "seen[7]");
+  await shoot(page, "protocol-pictures-bounds");
+});
+
 scenario("a model without components has only bounds", async (page) => {
   await page.goto(server.address);
   await upload(
@@ -179,6 +219,12 @@ scenario("a model without components has only bounds", async (page) => {
   await page.locator(".fixed-size .row select").selectOption("5");
   await press(page, "Check a fixed size");
   await see(page, ".fixed-size [role=status]", "nat up to 5");
+
+  await show(page, "Simulate");
+  await page.getByLabel("nat up to").selectOption("6");
+  await settled(page);
+  await press(page, "Random walk");
+  await see(page, ".player", "step 6 of 6");
 });
 
 scenario("an unknown liveness result shows a step that may repeat, and a next step", async (page) => {

@@ -54,7 +54,7 @@ fn step(request: &StepRequest) -> StepResponse {
 }
 
 fn of_size(size: usize) -> InstanceChoice {
-    InstanceChoice { size: Some(size), tree: None }
+    InstanceChoice { size: Some(size), ..InstanceChoice::default() }
 }
 
 fn violations(model: &ModelText) -> Vec<Run> {
@@ -238,7 +238,10 @@ fn hostile_requests_are_rejected() {
         assert!(page::step(ALL, &random(model, 100), &Budget::unlimited().with_work(1)).is_err());
     }
     for (size, tree) in [(Some(usize::MAX), None), (None, Some("Ring.1(Chain.2^5000(Chain.1))".to_owned()))] {
-        rejected(StepRequest { instance: InstanceChoice { size, tree }, ..request(&models[0]) });
+        rejected(StepRequest {
+            instance: InstanceChoice { size, tree, bounds: None },
+            ..request(&models[0])
+        });
     }
 }
 

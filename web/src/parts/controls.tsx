@@ -1,5 +1,8 @@
-/** Buttons and sliders shared by several screens. */
+/** Buttons, sliders and menus shared by several screens. */
 import type { ComponentChildren } from "preact";
+
+/** The number of choices above the present count or bound of a type. */
+const FURTHER_COUNTS = 8;
 
 interface ButtonProps {
   onClick: () => void;
@@ -59,6 +62,32 @@ export function SizeControl({
       <output>{text}</output>
     </div>
   );
+}
+
+interface ChoiceProps {
+  label: string;
+  value: number;
+  among: number[];
+  choose(value: number): void;
+}
+
+/** A labeled menu of numbers. */
+export function NumberChoice({ label, value, among, choose }: ChoiceProps) {
+  return (
+    <label>
+      {label}{" "}
+      <select value={value} onChange={(event) => choose(Number(event.currentTarget.value))}>
+        {among.map((number) => (
+          <option value={number}>{number}</option>
+        ))}
+      </select>
+    </label>
+  );
+}
+
+/** The numbers from 0 to somewhat above `present`. */
+export function around(present: number): number[] {
+  return [...Array(present + FURTHER_COUNTS + 1).keys()];
 }
 
 /** A button that opens a local file. */

@@ -49,6 +49,7 @@ export function Screens({
     about ? PICTURES_DELAY_MS : 30,
   );
   const sizes = drawn.value?.sizes ?? [];
+  const defaultBounds = drawn.value?.bounds ?? [];
   const hasErrors = about?.title === null;
   const missing = about ? missingParameters(model, about) : [];
 
@@ -81,8 +82,16 @@ export function Screens({
         )}
       </>
     ),
-    Pictures: <Pictures model={model} sizes={sizes} />,
-    Simulate: <Simulator model={model} sizes={sizes} simulation={simulation} onSimulation={setSimulation} />,
+    Pictures: <Pictures model={model} sizes={sizes} defaultBounds={defaultBounds} />,
+    Simulate: (
+      <Simulator
+        model={model}
+        sizes={sizes}
+        defaultBounds={defaultBounds}
+        simulation={simulation}
+        onSimulation={setSimulation}
+      />
+    ),
     Grow: <Grow model={model} tree={tree} onTree={setTree} onSimulate={simulate} />,
     Formula: <Formula model={model} properties={safety.map(({ property }) => property)} sizes={sizes} />,
     "Cross-check": <Crosscheck model={model} sizes={sizes} />,

@@ -1,6 +1,7 @@
 /** The simulator: choose steps in the picture or from a list, undo, take random steps, or load a trace. */
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { ModelText, StepResponse } from "../api";
+import { type Bound, BoundControls, type Bounds, boundsOf } from "../parts/bounds";
 import { Button, FileButton, SizeControl } from "../parts/controls";
 import { Failure, Loaded } from "../parts/Loaded";
 import { RunView, TraceButton } from "../run/RunView";
@@ -16,11 +17,13 @@ type Move = StepResponse["enabled"][number];
 export function Simulator({
   model,
   sizes,
+  defaultBounds,
   simulation,
   onSimulation,
 }: {
   model: ModelText;
   sizes: number[];
+  defaultBounds: Bound[];
   simulation: Simulation;
   onSimulation: (simulation: Simulation) => void;
 }) {
@@ -33,6 +36,14 @@ export function Simulator({
   const isReady = response !== undefined && !here.isPending;
   const enabled = (isReady && here.value?.enabled) || [];
   const instance = run?.trace.instance ? { tree: run.trace.instance } : simulation.instance;
+  const types = response?.bounds ?? defaultBounds;
+  const bounds = boundsOf(types, simulation.instance?.bounds);
+
+  /** Restarts with the same components. */
+  function setBounds(bounds: Bounds) {
+    const components = simulation.trace ? instance : simulation.instance;
+    onSimulation({ instance: { ...components, bounds } });
+  }
 
   /** Goes back to a position, and continues with further choices or random steps. */
   function continueFrom(from: number, more: number[] = [], steps = 0) {
@@ -87,7 +98,12 @@ export function Simulator({
         <Button isDisabled={enabled.length === 0} onClick={() => takeRandomSteps(RANDOM_STEPS)}>
           Random walk
         </Button>
-        <SizeControl sizes={sizes} size={size} onSize={(size) => onSimulation({ instance: { size } })} />
+        <SizeControl
+          sizes={sizes}
+          size={size}
+          onSize={(size) => onSimulation({ instance: { size, bounds } })}
+        />
+        <BoundControls types={types} chosen={bounds} onBounds={setBounds} />
       </div>
       <Loaded from={whole} doing="Starting">
         {({ run, chosen }) => (
@@ -122,7 +138,7 @@ interface ChoicesProps {
 }
 
 function Choices({
-  response: { run, enabled, enabled_count },
+  response: { run, enabled, enabled_count, bounds },
   matching,
   onTake,
   onPoint,
@@ -135,17 +151,20 @@ function Choices({
     if (hadFocus && document.activeElement === document.body)
       (box.current?.querySelector("button") ?? box.current)?.focus();
   });
+  // The run ends in neither a deadlock nor termination, so a larger value may enable a step.
+  const isAtBound = bounds.length > 0 && enabled_count === 0 && run?.trace.end.kind === "open";
+  function heading() {
+    if (isAtBound) return "No step is enabled within the bounds";
+    if (enabled_count === 0) return "No step is enabled";
+    if (matching) return "Choose one of these steps";
+    return run ? "Choose a step" : "Choose an initial value";
+  }
   return (
     <div class="choices" ref={box} tabIndex={-1}>
-      <h3>
-        {enabled_count === 0
-          ? "No step is enabled"
-          : matching
-            ? "Choose one of these steps"
-            : run
-              ? "Choose a step"
-              : "Choose an initial value"}
-      </h3>
+      <h3>{heading()}</h3>
+      {isAtBound && (
+        <p class="faint small">A larger bound may enable one. Changing a bound restarts the run.</p>
+      )}
       {enabled.some((step) => step.handles.length > 0) && (
         <p class="faint small">Click a step below, or pick it in the picture.</p>
       )}
@@ -170,6 +189,9 @@ function Choices({
         <button class="link" onClick={onAll}>
           Show all
         </button>
+      )}
+      {bounds.length > 0 && enabled_count > 0 && (
+        <p class="faint small">Only the choices within the bounds are listed.</p>
       )}
       {enabled_count > enabled.length && (
         <p class="faint small">
