@@ -5,6 +5,7 @@ use itertools::Itertools;
 use paramcheck_driver as driver;
 use paramcheck_interface::{About, Failure, Info, Needs, Options, Output, PropertyId, Selection, Truth};
 use paramcheck_picture::{ChartStyle, chart};
+use paramcheck_text::diagnostic::codes::input::UNSUPPORTED;
 use paramcheck_text::index::Idx;
 
 use super::command::{Command, Run};
@@ -205,6 +206,15 @@ impl Arguments {
                 subject.model = family.select(&Selection::Typical, None, &budget)?;
             }
         }
+
+        // A check may take long, so first find out whether the model has this picture for any result.
+        if picture.needs == Needs::CheckResult
+            && let Err(Failure::Input(error)) = subject.model.draw(picture.name, &about, &budget)
+            && error.code == &UNSUPPORTED
+        {
+            return Err(Failure::Input(error).into());
+        }
+
         let properties =
             if self.properties.is_given() { subject.select(session, &self.properties)? } else { Vec::new() };
         if properties.len() > 1 || (properties.is_empty() && picture.needs == Needs::CheckResult) {
