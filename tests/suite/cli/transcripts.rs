@@ -36,7 +36,7 @@ const SLOW: &[&str] = &[
     "overflowing.rws",
     "noc-ring.rws --why",
     "vote-tree.rws --why",
-    "paramcheck queue-lock.rws",
+    "paramcheck quorum-register.rws",
     "raymond.rws --why -p not_one_token",
     "dijkstra3.rws --what limit",
     "system (a.0) ^ 2000",
