@@ -179,14 +179,19 @@ pub fn structure(
     budget: &Budget,
 ) -> Result<String, Failure> {
     if is_lts(format) {
-        let max_states = about.options.max_states.unwrap_or(DEFAULT_LTS_STATES);
-        return lts(format, &Evolution::new(structure).lts(max_states, budget).0, about, budget);
+        return lts(format, &state_space(structure, about, budget), about, budget);
     }
     Ok(if format == TRIPLES.name {
         table::table(structure, budget)?
     } else {
         dot::dot(structure, model, budget)?
     })
+}
+
+/// Explores a structure for export. The result is incomplete if a limit is reached.
+pub fn state_space(structure: &Structure, about: &About<'_>, budget: &Budget) -> Lts {
+    let max_states = about.options.max_states.unwrap_or(DEFAULT_LTS_STATES);
+    Evolution::new(structure).lts(max_states, budget).0
 }
 
 /// Writes a transition system in a format for which [`is_lts`] holds, after hiding and minimization.

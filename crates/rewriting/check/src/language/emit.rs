@@ -1,18 +1,14 @@
-//! Export to the formats of other tools. Formulas and Petri nets of a model with variables go through its product.
+//! Export to the formats of other tools. Formulas of a model with variables go through its product.
 
 pub(super) mod expanded;
 pub(super) mod formula;
 pub(super) mod net;
 mod programs;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use paramcheck_interface::{About, Failure, PropertyId};
-use paramcheck_rewriting_model::component::{State, Transition};
 use paramcheck_rewriting_model::error::NamedError;
-use paramcheck_rewriting_model::rule::Atom;
-use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_strategy::subject::net_error;
 use paramcheck_rewriting_translation::product::{NoProduct, Product, Variables};
@@ -20,9 +16,8 @@ use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
-use super::instance::Instance;
 use super::model::{Core, RewritingModel};
-use super::{clauses, imported, instance};
+use super::{clauses, imported};
 
 /// Implements [`paramcheck_interface::Model::emit`].
 pub(super) fn emit(
@@ -53,21 +48,13 @@ fn of_instance(
     about: &About<'_>,
     budget: &Budget,
 ) -> Result<Vec<u8>, Failure> {
-    if model.plain.is_none() && programs::writes(format) {
+    if model.plain.is_none() {
         return programs::emit(model, format, about, budget);
     }
     let selected = model.selection(budget)?;
     let unfolded = selected.one(&model.core.system, budget)?;
     paramcheck_dispatch::export::reject_properties(format, about)?;
-    if model.plain.is_some() {
-        return net::emit(&model.core, &unfolded, &net_errors(model, about)?, format, about, budget);
-    }
-    let product = Product::new(&model.protocol, &[], Variables::All, budget);
-    let mut system = product.map_err(|reason| no_product(format, reason))?.system;
-    defer_initial_choices(&mut system);
-    let tree = Product::lift(&system, &unfolded.tree);
-    let lifted = Instance::unfold(&system, tree, budget).map_err(instance::not_unfolded)?;
-    net::emit(&Core { system: Arc::new(system), ..model.core.clone() }, &lifted, &[], format, about, budget)
+    net::emit(&model.core, &unfolded, &net_errors(model, about)?, format, about, budget)
 }
 
 /// The selected error conditions of a model without variables, or all of them if no property is selected.
@@ -119,25 +106,4 @@ fn no_product(format: &str, reason: NoProduct) -> Failure {
     }
     let message = format!("the model cannot be written as `{format}`, because {reason}");
     Failure::input(&NOT_WRITABLE, message, "use `--as promela` or `--as smv`, which keep the variables")
-}
-
-/// Lets each component with several initial states choose one in a first step, since a net has one initial marking.
-fn defer_initial_choices(system: &mut System) {
-    let mut choices = BTreeMap::new();
-    for atom in system.rules.iter_mut().flat_map(|rule| &mut rule.atoms) {
-        if let Atom::Instance(atom) = atom
-            && atom.initial.len() > 1
-        {
-            let ty = &mut system.types[atom.component];
-            let from = *choices.entry((atom.component, atom.initial.clone())).or_insert_with(|| {
-                let from =
-                    ty.states.push(State { name: format!("(choice {})", ty.states.len()), is_final: false });
-                for &to in &atom.initial {
-                    ty.transitions.push(Transition { from, port: None, to });
-                }
-                from
-            });
-            atom.initial = vec![from];
-        }
-    }
 }

@@ -27,7 +27,7 @@ use super::support::{case, errors, random, system, with_quantified_interactions}
 
 mod hostile;
 pub(super) mod nusmv;
-mod petri;
+pub(super) mod petri;
 pub(super) mod spin;
 
 /// The folders of the corpus.

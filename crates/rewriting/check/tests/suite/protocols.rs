@@ -15,6 +15,7 @@ mod known;
 mod meaning;
 mod metamorphic;
 mod notation;
+mod petri;
 mod product;
 mod progress;
 mod rankings;

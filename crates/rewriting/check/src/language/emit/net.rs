@@ -1,4 +1,4 @@
-//! Export of the Petri net of an instance.
+//! Export of the Petri net of an instance without variables.
 
 use paramcheck_dispatch::export;
 use paramcheck_driver::text::plural;
@@ -58,8 +58,8 @@ pub(in crate::language) fn emit(
     let explain = |reason| not_emitted(&subject, reason);
     let structure = || encode(system, net).map_err(export::not_encoded);
     let text = match format {
-        "pnml" => emit::pnml(&subject).map_err(explain),
-        "dot" => emit::dot(&subject).map_err(explain),
+        "pnml" => subject.petri_net().map(|net| emit::pnml(&net)).map_err(explain),
+        "dot" => subject.petri_net().map(|net| emit::dot(&net)).map_err(explain),
         "promela" => emit::promela(&subject).map_err(explain),
         "smv" => emit::smv(&subject).map_err(explain),
         _ if export::is_program(format) => {

@@ -1,23 +1,28 @@
-//! Export of one instance of a protocol through its triples: as a sequential program, a table or a state space.
+//! Export of one instance of a protocol through its triples: as a sequential program, a table, a Petri net or
+//! a state space.
 
 use itertools::Itertools;
 use paramcheck_dispatch::export;
 use paramcheck_emulation::program::Program;
+use paramcheck_emulation::triple::TripleId;
 use paramcheck_emulation::writers::c::Shape;
 use paramcheck_emulation::writers::{Legend, promela, smv};
 use paramcheck_explicit::result::Limits;
 use paramcheck_interface::{About, Failure, Inclusion, PropertyId};
 use paramcheck_reference::Schedule;
+use paramcheck_reference::lts::{Lts, Transition};
+use paramcheck_rewriting_engine::export::emit::{dot, pnml};
 use paramcheck_rewriting_engine::ground;
 use paramcheck_rewriting_engine::ground::Command;
 use paramcheck_rewriting_engine::triples::Triples;
 use paramcheck_rewriting_instance::term::print_term;
-use paramcheck_rewriting_protocol::instance::Instance;
+use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
 use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::Origin;
 use paramcheck_rewriting_strategy::protocol::{Violation, foreign};
-use paramcheck_text::index::Idx;
+use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
+use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 
 use super::net::not_safety;
@@ -27,11 +32,8 @@ use crate::language::sizes::of_net;
 /// The maximum number of initial states that are enumerated to check the `init` conditions.
 const MAX_INITIAL_STATES: usize = 10_000;
 
-/// Whether [`emit`] writes this format.
-pub(super) fn writes(format: &str) -> bool {
-    let is_table = [export::TRIPLES.name, export::TRIPLES_DOT.name].contains(&format);
-    is_table || export::is_program(format) || export::is_lts(format)
-}
+/// The purpose of the join triple.
+const RENUMBERING: &str = "renumbers the opaque and ordered values";
 
 /// Exports the most balanced selected instance.
 pub(super) fn emit(
@@ -48,12 +50,6 @@ pub(super) fn emit(
             "ordered values over-approximate its numbers; `emit --as rws` prints that translation",
         ));
     }
-    if export::is_lts(format) && model.protocol.passive.has_free_start {
-        return Err(Failure::unsupported(
-            "a state space with infinitely many initial states cannot be exported",
-            "give each number and each `param` one initial value, or use `--as promela` or `--as smv`",
-        ));
-    }
 
     let system = &model.core.system;
     let name = &model.core.source.name;
@@ -66,17 +62,34 @@ pub(super) fn emit(
     }
     let instance = &model.subject().instance(&unfolded.net, budget).map_err(not_built)?;
     let commands = ground::commands(instance, budget).map_err(not_built)?;
-    let mut triples = Triples::new(instance, &commands, budget).map_err(not_built)?.with_numerals(instance);
+    let mut triples = Triples::new(instance, &commands, budget).map_err(not_built)?;
     let line =
         format!("instance:  {}; {}\n", of_net(system, instance.net), print_term(system, &unfolded.tree));
     triples.structure.notes.insert_str(0, &line);
 
-    // A state space has no header. A loop states the bounds wherever they may hide a step, so they cause no deadlock.
-    if let Some(open) = model.protocol.passive.open.as_ref().filter(|_| export::is_lts(format)) {
-        let label = format!("may_exceed({})", system.bounds_text(&system.bounds(&unfolded.tree)));
-        triples.add_loop(label, ground::error_condition(instance, open, budget).map_err(not_built)?.if_live);
+    // A loop states the bounds wherever they may hide a step, so they cause no deadlock.
+    let is_net = matches!(format, "pnml" | "dot");
+    let may_exceed = format!("may_exceed({})", system.bounds_text(&system.bounds(&unfolded.tree)));
+    if let Some(open) = model.protocol.passive.open.as_ref().filter(|_| is_net || export::is_lts(format)) {
+        let open = ground::error_condition(instance, open, budget).map_err(not_built)?;
+        triples.add_loop(may_exceed.clone(), open.if_live);
     }
 
+    if is_net {
+        let origins = origins(model, instance, &commands, &triples);
+        let net = triples.petri_net(instance, net_heading(model, &line), &origins, budget).map_err(no_net)?;
+        let net = net.ok_or_else(|| model.no_initial_state(&of_net(system, instance.net)))?;
+        return Ok(Vec::from(if format == "dot" { dot(&net) } else { pnml(&net) }));
+    } else if export::is_lts(format) {
+        triples.check_enumerable().map_err(not_built)?;
+        let mut lts = export::state_space(&triples.structure, about, budget);
+        if model.protocol.passive.has_free_start && lts.incomplete.is_none() {
+            lts = with_root_loop(&lts, may_exceed);
+        }
+        return export::lts(format, &lts, about, budget).map(Vec::from);
+    }
+
+    let triples = triples.with_numerals(instance);
     let structure = &triples.structure;
     let translate = |name: &str, violation| {
         foreign::query(instance, &triples, name, violation, budget).map_err(not_built)
@@ -107,11 +120,48 @@ pub(super) fn emit(
         }
         Ok(bytes)
     } else {
-        if export::is_lts(format) {
-            triples.check_enumerable().map_err(not_built)?;
-        }
         export::structure(format, name, structure, about, budget).map(Vec::from)
     }
+}
+
+/// Copies a complete state space, and adds a loop to its root, which lacks the steps to some initial states.
+fn with_root_loop(lts: &Lts, label: String) -> Lts {
+    let mut result = Lts::new(lts.labels.clone(), Vec::new());
+    let known = lts.labels.indices().find(|id| lts.labels[*id] == label);
+    let label = known.unwrap_or_else(|| result.labels.push(label));
+    for state in 0..lts.states() as u32 {
+        let steps = lts.transitions(state).iter().map(|step| Transition::new(step.label, step.target));
+        result.push(lts.is_terminated(state), steps.chain((state == 0).then_some(Transition::new(label, 0))));
+    }
+    result
+}
+
+/// Returns the header of a Petri net, with the ways in which it differs from the model.
+fn net_heading(model: &RewritingModel, instance_line: &str) -> String {
+    let protocol = &model.protocol;
+    let mut text = format!(
+        "model:     {}, system {}\n{instance_line}",
+        model.core.source.name,
+        model.core.system.name()
+    );
+    if protocol.passive.open.is_some() {
+        text += "bounds:    a loop `may_exceed` is enabled wherever they may hide a step\n";
+    }
+    if protocol.passive.has_free_start {
+        text += "omitted:   the initial states and values of a `param` that exceed the bounds\n";
+    }
+    if protocol.numbers.are_approximated() {
+        text += "numbers:   ordered values over-approximate them, so only proofs of safety carry over\n";
+    }
+    text + "faults:    a step with a runtime error is disabled\n"
+}
+
+fn no_net(reason: NotBuilt) -> Failure {
+    if let NotBuilt::Stopped(stop) = reason {
+        return stop.into();
+    }
+    let help = "select a smaller instance, or use `--as promela` or `--as smv`";
+    Failure::input(&NOT_WRITABLE, reason.to_string(), help)
 }
 
 /// The safety properties that are checked if none is selected.
@@ -135,10 +185,10 @@ fn legend(
     model: &RewritingModel,
     instance: &Instance<'_>,
     commands: &[Command],
-    Triples { structure, commands: positions, .. }: &Triples,
+    triples: &Triples,
     properties: &[PropertyId],
 ) -> Legend {
-    const RENUMBERING: &str = "renumbers the opaque and ordered values";
+    let structure = &triples.structure;
     let source = &model.core.source;
     let system = &model.core.system;
     let mut heading = format!("model:     {}, system {}\n{}", source.name, system.name(), structure.notes);
@@ -147,15 +197,6 @@ fn legend(
         let formula = if definition.is_empty() { "" } else { &property.formula };
         heading += &format!("property:  {}{definition}{formula}\n", property.name);
     }
-    let origin = |id| match positions.get(id).and_then(|position| commands[*position].origin) {
-        Some(Origin::Action(action)) => {
-            format!("line {}", source.line_column(model.protocol.actions[action].span.start).0)
-        }
-        Some(Origin::Interaction(id)) => {
-            system.rules[instance.net.tree().nodes[instance.interactions[id].node].rule].label.clone()
-        }
-        None => RENUMBERING.to_owned(),
-    };
     Legend {
         heading,
         types: structure.counters.iter().map(|counter| counter.name.clone()).collect(),
@@ -165,6 +206,28 @@ fn legend(
             .iter()
             .map(|_| format!("whether the join triple {RENUMBERING}"))
             .collect(),
-        triples: structure.triples.indices().map(origin).collect(),
+        triples: origins(model, instance, commands, triples),
     }
+}
+
+/// Describes the part of the model that each triple comes from.
+fn origins(
+    model: &RewritingModel,
+    instance: &Instance<'_>,
+    commands: &[Command],
+    Triples { structure, commands: positions, .. }: &Triples,
+) -> IndexVec<TripleId, String> {
+    let source = &model.core.source;
+    let system = &model.core.system;
+    let origin = |id| match positions.get(id).and_then(|position| commands[*position].origin) {
+        Some(Origin::Action(action)) => {
+            format!("line {}", source.line_column(model.protocol.actions[action].span.start).0)
+        }
+        Some(Origin::Interaction(id)) => {
+            system.rules[instance.net.tree().nodes[instance.interactions[id].node].rule].label.clone()
+        }
+        None if structure.triples[id].label().is_some() => "the bounds may hide a step".to_owned(),
+        None => RENUMBERING.to_owned(),
+    };
+    structure.triples.indices().map(origin).collect()
 }

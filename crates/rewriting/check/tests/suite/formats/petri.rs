@@ -11,7 +11,7 @@ use super::{Explored, corpus};
 
 /// A place/transition net with arcs of weight 1.
 #[derive(Debug, Default, PartialEq, Eq)]
-struct PlaceTransitionNet {
+pub(crate) struct PlaceTransitionNet {
     /// The name and token count of each place, in order.
     places: Vec<(String, u32)>,
     /// The name, pre-set and post-set of each transition.
@@ -40,7 +40,7 @@ fn id<'a>(node: Node<'a, 'a>) -> &'a str {
     node.attribute("id").unwrap_or_else(|| panic!("no id: {node:?}"))
 }
 
-fn read(text: &str) -> PlaceTransitionNet {
+pub(crate) fn read(text: &str) -> PlaceTransitionNet {
     let document = Document::parse(text).unwrap();
     let root = document.root_element();
     assert!(root.has_tag_name(("http://www.pnml.org/version-2009/grammar/pnml", "pnml")));
@@ -124,33 +124,54 @@ fn expected(explored: &Explored) -> PlaceTransitionNet {
     result
 }
 
-/// The number of reachable markings, computed by playing the token game.
-fn reachable(net: &PlaceTransitionNet) -> usize {
+/// The size of a reachability graph, without the markings in which an initial value is yet to be chosen.
+#[derive(Debug, Default)]
+pub(crate) struct Reachable {
+    pub(crate) markings: usize,
+    /// The number of edges with each name.
+    pub(crate) edges: BTreeMap<String, usize>,
+}
+
+/// Plays the token game.
+pub(crate) fn reachable(net: &PlaceTransitionNet) -> Reachable {
+    let mut result = Reachable::default();
     let initial: Vec<u32> = net.places.iter().map(|(_, tokens)| *tokens).collect();
     let mut found = BTreeSet::from([initial.clone()]);
     let mut open = vec![initial];
     while let Some(marking) = open.pop() {
         for unit in &net.units {
-            assert_eq!(unit.iter().map(|&place| marking[place]).sum::<u32>(), 1, "a component in one state");
+            assert_eq!(unit.iter().map(|&place| marking[place]).sum::<u32>(), 1, "one token in each unit");
         }
-        for (_, before, after) in &net.transitions {
+
+        let mut edges = BTreeSet::new();
+        for (name, before, after) in &net.transitions {
             if before.iter().all(|&place| marking[place] > 0) {
                 let mut next = marking.clone();
                 before.iter().for_each(|&place| next[place] -= 1);
                 after.iter().for_each(|&place| next[place] += 1);
                 if found.insert(next.clone()) {
-                    open.push(next);
+                    open.push(next.clone());
                 }
+                edges.insert((name, next));
             }
         }
+
+        if net.places.iter().zip(&marking).any(|((name, _), tokens)| *tokens > 0 && name.ends_with('?')) {
+            assert!(!edges.is_empty(), "a choice of initial values is stuck");
+            continue;
+        }
+        result.markings += 1;
+        for (name, _) in edges {
+            *result.edges.entry(name.clone()).or_default() += 1;
+        }
     }
-    found.len()
+    result
 }
 
 pub(super) fn check(explored: &Explored) {
-    let net = read(&pnml(&explored.instance()).unwrap());
+    let net = read(&pnml(&explored.instance().petri_net().unwrap()));
     pretty_assertions::assert_eq!(net, expected(explored), "{}", explored.name);
-    assert_eq!(reachable(&net), explored.states, "{}", explored.name);
+    assert_eq!(reachable(&net).markings, explored.states, "{}", explored.name);
 }
 
 #[test]

@@ -259,6 +259,23 @@ fn an_exported_state_space_is_that_of_the_instance() {
 }
 
 #[test]
+fn the_root_of_a_state_space_shows_that_initial_states_are_omitted() {
+    let countdown = "var x: nat = any; action down() when x > 0 { x -= 1; }";
+    let window = "param W; var x, y: nat = 0; action wait() when x < y + W { x := y; }";
+    for text in [countdown, window, &format!("{countdown} init x > 1;")] {
+        let lts = emitted(&*bounded(text, 2), "lts");
+        let loops: Vec<_> = lts.lines().filter(|line| line.contains("may_exceed")).collect();
+        assert_eq!(loops, ["(0, \"may_exceed(nat=2)\", 0)"], "{text}");
+        for format in ["pnml", "dot"] {
+            let net = emitted(&*bounded(text, 2), format);
+            assert!(net.contains("nat up to 2") && net.contains("omitted:   the initial states"), "{net}");
+            assert_decoded(&net);
+        }
+    }
+    assert!(!emitted(&*bounded(&countdown.replace("any", "2"), 2), "lts").contains("may_exceed"));
+}
+
+#[test]
 fn a_witness_is_a_whole_record() {
     let text = "type Stamp = {at: nat, up: bool}; type Note = {stamp: Stamp, id: 0..1}; var net: set of Note = {};
         action send() { net += {stamp: {at: 1, up: true}, id: 0}; } invariant early = forall m, k in net: m.stamp.at < 1;";

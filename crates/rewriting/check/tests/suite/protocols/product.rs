@@ -530,19 +530,10 @@ fn an_unknown_verdict_names_the_construct_or_the_size() {
 }
 
 #[test]
-fn exports_go_through_the_product() {
+fn formulas_go_through_the_product() {
     let model = load(&source(LOCK));
     let emit = |format| {
         String::from_utf8(model.emit(format, &About::default(), &Budget::unlimited()).unwrap()).unwrap()
     };
-    let pnml = emit("pnml");
-    let document = roxmltree::Document::parse(&pnml).unwrap();
-    let count = |tag| document.descendants().filter(|node| node.has_tag_name(tag)).count();
-    // Each of the five components has four states, and one in which it chooses the initial value of `log`.
-    assert_eq!((count("place"), count("initialMarking")), (5 * 5 + 2, 5 + 1));
-    assert!(
-        emit("dot").contains("inside,log=1")
-            && emit("mona").contains("ws1s")
-            && emit("formula").contains("deadlock")
-    );
+    assert!(emit("mona").contains("ws1s") && emit("formula").contains("deadlock"));
 }
