@@ -85,8 +85,9 @@ fn commands_define_the_property_if_the_model_does_not() {
 }
 
 #[test]
-#[ignore = "takes 10 s in a debug build"]
+#[ignore = "takes 5 s in a debug build"]
 fn slow_a_large_instance_is_explored_further() {
-    let options = ["--error", "stuck = deadlock & #Cell.empty >= 15", "--max-states", "5000"];
-    assert_eq!(follow("large-instance", FOLDED, &options), ["check whether"]);
+    let options =
+        ["--error", "stuck = deadlock & #Cell.empty >= 15", "--invariants", "trap", "--max-states", "5000"];
+    assert_eq!(follow("large-instance", FOLDED, &options), ["omit `--invariants`:", "check whether"]);
 }

@@ -40,9 +40,15 @@ fn the_table_lists_the_invariants_of_each_proof() {
         ["classic", "quantified"].into_iter().flat_map(support::expected).map(|entry| entry.0).dedup();
     let rows =
         include_str!("../../../examples/classic/README.md").lines().filter(|line| line.starts_with("| ["));
+
+    let mut changed = Vec::new();
     for (model, shown) in scale::every(5, 1, models.zip_eq(rows)) {
-        assert_eq!(shown, row(&model));
+        let actual = row(&model);
+        if actual != shown {
+            changed.push(actual);
+        }
     }
+    assert!(changed.is_empty(), "these rows have changed:\n{}", changed.join("\n"));
 }
 
 /// A model with any number of coins. One coin is thrown together with `others`.

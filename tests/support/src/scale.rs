@@ -21,7 +21,7 @@ fn number(variable: &str) -> Option<u64> {
 }
 
 /// The share of its cases that a long test should try: `PARAMCHECK_PERCENT`, or else 100.
-pub fn percent() -> u64 {
+fn percent() -> u64 {
     number("PARAMCHECK_PERCENT").unwrap_or(100)
 }
 
@@ -43,6 +43,11 @@ pub fn every<T>(short: u64, long: u64, items: impl IntoIterator<Item = T>) -> im
     let step = count(short, long);
     let first = number("PARAMCHECK_SEED").map_or(0, |seed| Random::new(seed).below(step));
     items.into_iter().skip(first as usize).step_by(step as usize)
+}
+
+/// `PARAMCHECK_PERCENT` percent of the items in the long mode, and otherwise all. For slow tests over the corpus.
+pub fn share<T>(items: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
+    every(1, 100_u64.div_ceil(percent().max(1)), items)
 }
 
 /// Like `assert!`, for the claim that a random test has seen enough cases of each kind to mean something.

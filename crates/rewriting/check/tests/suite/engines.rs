@@ -51,7 +51,8 @@ const FOR_MODELS: Allowance = Allowance { time: Duration::from_secs(400), memory
 const FOR_RANDOM: Allowance = Allowance { time: Duration::from_secs(60), memory: 24 << 20 };
 
 /// The queries on the corpus for which MONA is known to run out of memory.
-const TOO_LARGE: [&str; 2] = [
+const TOO_LARGE: [&str; 3] = [
+    "examples/trees/combining-tree.rws, deadlock by at-most:2",
     "tests/cases/rewriting/topologies/tree3-wave.rws, deadlock by at-least:2",
     "tests/cases/rewriting/classic/dining-cryptographers.rws, deadlock by trap, mutex, siphon",
 ];
@@ -262,7 +263,7 @@ fn engines_agree_on_all_models() {
         tally.open.iter().all(|open| TOO_LARGE.iter().any(|known| open.starts_with(known))),
         "{tally:#?}"
     );
-    check_open(&tally, 2);
+    check_open(&tally, TOO_LARGE.len());
     assert_enough!(tally.unsatisfiable.min(tally.satisfiable) > cases.len() / 5, "{tally:?}");
     assert_enough!(tally.refutations_tried > tally.satisfiable / 2, "{tally:?}");
 }

@@ -55,6 +55,7 @@ fn keywords_are_names() {
     for states in words.chunks(20) {
         let errors: String = states
             .iter()
+            .filter(|word| !["true", "false"].contains(word)) // No property may have these names.
             .take(count(1, 5) as usize)
             .map(|word| format!("error {word} = #{word} == 2;\n"))
             .collect();

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck_driver::{CheckEvent, Plan, check_with_defaults};
 use paramcheck_interface::{CheckResult, Options, Reason, Status, Verdict};
-use paramcheck_test_support::corpus;
+use paramcheck_test_support::{corpus, scale};
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::{check, load, sized, source, try_load};
@@ -136,7 +136,8 @@ fn slow_a_hard_liveness_proof_ends_at_its_work_limit() {
 #[ignore = "it checks all examples twice"]
 fn slow_an_unused_declaration_changes_no_result_of_an_example() {
     let models = corpus::folders("examples").into_iter().flat_map(|folder| corpus::entries(&folder));
-    for path in models.map(|entry| entry.source.name.clone()).unique().filter(|path| path.ends_with(".rws")) {
+    let paths = models.map(|entry| entry.source.name.clone()).unique();
+    for path in scale::share(paths.filter(|path| path.ends_with(".rws"))) {
         assert_unused_declarations_change_nothing(&path);
     }
 }

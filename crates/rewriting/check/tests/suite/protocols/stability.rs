@@ -7,7 +7,7 @@ use itertools::Itertools;
 use paramcheck_driver::{Request, check_with_defaults};
 use paramcheck_interface::{Options, Verdict};
 use paramcheck_test_support::corpus;
-use paramcheck_test_support::scale::{every, percent};
+use paramcheck_test_support::scale::share;
 use paramcheck_text::limits::Budget;
 
 use super::{load, source};
@@ -78,7 +78,7 @@ fn slow_a_harmless_edit_loses_no_verdict_of_the_corpus() {
     }
 
     let mut lost = Vec::new();
-    for entry in every(1, 100_u64.div_ceil(percent().max(1)), entries) {
+    for entry in share(entries) {
         let decided = entry.case.results.iter().filter(|result| result.outcome.verdict != Verdict::Unknown);
         let names = decided.map(|result| result.property.as_str()).collect_vec();
         if !names.is_empty() {
