@@ -11,7 +11,7 @@ use paramcheck_text::limits::{Budget, Phase};
 use super::ranking;
 use crate::methods::Method;
 use crate::problem::{Guide, Problem};
-use crate::protocol::clauses::{Claim, Searched, search, stated_lemmas};
+use crate::protocol::clauses::{Claim, Searched, search, stated_lemmas, translating};
 use crate::protocol::ranking::lemmas;
 use crate::subject::Subject;
 use crate::task::{Attempt, Ending, Proof, Task, require};
@@ -85,7 +85,7 @@ impl<'s> Search<'s> {
 fn by_clauses(subject: Subject<'_>, guide: &Guide, task: &Task<'_>, budget: &Budget) -> Attempt {
     let protocol = &guide.protocol;
     let name = task.property.name.as_str();
-    let mut translation = Translation::new(protocol, &budget.with_work(u64::MAX))?;
+    let mut translation = translating(budget, |budget| Translation::new(protocol, budget))?;
 
     let source = task.violation().goal();
     let property = Property { source, goal: translation.goal(source)?, is_wanted: true, is_obligation: true };

@@ -21,7 +21,7 @@ use paramcheck_text::limits::Budget;
 
 use super::Lazy;
 use crate::problem::Problem;
-use crate::protocol::clauses::{Claim, search};
+use crate::protocol::clauses::{Claim, search, translating};
 use crate::subject::{Subject, net_error};
 use crate::task::{Ending, Obstacle, Task};
 
@@ -52,8 +52,7 @@ impl<'s> TheoryView<'s> {
         wanted: &[PropertyId],
         budget: &Budget,
     ) -> Result<Self, Ending> {
-        // The translation has limits on its size, and may be extended in later turns.
-        let mut translation = Translation::new(protocol, &budget.with_work(u64::MAX))?;
+        let mut translation = translating(budget, |budget| Translation::new(protocol, budget))?;
 
         let mut claims = Vec::new();
         let mut positions = BTreeMap::new();

@@ -37,6 +37,24 @@ const MAX_WORK: u64 = 5_000;
 /// The work limit of [`search`], in budget checks.
 const SEARCH_WORK: u64 = 30_000;
 
+/// The budget checks of a translation that count as one. It makes one for each subexpression.
+const CHECKS_PER_UNIT: u64 = 256;
+
+/// Runs a translation into a theory, and then charges its work to `budget`.
+///
+/// A translation cannot be resumed and has limits on its size, so the end of a turn does not interrupt it.
+pub(crate) fn translating<T>(budget: &Budget, translate: impl FnOnce(&Budget) -> T) -> T {
+    let meter = budget.with_work(u64::MAX);
+    let translated = translate(&meter);
+
+    let checks = u64::MAX - meter.work.left();
+    if let Some(beyond_first) = (checks / CHECKS_PER_UNIT).checked_sub(1) {
+        // If this exhausts the budget, the caller's next check fails.
+        let _ = budget.spend(beyond_first);
+    }
+    translated
+}
+
 /// The direct engine on the skeleton of a theory.
 struct Starts<'a> {
     skeleton: &'a Skeleton,
@@ -340,5 +358,19 @@ fn write(theory: &Theory, proof: &Proof, starts: &FxHashMap<Cube, Certificate>) 
         start: proof.starts.iter().map(start).collect(),
         splits: Vec::new(),
         induction: None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_translation_is_charged_but_not_interrupted() {
+        for (granted, left) in [(10, 7), (2, 0)] {
+            let budget = Budget::unlimited().with_work(granted);
+            assert_eq!(translating(&budget, |budget| budget.spend(3 * CHECKS_PER_UNIT)), Ok(()));
+            assert_eq!(budget.work.left(), left);
+        }
     }
 }

@@ -24,7 +24,7 @@ use paramcheck_rewriting_translation::theory::{NoTheory, Translation};
 use paramcheck_text::limits::{Budget, Stop};
 
 use self::restarts::Restarts;
-use super::clauses::{Claim, Searched};
+use super::clauses::{Claim, Searched, translating};
 
 /// The maximum number of arguments that are tried under one fairness assumption.
 const MAX_ARGUMENTS: usize = 6;
@@ -216,12 +216,11 @@ impl<'a> RankingProver<'a> {
         depth: Depth,
         budget: &Budget,
     ) -> Result<Searched, NoRanking> {
-        // The translation has limits on its size. It checks its budget far more often than the provers do.
-        let (mut translation, goals) =
-            obligations.translate(&budget.with_work(u64::MAX)).map_err(|reason| match reason {
-                NoTheory::Stopped(stop) => stop.into(),
-                other => NoRanking::Gap(Gap::Unsupported(other.to_string())),
-            })?;
+        let translated = translating(budget, |budget| obligations.translate(budget));
+        let (mut translation, goals) = translated.map_err(|reason| match reason {
+            NoTheory::Stopped(stop) => stop.into(),
+            other => NoRanking::Gap(Gap::Unsupported(other.to_string())),
+        })?;
         let sources = obligations
             .all
             .iter()
