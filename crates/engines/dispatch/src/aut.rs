@@ -1,7 +1,7 @@
 //! Labeled transition systems in the Aldébaran format of CADP and mCRL2. The format has no termination, so every state
 //! without a transition is a deadlock.
 
-mod labels;
+pub(crate) mod labels;
 mod parser;
 
 use std::io;

@@ -23,10 +23,14 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::nearest::nearest;
 
+use crate::aut::labels::split;
 use crate::comparison;
 
 /// The default state limit for an exported transition system.
 const DEFAULT_LTS_STATES: usize = 1_000_000;
+
+/// The action of the loop that marks where bounds may hide a step. Its arguments are the bounds.
+pub const MAY_EXCEED: &str = "may_exceed";
 
 /// A format of a single system.
 pub const fn format(name: &'static str, extensions: &'static [&'static str], help: &'static str) -> Output {
@@ -208,15 +212,17 @@ pub fn lts(format: &str, lts: &Lts, about: &About<'_>, budget: &Budget) -> Resul
         let is_word = |letter| !words(letter);
         let is_delimited =
             |(at, _)| !label[..at].ends_with(is_word) && !label[at + name.len()..].starts_with(is_word);
-        !name.is_empty() && label.match_indices(name).any(is_delimited)
+        // Hiding a number or a type must not hide the bounds along with it.
+        let is_exempt = action(label) == MAY_EXCEED && action(name) != MAY_EXCEED;
+        !name.is_empty() && !is_exempt && label.match_indices(name).any(is_delimited)
     };
     let occurs = |name: &str| lts.labels.iter().any(|label| is_named(label, name));
     // A label may contain commas itself.
-    let hidden: Vec<_> = about
-        .hidden
-        .iter()
-        .flat_map(|list| list.splitn(if occurs(list) { 1 } else { usize::MAX }, ','))
-        .collect();
+    let mut hidden = Vec::new();
+    for list in about.hidden {
+        let is_one_name = occurs(list);
+        hidden.extend(split(list, |letter| letter == ',' && !is_one_name));
+    }
     if let Some(unknown) = hidden.iter().find(|name| !occurs(name)) {
         let known = lts.labels.iter().flat_map(|label| label.split(words));
         let help = nearest(unknown, known)
@@ -240,6 +246,11 @@ pub fn lts(format: &str, lts: &Lts, about: &About<'_>, budget: &Budget) -> Resul
     }
     let lts = if is_plain { lts } else { &result };
     Ok(if format.ends_with("-dot") { lts.to_dot(budget)? } else { lts.to_aut(budget)? })
+}
+
+/// Returns a label without its arguments.
+fn action(label: &str) -> &str {
+    label.split_once('(').map_or(label, |(action, _)| action)
 }
 
 /// The failure for a model or property that has no program.

@@ -8,7 +8,7 @@ use paramcheck_text::nearest::nearest;
 use rustc_hash::FxHashMap;
 
 /// Splits `text` at the characters outside parentheses that satisfy `is_separator`.
-fn split(text: &str, is_separator: impl Fn(char) -> bool) -> impl Iterator<Item = &str> {
+pub(crate) fn split(text: &str, is_separator: impl Fn(char) -> bool) -> impl Iterator<Item = &str> {
     let mut depth = 0_usize;
     text.split(move |letter| {
         match letter {

@@ -13,6 +13,8 @@ use paramcheck_rewriting_engine::nets::system::symmetry::Family;
 use paramcheck_rewriting_engine::triples::Triples;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_strategy::instances::encoded::{Encoded, reduction, search_limits, withdraw};
+use paramcheck_rewriting_strategy::protocol::initial::has_initial_fault;
+use paramcheck_rewriting_strategy::subject::Invalid;
 use paramcheck_text::limits::{Budget, Instant, Phase};
 
 use super::instance::{Selected, scope};
@@ -75,6 +77,10 @@ fn triples(model: &RewritingModel, net: &Net, budget: &Budget) -> Result<Structu
         return encode(&model.core.system, net).map_err(export::not_encoded);
     }
     let instance = &model.subject().instance(net, budget).map_err(not_built)?;
+    if has_initial_fault(instance, budget).map_err(not_built)? {
+        return Err(model.failure(Invalid::InitialFault(None)));
+    }
+
     let commands = ground::commands(instance, budget).map_err(not_built)?;
     Ok(Triples::new(instance, &commands, budget).map_err(not_built)?.structure)
 }

@@ -1,8 +1,8 @@
 //! Restates clauses about the encoding of numbers and sequences as clauses about the model.
 //!
-//! A clause holds for every bound, so also for one above all its numbers. Then each of them has a successor. And a
-//! clause about cells is weakened by the premises that they are used. Then none of them has the filler `none`. A test for
-//! that filler becomes a comparison with the length.
+//! A clause holds for every bound, including one above all its numbers, so we may assume that each has a successor.
+//! A clause about cells gets the premise that they are in use, so that none holds the filler `none`. A test for that
+//! filler becomes a comparison with the length.
 
 use itertools::Itertools;
 use paramcheck_rewriting_logic::cube::{Cube, element, position};

@@ -23,7 +23,7 @@ use crate::ground::{all, any};
 const MAX_WORK: usize = 100_000_000;
 
 /// The failure for an instance with too many cases.
-pub(super) const TOO_MANY: NotBuilt = NotBuilt::TooLarge("transitions for a Petri net");
+const TOO_MANY: NotBuilt = NotBuilt::TooLarge("transitions for a Petri net");
 
 /// The possible values of each variable, ascending.
 pub(super) type Domains = IndexVec<VariableId, Vec<i64>>;
@@ -138,7 +138,8 @@ impl<'a> Splitter<'a> {
                     self.branch(&case, *id, &mut open)?;
                 } else if let Some(changes) = self.changes(&case, &written) {
                     self.cases += usize::from(found.insert(changes));
-                    self.charge(written.len())?;
+                    let renumbering: usize = self.renumbering_of(&written).map(|own| own.value.size()).sum();
+                    self.charge(written.len() + renumbering)?;
                 }
             }
         }
@@ -186,6 +187,10 @@ impl<'a> Splitter<'a> {
         written
     }
 
+    fn renumbering_of(&self, written: &BTreeSet<VariableId>) -> impl Iterator<Item = &Assignment> {
+        self.renumbering.iter().filter(|own| written.contains(&own.variable))
+    }
+
     /// Executes a case that fixes all it reads and writes. Returns `None` if an assigned value is undefined.
     fn changes(&self, case: &Case<'_>, written: &BTreeSet<VariableId>) -> Option<Vec<Change>> {
         let mut assigned = case.fixed.clone();
@@ -194,7 +199,7 @@ impl<'a> Splitter<'a> {
         }
 
         let mut renumbered = assigned.clone();
-        for assignment in self.renumbering.iter().filter(|own| written.contains(&own.variable)) {
+        for assignment in self.renumbering_of(written) {
             let value = assignment.value.value(&mut |atom| Some(assigned[&variable_of(atom)]))?;
             renumbered.insert(assignment.variable, value);
         }

@@ -24,7 +24,7 @@ use paramcheck_text::limits::Budget;
 use rustc_hash::FxBuildHasher;
 
 use super::Triples;
-use super::cases::{Case, Change, Domains, Splitter, TOO_MANY, conjuncts, restricted, variables};
+use super::cases::{Case, Change, Domains, Splitter, conjuncts, restricted, variables};
 use crate::export::emit::MAX_EXPANDED;
 use crate::export::emit::petri::{Move, PetriNet, Place, Transition, Unit};
 use crate::ground::{all, slot_variable};
@@ -37,7 +37,7 @@ const UNCHOSEN: &str = "?";
 
 impl Triples {
     /// Builds the Petri net of `instance`, or returns `None` if it has no initial state. The header starts with
-    /// `heading`, and `origins` has a comment for each triple.
+    /// `heading`, and `origins` has a comment for each triple. `max_states` limits the exploration, if one is needed.
     ///
     /// # Errors
     /// The net is too large, or the budget is exhausted.
@@ -46,6 +46,7 @@ impl Triples {
         instance: &Instance<'_>,
         heading: String,
         origins: &IndexVec<TripleId, String>,
+        max_states: Option<usize>,
         budget: &Budget,
     ) -> Result<Option<PetriNet>, NotBuilt> {
         assert!(self.numerals.is_none(), "the variables are the slots");
@@ -69,7 +70,7 @@ impl Triples {
         let steps = match unfolder.steps(None) {
             Err(NotBuilt::TooLarge(_)) => {
                 unfolder.net.heading += "omitted:   the transitions that no reachable marking enables\n";
-                unfolder.steps(Some(&unfolder.explore()?))?
+                unfolder.steps(Some(&unfolder.explore(max_states)?))?
             }
             steps => steps?,
         };
@@ -280,14 +281,15 @@ impl Unfolder<'_> {
         })
     }
 
-    fn explore(&self) -> Result<Explored, NotBuilt> {
+    fn explore(&self, max_states: Option<usize>) -> Result<Explored, NotBuilt> {
         self.triples.check_enumerable()?;
         let structure = &self.triples.structure;
         let evolution = Evolution::new(structure);
-        let max_states = MAX_EXPLORED / structure.variables.len().max(1);
-        if structure.variables.iter().map(|variable| variable.initial.len()).product::<usize>() > max_states {
-            return Err(TOO_MANY);
+        let capacity = MAX_EXPLORED / structure.variables.len().max(1);
+        if structure.variables.iter().map(|variable| variable.initial.len()).product::<usize>() > capacity {
+            return Err(NotBuilt::TooLarge("combinations of initial values"));
         }
+        let max_states = max_states.map_or(capacity, |limit| limit.min(capacity));
 
         let mut states: IndexSet<_, _> = evolution.initial().into_iter().collect();
         let mut enabling: IndexVec<_, Vec<_>> = structure.triples.iter().map(|_| Vec::new()).collect();
@@ -301,7 +303,9 @@ impl Unfolder<'_> {
             }
             self.budget.check()?;
             if states.len() > max_states || steps > MAX_EXPLORED {
-                return Err(TOO_MANY);
+                return Err(NotBuilt::TooLarge(
+                    "transitions for a Petri net, and too many states to prune them",
+                ));
             }
             position += 1;
         }

@@ -17,6 +17,7 @@ use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter};
 use paramcheck_text::limits::Budget;
 
 use crate::protocol::foreign::run_verifier;
+use crate::protocol::initial::has_initial_fault;
 use crate::protocol::temporal::Refutation;
 use crate::protocol::{Counterexample, Searched, Violation, no_system, not_built, search};
 use crate::subject::{Invalid, Subject, net_error};
@@ -214,6 +215,12 @@ impl Encoded<'_> {
         };
         run_verifier(verifier, instance, system, &property.name, violation, budget)
             .map(|steps| Ok(Violated::new(self.net, Run::Steps(steps))))
+    }
+
+    /// Whether a runtime error in `init` cannot be ruled out. Verifiers ignore the initial values that cause one.
+    pub(crate) fn may_fault_initially(&self, budget: &Budget) -> bool {
+        let Some(Prepared { instance, .. }) = &self.commands else { return false };
+        !instance.protocol.initial.is_empty() && !matches!(has_initial_fault(instance, budget), Ok(false))
     }
 }
 

@@ -153,6 +153,7 @@ impl<'s> Problem<'s> {
             let verifier = Verifier::new(engine, &options).map_err(Bug::new)?;
             match encoded.run_verifier(&verifier, self.subject.architecture().name(), wanted, budget).status?
             {
+                Status::Proved(_) if encoded.may_fault_initially(budget) => break,
                 Status::Proved(_) => return Ok(Status::Proved(())),
                 Status::Violated(found) => {
                     return Ok(Status::Violated(Violated { finder: Finder::Heuristic, ..found }));

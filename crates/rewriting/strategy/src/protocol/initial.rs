@@ -1,13 +1,56 @@
-//! Finds one initial state of an instance, even if there are too many combinations of initial values to enumerate.
+//! Finds an initial state of an instance, or a runtime error in `init`, without enumerating the initial values.
+
+use std::ops::RangeInclusive;
 
 use paramcheck_emulation::expression::terms::is;
 use paramcheck_emulation::expression::{Expression, Reference, VariableId};
-use paramcheck_rewriting_engine::ground::{self, Effect, Values, all, any, not};
+use paramcheck_rewriting_engine::ground::{self, Command, Effect, Values, all, any, not};
 use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt, State};
 use paramcheck_rewriting_protocol::model::NONE;
 use paramcheck_rewriting_protocol::semantics::{Halt, Interpreter, UNIT};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
+
+/// The initial valuations that no `init` condition rejects, including those with a runtime error.
+struct Valuations {
+    ranges: Vec<RangeInclusive<i64>>,
+    guard: Expression,
+}
+
+impl Valuations {
+    /// Returns `None` if some choice of the initial `command` has no value.
+    fn of(instance: &Instance<'_>, command: &Command) -> Option<Self> {
+        // The choices are numbered after the slots, which the command does not read.
+        let mut ranges = vec![0..=0; instance.slots.len()];
+        let mut conjuncts = command.guard.clone();
+        for choice in &command.choices {
+            let id = VariableId::new(ranges.len());
+            ranges.push(match &choice.values {
+                Values::Range(low, high) => *low..=*high,
+                Values::Sort { is_optional, .. } => -i64::from(*is_optional)..=command.choices.len() as i64,
+                Values::Listed(values) => {
+                    conjuncts.push(any(values.iter().map(|value| is(id, *value))));
+                    *values.iter().min()?..=*values.iter().max()?
+                }
+            });
+        }
+        Some(Valuations { ranges, guard: all(conjuncts) })
+    }
+}
+
+/// Whether an `init` condition has a runtime error for some initial values.
+///
+/// # Errors
+/// The instance is too large, or the search is inconclusive within the budget.
+pub fn has_initial_fault(instance: &Instance<'_>, budget: &Budget) -> Result<bool, NotBuilt> {
+    let command = ground::initial(instance, budget)?;
+    if command.fault == Expression::Constant(0) {
+        return Ok(false);
+    }
+
+    let Some(Valuations { ranges, guard }) = Valuations::of(instance, &command) else { return Ok(false) };
+    Ok(paramcheck_symbolic::solve(&ranges, all([guard, command.fault]), budget)?.is_some())
+}
 
 /// Returns an initial state, or `None` if the instance has none.
 ///
@@ -18,26 +61,8 @@ pub fn initial_state(instance: &Instance<'_>, budget: &Budget) -> Result<Option<
         return Ok(Some(with_numbers(instance, budget)?));
     }
 
-    // The choices of the initial command are numbered after the slots, which it does not read.
     let command = ground::initial(instance, budget)?;
-    let mut ranges = vec![0..=0; instance.slots.len()];
-    let mut conjuncts = command.guard;
-    for choice in &command.choices {
-        let id = VariableId::new(ranges.len());
-        ranges.push(match &choice.values {
-            Values::Range(low, high) => *low..=*high,
-            Values::Sort { is_optional, .. } => -i64::from(*is_optional)..=command.choices.len() as i64,
-            Values::Listed(values) => {
-                let Some((least, greatest)) = values.iter().min().zip(values.iter().max()) else {
-                    return Ok(None);
-                };
-                conjuncts.push(any(values.iter().map(|value| is(id, *value))));
-                *least..=*greatest
-            }
-        });
-    }
-
-    let guard = all(conjuncts);
+    let Some(Valuations { ranges, guard }) = Valuations::of(instance, &command) else { return Ok(None) };
     let has_fault = command.fault != Expression::Constant(0);
     let Some(solution) =
         paramcheck_symbolic::solve(&ranges, all([guard.clone(), not(command.fault)]), budget)?

@@ -20,7 +20,9 @@ use paramcheck_rewriting_protocol::instance::{Instance, NotBuilt};
 use paramcheck_rewriting_protocol::lower::FAULT;
 use paramcheck_rewriting_protocol::property::Goal;
 use paramcheck_rewriting_protocol::semantics::Origin;
+use paramcheck_rewriting_strategy::protocol::initial::has_initial_fault;
 use paramcheck_rewriting_strategy::protocol::{Violation, foreign};
+use paramcheck_rewriting_strategy::subject::Invalid;
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
@@ -57,10 +59,15 @@ pub(super) fn emit(
     let limits = Limits { max_states: MAX_INITIAL_STATES, ..Limits::new(budget) };
     let prepared =
         model.subject().prepare(&unfolded.net, &limits).map_err(|invalid| model.failure(invalid))?;
+    let is_start_checked = prepared.is_ok();
     if prepared.is_ok_and(|prepared| !prepared.system.has_initial_state()) {
         return Err(model.no_initial_state(&of_net(system, &unfolded.net)));
     }
     let instance = &model.subject().instance(&unfolded.net, budget).map_err(not_built)?;
+    if !is_start_checked && has_initial_fault(instance, budget).map_err(not_built)? {
+        return Err(model.failure(Invalid::InitialFault(None)));
+    }
+
     let commands = ground::commands(instance, budget).map_err(not_built)?;
     let mut triples = Triples::new(instance, &commands, budget).map_err(not_built)?;
     let line =
@@ -69,7 +76,8 @@ pub(super) fn emit(
 
     // A loop states the bounds wherever they may hide a step, so they cause no deadlock.
     let is_net = matches!(format, "pnml" | "dot");
-    let may_exceed = format!("may_exceed({})", system.bounds_text(&system.bounds(&unfolded.tree)));
+    let may_exceed =
+        format!("{}({})", export::MAY_EXCEED, system.bounds_text(&system.bounds(&unfolded.tree)));
     if let Some(open) = model.protocol.passive.open.as_ref().filter(|_| is_net || export::is_lts(format)) {
         let open = ground::error_condition(instance, open, budget).map_err(not_built)?;
         triples.add_loop(may_exceed.clone(), open.if_live);
@@ -77,7 +85,10 @@ pub(super) fn emit(
 
     if is_net {
         let origins = origins(model, instance, &commands, &triples);
-        let net = triples.petri_net(instance, net_heading(model, &line), &origins, budget).map_err(no_net)?;
+        let heading = net_heading(model, &line);
+        let net = triples
+            .petri_net(instance, heading, &origins, about.options.max_states, budget)
+            .map_err(no_net)?;
         let net = net.ok_or_else(|| model.no_initial_state(&of_net(system, instance.net)))?;
         return Ok(Vec::from(if format == "dot" { dot(&net) } else { pnml(&net) }));
     } else if export::is_lts(format) {

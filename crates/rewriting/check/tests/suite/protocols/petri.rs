@@ -1,6 +1,6 @@
 //! The Petri net of an instance with variables has the instance's states and steps.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use paramcheck_interface::{About, Failure, Model, Options, Selection, StateSpace};
 use paramcheck_test_support::scale::{assert_enough, seeds};
@@ -17,6 +17,12 @@ const MAX_STATES: usize = 300;
 /// The work allowed for exporting a random protocol.
 const MAX_WORK: u64 = 10_000;
 
+/// Selects the first instance with two components, if there is one.
+fn pair(text: &str) -> Option<Box<dyn Model>> {
+    let selection = Selection::Numbered { size: 2, number: 1 };
+    load(&source(text)).family().unwrap().select(&selection, None, &Budget::unlimited()).ok()
+}
+
 /// Returns `None` if the export reaches a limit.
 fn emit(model: &dyn Model, format: &str, budget: &Budget) -> Option<String> {
     match model.emit(format, &About::default(), budget) {
@@ -31,8 +37,7 @@ fn emit(model: &dyn Model, format: &str, budget: &Budget) -> Option<String> {
 /// PNML, or `None` if there is no small instance with two components.
 fn compare(text: &str, export_budget: &Budget) -> Option<String> {
     let budget = Budget::unlimited();
-    let selection = Selection::Numbered { size: 2, number: 1 };
-    let model = load(&source(text)).family().unwrap().select(&selection, None, &budget).ok()?;
+    let model = pair(text)?;
     let options = Options { reduction: Some("none"), max_states: Some(MAX_STATES), ..Options::default() };
     let mut explored = None;
     model.explore(&options, &budget, &mut |space: StateSpace| explored = Some(space)).ok()?;
@@ -92,6 +97,57 @@ fn a_large_net_keeps_only_the_transitions_that_can_fire() {
     let text = "component P { } system many P; var a, b: 0..320 = 0; var c: bool = any;
         action copy() { b := a; } action up() when c & a < 3 | b == 3 & a < 5 { a += 1; }";
     assert!(compare(text, &Budget::unlimited()).unwrap().contains("omitted:   the transitions"));
+
+    let about = About { options: Options { max_states: Some(2), ..Options::default() }, ..About::default() };
+    let failure = pair(text).unwrap().emit("pnml", &about, &Budget::unlimited()).unwrap_err();
+    assert!(failure.to_string().contains("too many states"), "{failure}");
+}
+
+#[test]
+fn no_export_or_count_drops_a_runtime_error_among_many_initial_states() {
+    let model = |condition| {
+        let items = "component P { } system many P; var x, y: 0..120 = any; var a[0..1]: bool = false;";
+        pair(&format!("{items} init {condition};")).unwrap()
+    };
+    let budget = Budget::unlimited();
+    for format in ["pnml", "lts", "promela", "smv", "c"] {
+        let failure = model("x < 120 | !a[y]").emit(format, &About::default(), &budget).unwrap_err();
+        assert!(failure.to_string().contains("runtime error"), "{format}: {failure}");
+    }
+    let symbolic = Options { max_work: Some(1_000_000), ..Options::default() };
+    let failure = model("x < 120 | !a[y]").explore(&symbolic, &budget, &mut |_| {}).unwrap_err();
+    assert!(failure.to_string().contains("runtime error"), "{failure}");
+
+    assert!(emit(&*model("y > 1 | !a[y]"), "pnml", &budget).is_some());
+
+    let guarded = model("x + y + z + w > 1 | !a[x + y + z + w]; var z, w: 0..120 = any");
+    assert!(emit(&*guarded, "smv", &budget).is_some());
+}
+
+#[test]
+fn a_list_of_hidden_labels_is_not_split_inside_arguments() {
+    let text = "component P { } system many P; var n: 0..2 = 0;
+        action put(a: 0..1, b: 0..1) { n := a + b; } action reset() { n := 0; }";
+    let model = pair(text).unwrap();
+    let labels = |hidden: &[String]| -> BTreeSet<String> {
+        let lts = model.emit("lts", &About { hidden, ..About::default() }, &Budget::unlimited()).unwrap();
+        String::from_utf8(lts).unwrap().split('"').skip(1).step_by(2).map(str::to_owned).collect()
+    };
+
+    let all = labels(&[]);
+    let put = all.iter().find(|label| label.contains(',')).unwrap();
+    let visible = labels(&[format!("reset,{put}")]);
+    assert_eq!(all.difference(&visible).count(), 2, "{visible:?}");
+}
+
+#[test]
+fn the_bounds_are_hidden_only_by_name() {
+    let text = "component P { } system many P; var n: nat = 0; action up(k: nat) when k == n + 1 { n := k; }";
+    for (name, is_kept) in [("3", true), ("up", true), ("may_exceed", false), ("may_exceed(nat=3)", false)] {
+        let about = About { hidden: &[name.to_owned()], ..About::default() };
+        let lts = pair(text).unwrap().emit("lts", &about, &Budget::unlimited()).unwrap();
+        assert_eq!(String::from_utf8(lts).unwrap().contains("may_exceed"), is_kept, "{name}");
+    }
 }
 
 #[test]
