@@ -27,7 +27,7 @@ const USUAL_SIZE: usize = 200;
 /// The receiver of a decision, as soon as it is known. It gets all tasks, and the position of the decided one.
 pub type Report<'r, 's> = &'r mut dyn FnMut(&[Task<'s>], usize);
 
-/// Returns the names of all that [`Tuning::skipped`] can skip: methods, attempts of the clause engine, and kinds of sets.
+/// Returns the names that `--skip` accepts: methods, attempts of the clause engine, and kinds of sets.
 pub fn method_names() -> Vec<String> {
     let attempts = paramcheck_rewriting_clauses::ATTEMPTS.iter().map(|name| format!("clauses/{name}"));
     let choice = crate::InvariantChoice::default();
