@@ -2,6 +2,7 @@
 //!
 //! There is one *column* for each slot and value, with one bit per sample.
 
+use std::borrow::Cow;
 use std::ops::ControlFlow;
 use std::rc::Rc;
 
@@ -46,16 +47,17 @@ pub(super) struct WitnessColumn {
 /// Receives the image of a cube's elements, and the samples that are in the cube by that image.
 type Each<'a> = &'a mut dyn FnMut(&[Element], &[Row]) -> ControlFlow<()>;
 
-fn narrow(rows: &[Row], word: impl Fn(usize) -> u64) -> Vec<Row> {
+/// Keeps the samples that are set in `word`.
+fn narrow(rows: &mut Vec<Row>, word: impl Fn(usize) -> u64) {
     // This is the innermost loop of the engine, and a branch in it could not be predicted.
-    let mut kept = rows.to_vec();
     let mut count = 0;
-    for row in rows {
-        kept[count] = Row { bits: row.bits & word(row.word), ..*row };
-        count += usize::from(kept[count].bits != 0);
+    for position in 0..rows.len() {
+        let mut row = rows[position];
+        row.bits &= word(row.word);
+        rows[count] = row;
+        count += usize::from(row.bits != 0);
     }
-    kept.truncate(count);
-    kept
+    rows.truncate(count);
 }
 
 impl Sampled {
@@ -113,10 +115,23 @@ impl Sampled {
     pub(crate) fn filter(
         &self,
         theory: &Theory,
-        Literal { place, mask }: Literal,
+        literal: Literal,
         rows: &[Row],
         effort: &Effort,
     ) -> Vec<Row> {
+        let mut kept = rows.to_vec();
+        self.retain(theory, literal, &mut kept, effort);
+        kept
+    }
+
+    /// Like [`Self::filter`], but in place.
+    fn retain(
+        &self,
+        theory: &Theory,
+        Literal { place, mask }: Literal,
+        rows: &mut Vec<Row>,
+        effort: &Effort,
+    ) {
         effort.count(2 + rows.len() / 2);
         let Some(slot) = self.slots.get(&place) else {
             let column = self.derived_column(theory, place, effort);
@@ -134,6 +149,7 @@ impl Sampled {
             bits((mask ^ flip) & all).map(|bit| &columns[usize::from(bit)][..]).collect();
         match listed[..] {
             [only] => narrow(rows, |word| only[word] ^ flip),
+            [first, second] => narrow(rows, |word| (first[word] | second[word]) ^ flip),
             _ => narrow(rows, |word| listed.iter().fold(0, |sum, column| sum | column[word]) ^ flip),
         }
     }
@@ -184,7 +200,7 @@ impl Search<'_> {
     fn run(&mut self, rows: &[Row]) -> ControlFlow<()> {
         let Search { instance, theory, pattern, effort, .. } = *self;
         let level = self.image.len();
-        let mut narrowed = None::<Vec<Row>>;
+        let mut rows = Cow::Borrowed(rows);
         // There are factorially many images. Missing some only leads to a bad guess, and the caller then stops too.
         if level >= 3 && effort.spend(1).is_err() {
             return ControlFlow::Continue(());
@@ -194,20 +210,17 @@ impl Search<'_> {
             match instance.relation(theory, literal) {
                 Some(true) => {}
                 Some(false) => return ControlFlow::Continue(()),
-                None => {
-                    narrowed =
-                        Some(instance.filter(theory, literal, narrowed.as_deref().unwrap_or(rows), effort))
-                }
+                None => instance.retain(theory, literal, rows.to_mut(), effort),
             }
-            if narrowed.as_ref().is_some_and(Vec::is_empty) {
+            if rows.is_empty() {
                 return ControlFlow::Continue(());
             }
         }
         if instance.has_ghosts && level > 0 && theory.is_component(pattern.sorts[level - 1]) {
             let present = &instance.present[usize::from(self.image[level - 1])];
-            narrowed = Some(narrow(narrowed.as_deref().unwrap_or(rows), |word| present[word]));
+            narrow(rows.to_mut(), |word| present[word]);
         }
-        let rows = narrowed.as_deref().unwrap_or(rows);
+        let rows = &*rows;
         let sort = match pattern.sorts.get(level) {
             _ if rows.is_empty() => return ControlFlow::Continue(()),
             None => return (self.each)(&self.image, rows),

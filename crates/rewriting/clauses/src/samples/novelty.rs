@@ -25,16 +25,21 @@ impl Novelty {
         let mut set = vec![0_u64; self.features.div_ceil(64).max(1)];
         all.iter().for_each(|feature| set[feature / 64] |= 1 << (feature % 64));
         let rows = self.table.len() / set.len();
-        let mut new = 0;
-        for (first, second) in changed.iter().flat_map(|first| all.iter().map(move |second| (first, second)))
-        {
-            let pair = first * self.features + second;
-            let row = if pair < rows { pair } else { pair % rows } * set.len();
-            for (seen, own) in self.table[row..row + set.len()].iter_mut().zip(&set) {
-                new |= own & !*seen;
-                *seen |= own;
+
+        let mut is_novel = false;
+        for first in changed {
+            let base = first * self.features % rows;
+            for second in all {
+                let pair = base + second;
+                let start = if pair < rows { pair } else { pair % rows } * set.len();
+                let row = &mut self.table[start..start + set.len()];
+                // Most rows do not change, and the table is larger than the cache.
+                if row.iter().zip(&set).fold(0, |new, (seen, own)| new | own & !seen) != 0 {
+                    row.iter_mut().zip(&set).for_each(|(seen, own)| *seen |= own);
+                    is_novel = true;
+                }
             }
         }
-        new != 0
+        is_novel
     }
 }
