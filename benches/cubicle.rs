@@ -20,7 +20,7 @@ fn main() {
     for Case { file, configuration, results, .. } in &cases(&models) {
         let Some(expected) = results.first() else { continue };
         let mut command = Command::new(program());
-        command.arg(models.join(file)).args(["--json", "--threads", "1", "--time-limit", "60"]);
+        command.arg(models.join(file)).args(["--json", "--threads", "1"]);
         let (run, output) = measured(&folder, &mut command);
         let output: Value = serde_json::from_str(&output).expect("the output is JSON");
         let results = output["results"].as_array().expect("a list of results");
