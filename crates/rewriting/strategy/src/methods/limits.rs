@@ -17,7 +17,7 @@ use crate::Status;
 use crate::instances::encoded::Violated;
 use crate::live::{below, granted, prove_claim, strongest};
 use crate::methods::Method;
-use crate::problem::{FALLBACKS, LiveView, Problem};
+use crate::problem::{LiveView, Problem};
 use crate::task::{Attempt, Ending, LimitProof, Obstacle, Proof, Task};
 
 /// The work for each fairness level below the granted one, in budget checks.
@@ -115,7 +115,7 @@ impl<'p, 's> Search<'p, 's> {
 
             let mut query = problem.query(task);
             query.assumptions = vec![view.assumption(level)];
-            match problem.search_instance(&tree, query, STATES_PER_LIMIT, FALLBACKS, budget) {
+            match problem.search_instance(&tree, query, STATES_PER_LIMIT, budget) {
                 Ok(Status::Proved(())) => task.cleared.push(tree),
                 Ok(Status::Unknown(())) => searched.extend(budget.check().is_ok().then_some(tree)),
                 Ok(Status::Violated(found)) => lasso = Some(Ok(found)),

@@ -7,7 +7,7 @@ use paramcheck_rewriting_model::tree::RewritingTree;
 use crate::Status;
 use crate::instances::encoded::Finder;
 use crate::methods::Method;
-use crate::problem::{FALLBACKS, Problem, RANDOM_RUNS};
+use crate::problem::Problem;
 use crate::task::Ending;
 
 /// The number of instances that share an allowance, at least. Each may need three engines.
@@ -23,10 +23,8 @@ pub(super) fn start<'p, 's>(problem: &'p Problem<'s>) -> Method<'p, 's> {
         }
 
         let states = turn.states.min(problem.tuning.sweep_states()) / trees.len().max(LEAST_SHARES);
-        // On a true property, IC3 takes as long as a hard proof, so it waits until the provers have failed.
-        let fallbacks = if turn.is_last { FALLBACKS } else { &[RANDOM_RUNS] };
         for tree in trees {
-            match problem.search_instance(&tree, problem.query(task), states, fallbacks, turn.budget)? {
+            match problem.search_instance(&tree, problem.query(task), states, turn.budget)? {
                 Status::Violated(found) if found.finder != Finder::BreadthFirst => return Ok(found.into()),
                 Status::Violated(found) => return Ok(problem.shortened(task, found, turn.budget)?.into()),
                 Status::Proved(()) => task.cleared.push(tree),

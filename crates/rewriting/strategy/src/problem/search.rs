@@ -29,18 +29,8 @@ use crate::{Status, Tuning};
 const LEAST_CHECKS: u64 = 3_000;
 const STATES_PER_CHECK: u64 = 8;
 
-/// An engine for an instance with too many states.
-pub(crate) struct Fallback {
-    engine: &'static str,
-    /// The work that it gets per state of the allowance.
-    work: u64,
-}
-
-/// The cheapest fallback.
-pub(crate) const RANDOM_RUNS: Fallback = Fallback { engine: "random", work: 4 };
-
-/// All fallbacks, in the order in which they are tried.
-pub(crate) const FALLBACKS: &[Fallback] = &[RANDOM_RUNS, Fallback { engine: "ic3", work: 200 }];
+/// The engines for an instance with too many states, each with the work that it gets per state of the allowance.
+const SYMBOLIC: [(&str, u64); 2] = [("random", 4), ("ic3", 200)];
 
 /// The default allowance of each search for a smaller counterexample, in states.
 const SHORTENING_STATES: usize = 50_000;
@@ -125,13 +115,12 @@ impl<'s> Problem<'s> {
         first.max(task.explored.up_to_size + 1)..=last
     }
 
-    /// Searches one instance. If a safety property has too many states, the `fallbacks` take over.
+    /// Searches one instance. If a safety property has too many states, random runs and IC3 take over.
     pub(crate) fn search_instance(
         &self,
         tree: &RewritingTree,
         mut query: Query<'s>,
         states: usize,
-        fallbacks: &[Fallback],
         budget: &Budget,
     ) -> Result<Status<(), Violated, ()>, Ending> {
         let system = self.subject.architecture();
@@ -148,9 +137,7 @@ impl<'s> Problem<'s> {
         let Goal::Safety(violation) = query.goal else { return Ok(Status::Unknown(())) };
         let wanted = Wanted { property: query.property, violation };
         let states = states.min(self.tuning.sweep_states()) as u64;
-        budget.bounded(LEAST_CHECKS + states, |budget| {
-            self.search_symbolically(net, wanted, states, fallbacks, budget)
-        })
+        budget.bounded(LEAST_CHECKS + states, |budget| self.search_symbolically(net, wanted, states, budget))
     }
 
     fn search_symbolically(
@@ -158,12 +145,11 @@ impl<'s> Problem<'s> {
         net: &Net,
         wanted: Wanted<'_>,
         states: u64,
-        fallbacks: &[Fallback],
         budget: &Budget,
     ) -> Result<Status<(), Violated, ()>, Ending> {
         let Ok(encoded) = self.subject.encode_steps(net, budget) else { return Ok(Status::Unknown(())) };
-        for &Fallback { engine, work } in fallbacks {
-            let options = Options { max_work: Some(states.saturating_mul(work)), ..self.sweep(1).options };
+        for (engine, factor) in SYMBOLIC {
+            let options = Options { max_work: Some(states.saturating_mul(factor)), ..self.sweep(1).options };
             let verifier = Verifier::new(engine, &options).map_err(Bug::new)?;
             match encoded.run_verifier(&verifier, self.subject.architecture().name(), wanted, budget).status?
             {
@@ -224,8 +210,7 @@ impl<'s> Problem<'s> {
         let mut smaller = self.telling_instances(task);
         smaller.retain(|other| (gap.size..tree.size()).contains(&other.size()));
         for other in &smaller {
-            let found =
-                self.search_instance(other, self.query(task), states / 5 / smaller.len(), FALLBACKS, budget)?;
+            let found = self.search_instance(other, self.query(task), states / 5 / smaller.len(), budget)?;
             if let Status::Violated(violated) = found {
                 return Ok(Some(violated.beyond(gap.size)));
             }
