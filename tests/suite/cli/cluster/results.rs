@@ -26,6 +26,8 @@ fn result(run: &Run) -> (i32, Value) {
                 items.retain(|item| {
                     !["not-distributed", "bytes-per-state"].iter().any(|key| item["key"] == *key)
                 });
+                // No process of a cluster sees all steps, so none warns that an action never fires.
+                items.retain(|item| item["code"] != "W1104");
                 items.iter_mut().for_each(strip);
             }
             _ => {}
@@ -68,6 +70,12 @@ fn models(path: &Path, extension: &str) -> Vec<String> {
     }
 }
 
+/// A value for `--max-size`, near 4, that selects at least one instance and only small state spaces.
+fn small_size(model: &str) -> Option<String> {
+    let mut sizes = (1..=4).rev().chain(5..20).map(|size| size.to_string());
+    sizes.find(|size| run(&["explore", model, "--max-size", size, "--max-states", "20000"]).code == 0)
+}
+
 #[test]
 fn examples_of_rewriting_systems() {
     let models = [".rs", ".rws"].map(|extension| models(Path::new("examples"), extension)).concat();
@@ -75,9 +83,12 @@ fn examples_of_rewriting_systems() {
     // Each instance takes its own rounds, and some examples have many instances.
     let sample = scale::every(8, 8, models.iter().map(String::as_str)).filter(|_| scale::is_long());
     for model in sample.chain(["examples/rings/sole-owner.rws"]) {
+        let Some(size) = small_size(model) else {
+            assert!(model.ends_with("multi-paxos.rws"), "{model} has no small instance");
+            continue;
+        };
         for command in ["explore", "check"] {
-            let rounds = (4..20).find_map(|size| compare(&[command, model, "--max-size", &size.to_string()]));
-            assert!(rounds > Some(0), "{command} {model}");
+            assert!(is_shared(&[command, model, "--max-size", &size]), "{command} {model}");
         }
     }
 }

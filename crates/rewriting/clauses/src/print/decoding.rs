@@ -1,6 +1,6 @@
 //! Restates clauses about the encoding of numbers and sequences as clauses about the model.
 //!
-//! A clause holds for every bound, including one above all its numbers, so we may assume that each has a successor.
+//! A clause holds for arbitrarily large bounds, so every number in it can be assumed to have a successor.
 //! A clause about cells gets the premise that they are in use, so that none holds the filler `none`. A test for that
 //! filler becomes a comparison with the length.
 
