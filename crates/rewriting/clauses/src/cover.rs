@@ -182,7 +182,8 @@ fn refute(
         effort.spend(3 * open.len())?;
         let before = trail.len();
         let mut shortest = None;
-        for ground in std::mem::take(&mut open) {
+        let remaining = Vec::with_capacity(open.len());
+        for ground in std::mem::replace(&mut open, remaining) {
             let mut undecided: SmallVec<[Literal; 8]> = SmallVec::new();
             let note = |it: &Literal| cube.decides(*it).unwrap_or_else(|| (undecided.push(*it), true).1);
             if !ground.literals.iter().all(note) {

@@ -190,7 +190,7 @@ impl Literal {
     }
 
     /// Replaces each element `i` by `map[i]`.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn renamed(self, map: &[Element]) -> Literal {
         let place = self.place.at(self.place.arguments().map(|element| map[usize::from(element)]));
         let flip = |mask, element: Element| mask ^ target(element) ^ target(map[usize::from(element)]);

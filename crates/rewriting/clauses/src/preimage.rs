@@ -17,6 +17,9 @@ use crate::effort::Effort;
 /// The maximum number of cubes for one formula.
 const MAX_CUBES: usize = 20_000;
 
+/// The work of adding one subformula to one region.
+const FORMULA_COST: usize = 4;
+
 /// The elements that names denote. A later entry hides an earlier one.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Scope(SmallVec<[(Name, Element); 8]>);
@@ -153,6 +156,14 @@ impl Expander<'_> {
         Ok(old.chain([(region.cube.elements().end, larger)]).collect())
     }
 
+    /// Adds a test to `region`. Returns `false` if that makes it empty.
+    fn restrict(&self, region: &mut Region, atom: &Atom, values: &Values, scope: &Scope) -> bool {
+        match self.test(atom, values, scope) {
+            Ok(literal) => region.cube.restrict(self.theory, literal),
+            Err(truth) => truth,
+        }
+    }
+
     /// Appends the parts of `region` in which `formula` holds to `out`.
     fn add(
         &self,
@@ -161,12 +172,12 @@ impl Expander<'_> {
         scope: &Scope,
         out: &mut Vec<Region>,
     ) -> Result<(), Stop> {
-        self.effort.spend(4)?;
+        self.effort.spend(FORMULA_COST)?;
         match formula {
             Formula::Test(atom, values) => {
-                let is_possible =
-                    self.test(atom, values, scope).map(|it| region.cube.restrict(self.theory, it));
-                out.extend(is_possible.unwrap_or_else(|truth| truth).then_some(region));
+                if self.restrict(&mut region, atom, values, scope) {
+                    out.push(region);
+                }
             }
             Formula::And(parts) => {
                 let mut regions = vec![region];
@@ -210,7 +221,14 @@ impl Expander<'_> {
     }
 
     /// Returns the parts of `regions` in which `formula` holds. Universal formulas are only recorded.
-    pub(crate) fn expand(&self, regions: Vec<Region>, formula: &Formula, scope: &Scope) -> Regions {
+    pub(crate) fn expand(&self, mut regions: Vec<Region>, formula: &Formula, scope: &Scope) -> Regions {
+        // Most conjuncts are tests, which split no region.
+        if let (Formula::Test(atom, values), [only]) = (formula, &mut regions[..]) {
+            self.effort.spend(FORMULA_COST)?;
+            let is_possible = self.restrict(only, atom, values, scope);
+            return Ok(if is_possible { regions } else { Vec::new() });
+        }
+
         let mut out = Vec::new();
         regions.into_iter().try_for_each(|region| self.add(region, formula, scope, &mut out))?;
         Ok(out)
@@ -287,12 +305,18 @@ impl Expander<'_> {
         })
     }
 
-    /// Returns the states outside `cube` from which `step` can lead into it, with the elements of its parameters.
-    pub(crate) fn preimage(&self, cube: &Cube, step: &Step) -> Result<Vec<(Scope, Region)>, Stop> {
+    /// Returns the states outside `cube` from which `step` can lead into it, with the elements of its parameters. `body`
+    /// is the conjunction of the cube's literals.
+    pub(crate) fn preimage(
+        &self,
+        cube: &Cube,
+        body: &Formula,
+        step: &Step,
+    ) -> Result<Vec<(Scope, Region)>, Stop> {
         if !cube.literals.iter().any(|literal| self.changes(step, literal.place.field())) {
             return Ok(Vec::new());
         }
-        let after = self.before(step, &cube.export().body());
+        let after = self.before(step, body);
         let mut all = Vec::new();
         for (scope, region) in self.placings(&cube.filtered(|_| false), &step.parameters)? {
             let mut regions = self.expand(vec![region], &after, &scope)?;

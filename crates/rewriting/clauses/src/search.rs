@@ -21,6 +21,7 @@ use paramcheck_text::define_index;
 use paramcheck_text::graph::reachable;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::Stop;
+use smallvec::SmallVec;
 
 use crate::cover::{ClauseId, Cover};
 use crate::cube::{Cube, Elements, Literal, Pattern};
@@ -35,6 +36,11 @@ const MAX_STEPS: usize = 50_000;
 
 /// The maximum number of steps that each instance gets after a wrong guess.
 const MAX_EXTRA_STEPS: usize = 150;
+/// The same if the search [samples locally](Search::samples_locally).
+const MAX_EXTRA_STEPS_IF_LOCAL: usize = 20;
+
+/// The number of steps of a theory from which it does so. `docs/internals/clauses.md` has the measurements.
+const MANY_STEPS: usize = 40;
 
 /// The work for one duty. It bounds the time until the search can pause.
 const DUTY_WORK: u64 = 100_000_000;
@@ -57,6 +63,8 @@ pub(crate) struct Attempt {
     /// The number of components above which a clause ends the attempt, or is avoided if `is_bounded`.
     pub(crate) max_width: usize,
     pub(crate) is_bounded: bool,
+    /// Whether it goes on with the guesses of the last attempt, unless that one has had witness variables.
+    pub(crate) keeps_guesses: bool,
 }
 
 /// The result of an attempt for one property.
@@ -154,7 +162,7 @@ struct Duty {
     /// The components that are the parameters of the step.
     arguments: Elements,
     /// The clauses that cover it; `None` while it is open.
-    used: Option<Vec<ClauseId>>,
+    used: Option<SmallVec<[ClauseId; 4]>>,
 }
 
 /// The state that all attempts share.
@@ -306,12 +314,18 @@ impl<'a> Search<'a> {
     }
 
     /// Begins an attempt for the properties at these positions. It keeps the clauses that earlier attempts have proved, and
-    /// forgets their guesses and ghosts.
+    /// forgets their ghosts.
     pub(crate) fn begin(&mut self, positions: &[usize], mut attempt: Attempt) {
         self.samples.forget_ghosts();
         self.splits.clear();
         self.forced.clear();
-        self.live.retain(|id| self.clauses[*id].is_proved && self.clauses[*id].role == Role::Invariant);
+
+        // With witness variables, the duties of a guess may rely on axioms, which belong to their attempt.
+        let keeps_guesses = attempt.keeps_guesses && self.attempt.witnesses.is_empty();
+        self.live.retain(|id| {
+            let clause = &self.clauses[*id];
+            clause.role == Role::Invariant && (clause.is_proved || keeps_guesses)
+        });
 
         // The witness variables of the proved clauses need their axioms too.
         let known = self
@@ -406,14 +420,15 @@ impl<'a> Search<'a> {
         self.is_stale = true;
         match self.discharge(id) {
             Ok(used) => {
-                self.duties[id].used = Some(used.clone());
+                self.duties[id].used = Some(used[..].into());
                 self.is_stale = self.purge();
                 if !self.is_stale {
                     self.need(used)?;
                 }
             }
             Err(Interrupt::Refuted) => {
-                self.samples.explore(|steps| (steps / 50).min(MAX_EXTRA_STEPS), &self.effort)?;
+                let most = if self.samples_locally() { MAX_EXTRA_STEPS_IF_LOCAL } else { MAX_EXTRA_STEPS };
+                self.samples.explore(|steps| (steps / 50).min(most), &self.effort)?;
                 self.purge();
             }
             Err(Interrupt::Ends(ending)) if self.has_second_thoughts(id, &ending)? => {}
@@ -432,6 +447,12 @@ impl<'a> Search<'a> {
         Ok(true)
     }
 
+    /// Whether the walks after a wrong guess stay near the sample that has refuted it. In a large model, other walks
+    /// rarely get there, so the next guess would be wrong for the same reason.
+    fn samples_locally(&self) -> bool {
+        self.theory.steps.len() >= MANY_STEPS
+    }
+
     /// If clauses have grown, walks some more, because a wrong guess may be the cause. Returns whether that has refuted a
     /// clause that led to this duty.
     fn has_second_thoughts(&mut self, id: DutyId, ending: &Ending) -> Result<bool, Stop> {
@@ -448,9 +469,9 @@ impl<'a> Search<'a> {
     /// Returns the clauses that `id` relies on directly.
     fn used_by(&self, id: ClauseId) -> impl Iterator<Item = ClauseId> {
         let clause = &self.clauses[id];
-        let duties = clause.duties.iter().flatten().filter_map(|duty| self.duties[*duty].used.as_ref());
+        let duties = clause.duties.iter().flatten().filter_map(|duty| self.duties[*duty].used.as_deref());
         duties
-            .chain(if let Role::Split(_, used) = &clause.role { Some(used) } else { None })
+            .chain(if let Role::Split(_, used) = &clause.role { Some(&used[..]) } else { None })
             .flatten()
             .copied()
     }
@@ -506,9 +527,11 @@ impl<'a> Search<'a> {
             .into_iter()
             .map(|region| duty(origin, region, Elements::new()))
             .collect_vec();
+
+        let body = cube.export().body();
         for (step, own) in self.theory.steps.enumerate().filter(|_| origin == Origin::Start) {
             let components = own.parameters.iter().filter(|(_, sort)| self.theory.is_component(*sort));
-            for (scope, region) in expander.preimage(cube, own)? {
+            for (scope, region) in expander.preimage(cube, &body, own)? {
                 duties.push(duty(
                     Origin::Step(step),
                     region,

@@ -130,8 +130,12 @@ fn a_preimage_has_every_predecessor_and_without_universal_guards_no_other_state(
 fn compare_preimage(world: &World<'_>, action: &str, random: &mut Random) -> usize {
     let cube = world.random_cube(1 + random.below(2) as usize, 3, random);
     let expander = Expander { theory: world.theory, effort: &Effort::new(&Budget::unlimited()) };
-    let regions =
-        world.theory.steps.iter().flat_map(|step| expander.preimage(&cube, step).unwrap()).collect_vec();
+    let regions = world
+        .theory
+        .steps
+        .iter()
+        .flat_map(|step| expander.preimage(&cube, &cube.export().body(), step).unwrap())
+        .collect_vec();
 
     let mut predecessors = 0;
     for _ in 0..60 {

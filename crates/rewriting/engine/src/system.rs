@@ -8,6 +8,7 @@ mod outcomes;
 mod pruning;
 pub mod symmetry;
 
+use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -181,6 +182,7 @@ impl ProtocolSystem {
         let mut states = Vec::new();
         let mut scratch = Scratch::unset(self.layout.field_count());
         let limit = max_states.min(MAX_INITIAL_WORDS / (self.layout.words() + 4));
+        let is_hopeless = least_outcomes(command, self.layout.field_count()) > limit;
         let mut failure = None;
         let flow = self.outcomes(
             command,
@@ -190,7 +192,7 @@ impl ProtocolSystem {
             &mut |state| {
                 failure = match state {
                     None => Some(NoSystem::InitialFault),
-                    Some(_) if states.len() == limit => Some(NoSystem::StateLimit),
+                    Some(_) if is_hopeless || states.len() == limit => Some(NoSystem::StateLimit),
                     Some(state) => {
                         states.push(state);
                         return ControlFlow::Continue(());
@@ -364,6 +366,34 @@ impl Compiled {
             was_enabled: AtomicBool::new(false),
         }
     }
+}
+
+/// Returns a lower bound on the number of outcomes of the initial command, if it has any. If it can have a fault, the
+/// bound is 1, so that the fault is not missed.
+fn least_outcomes(command: &Command, slots: usize) -> usize {
+    if command.fault != FALSE {
+        return 1;
+    }
+
+    let constrained: BTreeSet<_> = command.guard.iter().flat_map(variables).collect();
+    let mut inhabited = BTreeSet::new();
+    let mut outcomes = 1_usize;
+    for (position, choice) in command.choices.iter().enumerate() {
+        let options = match &choice.values {
+            Values::Range(low, high) => (*low..=*high).size_hint().0,
+            Values::Listed(values) => values.len(),
+            // Besides a new value, there is `none` or an earlier value.
+            Values::Sort { sort, is_optional } if *is_optional || inhabited.contains(sort) => 2,
+            Values::Sort { sort, .. } => {
+                inhabited.insert(*sort);
+                1
+            }
+        };
+        if !constrained.contains(&(slots + position)) {
+            outcomes = outcomes.saturating_mul(options);
+        }
+    }
+    outcomes
 }
 
 /// Evaluates a ground expression, given the value of each variable by its number.

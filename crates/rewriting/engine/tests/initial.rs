@@ -81,3 +81,33 @@ fn rejected_initial_states_are_work() {
     let items = "component P { var on: bool = any; } init 2 * count(j in P: j.on) == #P;";
     with_instance(items, 15, |instance| assert_eq!(counts(instance, 50), [None; 2]));
 }
+
+#[test]
+fn the_state_limit_is_exact() {
+    let types = ["bool", "-1..1", "P", "P?", "Data", "Data?", "Stamp"];
+    for (first, second, condition) in iproduct!(types, types, ["true", "a == c", "a != c", "a != a"]) {
+        let items = format!(
+            "type Data; type Stamp ordered; component P {{ var x: {second} = any; }}
+             var a: {first} = any; var b: {second} = any; var c: {first} = any; init {condition};"
+        );
+        with_instance(&items, 2, |instance| {
+            let within = |limit| {
+                ProtocolSystem::new(instance, limit, &Budget::unlimited())
+                    .map(|system| system.initial().len())
+            };
+            let count = within(usize::MAX).unwrap();
+            assert_eq!(within(count), Ok(count), "{items}");
+            assert!(count == 0 || within(count - 1) == Err(NoSystem::StateLimit), "{items}");
+        });
+    }
+}
+
+#[test]
+fn too_many_free_values_are_not_enumerated() {
+    for ty in ["bool", "Data"] {
+        with_instance(&format!("type Data; component P {{ var x: {ty} = any; }}"), 30, |instance| {
+            let system = ProtocolSystem::new(instance, 1_000_000, &Budget::unlimited().with_work(50));
+            assert_eq!(system.err(), Some(NoSystem::StateLimit));
+        });
+    }
+}

@@ -202,7 +202,7 @@ impl<'a> Interpreter<'a> {
         known: &Known,
         each: &mut impl FnMut(&[i64], &Known) -> Result<(), Stop>,
     ) -> Result<(), Stop> {
-        let mut open = vec![(Vec::new(), known.clone())];
+        let mut open = vec![(Vec::new(), Cow::Borrowed(known))];
         while let Some((chosen, known)) = open.pop() {
             self.tick()?;
             let Some(ty) = types.get(chosen.len()) else {
@@ -211,7 +211,9 @@ impl<'a> Interpreter<'a> {
             };
             for value in self.choices(ty, &known)?.into_iter().rev() {
                 let mut known = known.clone();
-                note(&mut known, ty, value);
+                if ty.sort().is_some() {
+                    note(known.to_mut(), ty, value);
+                }
                 open.push(([&chosen[..], &[value]].concat(), known));
             }
             if open.len().saturating_mul(chosen.len()) > 16 * MAX_STEPS {

@@ -43,7 +43,7 @@ pub(crate) const TABLE: &[Row] = &[
     Row::prover("mona",       Safety,   Each(mona::start),         [ FULL,   FULL,      0,       0,       0,    0]),
     Row::prover("equations",  All,      Joint(equations::start),   [    0,   FULL,   FULL,    FULL,    FULL,    0]),
     Row::prover("counter",    Safety,   Each(counter::start),      [    0,  3_000,      0,  30_000, 100_000,    0]),
-    Row::prover("clauses",    Safety,   Joint(clauses::start),     [    0,    200,    800,   4_000,  25_000,    0]),
+    Row::prover("clauses",    Safety,   Joint(clauses::start),     [    0,    400,    600,   4_000,  25_000,    0]),
     Row::prover("control",    Safety,   Each(sets::control),       [2_000,  1_500, 30_000,  40_000,  70_000,    0]),
     Row::prover("sets",       Safety,   Each(sets::start),         [4_000,  1_500, 30_000,  60_000, 110_000,    0]),
     Row::prover("limits",     Liveness, Each(limits::start),       [    0,  2_000, 12_000,  40_000, 200_000,    0]),
@@ -59,6 +59,7 @@ pub(crate) const TABLE: &[Row] = &[
     Row::prover("network",    Safety,   Each(network::start),      [    0,      0,    300,  10_000,       0,    0]),
     Row::prover("linear",     Safety,   Each(sets::linear),        [    0,      0, 32_000,  20_000,  20_000,    0]),
     Row::search("sizes",      All,      Each(sizes::start),        [    0,      0,      0,  80_000,       0, FULL]),
+    Row::search("sizes",      Safety,   Each(sizes::ic3),          [    0,      0,      0,       0,  80_000, FULL]),
 ];
 
 /// A method that works on one property. A closure is one, and its captured variables are its state.

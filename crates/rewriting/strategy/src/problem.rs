@@ -18,7 +18,7 @@ mod theory;
 
 pub(crate) use guides::Guide;
 pub use reduced::ReducedView;
-pub(crate) use search::checks_for;
+pub(crate) use search::{IC3, RANDOM_RUNS, Searched, checks_for};
 pub(crate) use system::{LiveView, SystemView};
 pub use theory::TheoryView;
 

@@ -47,6 +47,10 @@ const MAX_OPTIONS: usize = 1_024;
 /// The number of steps of one walk.
 const WALK: usize = 30;
 
+/// The number of walks around one sample, and the number of steps of each.
+const SHORT_WALKS: usize = 30;
+const SHORT_WALK: usize = 10;
+
 /// The work of one step of a walk, in addition to one unit per slot and per command.
 const STEP_COST: usize = 50;
 
@@ -605,11 +609,23 @@ impl Sampled {
         None
     }
 
-    /// Takes random steps of all components. It prefers new states, and actions that have had few results.
-    pub(crate) fn walk(&mut self, mut at: SampleId, random: &mut Random, effort: &Effort) {
+    /// Takes one walk of all components.
+    pub(crate) fn walk(&mut self, start: SampleId, random: &mut Random, effort: &Effort) {
+        self.take_steps(start, WALK, random, effort);
+    }
+
+    /// Takes many short walks from one sample.
+    pub(crate) fn walk_around(&mut self, center: SampleId, random: &mut Random, effort: &Effort) {
+        for _ in 0..SHORT_WALKS {
+            self.take_steps(center, SHORT_WALK, random, effort);
+        }
+    }
+
+    /// Takes up to `count` random steps. It prefers new states, and actions that have had few results.
+    fn take_steps(&mut self, mut at: SampleId, count: usize, random: &mut Random, effort: &Effort) {
         let ghost = self.sample(at).0.ghost;
         let mut repeats = 0;
-        for _ in 0..WALK {
+        for _ in 0..count {
             self.steps += 1;
             let successors = self.options(at, 0, random, effort);
             let rarity = |(command, state): &(Action, Packed)| {

@@ -51,10 +51,11 @@ type Each<'a> = &'a mut dyn FnMut(&[Element], &[Row]) -> ControlFlow<()>;
 fn narrow(rows: &mut Vec<Row>, word: impl Fn(usize) -> u64) {
     // This is the innermost loop of the engine, and a branch in it could not be predicted.
     let mut count = 0;
-    for position in 0..rows.len() {
-        let mut row = rows[position];
+    let slice = rows.as_mut_slice();
+    for position in 0..slice.len() {
+        let mut row = slice[position];
         row.bits &= word(row.word);
-        rows[count] = row;
+        slice[count] = row;
         count += usize::from(row.bits != 0);
     }
     rows.truncate(count);
@@ -64,7 +65,9 @@ impl Sampled {
     /// Returns the samples from the word of sample `first` on that are set in `word`.
     pub(super) fn rows_from(&self, first: usize, word: impl Fn(usize) -> u64) -> Vec<Row> {
         let words = first / 64..self.samples.len().div_ceil(64);
-        words.map(|own| Row { word: own, bits: word(own) }).filter(|row| row.bits != 0).collect()
+        let mut rows: Vec<_> = words.map(|own| Row { word: own, bits: word(own) }).collect();
+        rows.retain(|row| row.bits != 0);
+        rows
     }
 
     pub(crate) fn rows(&self, among: Among) -> Vec<Row> {
@@ -101,6 +104,7 @@ impl Sampled {
     }
 
     /// Returns the truth of a literal about a relation, or `None` if it is about something else.
+    #[inline]
     pub(crate) fn relation(&self, theory: &Theory, literal: Literal) -> Option<bool> {
         let holds = match theory.fields[literal.place.field()].meaning {
             Meaning::Variable { .. } | Meaning::Witness(_) | Meaning::Threshold(_) => return None,
@@ -145,12 +149,14 @@ impl Sampled {
         let all = u64::MAX >> (64 - slot.columns.len());
         let columns = &self.columns[slot.columns.clone()];
         let flip = if (mask & all).count_ones() * 2 > all.count_ones() { u64::MAX } else { 0 };
-        let listed: SmallVec<[&[u64]; 4]> =
-            bits((mask ^ flip) & all).map(|bit| &columns[usize::from(bit)][..]).collect();
-        match listed[..] {
-            [only] => narrow(rows, |word| only[word] ^ flip),
-            [first, second] => narrow(rows, |word| (first[word] | second[word]) ^ flip),
-            _ => narrow(rows, |word| listed.iter().fold(0, |sum, column| sum | column[word]) ^ flip),
+        let mut listed = bits((mask ^ flip) & all).map(|bit| &columns[usize::from(bit)][..]);
+        match [listed.next(), listed.next(), listed.next()] {
+            [Some(only), None, _] => narrow(rows, |word| only[word] ^ flip),
+            [Some(first), Some(second), None] => narrow(rows, |word| (first[word] | second[word]) ^ flip),
+            leading => {
+                let listed: SmallVec<[&[u64]; 8]> = leading.into_iter().flatten().chain(listed).collect();
+                narrow(rows, |word| listed.iter().fold(0, |sum, column| sum | column[word]) ^ flip);
+            }
         }
     }
 

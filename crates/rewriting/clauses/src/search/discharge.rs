@@ -375,6 +375,9 @@ impl Search<'_> {
             return Ok(());
         };
         self.samples.instances[hit.instance].walk(sample, &mut self.samples.random, &self.effort);
+        if self.samples_locally() {
+            self.samples.instances[hit.instance].walk_around(sample, &mut self.samples.random, &self.effort);
+        }
         self.samples.instances[hit.instance].retest(sample);
         Err(Interrupt::Refuted)
     }

@@ -176,7 +176,7 @@ impl Search<'_> {
             origin: super::Origin::Start,
             region,
             arguments: Elements::new(),
-            used: Some(vec![start]),
+            used: Some(smallvec::smallvec![start]),
         });
         (self.clauses[owner].duties, self.clauses[owner].is_proved) = (Some(vec![duty]), true);
         (self.clauses[start].duties, self.clauses[start].is_proved) = (Some(Vec::new()), true);

@@ -242,6 +242,7 @@ impl Backward {
                 self.stages.extend([Stage::Long(factor.saturating_mul(GROWTH)), Stage::Deadlock]);
                 vec![Attempt {
                     witnesses: self.witnesses.clone(),
+                    keeps_guesses: factor == GROWTH,
                     max_guesses: GUESSES.saturating_mul(factor),
                     max_work: WORK.saturating_mul(factor as u64),
                     max_ghosts: Some(MAX_GHOSTS),

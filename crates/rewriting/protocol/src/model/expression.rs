@@ -274,21 +274,30 @@ impl Place {
 impl Expr {
     /// Returns the direct subexpressions, in the order of evaluation.
     pub fn operands(&self) -> Vec<&Expr> {
-        match &self.kind {
+        self.iter_operands().collect()
+    }
+
+    /// Like [`Expr::operands`], without an allocation.
+    #[inline]
+    fn iter_operands(&self) -> impl Iterator<Item = &Expr> {
+        let (first, rest): (Option<&Expr>, &[Expr]) = match &self.kind {
             ExprKind::Constant(_)
             | ExprKind::Local(_)
             | ExprKind::Count(_)
             | ExprKind::Size(_)
             | ExprKind::Formula(_)
-            | ExprKind::Deadlock => Vec::new(),
-            ExprKind::Read(place) => place.operands().collect(),
-            ExprKind::Not(inner) | ExprKind::Quantified(_, _, inner) | ExprKind::Sum(_, inner) => vec![inner],
-            ExprKind::And(all) | ExprKind::Or(all) | ExprKind::Related(_, all) => all.iter().collect(),
-            ExprKind::Arithmetic(_, both) | ExprKind::Compare(_, both) | ExprKind::Member(both) => {
-                both.iter().collect()
+            | ExprKind::Deadlock => (None, &[]),
+            ExprKind::Read(place) => (place.owner.as_deref(), &place.indices),
+            ExprKind::Not(inner) | ExprKind::Quantified(_, _, inner) | ExprKind::Sum(_, inner) => {
+                (Some(inner), &[])
             }
-            ExprKind::If(three) => three.iter().collect(),
-        }
+            ExprKind::And(all) | ExprKind::Or(all) | ExprKind::Related(_, all) => (None, all),
+            ExprKind::Arithmetic(_, both) | ExprKind::Compare(_, both) | ExprKind::Member(both) => {
+                (None, &both[..])
+            }
+            ExprKind::If(three) => (None, &three[..]),
+        };
+        first.into_iter().chain(rest)
     }
 
     /// Returns the operands of nested conjunctions, or else the expression itself.
@@ -327,12 +336,12 @@ impl Expr {
     /// Calls `each` on the expression and all its subexpressions, in preorder.
     pub fn visit<'a>(&'a self, each: &mut impl FnMut(&'a Expr)) {
         each(self);
-        self.operands().into_iter().for_each(|operand| operand.visit(each));
+        self.iter_operands().for_each(|operand| operand.visit(each));
     }
 
     /// Whether some subexpression, or the expression itself, satisfies `test`.
     pub fn contains(&self, test: &impl Fn(&Expr) -> bool) -> bool {
-        test(self) || self.operands().into_iter().any(|operand| operand.contains(test))
+        test(self) || self.iter_operands().any(|operand| operand.contains(test))
     }
 
     /// Whether some subexpression names a variable that satisfies `test`.

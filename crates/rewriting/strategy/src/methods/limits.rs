@@ -115,7 +115,7 @@ impl<'p, 's> Search<'p, 's> {
 
             let mut query = problem.query(task);
             query.assumptions = vec![view.assumption(level)];
-            match problem.search_instance(&tree, query, STATES_PER_LIMIT, budget) {
+            match problem.search_instance(&tree, query, STATES_PER_LIMIT, &[], budget) {
                 Ok(Status::Proved(())) => task.cleared.push(tree),
                 Ok(Status::Unknown(())) => searched.extend(budget.check().is_ok().then_some(tree)),
                 Ok(Status::Violated(found)) => lasso = Some(Ok(found)),

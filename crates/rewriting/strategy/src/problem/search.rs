@@ -29,8 +29,20 @@ use crate::{Status, Tuning};
 const LEAST_CHECKS: u64 = 3_000;
 const STATES_PER_CHECK: u64 = 8;
 
-/// The engines for an instance with too many states, each with the work that it gets per state of the allowance.
-const SYMBOLIC: [(&str, u64); 2] = [("random", 4), ("ic3", 200)];
+/// An engine for a safety property of an instance with too many states.
+pub(crate) struct Fallback {
+    engine: &'static str,
+    /// The work that it gets per state of the allowance.
+    work: u64,
+}
+
+pub(crate) const RANDOM_RUNS: Fallback = Fallback { engine: "random", work: 4 };
+pub(crate) const IC3: Fallback = Fallback { engine: "ic3", work: 200 };
+/// IC3 for a smaller counterexample, which cannot change the verdict.
+const BRIEF_IC3: Fallback = Fallback { work: 100, ..IC3 };
+
+/// The result of the search of one instance.
+pub(crate) type Searched = Result<Status<(), Violated, ()>, Ending>;
 
 /// The default allowance of each search for a smaller counterexample, in states.
 const SHORTENING_STATES: usize = 50_000;
@@ -115,14 +127,15 @@ impl<'s> Problem<'s> {
         first.max(task.explored.up_to_size + 1)..=last
     }
 
-    /// Searches one instance. If a safety property has too many states, random runs and IC3 take over.
+    /// Searches one instance. If a safety property has too many states, the `fallbacks` take over.
     pub(crate) fn search_instance(
         &self,
         tree: &RewritingTree,
         mut query: Query<'s>,
         states: usize,
+        fallbacks: &[Fallback],
         budget: &Budget,
-    ) -> Result<Status<(), Violated, ()>, Ending> {
+    ) -> Searched {
         let system = self.subject.architecture();
         let Ok(net) = &try_unfold(system, tree, MAX_TRANSITIONS, budget) else {
             return Ok(Status::Unknown(()));
@@ -133,11 +146,24 @@ impl<'s> Problem<'s> {
         } else if let Some(violated) = query.result {
             return Ok(Status::Violated(violated?));
         }
+        self.fall_back(net, &query, states, fallbacks, budget)
+    }
 
+    /// Searches one instance with the `fallbacks` alone.
+    pub(crate) fn fall_back(
+        &self,
+        net: &Net,
+        query: &Query<'s>,
+        states: usize,
+        fallbacks: &[Fallback],
+        budget: &Budget,
+    ) -> Searched {
         let Goal::Safety(violation) = query.goal else { return Ok(Status::Unknown(())) };
         let wanted = Wanted { property: query.property, violation };
         let states = states.min(self.tuning.sweep_states()) as u64;
-        budget.bounded(LEAST_CHECKS + states, |budget| self.search_symbolically(net, wanted, states, budget))
+        budget.bounded(LEAST_CHECKS + states, |budget| {
+            self.search_symbolically(net, wanted, states, fallbacks, budget)
+        })
     }
 
     fn search_symbolically(
@@ -145,11 +171,12 @@ impl<'s> Problem<'s> {
         net: &Net,
         wanted: Wanted<'_>,
         states: u64,
+        fallbacks: &[Fallback],
         budget: &Budget,
-    ) -> Result<Status<(), Violated, ()>, Ending> {
+    ) -> Searched {
         let Ok(encoded) = self.subject.encode_steps(net, budget) else { return Ok(Status::Unknown(())) };
-        for (engine, factor) in SYMBOLIC {
-            let options = Options { max_work: Some(states.saturating_mul(factor)), ..self.sweep(1).options };
+        for &Fallback { engine, work } in fallbacks {
+            let options = Options { max_work: Some(states.saturating_mul(work)), ..self.sweep(1).options };
             let verifier = Verifier::new(engine, &options).map_err(Bug::new)?;
             match encoded.run_verifier(&verifier, self.subject.architecture().name(), wanted, budget).status?
             {
@@ -210,7 +237,9 @@ impl<'s> Problem<'s> {
         let mut smaller = self.telling_instances(task);
         smaller.retain(|other| (gap.size..tree.size()).contains(&other.size()));
         for other in &smaller {
-            let found = self.search_instance(other, self.query(task), states / 5 / smaller.len(), budget)?;
+            let share = states / 5 / smaller.len();
+            let found =
+                self.search_instance(other, self.query(task), share, &[RANDOM_RUNS, BRIEF_IC3], budget)?;
             if let Status::Violated(violated) = found {
                 return Ok(Some(violated.beyond(gap.size)));
             }

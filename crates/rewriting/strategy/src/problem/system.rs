@@ -77,8 +77,13 @@ impl<'s> SystemView<'s> {
             return Ok(Violated { net: reached.net, run: Run::Firings(reached.trace), finder }.into());
         };
 
-        // Only an exact product guarantees that the search for the model's run succeeds.
         let protocol = self.subject.protocol;
+        let tree = Product::project(protocol, &reached.tree);
+        if !is_exact && task.is_cleared(&tree) {
+            return Err(Ending::Exhausted);
+        }
+
+        // Only an exact product guarantees that the search for the model's run succeeds.
         let mapping = &budget.for_evidence().with_work(if is_exact { u64::MAX } else { MAPPING_WORK });
         let mapped = projected::counterexample(protocol, product, task.violation(), &reached, mapping);
         match if mapping.work.left() == 0 { None } else { mapped? } {
@@ -91,7 +96,7 @@ impl<'s> SystemView<'s> {
                 Err(Bug::new(format!("the product violates `{name}`, but its instance does not")).into())
             }
             None => {
-                task.suspects.push(Product::project(protocol, &reached.tree));
+                task.suspects.push(tree);
                 Err(Ending::Exhausted)
             }
         }

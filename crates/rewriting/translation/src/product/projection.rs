@@ -39,12 +39,17 @@ pub(super) fn candidates(
     cone: &BTreeSet<VariableId>,
     goals: &[&Expr],
 ) -> Vec<VariableId> {
-    let reads = |condition: &Expr, id: VariableId| condition.mentions(|variable| variable == id);
-    let optional =
-        cone.iter().copied().filter(|id| !protocol.is_state(*id) && !goals.iter().any(|it| reads(it, *id)));
+    let reads = |condition: &Expr| {
+        let mut variables = BTreeSet::new();
+        condition.visit(&mut |part| variables.extend(part.kind.variable()));
+        variables
+    };
+    let by_goals: BTreeSet<_> = goals.iter().copied().flat_map(reads).collect();
+    let by_guards = protocol.bodies().map(|body| reads(&body.guard)).collect_vec();
+
+    let mut optional = cone.difference(&by_goals).copied().filter(|id| !protocol.is_state(*id)).collect_vec();
+    optional.sort_by_cached_key(|id| by_guards.iter().filter(|read| !read.contains(id)).count());
     optional
-        .sorted_by_cached_key(|id| protocol.bodies().filter(|body| !reads(&body.guard, *id)).count())
-        .collect()
 }
 
 /// Whether a variable has finitely many values in all instances, and is read only by the guards of steps.
