@@ -36,10 +36,10 @@ const MAX_STEPS: usize = 50_000;
 
 /// The maximum number of steps that each instance gets after a wrong guess.
 const MAX_EXTRA_STEPS: usize = 150;
-/// The same if the search [samples locally](Search::samples_locally).
+/// Replaces [`MAX_EXTRA_STEPS`] if the search [samples locally](Search::samples_locally).
 const MAX_EXTRA_STEPS_IF_LOCAL: usize = 20;
 
-/// The number of steps of a theory from which it does so. `docs/internals/clauses.md` has the measurements.
+/// The minimum number of steps in a theory for local sampling. It is empirical; see `docs/internals/clauses.md`.
 const MANY_STEPS: usize = 40;
 
 /// The work for one duty. It bounds the time until the search can pause.
@@ -63,8 +63,6 @@ pub(crate) struct Attempt {
     /// The number of components above which a clause ends the attempt, or is avoided if `is_bounded`.
     pub(crate) max_width: usize,
     pub(crate) is_bounded: bool,
-    /// Whether it goes on with the guesses of the last attempt, unless that one has had witness variables.
-    pub(crate) keeps_guesses: bool,
 }
 
 /// The result of an attempt for one property.
@@ -314,18 +312,12 @@ impl<'a> Search<'a> {
     }
 
     /// Begins an attempt for the properties at these positions. It keeps the clauses that earlier attempts have proved, and
-    /// forgets their ghosts.
+    /// forgets their guesses and ghosts.
     pub(crate) fn begin(&mut self, positions: &[usize], mut attempt: Attempt) {
         self.samples.forget_ghosts();
         self.splits.clear();
         self.forced.clear();
-
-        // With witness variables, the duties of a guess may rely on axioms, which belong to their attempt.
-        let keeps_guesses = attempt.keeps_guesses && self.attempt.witnesses.is_empty();
-        self.live.retain(|id| {
-            let clause = &self.clauses[*id];
-            clause.role == Role::Invariant && (clause.is_proved || keeps_guesses)
-        });
+        self.live.retain(|id| self.clauses[*id].is_proved && self.clauses[*id].role == Role::Invariant);
 
         // The witness variables of the proved clauses need their axioms too.
         let known = self
@@ -347,6 +339,26 @@ impl<'a> Search<'a> {
         self.attempt = attempt;
         self.guesses = 0;
         self.is_stale = true;
+    }
+
+    /// Returns the unproved clauses that a later attempt may [inherit](Self::inherit).
+    pub(crate) fn reusable_guesses(&self) -> Vec<ClauseId> {
+        // With witness variables, their duties may rely on axioms, which belong to one attempt.
+        if !self.attempt.witnesses.is_empty() {
+            return Vec::new();
+        }
+
+        let is_guess = |clause: &Clause| clause.role == Role::Invariant && !clause.is_proved;
+        self.live.iter().copied().filter(|id| is_guess(&self.clauses[*id])).collect()
+    }
+
+    /// Adds the guesses of an earlier attempt to one that has just begun, except for those that samples refute.
+    pub(crate) fn inherit(&mut self, guesses: Vec<ClauseId>) {
+        self.live.extend(guesses);
+        for instance in &mut self.samples.instances {
+            instance.retest_all();
+        }
+        self.purge();
     }
 
     /// Whether the attempt has not ended for all its properties.

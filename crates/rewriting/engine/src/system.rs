@@ -15,7 +15,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use itertools::Itertools;
 pub use outcomes::Scratch;
 pub use outcomes::draw::{Drawn, Draws};
-use paramcheck_emulation::expression::terms::FALSE;
+use paramcheck_emulation::expression::terms::{FALSE, TRUE};
 use paramcheck_emulation::expression::{Expression, Reference};
 use paramcheck_explicit::pack::{Condition, Cubes, FieldId, Layout, Value, ValueSet};
 use paramcheck_explicit::system::{
@@ -368,8 +368,8 @@ impl Compiled {
     }
 }
 
-/// Returns a lower bound on the number of outcomes of the initial command, if it has any. If it can have a fault, the
-/// bound is 1, so that the fault is not missed.
+/// Returns a lower bound on the number of outcomes of the initial command, assuming that there is one. The bound is 1
+/// for a command that can have a fault, so that the enumeration can still find the fault.
 fn least_outcomes(command: &Command, slots: usize) -> usize {
     if command.fault != FALSE {
         return 1;
@@ -379,6 +379,7 @@ fn least_outcomes(command: &Command, slots: usize) -> usize {
     let mut inhabited = BTreeSet::new();
     let mut outcomes = 1_usize;
     for (position, choice) in command.choices.iter().enumerate() {
+        assert!(choice.is_needed == TRUE, "each choice is the value of a slot");
         let options = match &choice.values {
             Values::Range(low, high) => (*low..=*high).size_hint().0,
             Values::Listed(values) => values.len(),

@@ -59,7 +59,7 @@ pub(crate) const TABLE: &[Row] = &[
     Row::prover("network",    Safety,   Each(network::start),      [    0,      0,    300,  10_000,       0,    0]),
     Row::prover("linear",     Safety,   Each(sets::linear),        [    0,      0, 32_000,  20_000,  20_000,    0]),
     Row::search("sizes",      All,      Each(sizes::start),        [    0,      0,      0,  80_000,       0, FULL]),
-    Row::search("sizes",      Safety,   Each(sizes::ic3),          [    0,      0,      0,       0,  80_000, FULL]),
+    Row::search("ic3",        Safety,   Each(sizes::ic3),          [    0,      0,      0,       0,  80_000, FULL]),
 ];
 
 /// A method that works on one property. A closure is one, and its captured variables are its state.

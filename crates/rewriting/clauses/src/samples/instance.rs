@@ -403,6 +403,11 @@ impl Sampled {
         self.tested = self.tested.min(id.index());
     }
 
+    /// Requests that the clauses are tested on all samples again.
+    pub(crate) fn retest_all(&mut self) {
+        self.tested = 0;
+    }
+
     /// Whether no step is enabled in a sample, and none has a fault.
     pub(crate) fn is_dead(&self, id: SampleId) -> bool {
         self.system

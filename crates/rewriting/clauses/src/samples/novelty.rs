@@ -23,7 +23,7 @@ pub(super) struct Novelty {
     /// A bit set for each pair of features. The triple `(a, b, c)` has been seen if the row of `(a, b)` has `c`, or that of
     /// `(a, c)` has `b`.
     table: Vec<u64>,
-    /// For each feature, the bit sets of the last samples that a step has given it to.
+    /// For each feature, the bit sets of the most recent samples in which it became true.
     recent: Vec<VecDeque<Rc<[u64]>>>,
 }
 

@@ -13,6 +13,7 @@ use paramcheck_rewriting_protocol::model::Domain;
 use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_text::limits::Stop;
 
+use crate::cover::ClauseId;
 use crate::cube::{Cube, WIDE_ARITY};
 use crate::defined::alternates;
 use crate::journal::{self, Journal};
@@ -133,6 +134,8 @@ pub(super) struct Backward {
     witnesses: Vec<FieldId>,
     /// Whether that attempt has run out of work or guesses.
     needs_work: bool,
+    /// The guesses that the first long attempt inherits.
+    guesses: Vec<ClauseId>,
     prospect: Prospect,
     /// The number of open invariants when the deadlocks were last tried.
     open_at_deadlocks: Option<usize>,
@@ -242,7 +245,6 @@ impl Backward {
                 self.stages.extend([Stage::Long(factor.saturating_mul(GROWTH)), Stage::Deadlock]);
                 vec![Attempt {
                     witnesses: self.witnesses.clone(),
-                    keeps_guesses: factor == GROWTH,
                     max_guesses: GUESSES.saturating_mul(factor),
                     max_work: WORK.saturating_mul(factor as u64),
                     max_ghosts: Some(MAX_GHOSTS),
@@ -355,6 +357,9 @@ impl Backward {
         }
         self.obstacles.clear();
         search.begin(&job.positions, job.attempt.clone());
+        if matches!(job.stage, Stage::Long(_)) && !self.guesses.is_empty() {
+            search.inherit(std::mem::take(&mut self.guesses));
+        }
         self.running = Some(job);
     }
 
@@ -376,6 +381,9 @@ impl Backward {
             self.running = Some(job);
         } else if matches!(job.stage, Stage::Joint | Stage::Long(_)) {
             self.needs_work = self.obstacles.iter().any(|obstacle| matches!(obstacle, Obstacle::Effort));
+            if job.stage == Stage::Joint {
+                self.guesses = search.reusable_guesses();
+            }
             let invariants = open(search, endings, false);
             self.repeat(job, search, &invariants)?;
         }

@@ -12,7 +12,7 @@ use crate::methods::{Method, Turn};
 use crate::problem::{IC3, Problem, RANDOM_RUNS, Searched};
 use crate::task::{Attempt, Ending, Task};
 
-/// The number of instances that share an allowance, at least. Each may need three engines.
+/// The number of instances that share an allowance, at least. Each may need several engines.
 const LEAST_SHARES: usize = 3;
 
 /// Starts the exhaustive searches, which fall back on random runs.

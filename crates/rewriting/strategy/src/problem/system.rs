@@ -80,6 +80,7 @@ impl<'s> SystemView<'s> {
         let protocol = self.subject.protocol;
         let tree = Product::project(protocol, &reached.tree);
         if !is_exact && task.is_cleared(&tree) {
+            // The instance has no counterexample, so the trace is spurious.
             return Err(Ending::Exhausted);
         }
 
