@@ -101,6 +101,14 @@ fn unsafe_examples_have_a_counterexample() {
     }
 }
 
+/// In the joint search, `unsafe8` relies on `unsafe9`, which is much harder.
+#[test]
+#[ignore = "slow"]
+fn a_hard_property_does_not_hold_back_an_easier_one() {
+    let path = format!("{FOLDER}/sendOmission_mcmt.cub");
+    assert_eq!(verdicts(&[&path, "--property", "unsafe8"]), ["proved"]);
+}
+
 #[test]
 fn only_the_properties_of_the_file_are_checked() {
     let results = listed(&[&format!("{FOLDER}/germanish_data.cub"), "--size", "2"], "results");

@@ -460,7 +460,7 @@ impl<'a> Search<'a> {
     }
 
     /// Whether the walks after a wrong guess stay near the sample that has refuted it. In a large model, other walks
-    /// rarely get there, so the next guess would be wrong for the same reason.
+    /// rarely reach that state, so the next guess would be wrong for the same reason.
     fn samples_locally(&self) -> bool {
         self.theory.steps.len() >= MANY_STEPS
     }

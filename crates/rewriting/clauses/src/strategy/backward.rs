@@ -25,12 +25,15 @@ const WORK: u64 = 300_000_000;
 const GUESSES: usize = 700;
 /// The factor by which each long attempt exceeds the limits of the one before it.
 const GROWTH: usize = 4;
+/// The work of a long attempt is this times a power of [`GROWTH`]. The first must leave a part of the default allowance
+/// to later stages.
+const LONG_WORK: u64 = 55_000_000;
 /// The work of an attempt of which there are many variants.
 const SHORT_WORK: u64 = 10_000_000;
-/// The guesses of an attempt with one more witness variable, and of one at a deadlock.
-const WITNESS_GUESSES: usize = 150;
+/// The guesses of such an attempt, and of one at a deadlock.
+const VARIANT_GUESSES: usize = 150;
 const DEADLOCK_GUESSES: usize = 500;
-/// The work of a stage after which it begins no further variant.
+/// The work of all variants of one stage.
 const VARIANTS_WORK: u64 = 100_000_000;
 
 /// The number of steps of the long walks, in all instances together.
@@ -53,8 +56,10 @@ enum Stage {
     Joint,
     /// If that has run out of work: long walks in the instances from this position on.
     Walk(usize),
-    /// If it has run out of work: the same attempt, with this multiple of its limits.
+    /// If the joint attempt has run out of work: another, with this multiple of [`GUESSES`] and [`LONG_WORK`].
     Long(usize),
+    /// If that has run out of work too: each invariant alone, so that an easy one need not rely on a hard one.
+    Separate,
     /// Only clauses of at most this width.
     Narrow(usize),
     /// One further witness variable at a time.
@@ -71,6 +76,7 @@ const FULL_AGENDA: &[Stage] = &[
     Stage::EarlyDeadlock,
     Stage::Walk(0),
     Stage::Long(GROWTH),
+    Stage::Separate,
     Stage::Narrow(2),
     Stage::Narrow(3),
     Stage::Witness,
@@ -81,7 +87,7 @@ impl Stage {
     fn name(self) -> &'static str {
         match self {
             Stage::Joint => journal::BACKWARD,
-            Stage::Walk(_) | Stage::Long(_) => journal::BACKWARD_LONG,
+            Stage::Walk(_) | Stage::Long(_) | Stage::Separate => journal::BACKWARD_LONG,
             Stage::Narrow(_) => journal::BACKWARD_NARROW,
             Stage::Witness => journal::BACKWARD_WITNESS,
             Stage::Deadlock | Stage::EarlyDeadlock => journal::BACKWARD_DEADLOCK,
@@ -215,7 +221,7 @@ impl Backward {
             invariants.clone()
         };
         let is_useless = match stage {
-            Stage::Walk(_) | Stage::Long(_) => !self.needs_work,
+            Stage::Walk(_) | Stage::Long(_) | Stage::Separate => !self.needs_work,
             // Only a new lemma can make a difference.
             Stage::Deadlock => self.open_at_deadlocks.replace(invariants.len()) == Some(invariants.len()),
             // The full attempts would come next.
@@ -246,10 +252,22 @@ impl Backward {
                 vec![Attempt {
                     witnesses: self.witnesses.clone(),
                     max_guesses: GUESSES.saturating_mul(factor),
-                    max_work: WORK.saturating_mul(factor as u64),
+                    max_work: LONG_WORK.saturating_mul(factor as u64),
                     max_ghosts: Some(MAX_GHOSTS),
                     ..usual
                 }]
+            }
+            Stage::Separate => {
+                let attempt = Attempt {
+                    witnesses: self.witnesses.clone(),
+                    max_guesses: VARIANT_GUESSES,
+                    max_work: VARIANTS_WORK / positions.len() as u64,
+                    ..usual
+                };
+                for position in positions {
+                    self.jobs.push_back(Job { stage, positions: vec![position], attempt: attempt.clone() });
+                }
+                return Ok(());
             }
             Stage::Narrow(max_width) => {
                 let max_work = SHORT_WORK.max(usual.max_work / 4);
@@ -308,7 +326,7 @@ impl Backward {
             let witnesses = [&base[..], added].concat();
             attempts.push(Attempt {
                 witnesses,
-                max_guesses: WITNESS_GUESSES,
+                max_guesses: VARIANT_GUESSES,
                 max_work: SHORT_WORK,
                 ..*usual
             });

@@ -17,7 +17,7 @@ use crate::suite::interpreter::with_lowering;
 use crate::suite::support::random;
 
 /// The searches that would find a counterexample before a wrong proof.
-const SEARCHES: &str = "instances,exhaustive,suspects,sizes";
+const SEARCHES: &str = "instances,exhaustive,suspects,sizes,ic3";
 
 /// The maximum number of states that the interpreter evaluates in one instance.
 const MAX_STATES: usize = 100;
