@@ -114,7 +114,8 @@ fn too_many_free_values_are_not_enumerated() {
 
 #[test]
 fn free_values_hide_no_early_runtime_error() {
-    let items = "var free: 0..999 = any; var next: 0..1 = any; component P { } init 1 / (1 - next) == 1;";
+    let items = "var free: 0..999 = any; var next: 0..1 = any; var r: P? = none;
+                 component P { var on: bool = true; } init next == 0 | r.on;";
     with_instance(items, 1, |instance| {
         let system = ProtocolSystem::new(instance, 10, &Budget::unlimited());
         assert_eq!(system.err(), Some(NoSystem::InitialFault));
