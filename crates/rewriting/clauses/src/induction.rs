@@ -114,6 +114,8 @@ struct Claims {
     /// The laws, and the common instances of the least-element law.
     laws: Vec<Premise>,
     arithmetic: Arithmetic,
+    /// The obligations that all attempts of the current pass as written have left undecided.
+    hard: Vec<Task>,
 }
 
 /// An obligation without a refutation.
@@ -187,6 +189,7 @@ impl Claims {
             axiom: theory.axiom(),
             laws: laws(search),
             arithmetic: Arithmetic::default(),
+            hard: Vec::new(),
         };
         claims.import_clauses(search);
         for (position, (property, ending)) in search.properties.iter().zip(endings).enumerate() {
@@ -271,6 +274,12 @@ impl Claims {
                 refutation.take_if(|steps| lemmas_of(steps).any(|lemma| dropped.contains(&lemma)));
             }
         }
+    }
+
+    /// Returns the claims that have a hard obligation that is still open.
+    fn stuck(&self) -> Vec<usize> {
+        let open = self.hard.iter().filter(|task| self.all[task.claim].duties[task.duty].1.is_none());
+        open.map(|task| task.claim).collect()
     }
 
     fn duty(&self, task: Task) -> &Duty {

@@ -101,6 +101,7 @@ impl Written {
     /// Takes note of the results of the search, and gives the claims that have failed another chance.
     fn catch_up(&mut self, search: &Search<'_>, endings: &Endings) {
         self.claims.import_clauses(search);
+        self.claims.hard.clear();
         self.abandoned.clear();
         self.impasses.fill(None);
 
@@ -132,8 +133,12 @@ impl Written {
         }
 
         let sketch = attempts.sketch;
-        let impasse = self.describe(search, task, sketch.as_ref());
         self.wasted += search.effort.spent() - before;
+        if ended == Ended::Bypassed {
+            return Ok(());
+        }
+
+        let impasse = self.describe(search, task, sketch.as_ref());
         if ended == Ended::Undecided && persistence != Persistence::Brief {
             self.abandoned.push((task, impasse));
         } else {

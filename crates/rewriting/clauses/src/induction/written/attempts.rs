@@ -39,6 +39,8 @@ pub(super) enum Persistence {
 pub(super) enum Ended {
     /// The obligation is refuted, or its property no longer relies on it.
     Settled,
+    /// All attempts have failed, but no property relies on it any more.
+    Bypassed,
     /// It holds in a structure that no inference excludes.
     Satisfiable,
     Undecided,
@@ -54,6 +56,8 @@ enum Attempt {
     Least,
     /// The refuter with more and more generations.
     Deepening,
+    /// Like `Least`, for the other properties that have been derived from this one.
+    Bypass,
 }
 
 /// The knowledge about instances that all obligations share.
@@ -108,17 +112,20 @@ impl<'s, 'a> Attempts<'s, 'a> {
         if persistence == Persistence::Long {
             plan.push((Attempt::Directed, LONG_WORK));
         }
+        if persistence >= Persistence::Moderate {
+            plan.push((Attempt::Bypass, MODERATE_WORK));
+        }
 
         for (attempt, work) in plan {
             self.search.effort.allow(work);
             let ended = match attempt {
                 Attempt::Brief => self.briefly(),
                 Attempt::Instances => self.test(),
-                Attempt::Least => self.derive(),
-
+                Attempt::Least => self.derive_own(),
+                Attempt::Bypass => self.bypass(),
                 Attempt::Directed | Attempt::Deepening => self.with_shapes(attempt),
             };
-            if let Some(ended @ (Ended::Settled | Ended::Satisfiable)) =
+            if let Some(ended @ (Ended::Settled | Ended::Bypassed | Ended::Satisfiable)) =
                 self.search.effort.unless_spent(ended)?
             {
                 return Ok(ended);
@@ -168,10 +175,47 @@ impl<'s, 'a> Attempts<'s, 'a> {
         Ok(Ended::Undecided)
     }
 
-    /// Tries to exclude the error of the obligation by the other invariants alone, with one least element at a time.
-    fn derive(&mut self) -> Result<Ended, Stop> {
+    /// Tries to derive the obligation's own property from other invariants.
+    fn derive_own(&mut self) -> Result<Ended, Stop> {
+        let Some(task) = self.error_tasks().into_iter().find(|task| self.is_own(*task)) else {
+            return Ok(Ended::Undecided);
+        };
+
+        let stuck = self.claims.stuck();
+        if !stuck.is_empty() && self.derive(task, &stuck)? == Ended::Settled {
+            return Ok(Ended::Settled);
+        }
+
+        // Even a derivation from a stuck lemma shows the real obstacle.
+        self.derive(task, &[])
+    }
+
+    /// Tries new derivations for the other properties that have been derived from the obligation's lemma.
+    fn bypass(&mut self) -> Result<Ended, Stop> {
+        // Two stuck lemmas that imply each other must not replace each other forever.
+        self.claims.hard.push(self.task);
+        let stuck = self.claims.stuck();
+
+        for task in self.error_tasks() {
+            if !self.is_own(task) {
+                self.search.effort.allow(MODERATE_WORK);
+                let derived = self.derive(task, &stuck);
+                self.search.effort.unless_spent(derived)?;
+            }
+        }
+
+        let is_needed = self.claims.support(self.claims.roots()).contains(&self.task.claim);
+        Ok(if is_needed { Ended::Undecided } else { Ended::Bypassed })
+    }
+
+    /// Whether `task` belongs to the same property as the obligation.
+    fn is_own(&self, task: Task) -> bool {
+        self.claims.all[task.claim].property() == self.claims.all[self.task.claim].property()
+    }
+
+    /// Tries to exclude an error by the other invariants, except for the `avoided` claims, with one least element at a time.
+    fn derive(&mut self, task: Task, avoided: &[usize]) -> Result<Ended, Stop> {
         let search = &*self.search;
-        let Some(task) = self.error_task() else { return Ok(Ended::Undecided) };
         let Duty::Error(property, case) = self.claims.duty(task) else {
             unreachable!("it is about an error")
         };
@@ -180,6 +224,7 @@ impl<'s, 'a> Attempts<'s, 'a> {
         let obligation = self.claims.obligation(search, task);
         let mut given = self.claims.premises(search, self.task, &obligation.formula);
         given.retain(|premise| match premise.inference {
+            Inference::Lemma(claim) if avoided.contains(&claim) => false,
             Inference::Lemma(claim) => self.claims.all[claim].property() != Some(*property),
             Inference::Least(_) => false,
             _ => true,
@@ -198,17 +243,25 @@ impl<'s, 'a> Attempts<'s, 'a> {
         Ok(Ended::Undecided)
     }
 
-    /// Returns the obligation itself if it is about an error, or else the one for which its lemma excludes the error.
-    fn error_task(&self) -> Option<Task> {
-        let lemma = &self.claims.all[self.task.claim];
-        if !lemma.is_lemma() {
-            return Some(self.task);
+    /// Returns the obligation itself if it is about an error, or else the errors of invariants that its lemma excludes.
+    fn error_tasks(&self) -> Vec<Task> {
+        if !self.claims.all[self.task.claim].is_lemma() {
+            return vec![self.task];
         }
-        let claim = self.claims.roots().find(|root| self.claims.all[*root].property() == lemma.property())?;
-        let mut duties = self.claims.all[claim].duties.iter();
-        let duty = duties
-            .position(|(_, steps)| steps.iter().flatten().contains(&Inference::Lemma(self.task.claim)))?;
-        Some(Task { claim, duty })
+
+        let lemma = Inference::Lemma(self.task.claim);
+        let mut tasks = Vec::new();
+        for claim in self.claims.roots() {
+            for (position, (duty, refutation)) in self.claims.all[claim].duties.iter().enumerate() {
+                if let Duty::Error(property, _) = duty
+                    && self.search.properties[*property].is_invariant()
+                    && refutation.iter().flatten().contains(&lemma)
+                {
+                    tasks.push(Task { claim, duty: position });
+                }
+            }
+        }
+        tasks
     }
 
     /// Alternates between the refuter and the direct engine, which proves the shape clauses that the refuter lacks.
