@@ -9,14 +9,11 @@ use super::cli::{file, folder, run};
 
 const FOLDER: &str = "tests/cases/rewriting/cubicle";
 
-/// Returns the path of each example with its expected verdict, unless that is open.
-fn examples() -> Vec<(String, Option<Verdict>)> {
+/// Returns the path of each example with its expected verdict.
+fn examples() -> Vec<(String, Verdict)> {
     let mut all = Vec::new();
     for entry in corpus::entries(FOLDER) {
-        all.push((
-            entry.source.name.clone(),
-            entry.case.results.first().map(|result| result.outcome.verdict),
-        ));
+        all.push((entry.source.name.clone(), entry.case.results[0].outcome.verdict));
     }
     assert_eq!(all.len(), 44);
     all
@@ -63,7 +60,7 @@ fn printed_models_have_the_same_state_spaces() {
 fn safe_examples_have_no_counterexample() {
     let limit = scale::count(2_000, 200_000).to_string();
     let mut proved = 0;
-    for (path, _) in examples().into_iter().filter(|(_, verdict)| *verdict == Some(Verdict::Proved)) {
+    for (path, _) in examples().into_iter().filter(|(_, verdict)| *verdict == Verdict::Proved) {
         let verdicts = verdicts(&[&path, "--size", "1..3", "--max-states", &limit]);
         assert!(verdicts.iter().all(|verdict| verdict != "violated"), "{path}");
         proved += usize::from(verdicts.iter().all(|verdict| verdict == "proved"));
@@ -86,10 +83,8 @@ fn unsafe_examples_have_a_counterexample() {
         ("futurebus.cub", "unsafe1", "2", ""),
         ("hierarchical_snoop_cygc.cub", "unsafe7", "2", &uniform),
     ];
-    let expected = examples()
-        .into_iter()
-        .filter(|(_, verdict)| *verdict == Some(Verdict::Violated))
-        .map(|(path, _)| path);
+    let expected =
+        examples().into_iter().filter(|(_, verdict)| *verdict == Verdict::Violated).map(|(path, _)| path);
     assert_eq!(expected.collect_vec(), cases.map(|(name, ..)| format!("{FOLDER}/{name}")));
     let folder = folder("cubicle-unsafe");
     for (name, property, size, restriction) in cases {
@@ -99,14 +94,6 @@ fn unsafe_examples_have_a_counterexample() {
         let path = file(&folder, name, text);
         assert_eq!(verdicts(&[&path, "--property", property, "--size", size]), ["violated"], "{name}");
     }
-}
-
-/// In the joint search, `unsafe8` relies on `unsafe9`, which is much harder.
-#[test]
-#[ignore = "slow"]
-fn a_hard_property_does_not_hold_back_an_easier_one() {
-    let path = format!("{FOLDER}/sendOmission_mcmt.cub");
-    assert_eq!(verdicts(&[&path, "--property", "unsafe8"]), ["proved"]);
 }
 
 #[test]

@@ -13,6 +13,7 @@ use std::ops::ControlFlow;
 use std::rc::Rc;
 
 pub(crate) use instance::assignment::{Assignment, Standing};
+pub(crate) use instance::walks::Focus;
 pub(crate) use instance::{SampleId, Sampled};
 use itertools::Itertools;
 pub(crate) use matching::Among;
@@ -114,7 +115,8 @@ impl<'a> Samples<'a> {
         let Some(mut instance) = Sampled::new(self.translation, tree, &self.signature, effort)? else {
             return Ok(false);
         };
-        instance.explore(self.translation, 300 + self.steps * tree.size(), &mut self.random, effort)?;
+        let steps = 300 + self.steps * tree.size();
+        instance.explore(self.translation, steps, Focus::RareActions, &mut self.random, effort)?;
         self.instances.push(instance);
         Ok(true)
     }
@@ -134,9 +136,9 @@ impl<'a> Samples<'a> {
 
     /// Walks on in every instance, for the number of steps that `steps` computes from those that it has had.
     pub(crate) fn explore(&mut self, steps: impl Fn(usize) -> usize, effort: &Effort) -> Result<(), Stop> {
-        self.instances
-            .iter_mut()
-            .try_for_each(|it| it.explore(self.translation, steps(it.steps), &mut self.random, effort))
+        self.instances.iter_mut().try_for_each(|it| {
+            it.explore(self.translation, steps(it.steps), Focus::RareActions, &mut self.random, effort)
+        })
     }
 
     /// Returns up to `limit` samples in the cube of `pattern`.

@@ -7,6 +7,7 @@
 mod deadlock;
 mod discharge;
 mod generalize;
+mod reliability;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, BinaryHeap};
@@ -21,6 +22,7 @@ use paramcheck_text::define_index;
 use paramcheck_text::graph::reachable;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::Stop;
+use reliability::Reliability;
 use smallvec::SmallVec;
 
 use crate::cover::{ClauseId, Cover};
@@ -36,11 +38,9 @@ const MAX_STEPS: usize = 50_000;
 
 /// The maximum number of steps that each instance gets after a wrong guess.
 const MAX_EXTRA_STEPS: usize = 150;
-/// Replaces [`MAX_EXTRA_STEPS`] if the search [samples locally](Search::samples_locally).
-const MAX_EXTRA_STEPS_IF_LOCAL: usize = 20;
 
-/// The minimum number of steps in a theory for local sampling. It is empirical; see `docs/internals/clauses.md`.
-const MANY_STEPS: usize = 40;
+/// The number of wrong guesses after which the samples count as unreliable.
+const CAUTIOUS_AFTER: usize = 10;
 
 /// The work for one duty. It bounds the time until the search can pause.
 const DUTY_WORK: u64 = 100_000_000;
@@ -52,6 +52,18 @@ define_index! {
     struct DutyId;
 }
 
+/// The policy for [cautious](Search::is_cautious) generalization.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Caution {
+    #[default]
+    Never,
+    /// After [`CAUTIOUS_AFTER`] wrong guesses.
+    Adaptive,
+    Always,
+    /// Like `Always`, but it never widens the literals of a cautious guess.
+    Strict,
+}
+
 /// The parameters of one search.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Attempt {
@@ -59,6 +71,9 @@ pub(crate) struct Attempt {
     pub(crate) witnesses: Vec<FieldId>,
     pub(crate) max_guesses: usize,
     pub(crate) max_ghosts: Option<usize>,
+    pub(crate) caution: Caution,
+    /// The number of wrong guesses above which the attempt [lacks samples](Search::lacks_samples), and ends.
+    pub(crate) max_wrong_guesses: Option<usize>,
     pub(crate) max_work: u64,
     /// The number of components above which a clause ends the attempt, or is avoided if `is_bounded`.
     pub(crate) max_width: usize,
@@ -189,6 +204,9 @@ pub(crate) struct Search<'a> {
     /// The current attempt, with the work that it has left.
     attempt: Attempt,
     guesses: usize,
+    /// The number of guesses of the attempt that one of their own duties has refuted, perhaps by a ghost.
+    pub(crate) wrong_guesses: usize,
+    reliability: Reliability,
     /// The step whose guard was ignored, for each ghost of the attempt that comes from a reachable sample.
     pub(crate) forced: Vec<StepId>,
 }
@@ -217,6 +235,8 @@ impl<'a> Search<'a> {
             is_stale: false,
             attempt: Attempt::default(),
             guesses: 0,
+            wrong_guesses: 0,
+            reliability: Reliability::default(),
             forced: Vec::new(),
         }
     }
@@ -338,27 +358,21 @@ impl<'a> Search<'a> {
             positions.iter().map(|position| self.add(Role::Property(*position), Cube::default())).collect();
         self.attempt = attempt;
         self.guesses = 0;
+        self.wrong_guesses = 0;
         self.is_stale = true;
     }
 
-    /// Returns the unproved clauses that a later attempt may [inherit](Self::inherit).
-    pub(crate) fn reusable_guesses(&self) -> Vec<ClauseId> {
-        // With witness variables, their duties may rely on axioms, which belong to one attempt.
-        if !self.attempt.witnesses.is_empty() {
-            return Vec::new();
-        }
-
-        let is_guess = |clause: &Clause| clause.role == Role::Invariant && !clause.is_proved;
-        self.live.iter().copied().filter(|id| is_guess(&self.clauses[*id])).collect()
+    /// Returns the cubes of the guesses that the attempt needs and has not proved.
+    pub(crate) fn open_guesses(&self) -> Vec<Cube> {
+        let live = self.live.iter().map(|id| &self.clauses[*id]);
+        let open =
+            live.filter(|clause| clause.role == Role::Invariant && clause.is_needed && !clause.is_proved);
+        open.map(|clause| clause.cube.clone()).collect()
     }
 
-    /// Adds the guesses of an earlier attempt to one that has just begun, except for those that samples refute.
-    pub(crate) fn inherit(&mut self, guesses: Vec<ClauseId>) {
-        self.live.extend(guesses);
-        for instance in &mut self.samples.instances {
-            instance.retest_all();
-        }
-        self.purge();
+    /// Returns the work that the attempt has not used.
+    pub(crate) fn work_left(&self) -> u64 {
+        self.attempt.max_work
     }
 
     /// Whether the attempt has not ended for all its properties.
@@ -439,8 +453,10 @@ impl<'a> Search<'a> {
                 }
             }
             Err(Interrupt::Refuted) => {
-                let most = if self.samples_locally() { MAX_EXTRA_STEPS_IF_LOCAL } else { MAX_EXTRA_STEPS };
-                self.samples.explore(|steps| (steps / 50).min(most), &self.effort)?;
+                if !self.is_cautious() {
+                    self.samples.explore(|steps| (steps / 50).min(MAX_EXTRA_STEPS), &self.effort)?;
+                }
+                self.wrong_guesses += 1;
                 self.purge();
             }
             Err(Interrupt::Ends(ending)) if self.has_second_thoughts(id, &ending)? => {}
@@ -459,10 +475,19 @@ impl<'a> Search<'a> {
         Ok(true)
     }
 
-    /// Whether the walks after a wrong guess stay near the sample that has refuted it. In a large model, other walks
-    /// rarely reach that state, so the next guess would be wrong for the same reason.
-    fn samples_locally(&self) -> bool {
-        self.theory.steps.len() >= MANY_STEPS
+    /// Whether the search assumes that the samples miss many reachable states. It then generalizes less,
+    /// and walks near each refuting sample, which other walks would rarely reach.
+    fn is_cautious(&self) -> bool {
+        match self.attempt.caution {
+            Caution::Never => false,
+            Caution::Adaptive => self.wrong_guesses >= CAUTIOUS_AFTER,
+            Caution::Always | Caution::Strict => true,
+        }
+    }
+
+    /// Whether so many guesses have been wrong that a restart with more samples is more promising than the attempt.
+    pub(crate) fn lacks_samples(&self) -> bool {
+        self.attempt.max_wrong_guesses.is_some_and(|most| self.wrong_guesses > most)
     }
 
     /// If clauses have grown, walks some more, because a wrong guess may be the cause. Returns whether that has refuted a
@@ -566,6 +591,9 @@ impl<'a> Search<'a> {
                 let is_guess = clause.role == Role::Invariant && !clause.is_proved && !rows.is_empty();
                 clause.is_refuted =
                     is_guess && instance.contains(&self.theory, &clause.pattern, &rows, &self.effort);
+                if clause.is_refuted {
+                    self.reliability.record_refutation(&clause.cube);
+                }
                 !clause.is_refuted
             });
         }

@@ -25,7 +25,7 @@ use crate::{Depth, DirectEngine, Obstacle, Options, Outcome, Outcomes, Property}
 const SAMPLING_WORK: u64 = 300_000_000;
 /// The work of the backward search before inference begins. Most of its proofs need less.
 const HEAD_START: u64 = 10_000_000;
-/// The work after which the backward search is no longer favored. It suffices for the hardest of Cubicle's examples.
+/// The work after which the backward search is no longer favored. It usually suffices for the hardest of Cubicle's examples.
 const LONG_SEARCH: u64 = 330_000_000;
 /// The ratio of the work of the favored method to that of the other one.
 const ADVANTAGE: u64 = 16;

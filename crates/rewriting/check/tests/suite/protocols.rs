@@ -30,7 +30,7 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use paramcheck_driver::check_with_defaults;
-use paramcheck_interface::{CheckResult, Failure, Model, Options, Selection, Settings, StateSpace};
+use paramcheck_interface::{About, CheckResult, Failure, Model, Options, Selection, Settings, StateSpace};
 use paramcheck_rewriting_instance::enumerate::trees;
 use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::unfold;
@@ -53,6 +53,11 @@ fn try_load(source: &Arc<SourceFile>) -> paramcheck_interface::Loaded {
 fn load(source: &Arc<SourceFile>) -> Box<dyn Model> {
     let loaded = try_load(source);
     loaded.model.unwrap_or_else(|| panic!("{}: {:#?}\n{}", source.name, loaded.diagnostics, source.text))
+}
+
+/// The text of a model in an export format.
+fn emit(model: &dyn Model, format: &str) -> String {
+    String::from_utf8(model.emit(format, &About::default(), &Budget::unlimited()).unwrap()).unwrap()
 }
 
 /// The model of the instances with these sizes.

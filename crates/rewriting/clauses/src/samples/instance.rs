@@ -1,8 +1,10 @@
-//! The samples of one instance, and the random walks and constructions that produce them.
+//! The samples of one instance, and their construction. `walks`, `outliers` and `swarm` find more by random walks.
 
 pub(super) mod assignment;
+mod outliers;
 mod steps;
 mod swarm;
+pub(super) mod walks;
 
 use std::cell::RefCell;
 use std::ops::{ControlFlow, Range};
@@ -43,13 +45,6 @@ const MAX_SUCCESSORS: usize = 400;
 
 /// The maximum number of values of one variable that a draw tries.
 const MAX_OPTIONS: usize = 1_024;
-
-/// The number of steps of one walk.
-const WALK: usize = 30;
-
-/// The number of walks around one sample, and the number of steps of each.
-const SHORT_WALKS: usize = 30;
-const SHORT_WALK: usize = 10;
 
 /// The work of one step of a walk, in addition to one unit per slot and per command.
 const STEP_COST: usize = 50;
@@ -403,11 +398,6 @@ impl Sampled {
         self.tested = self.tested.min(id.index());
     }
 
-    /// Requests that the clauses are tested on all samples again.
-    pub(crate) fn retest_all(&mut self) {
-        self.tested = 0;
-    }
-
     /// Whether no step is enabled in a sample, and none has a fault.
     pub(crate) fn is_dead(&self, id: SampleId) -> bool {
         self.system
@@ -567,35 +557,6 @@ impl Sampled {
         })
     }
 
-    /// Takes random steps of the present components from a ghost. No clause can exclude the results either, so they
-    /// prevent many guesses that would have to be refuted one by one.
-    pub(crate) fn walk_ghost(&mut self, start: SampleId, random: &mut Random, effort: &Effort) {
-        let Some(present) = self.sample(start).0.ghost else { return };
-        let commands = 0..self.system.commands.len() as Action;
-        let mut commands = commands.filter(|command| self.named(*command) & !present == 0).collect_vec();
-        let mut at = start;
-        for _ in 0..WALK {
-            effort.count(STEP_COST + self.slots.len() + 2 * commands.len());
-            shuffle(&mut commands, random);
-            let is_absent = |slots: &[SlotId]| slots.iter().any(|slot| self.owners[*slot] & !present != 0);
-            let mut next = None;
-            for &command in &commands {
-                self.system.force(self.state(at), command, is_absent, &mut |state| {
-                    next = Some((command, state));
-                    ControlFlow::Break(())
-                });
-                if next.is_some() {
-                    break;
-                }
-            }
-            let Some((command, state)) = next else { break };
-            at = self.add(
-                Sample { state, ghost: Some(present) },
-                Parent { from: Some((at, command)), forced: None },
-            );
-        }
-    }
-
     /// Adds a sample, and returns it if it `is_wanted`. Otherwise, a new ghost does not count.
     fn add_if(
         &mut self,
@@ -612,84 +573,6 @@ impl Sampled {
             self.valid[id.index() / 64] &= !(1 << (id.index() % 64));
         }
         None
-    }
-
-    /// Takes one walk of all components.
-    pub(crate) fn walk(&mut self, start: SampleId, random: &mut Random, effort: &Effort) {
-        self.take_steps(start, WALK, random, effort);
-    }
-
-    /// Takes many short walks from one sample.
-    pub(crate) fn walk_around(&mut self, center: SampleId, random: &mut Random, effort: &Effort) {
-        for _ in 0..SHORT_WALKS {
-            self.take_steps(center, SHORT_WALK, random, effort);
-        }
-    }
-
-    /// Takes up to `count` random steps. It prefers new states, and actions that have had few results.
-    fn take_steps(&mut self, mut at: SampleId, count: usize, random: &mut Random, effort: &Effort) {
-        let ghost = self.sample(at).0.ghost;
-        let mut repeats = 0;
-        for _ in 0..count {
-            self.steps += 1;
-            let successors = self.options(at, 0, random, effort);
-            let rarity = |(command, state): &(Action, Packed)| {
-                let is_known = self.samples.contains_key(&Sample { state: state.clone(), ghost });
-                (is_known, self.results.get(&self.action(*command)).map_or(0, Vec::len))
-            };
-            let Some((command, state)) = (0..3).filter_map(|_| pick(&successors, random)).min_by_key(rarity)
-            else {
-                break;
-            };
-            let before = self.samples.len();
-            at = self.add(Sample { state, ghost }, Parent { from: Some((at, command)), forced: None });
-            repeats = if self.samples.len() > before { 0 } else { repeats + 1 };
-            if repeats == 3 {
-                break;
-            }
-        }
-    }
-
-    /// Walks for about `steps` steps. Each walk begins at a result of a random action, so that rare actions get their
-    /// share. It stops early if the walks find nothing new for a long time.
-    pub(crate) fn explore(
-        &mut self,
-        translation: &Translation<'_>,
-        steps: usize,
-        random: &mut Random,
-        effort: &Effort,
-    ) -> Result<(), Stop> {
-        let end = self.steps + steps;
-        let mut last_success = self.steps;
-        let mut draws = if self.steps == 0 || steps >= 10 * WALK { 4 + steps / (20 * WALK) } else { 0 };
-        while self.steps < end && self.steps - last_success < 100 + self.samples.len() / 2 {
-            effort.spend(0)?;
-            let before = self.samples.len();
-            if draws > 0 {
-                self.construct(
-                    translation,
-                    &Cube::default(),
-                    &vec![Elements::new(); draws],
-                    true,
-                    &|_, _| false,
-                    random,
-                    effort,
-                )?;
-                self.has_many_starts = self.samples.len() > before;
-            }
-            let [action, novel] =
-                [self.results.len(), 2 * self.novel.len()].map(|count| random.below(count as u64) as usize);
-            let start = match novel < self.novel.len() {
-                true => Some(self.novel.swap_remove(novel)),
-                false => self.results.get_index(action).and_then(|(_, all)| pick(all, random)),
-            };
-            let Some(start) = start else { break };
-            self.walk(start, random, effort);
-            last_success = if self.samples.len() > before { self.steps } else { last_success };
-            // The states that the known initial states lead to seem to be exhausted.
-            draws = usize::from(self.has_many_starts && self.samples.len() == before);
-        }
-        Ok(())
     }
 
     /// For each image of the components of `cube`, draws a state in it, until one `is_wanted`. The state is an initial

@@ -48,7 +48,7 @@ pub(super) struct WitnessColumn {
 type Each<'a> = &'a mut dyn FnMut(&[Element], &[Row]) -> ControlFlow<()>;
 
 /// Keeps the samples that are set in `word`.
-fn narrow(rows: &mut Vec<Row>, word: impl Fn(usize) -> u64) {
+pub(super) fn narrow(rows: &mut Vec<Row>, word: impl Fn(usize) -> u64) {
     // This is the innermost loop of the engine, and a branch in it could not be predicted.
     let mut count = 0;
     let slice = rows.as_mut_slice();

@@ -100,17 +100,27 @@ mod tests {
 
     use super::*;
 
+    const SLOTS: usize = 10;
+    /// Most features stay unused, so that the others spread over several words.
+    const STRIDE: usize = 20;
+
     #[test]
     fn the_table_agrees_with_a_set_of_triples() {
-        const SLOTS: usize = 10;
-        // Most features stay unused, so that the others spread over several words.
-        const STRIDE: usize = 20;
+        assert_eq!(missed_samples(Novelty::new(SLOTS * STRIDE)), 0);
+    }
 
+    #[test]
+    fn shared_rows_miss_novel_samples_but_invent_none() {
+        assert!(missed_samples(Novelty { rows: 101, ..Novelty::new(SLOTS * STRIDE) }) > 0);
+    }
+
+    /// Returns the number of novel samples of a random walk that the table misses. It must report no others.
+    fn missed_samples(mut novelty: Novelty) -> usize {
         let mut random = Random::new(1);
-        let mut novelty = Novelty::new(SLOTS * STRIDE);
         let mut triples = FxHashSet::default();
         let mut all = (0..SLOTS).map(|slot| slot * STRIDE).collect_vec();
         let mut novel = 0;
+        let mut reported = 0;
         for _ in 0..2_000 {
             let slots = [(); 2].map(|()| random.below(SLOTS as u64) as usize);
             for slot in slots {
@@ -120,9 +130,13 @@ mod tests {
 
             let before = triples.len();
             triples.extend(iproduct!(changed, all.clone(), all.clone()));
-            assert_eq!(novelty.record(&all, &changed), triples.len() > before);
-            novel += usize::from(triples.len() > before);
+            let is_novel = triples.len() > before;
+            let is_reported = novelty.record(&all, &changed);
+            assert!(is_novel || !is_reported);
+            novel += usize::from(is_novel);
+            reported += usize::from(is_reported);
         }
         assert!((200..1_800).contains(&novel), "{novel}");
+        novel - reported
     }
 }

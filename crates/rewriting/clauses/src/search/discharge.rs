@@ -36,7 +36,7 @@ const GHOST_WALKS: usize = 3;
 #[derive(Clone, Copy)]
 pub(super) struct Context {
     duty: DutyId,
-    owner: ClauseId,
+    pub(super) owner: ClauseId,
     pub(super) origin: Origin,
     pub(super) is_deadlock: bool,
     /// Whether the splits become a part of the proof. They may then also name the targets of references.
@@ -375,7 +375,7 @@ impl Search<'_> {
             return Ok(());
         };
         self.samples.instances[hit.instance].walk(sample, &mut self.samples.random, &self.effort);
-        if self.samples_locally() {
+        if self.is_cautious() {
             self.samples.instances[hit.instance].walk_around(sample, &mut self.samples.random, &self.effort);
         }
         self.samples.instances[hit.instance].retest(sample);

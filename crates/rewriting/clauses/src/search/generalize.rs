@@ -7,7 +7,7 @@ use paramcheck_rewriting_model::error::structure::Relation;
 use paramcheck_text::limits::Stop;
 
 use super::discharge::Context;
-use super::{Interrupt, Role, Search};
+use super::{Caution, Interrupt, Role, Search};
 use crate::Obstacle;
 use crate::cover::Escape;
 use crate::cube::{Cube, ElementSet, Elements, Literal, Pattern, bits, is_static, set_of, target};
@@ -15,6 +15,9 @@ use crate::samples::{Among, Hit};
 
 /// The number of places in the open instances among which the relations of an escape are chosen.
 const MAX_EMBEDDINGS: usize = 100;
+
+/// The minimum number of literals at which a cautious guess keeps its owner's literals.
+const LONG_GUESS: usize = 6;
 
 /// An escape with all relations among its components. Its components come first, and all its values are held.
 pub(super) struct Leaf {
@@ -104,7 +107,7 @@ impl Guess<'_, '_> {
     }
 }
 
-impl Search<'_> {
+impl<'s> Search<'s> {
     /// Completes an escape from `duty`. If no instance has its relations, adds a clause or an instance instead.
     pub(super) fn complete(
         &mut self,
@@ -190,7 +193,8 @@ impl Search<'_> {
 
     fn count_guess(&mut self) -> Result<(), Stop> {
         self.guesses += 1;
-        if self.guesses > self.attempt.max_guesses || self.is_haunted() { Err(Stop::Work) } else { Ok(()) }
+        let must_end = self.guesses > self.attempt.max_guesses || self.is_haunted() || self.lacks_samples();
+        if must_end { Err(Stop::Work) } else { Ok(()) }
     }
 
     fn rank(&self, leaf: &Leaf, Literal { place, mask }: Literal) -> Rank {
@@ -208,39 +212,85 @@ impl Search<'_> {
         }
     }
 
+    /// Returns the priority of a literal within its rank. Guesses made of literals with a high one are rarely wrong.
+    fn priority(&self, Literal { place, mask }: Literal) -> u64 {
+        if self.is_cautious() {
+            return self.reliability.of(place.field());
+        }
+        let all = self.theory.fields[place.field()].range.all();
+        u64::from(64 * (mask & all).count_ones() / all.count_ones())
+    }
+
+    /// Drops elements and literals of the leaf while its cube contains none of these samples.
+    fn minimize(&self, leaf: &Leaf, among: Among) -> Result<Guess<'_, 's>, Stop> {
+        let rank = |literal: &Literal| self.rank(leaf, *literal);
+        let mut literals = leaf.cube.literals.clone();
+        literals.sort_by_cached_key(|literal| (rank(literal), self.priority(*literal)));
+        let with_rank =
+            |ranks: &[Rank]| literals.iter().copied().filter(|it| ranks.contains(&rank(it))).collect_vec();
+
+        let mut guess = Guess { search: self, among, cube: leaf.cube.clone(), dropped: 0 };
+        guess.drop_all(&with_rank(&[Rank::Chosen]))?;
+
+        // A clause with links may be true only because they close a small instance, and one with an order only because
+        // such an instance has few components on either side.
+        if among != Among::Shapes {
+            let has_no_links = guess.drop_all(&with_rank(&[Rank::Link, Rank::NegatedLink]))?;
+            if has_no_links && self.is_cautious() {
+                guess.drop_all(&with_rank(&[Rank::Order]))?;
+            }
+        }
+
+        guess.drop_elements()?;
+        for group in literals.chunk_by(|first, second| rank(first) == rank(second)) {
+            guess.drop_most(group)?;
+        }
+        guess.drop_elements()?;
+        Ok(guess)
+    }
+
     /// Returns a large cube that contains the leaf and none of these samples.
     fn generalize(&self, leaf: &Leaf, among: Among) -> Result<Cube, Stop> {
-        // Literals that allow many values are kept longest, since a guess made of them is rarely wrong.
-        let share = |literal: &Literal| {
-            let all = self.theory.fields[literal.place.field()].range.all();
-            64 * (literal.mask & all).count_ones() / all.count_ones()
-        };
-        let ranked = leaf.cube.literals.iter().map(|literal| (self.rank(leaf, *literal), *literal));
-        let ranked = ranked.sorted_by_key(|(rank, literal)| (*rank, share(literal))).collect_vec();
-        let groups = ranked.chunk_by(|first, second| first.0 == second.0);
-        let groups = groups
-            .map(|group| (group[0].0, group.iter().map(|(_, literal)| *literal).collect_vec()))
-            .collect_vec();
-        let mut guess = Guess { search: self, among, cube: leaf.cube.clone(), dropped: 0 };
-        if let Some((Rank::Chosen, literals)) = groups.first() {
-            guess.drop_all(literals)?;
-        }
-        // A clause with links may be true only because they close a small instance.
-        if among != Among::Shapes {
-            let links = ranked.iter().filter(|(rank, _)| matches!(rank, Rank::Link | Rank::NegatedLink));
-            guess.drop_all(&links.map(|(_, literal)| *literal).collect_vec())?;
-        }
-        guess.drop_elements()?;
-        groups.iter().try_for_each(|(_, literals)| guess.drop_most(literals))?;
-        guess.drop_elements()?;
+        let mut guess = self.minimize(leaf, among)?;
         guess.widen()?;
         Ok(guess.cube.without(&self.theory, 0))
+    }
+
+    /// Like [`Self::generalize`], for a leaf in a duty of `owner`. It trusts the samples less: a cube with many
+    /// literals or several elements often misses them by chance.
+    fn generalize_cautiously(&self, leaf: &Leaf, owner: &Cube) -> Result<Cube, Stop> {
+        let theory = &self.theory;
+        let mut guess = self.minimize(leaf, Among::All)?;
+
+        // The owner has needed these literals to avoid some sample, and the step has not changed them.
+        if guess.cube.literals.len() >= LONG_GUESS {
+            for &literal in &leaf.duty.literals {
+                let is_variable =
+                    matches!(theory.fields[literal.place.field()].meaning, Meaning::Variable { .. });
+                if is_variable
+                    && !literal.place.is_reference()
+                    && owner.literals.contains(&literal.renamed(&leaf.elements))
+                {
+                    guess.cube.restrict(theory, literal);
+                }
+            }
+        }
+
+        let elements = guess.cube.essential(theory, guess.dropped);
+        if elements.len() <= 1 && self.attempt.caution != Caution::Strict {
+            guess.widen()?;
+        }
+        Ok(guess.cube.without(theory, guess.dropped))
     }
 
     /// Adds a clause that covers a part of `leaf`, which contains no sample, or else a larger instance.
     pub(super) fn guess(&mut self, context: Context, leaf: &Leaf) -> Result<(), Interrupt> {
         self.count_guess()?;
-        let mut cube = self.generalize(leaf, Among::All)?;
+        let mut cube = if self.is_cautious() {
+            self.generalize_cautiously(leaf, &self.clauses[context.owner].cube)?
+        } else {
+            self.generalize(leaf, Among::All)?
+        };
         if cube.width(&self.theory) > self.attempt.max_width {
             cube = match self.attempt.is_bounded && !context.is_deadlock {
                 true => self.narrow(context, leaf)?,
@@ -256,6 +306,7 @@ impl Search<'_> {
                 self.add_shape(cube, start);
             }
         } else {
+            self.reliability.record_guess(&cube);
             let id = self.add(Role::Invariant, cube);
             self.live.push(id);
         }

@@ -13,21 +13,27 @@ use paramcheck_rewriting_protocol::model::Domain;
 use paramcheck_rewriting_translation::theory::Translation;
 use paramcheck_text::limits::Stop;
 
-use crate::cover::ClauseId;
 use crate::cube::{Cube, WIDE_ARITY};
 use crate::defined::alternates;
 use crate::journal::{self, Journal};
-use crate::search::{Attempt, Ending, Search};
+use crate::samples::Focus;
+use crate::search::{Attempt, Caution, Ending, Search};
 use crate::{Depth, Obstacle, witnesses};
 
 /// The work and the guesses of the first attempt.
 const WORK: u64 = 300_000_000;
 const GUESSES: usize = 700;
+/// The number of its wrong guesses from which any obstacle may be due to missing samples.
+const MANY_WRONG_GUESSES: usize = 30;
 /// The factor by which each long attempt exceeds the limits of the one before it.
 const GROWTH: usize = 4;
-/// The work of a long attempt is this times a power of [`GROWTH`]. The first must leave a part of the default allowance
-/// to later stages.
+/// The work of a long attempt and its restarts, without the walks, is this times a power of [`GROWTH`].
+/// A run that is [repeated](Backward::repeat) because of ghosts does not count.
 const LONG_WORK: u64 = 55_000_000;
+/// A long attempt restarts if its wrong guesses exceed this times the same power.
+const LONG_WRONG_GUESSES: usize = 5;
+/// The maximum number of restarts of one long attempt.
+const RESTARTS: usize = 3;
 /// The work of an attempt of which there are many variants.
 const SHORT_WORK: u64 = 10_000_000;
 /// The guesses of such an attempt, and of one at a deadlock.
@@ -36,10 +42,10 @@ const DEADLOCK_GUESSES: usize = 500;
 /// The work of all variants of one stage.
 const VARIANTS_WORK: u64 = 100_000_000;
 
-/// The number of steps of the long walks, in all instances together.
-const LONG_WALK: usize = 200_000;
+/// The number of steps of the walks before each start of a long attempt, in all instances together.
+const LONG_WALK: usize = 60_000;
 /// The size of the largest instances that the long walks open.
-const LONG_WALK_SIZE: usize = 5;
+const LONG_WALK_SIZE: usize = 6;
 
 /// The number of ignored guards after which an attempt ends, because it probably lacks a witness variable.
 const MAX_GHOSTS: usize = 12;
@@ -54,12 +60,11 @@ const COUNTER_WIDTH: usize = 8;
 enum Stage {
     /// All invariants together, with the witness variables that ghosts suggest.
     Joint,
-    /// If that has run out of work: long walks in the instances from this position on.
+    /// If that needs more work or samples: long walks in the instances from this position on.
     Walk(usize),
-    /// If the joint attempt has run out of work: another, with this multiple of [`GUESSES`] and [`LONG_WORK`].
-    Long(usize),
-    /// If that has run out of work too: each invariant alone, so that an easy one need not rely on a hard one.
-    Separate,
+    /// After the walks: another joint attempt, with this multiple of [`GUESSES`], [`LONG_WORK`] and
+    /// [`LONG_WRONG_GUESSES`], and with this many restarts left.
+    Long { factor: usize, restarts: usize },
     /// Only clauses of at most this width.
     Narrow(usize),
     /// One further witness variable at a time.
@@ -75,8 +80,7 @@ const FULL_AGENDA: &[Stage] = &[
     Stage::Joint,
     Stage::EarlyDeadlock,
     Stage::Walk(0),
-    Stage::Long(GROWTH),
-    Stage::Separate,
+    Stage::Long { factor: GROWTH, restarts: RESTARTS },
     Stage::Narrow(2),
     Stage::Narrow(3),
     Stage::Witness,
@@ -87,7 +91,7 @@ impl Stage {
     fn name(self) -> &'static str {
         match self {
             Stage::Joint => journal::BACKWARD,
-            Stage::Walk(_) | Stage::Long(_) | Stage::Separate => journal::BACKWARD_LONG,
+            Stage::Walk(_) | Stage::Long { .. } => journal::BACKWARD_LONG,
             Stage::Narrow(_) => journal::BACKWARD_NARROW,
             Stage::Witness => journal::BACKWARD_WITNESS,
             Stage::Deadlock | Stage::EarlyDeadlock => journal::BACKWARD_DEADLOCK,
@@ -138,10 +142,14 @@ pub(super) struct Backward {
     blocked: Vec<StepId>,
     /// The witness variables of the last joint attempt.
     witnesses: Vec<FieldId>,
-    /// Whether that attempt has run out of work or guesses.
+    /// Whether that attempt may succeed with more work or more samples.
     needs_work: bool,
-    /// The guesses that the first long attempt inherits.
-    guesses: Vec<ClauseId>,
+    /// Its open guesses, which the long walks try to refute.
+    guesses: Vec<Cube>,
+    /// Whether an attempt of [`Stage::Joint`] has had [`MANY_WRONG_GUESSES`].
+    has_poor_samples: bool,
+    /// The work that the current long attempt has left for its restarts.
+    long_work: u64,
     prospect: Prospect,
     /// The number of open invariants when the deadlocks were last tried.
     open_at_deadlocks: Option<usize>,
@@ -221,7 +229,7 @@ impl Backward {
             invariants.clone()
         };
         let is_useless = match stage {
-            Stage::Walk(_) | Stage::Long(_) | Stage::Separate => !self.needs_work,
+            Stage::Walk(_) | Stage::Long { .. } => !self.needs_work,
             // Only a new lemma can make a difference.
             Stage::Deadlock => self.open_at_deadlocks.replace(invariants.len()) == Some(invariants.len()),
             // The full attempts would come next.
@@ -245,29 +253,30 @@ impl Backward {
         }
 
         let attempts = match stage {
-            Stage::Joint => vec![Attempt { max_ghosts: Some(MAX_GHOSTS), ..usual }],
+            Stage::Joint => {
+                vec![Attempt { max_ghosts: Some(MAX_GHOSTS), caution: Caution::Adaptive, ..usual }]
+            }
             Stage::Walk(instance) => return self.walk(search, instance),
-            Stage::Long(factor) => {
-                self.stages.extend([Stage::Long(factor.saturating_mul(GROWTH)), Stage::Deadlock]);
+            Stage::Long { factor, restarts } => {
+                if restarts == RESTARTS {
+                    self.long_work = LONG_WORK.saturating_mul(factor as u64);
+                    let next = Stage::Long { factor: factor.saturating_mul(GROWTH), restarts };
+                    self.stages.extend([Stage::Walk(0), next, Stage::Deadlock]);
+                }
                 vec![Attempt {
                     witnesses: self.witnesses.clone(),
                     max_guesses: GUESSES.saturating_mul(factor),
-                    max_work: LONG_WORK.saturating_mul(factor as u64),
+                    max_work: self.long_work,
+                    // More samples alone may lead to the same guesses again.
+                    caution: if (RESTARTS - restarts).is_multiple_of(2) {
+                        Caution::Always
+                    } else {
+                        Caution::Strict
+                    },
+                    max_wrong_guesses: (restarts > 0).then_some(LONG_WRONG_GUESSES.saturating_mul(factor)),
                     max_ghosts: Some(MAX_GHOSTS),
                     ..usual
                 }]
-            }
-            Stage::Separate => {
-                let attempt = Attempt {
-                    witnesses: self.witnesses.clone(),
-                    max_guesses: VARIANT_GUESSES,
-                    max_work: VARIANTS_WORK / positions.len() as u64,
-                    ..usual
-                };
-                for position in positions {
-                    self.jobs.push_back(Job { stage, positions: vec![position], attempt: attempt.clone() });
-                }
-                return Ok(());
             }
             Stage::Narrow(max_width) => {
                 let max_work = SHORT_WORK.max(usual.max_work / 4);
@@ -295,13 +304,13 @@ impl Backward {
             self.stages.push_front(Stage::Walk(instance + 1));
         }
 
+        // The earlier walks have seen most of the small instances.
+        let weights = samples.instances.iter().map(|instance| instance.size().pow(2).max(1)).collect_vec();
+        let steps = LONG_WALK * weights[instance] / weights.iter().sum::<usize>();
+
         effort.allow(2 * WORK / count as u64);
-        samples.instances[instance].explore(
-            samples.translation,
-            LONG_WALK / count,
-            &mut samples.random,
-            effort,
-        )
+        let focus = Focus::Outliers(&self.guesses);
+        samples.instances[instance].explore(samples.translation, steps, focus, &mut samples.random, effort)
     }
 
     /// Returns an attempt for each claim that some component to the left, to the right or anywhere has some value.
@@ -370,14 +379,11 @@ impl Backward {
             return;
         }
 
-        if matches!(job.stage, Stage::Joint | Stage::Long(_)) {
+        if matches!(job.stage, Stage::Joint | Stage::Long { .. }) {
             self.witnesses.clone_from(&job.attempt.witnesses);
         }
         self.obstacles.clear();
         search.begin(&job.positions, job.attempt.clone());
-        if matches!(job.stage, Stage::Long(_)) && !self.guesses.is_empty() {
-            search.inherit(std::mem::take(&mut self.guesses));
-        }
         self.running = Some(job);
     }
 
@@ -397,13 +403,27 @@ impl Backward {
 
         if search.is_running() {
             self.running = Some(job);
-        } else if matches!(job.stage, Stage::Joint | Stage::Long(_)) {
+        } else if matches!(job.stage, Stage::Joint | Stage::Long { .. }) {
             self.needs_work = self.obstacles.iter().any(|obstacle| matches!(obstacle, Obstacle::Effort));
             if job.stage == Stage::Joint {
-                self.guesses = search.reusable_guesses();
+                self.has_poor_samples |= search.wrong_guesses >= MANY_WRONG_GUESSES;
+                self.needs_work |= self.has_poor_samples;
             }
-            let invariants = open(search, endings, false);
-            self.repeat(job, search, &invariants)?;
+            self.guesses = search.open_guesses();
+
+            match job.stage {
+                Stage::Long { factor, restarts: restarts @ 1.. }
+                    if search.lacks_samples() && self.needs_work =>
+                {
+                    self.long_work = search.work_left();
+                    self.stages.push_front(Stage::Long { factor, restarts: restarts - 1 });
+                    self.stages.push_front(Stage::Walk(0));
+                }
+                _ => {
+                    let invariants = open(search, endings, false);
+                    self.repeat(job, search, &invariants)?;
+                }
+            }
         }
         Ok(())
     }

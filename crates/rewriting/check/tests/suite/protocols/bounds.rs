@@ -10,7 +10,7 @@ use paramcheck_test_support::traces::{examine, replay};
 use paramcheck_text::limits::Budget;
 use paramcheck_text::random::Random;
 
-use super::{count_states, load, sized, source};
+use super::{count_states, emit, load, sized, source};
 use crate::suite::support::ALL;
 
 /// The instances of a model that has only one size.
@@ -224,7 +224,7 @@ fn traces_pictures_and_exports_show_numbers_and_sequences() {
         );
     }
     for format in ["promela", "smv", "triples", "triples-dot", "lts", "lts-dot"] {
-        let output = emitted(&*bounded(text, 1), format);
+        let output = emit(&*bounded(text, 1), format);
         assert!(output.contains("Term=1,nat=1") || format == "triples-dot", "{format}: {output}");
         outputs.push(output);
     }
@@ -242,10 +242,6 @@ fn assert_decoded(output: &str) {
     }
 }
 
-fn emitted(model: &dyn Model, format: &str) -> String {
-    String::from_utf8(model.emit(format, &About::default(), &Budget::unlimited()).unwrap()).unwrap()
-}
-
 #[test]
 fn an_exported_state_space_is_that_of_the_instance() {
     let queue = "var q: seq of nat = []; var z, a[nat]: nat = 1; component P {} system P;
@@ -253,7 +249,7 @@ fn an_exported_state_space_is_that_of_the_instance() {
     let texts = (0..20).map(|seed| format!("type N: nat; {}", finite_model(&mut Random::new(seed))));
     for text in texts.chain([queue.to_owned()]) {
         let states = count_states(&*load(&source(&text)), 1);
-        let lts = emitted(&*bounded(&text, 3), "lts");
+        let lts = emit(&*bounded(&text, 3), "lts");
         assert!(lts.lines().next().unwrap().ends_with(&format!(", {states})")), "{states}: {lts}\n{text}");
     }
 }
@@ -263,16 +259,16 @@ fn the_root_of_a_state_space_shows_that_initial_states_are_omitted() {
     let countdown = "var x: nat = any; action down() when x > 0 { x -= 1; }";
     let window = "param W; var x, y: nat = 0; action wait() when x < y + W { x := y; }";
     for text in [countdown, window, &format!("{countdown} init x > 1;")] {
-        let lts = emitted(&*bounded(text, 2), "lts");
+        let lts = emit(&*bounded(text, 2), "lts");
         let loops: Vec<_> = lts.lines().filter(|line| line.contains("may_exceed")).collect();
         assert_eq!(loops, ["(0, \"may_exceed(nat=2)\", 0)"], "{text}");
         for format in ["pnml", "dot"] {
-            let net = emitted(&*bounded(text, 2), format);
+            let net = emit(&*bounded(text, 2), format);
             assert!(net.contains("nat up to 2") && net.contains("omitted:   the initial states"), "{net}");
             assert_decoded(&net);
         }
     }
-    assert!(!emitted(&*bounded(&countdown.replace("any", "2"), 2), "lts").contains("may_exceed"));
+    assert!(!emit(&*bounded(&countdown.replace("any", "2"), 2), "lts").contains("may_exceed"));
 }
 
 #[test]

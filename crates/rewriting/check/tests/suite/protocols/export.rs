@@ -9,7 +9,7 @@ use paramcheck_emulation::evolution::{Evolution, State};
 use paramcheck_emulation::query::{Demand, Moment};
 use paramcheck_explicit::result::Limits;
 use paramcheck_explicit::system::{Packed, TransitionSystem};
-use paramcheck_interface::{About, Model, Options, Selection, Verdict};
+use paramcheck_interface::{About, Options, Selection, Verdict};
 use paramcheck_rewriting_engine::ground::error_condition;
 use paramcheck_rewriting_engine::nets::system::search::Reduction;
 use paramcheck_rewriting_engine::system::ProtocolSystem;
@@ -28,7 +28,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_text::source::Span;
 
 use super::known::{Case, cases};
-use super::{check, count_states, load, nets, sized, source};
+use super::{check, count_states, emit, load, nets, sized, source};
 use crate::suite::formats;
 use crate::suite::support::random::protocol as random;
 use crate::suite::support::random::protocol::Fragment;
@@ -163,10 +163,6 @@ fn each_subject(case: &Case, mut each: impl FnMut(&Subject<'_>)) {
     for net in nets(&protocol.architecture, interesting_size(case)) {
         each(&Subject::new(&protocol, &net).unwrap());
     }
-}
-
-fn emit(model: &dyn Model, format: &str) -> String {
-    String::from_utf8(model.emit(format, &About::default(), &Budget::unlimited()).unwrap()).unwrap()
 }
 
 #[test]

@@ -2,6 +2,7 @@
 //! measures the time.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_driver::{Request, check_with_defaults};
@@ -10,7 +11,7 @@ use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::share;
 use paramcheck_text::limits::Budget;
 
-use super::{load, source};
+use super::{emit, load, source};
 use crate::suite::support::edits::Edit;
 
 /// Returns the verdicts for `properties`, or for the default ones.
@@ -26,9 +27,15 @@ fn verdicts(text: &str, properties: &[&str]) -> BTreeMap<String, Verdict> {
     results.unwrap().iter().map(|result| (result.property.name.clone(), result.verdict())).collect()
 }
 
+/// Returns the text of a model of the corpus. A Cubicle file is translated, so that the edits apply to it.
+fn read(path: &str) -> String {
+    let file = corpus::read(path);
+    if path.ends_with(".cub") { emit(&*load(&Arc::new(file)), "rws") } else { file.text }
+}
+
 /// Describes the verdicts of a model that are lost. `properties` is as for [`verdicts`].
 fn lost_verdicts(path: &str, properties: &[&str]) -> Vec<String> {
-    let text = corpus::read(path).text;
+    let text = read(path);
     let mut expected = verdicts(&text, properties);
     expected.retain(|_, verdict| *verdict != Verdict::Unknown);
     let decided = expected.keys().map(String::as_str).collect_vec();
@@ -64,6 +71,37 @@ fn a_harmless_edit_loses_no_verdict() {
     }
 }
 
+/// Each of these invariants implies `safe`, but like `safe`, it follows only by a least element.
+#[test]
+fn invariants_that_imply_each_other_are_all_derived() {
+    let text = read("tests/cases/rewriting/inference/citations.rws")
+        + "error baseless = exists r in Report: exists c in r.accepted: forall s in Report: !(c in s.evidence);
+           invariant earlier = forall r in Report: forall c in r.accepted:
+               exists s in Report: c in s.evidence & !(r left of s);";
+    for properties in [&["safe"][..], &["baseless"], &["safe", "baseless", "earlier"]] {
+        let found = verdicts(&text, properties);
+        assert!(found.values().all(|verdict| *verdict == Verdict::Proved), "{found:?}");
+    }
+}
+
+/// The first samples of these models miss many states, so the proofs need cautious guesses and walks from outliers.
+#[test]
+#[ignore = "each proof takes seconds"]
+fn slow_a_harmless_edit_loses_no_proof_that_needs_rare_samples() {
+    for (name, property) in [
+        ("chandra_toueg", "unsafe11"),
+        ("sendOmission_mcmt", "unsafe12"),
+        ("hirr_pvcoherence", "unsafe8"),
+        ("hierarchical_snoop_cygc_nodata", "unsafe1"),
+    ] {
+        let text = read(&format!("tests/cases/rewriting/cubicle/{name}.cub"));
+        for edit in Edit::ALL {
+            let found = verdicts(&edit.apply(&text).unwrap(), &[property]);
+            assert_eq!(found[property], Verdict::Proved, "{name}, {edit:?}");
+        }
+    }
+}
+
 /// `PARAMCHECK_ONLY` selects the models whose path contains it.
 #[test]
 #[ignore = "it checks the corpus eight times"]
@@ -71,7 +109,8 @@ fn slow_a_harmless_edit_loses_no_verdict_of_the_corpus() {
     let folders = [corpus::folders("examples"), corpus::folders("tests/cases/rewriting")].concat();
     let mut entries = folders.iter().flat_map(|folder| corpus::entries(folder)).collect_vec();
     entries.retain(|entry| {
-        entry.source.name.ends_with(".rws") && entry.case.position == 0 && !entry.is_rejected()
+        let is_editable = entry.source.name.ends_with(".rws") || entry.source.name.ends_with(".cub");
+        is_editable && entry.case.position == 0 && !entry.is_rejected()
     });
     if let Ok(part) = std::env::var("PARAMCHECK_ONLY") {
         entries.retain(|entry| entry.source.name.contains(&part));

@@ -9,7 +9,7 @@ use crate::cube::Elements;
 use crate::induction::finite::Finite;
 use crate::induction::{ENCODING_WORK, Source, instances};
 use crate::samples::algebra::Setting;
-use crate::samples::{Among, Hit, Standing};
+use crate::samples::{Among, Focus, Hit, Standing};
 use crate::search::{Ending, Search};
 
 /// The number of steps of each kind of walk in each instance, at a time.
@@ -31,7 +31,7 @@ impl Prover<'_, '_> {
 
         let instance = &mut samples.instances[instance];
         instance.swarm(samples.translation, &ordered, 2 * STEPS, &mut samples.random, effort)?;
-        instance.explore(samples.translation, STEPS, &mut samples.random, effort)?;
+        instance.explore(samples.translation, STEPS, Focus::RareActions, &mut samples.random, effort)?;
 
         self.course.until_walk += self.course.patience * (1 + effort.spent() - before);
         Ok(())

@@ -1,0 +1,159 @@
+//! Random walks, which add the states that they visit to the samples.
+
+use std::ops::ControlFlow;
+
+use itertools::Itertools;
+use paramcheck_explicit::system::{Action, Packed};
+use paramcheck_rewriting_protocol::instance::SlotId;
+use paramcheck_rewriting_translation::theory::Translation;
+use paramcheck_text::limits::Stop;
+use paramcheck_text::random::Random;
+
+use super::{Parent, STEP_COST, Sample, SampleId, Sampled, pick, shuffle};
+use crate::cube::{Cube, Elements};
+use crate::effort::Effort;
+
+/// The maximum number of steps of one walk.
+const WALK: usize = 30;
+/// The number of known states in a row that end a walk.
+const MAX_REPEATS: usize = 3;
+/// The number of random successors among which a step chooses.
+const CANDIDATES: usize = 3;
+/// The number of walks around one sample.
+const LOCAL_WALKS: usize = 15;
+/// The percentage of the walks with [`Focus::Outliers`] that begin at an outlier.
+const OUTLIER_PERCENT: u64 = 60;
+
+/// The states that walks look for.
+#[derive(Clone, Copy)]
+pub(crate) enum Focus<'a> {
+    /// The results of rare actions. Such walks soon fire every action, but miss states that need a common one many times.
+    RareActions,
+    /// Rare combinations of values, especially near these cubes.
+    Outliers(&'a [Cube]),
+}
+
+impl Sampled {
+    /// Takes random steps of the present components from a ghost. No clause can exclude the results either, so they
+    /// prevent many guesses that would have to be refuted one by one.
+    pub(crate) fn walk_ghost(&mut self, start: SampleId, random: &mut Random, effort: &Effort) {
+        let Some(present) = self.sample(start).0.ghost else { return };
+        let commands = 0..self.system.commands.len() as Action;
+        let mut commands = commands.filter(|command| self.named(*command) & !present == 0).collect_vec();
+
+        let mut at = start;
+        for _ in 0..WALK {
+            effort.count(STEP_COST + self.slots.len() + 2 * commands.len());
+            shuffle(&mut commands, random);
+
+            let is_absent = |slots: &[SlotId]| slots.iter().any(|slot| self.owners[*slot] & !present != 0);
+            let mut next = None;
+            for &command in &commands {
+                self.system.force(self.state(at), command, is_absent, &mut |state| {
+                    next = Some((command, state));
+                    ControlFlow::Break(())
+                });
+                if next.is_some() {
+                    break;
+                }
+            }
+
+            let Some((command, state)) = next else { break };
+            let parent = Parent { from: Some((at, command)), forced: None };
+            at = self.add(Sample { state, ghost: Some(present) }, parent);
+        }
+    }
+
+    /// Takes one walk of all components.
+    pub(crate) fn walk(&mut self, start: SampleId, random: &mut Random, effort: &Effort) {
+        self.take_steps(start, Focus::RareActions, random, effort);
+    }
+
+    /// Takes several walks from one sample, without a preference for rare actions.
+    pub(crate) fn walk_around(&mut self, center: SampleId, random: &mut Random, effort: &Effort) {
+        for _ in 0..LOCAL_WALKS {
+            self.take_steps(center, Focus::Outliers(&[]), random, effort);
+        }
+    }
+
+    /// Takes one walk, which prefers new states.
+    fn take_steps(&mut self, mut at: SampleId, focus: Focus<'_>, random: &mut Random, effort: &Effort) {
+        let ghost = self.sample(at).0.ghost;
+        let mut repeats = 0;
+        for _ in 0..WALK {
+            self.steps += 1;
+            let successors = self.options(at, 0, random, effort);
+            let familiarity = |(command, state): &(Action, Packed)| {
+                let is_known = self.samples.contains_key(&Sample { state: state.clone(), ghost });
+                let results = match focus {
+                    Focus::RareActions => self.results.get(&self.action(*command)).map_or(0, Vec::len),
+                    Focus::Outliers(_) => 0,
+                };
+                (is_known, results)
+            };
+            let candidates = (0..CANDIDATES).filter_map(|_| pick(&successors, random));
+            let Some((command, state)) = candidates.min_by_key(familiarity) else { break };
+
+            let before = self.samples.len();
+            at = self.add(Sample { state, ghost }, Parent { from: Some((at, command)), forced: None });
+            repeats = if self.samples.len() > before { 0 } else { repeats + 1 };
+            if repeats == MAX_REPEATS {
+                break;
+            }
+        }
+    }
+
+    /// Walks for about `steps` steps. It stops early if the walks find nothing new for a long time.
+    pub(crate) fn explore(
+        &mut self,
+        translation: &Translation<'_>,
+        steps: usize,
+        focus: Focus<'_>,
+        random: &mut Random,
+        effort: &Effort,
+    ) -> Result<(), Stop> {
+        let end = self.steps + steps;
+        let mut last_success = self.steps;
+        let mut draws = if self.steps == 0 || steps >= 10 * WALK { 4 + steps / (20 * WALK) } else { 0 };
+        while self.steps < end && self.steps - last_success < 100 + self.samples.len() / 2 {
+            effort.spend(0)?;
+            let before = self.samples.len();
+            if draws > 0 {
+                let images = vec![Elements::new(); draws];
+                self.construct(translation, &Cube::default(), &images, true, &|_, _| false, random, effort)?;
+                self.has_many_starts = self.samples.len() > before;
+            }
+
+            let start = match focus {
+                Focus::Outliers(cubes) if random.below(100) < OUTLIER_PERCENT => {
+                    self.outlier(&translation.theory, cubes, random, effort)
+                }
+                Focus::Outliers(_) | Focus::RareActions => self.novel_or_rare(random),
+            };
+            let Some(start) = start else { break };
+            self.take_steps(start, focus, random, effort);
+
+            let has_found = self.samples.len() > before;
+            if has_found {
+                last_success = self.steps;
+            }
+
+            // A walk that finds nothing suggests that initial states are missing, unless it has begun at an outlier.
+            let needs_start = !has_found && self.has_many_starts && matches!(focus, Focus::RareActions);
+            draws = usize::from(needs_start);
+        }
+        Ok(())
+    }
+
+    /// Returns a novel sample from which no walk has begun, or a result of a random action.
+    fn novel_or_rare(&mut self, random: &mut Random) -> Option<SampleId> {
+        let action = random.below(self.results.len() as u64) as usize;
+        let novel = random.below(2 * self.novel.len() as u64) as usize;
+        if novel < self.novel.len() {
+            return Some(self.novel.swap_remove(novel));
+        }
+
+        let (_, results) = self.results.get_index(action)?;
+        pick(results, random)
+    }
+}
