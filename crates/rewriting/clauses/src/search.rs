@@ -485,7 +485,7 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Whether so many guesses have been wrong that a restart with more samples is more promising than the attempt.
+    /// Whether the attempt has exceeded its limit on wrong guesses, and should restart with more samples.
     pub(crate) fn lacks_samples(&self) -> bool {
         self.attempt.max_wrong_guesses.is_some_and(|most| self.wrong_guesses > most)
     }

@@ -411,21 +411,29 @@ impl Backward {
             }
             self.guesses = search.open_guesses();
 
-            match job.stage {
-                Stage::Long { factor, restarts: restarts @ 1.. }
-                    if search.lacks_samples() && self.needs_work =>
-                {
-                    self.long_work = search.work_left();
-                    self.stages.push_front(Stage::Long { factor, restarts: restarts - 1 });
-                    self.stages.push_front(Stage::Walk(0));
-                }
-                _ => {
-                    let invariants = open(search, endings, false);
-                    self.repeat(job, search, &invariants)?;
-                }
+            let stage = job.stage;
+            if !search.lacks_samples() {
+                let invariants = open(search, endings, false);
+                self.repeat(job, search, &invariants)?;
+            }
+            if self.jobs.is_empty() {
+                self.restart(stage, search);
             }
         }
         Ok(())
+    }
+
+    /// Puts further walks and a restart on the agenda if a long attempt has failed, perhaps because of wrong guesses.
+    fn restart(&mut self, stage: Stage, search: &Search<'_>) {
+        let Stage::Long { factor, restarts: restarts @ 1.. } = stage else { return };
+        if self.obstacles.is_empty() || search.wrong_guesses == 0 || search.work_left() == 0 {
+            return;
+        }
+
+        self.needs_work = true;
+        self.long_work = search.work_left();
+        self.stages.push_front(Stage::Long { factor, restarts: restarts - 1 });
+        self.stages.push_front(Stage::Walk(0));
     }
 
     /// Puts a failed job on the agenda again if its ghosts suggest further witness variables, or have ended it early.

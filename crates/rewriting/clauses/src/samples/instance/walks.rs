@@ -19,6 +19,12 @@ const WALK: usize = 30;
 const MAX_REPEATS: usize = 3;
 /// The number of random successors among which a step chooses.
 const CANDIDATES: usize = 3;
+/// An action is *dominant* if it has more than this multiple of the mean number of results, and more than this
+/// percentage of the samples.
+const DOMINANT_FACTOR: usize = 3;
+const DOMINANT_PERCENT: usize = 10;
+/// The maximum number of dominant actions in a row, with [`Focus::Outliers`].
+const MAX_DOMINANT: usize = 3;
 /// The number of walks around one sample.
 const LOCAL_WALKS: usize = 15;
 /// The percentage of the walks with [`Focus::Outliers`] that begin at an outlier.
@@ -80,13 +86,27 @@ impl Sampled {
     fn take_steps(&mut self, mut at: SampleId, focus: Focus<'_>, random: &mut Random, effort: &Effort) {
         let ghost = self.sample(at).0.ghost;
         let mut repeats = 0;
+        let mut dominant = 0;
         for _ in 0..WALK {
             self.steps += 1;
-            let successors = self.options(at, 0, random, effort);
+            let mut successors = self.options(at, 0, random, effort);
+
+            // An action that is always enabled, such as one that flips a flag, would take up most of the walk.
+            if let Focus::Outliers(_) = focus {
+                if successors.iter().any(|(command, _)| !self.is_dominant(*command)) {
+                    successors.retain(|(command, _)| !self.is_dominant(*command));
+                    dominant = 0;
+                } else if dominant < MAX_DOMINANT {
+                    dominant += 1;
+                } else {
+                    break;
+                }
+            }
+
             let familiarity = |(command, state): &(Action, Packed)| {
                 let is_known = self.samples.contains_key(&Sample { state: state.clone(), ghost });
                 let results = match focus {
-                    Focus::RareActions => self.results.get(&self.action(*command)).map_or(0, Vec::len),
+                    Focus::RareActions => self.result_count(*command),
                     Focus::Outliers(_) => 0,
                 };
                 (is_known, results)
@@ -101,6 +121,18 @@ impl Sampled {
                 break;
             }
         }
+    }
+
+    /// Returns the number of reachable samples that the action of `command` has led to.
+    fn result_count(&self, command: Action) -> usize {
+        self.results.get(&self.action(command)).map_or(0, Vec::len)
+    }
+
+    fn is_dominant(&self, command: Action) -> bool {
+        let count = self.result_count(command);
+        let total = self.samples.len();
+        count.saturating_mul(self.results.len()) > DOMINANT_FACTOR * total
+            && 100 * count > DOMINANT_PERCENT * total
     }
 
     /// Walks for about `steps` steps. It stops early if the walks find nothing new for a long time.
