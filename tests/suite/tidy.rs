@@ -71,19 +71,46 @@ fn nothing_is_imported_wholesale() {
     assert!(globs.is_empty(), "{globs:#?}");
 }
 
+fn manifest(folder: &str) -> DocumentMut {
+    fs::read_to_string(root().join(folder).join("Cargo.toml")).unwrap().parse().unwrap()
+}
+
+fn has_doctest(text: &str) -> bool {
+    let comments = text.lines().map(str::trim).filter(|line| line.starts_with("//"));
+    let fences = comments.filter_map(|line| line.trim_start_matches(['/', '!', ' ']).strip_prefix("```"));
+    fences.step_by(2).any(|word| ["", "rust", "no_run", "should_panic", "compile_fail"].contains(&word))
+}
+
+/// An empty test program takes seconds to build, and a test that is switched off is skipped silently.
+#[test]
+fn a_library_builds_exactly_the_kinds_of_tests_that_it_has() {
+    let files = files();
+    for folder in files.iter().filter_map(|(name, _)| name.strip_suffix("/src/lib.rs")) {
+        let mut has_unit_tests = false;
+        let mut has_doctests = false;
+        for (_, text) in files.iter().filter(|(name, _)| name.starts_with(&format!("{folder}/src/"))) {
+            has_unit_tests |= text.contains("#[test]");
+            has_doctests |= has_doctest(text);
+        }
+
+        let manifest = manifest(folder);
+        for (key, is_needed) in [("test", has_unit_tests), ("doctest", has_doctests)] {
+            let is_on = manifest.get("lib").and_then(|lib| lib.get(key)?.as_bool()).unwrap_or(true);
+            assert_eq!(is_on, is_needed, "{folder}/Cargo.toml: `lib.{key}` should be {is_needed}");
+        }
+    }
+}
+
 /// The crates of the workspace that each crate lists in a section of its manifest. A crate is named by its folder,
 /// without `crates/`.
 fn dependencies(section: &str) -> BTreeMap<String, Vec<String>> {
-    let read = |folder: &str| -> DocumentMut {
-        fs::read_to_string(root().join(folder).join("Cargo.toml")).unwrap().parse().unwrap()
-    };
-    let workspace = read(".");
+    let workspace = manifest(".");
     let known = workspace["workspace"]["dependencies"].as_table().unwrap();
     let folder_of = |name: &str| known.get(name)?.get("path")?.as_str().filter(|path| *path != "mona");
     let shorten = |folder: &str| folder.trim_start_matches("crates/").to_owned();
     let mut all = BTreeMap::new();
     for folder in known.iter().filter_map(|(name, _)| folder_of(name)) {
-        let manifest = read(folder);
+        let manifest = manifest(folder);
         let names = manifest.get(section).into_iter().flat_map(|it| it.as_table().unwrap());
         all.insert(shorten(folder), names.filter_map(|(name, _)| folder_of(name)).map(shorten).collect());
     }
@@ -148,7 +175,7 @@ fn building_or_testing_one_language_compiles_no_other() {
 #[test]
 fn the_root_has_no_engine_as_a_dev_dependency() {
     for used in &dependencies("dev-dependencies")["."] {
-        let is_allowed = is_trusted(used) || ["tests/support", "rewriting/strategy"].contains(&used.as_str());
+        let is_allowed = is_trusted(used) || group(used) == "tests" || used == "rewriting/strategy";
         assert!(is_allowed, "move the tests that need {used} to a crate");
     }
 }
