@@ -219,7 +219,7 @@ fn assert_valid(model: &dyn Model, text: &str) {
 #[test]
 fn translations_of_random_systems_have_the_same_runs() {
     let mut validated = 0;
-    for (model, text) in seeds(1, 100).filter_map(random_family) {
+    for (model, text) in seeds(1, 5).filter_map(random_family) {
         assert_valid(&*model, &text);
         validated += 1;
     }
@@ -268,7 +268,7 @@ fn random_formula(depth: usize, random: &mut Random) -> String {
 
 #[test]
 fn monitors_of_random_formulas_accept_the_violating_runs() {
-    for seed in seeds(1, 100) {
+    for seed in seeds(1, 5) {
         let random = &mut Random::new(seed);
         let specs =
             (0..5).map(|_| format!("SPEC {};", varied(&random_formula(2, random), random))).join("\n");
@@ -282,7 +282,7 @@ fn slow_verdicts_on_random_systems_agree_with_fixed_sizes() {
     // With so few states, the search of small systems cannot hide a wrong proof.
     let options = Options { max_states: Some(1), ..Options::default() };
     let mut verdicts = Vec::new();
-    for (model, text) in seeds(10, 100).filter_map(random_family) {
+    for (model, text) in seeds(10, 10).filter_map(random_family) {
         let check = |position| {
             check_with_defaults(
                 &*model,

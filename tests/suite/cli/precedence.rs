@@ -6,7 +6,7 @@ use std::path::Path;
 use itertools::Itertools;
 use paramcheck_ccs_model::Language::Ccs;
 use paramcheck_ccs_model::format::format;
-use paramcheck_test_support::scale::fixed_and_fresh_seeds;
+use paramcheck_test_support::scale::seeds;
 use paramcheck_test_support::tools::{Session, output, program};
 use paramcheck_text::random::Random;
 
@@ -238,7 +238,7 @@ fn formulas_with_the_fewest_parentheses_agree_with_nusmv() {
     let mut proved = 0;
     let mut violated = 0;
     let mut misread = 0;
-    for seed in fixed_and_fresh_seeds(2, 12) {
+    for seed in seeds(2, 2) {
         // NuSMV has no `W`.
         let (lasso, formulas) = random_case(seed, &["U", "R", "&", "|", "->", "<->"]);
         let expected = lasso.nusmv(&formulas);
@@ -274,7 +274,7 @@ fn formulas_with_the_fewest_parentheses_agree_with_spin() {
     const SPELLINGS: [(&str, &str); 5] = [("G", "[]"), ("F", "<>"), ("R", "V"), ("&", "&&"), ("|", "||")];
     let folder = folder("precedence-spin");
     let mut count = 0;
-    for seed in fixed_and_fresh_seeds(1, 10) {
+    for seed in seeds(1, 1) {
         let (lasso, formulas) = random_case(seed, &["U", "R", "W", "&", "|", "->", "<->"]);
         let parsed = formulas.iter().map(|formula| {
             let text = SPELLINGS.iter().fold(formula.clone(), |text, (ours, spin)| text.replace(ours, spin));

@@ -1,8 +1,7 @@
 //! The size of random tests. All switches are read at run time, so changing one rebuilds nothing.
 //!
-//! The short mode always tries the same cases. The long mode tries several times as many, from another seed each day.
-
-use std::ops::Range;
+//! A test always tries the same *fixed* cases, on which its thresholds must hold. The long mode adds *fresh* cases,
+//! from another seed each day.
 
 use paramcheck_text::random::Random;
 
@@ -17,25 +16,32 @@ pub fn count(short: u64, long: u64) -> u64 {
 }
 
 fn number(variable: &str) -> Option<u64> {
-    std::env::var(variable).ok()?.parse().ok()
+    let text = std::env::var(variable).ok()?;
+    Some(text.parse().unwrap_or_else(|_| panic!("{variable} must be a number, but is `{text}`")))
 }
 
-/// The share of its cases that a long test should try: `PARAMCHECK_PERCENT`, or else 100.
-fn percent() -> u64 {
-    number("PARAMCHECK_PERCENT").unwrap_or(100)
-}
-
-/// The first seed of a random test: `PARAMCHECK_SEED`, or else 1.
+/// The first seed of a property-based test: `PARAMCHECK_SEED`, or else 1.
 pub fn first_seed() -> u64 {
     number("PARAMCHECK_SEED").unwrap_or(1)
 }
 
-/// The seeds of the random systems to try. `PARAMCHECK_SYSTEMS` overrides their number, and `PARAMCHECK_SEED` the
-/// first. `PARAMCHECK_PERCENT` scales the number of the long mode.
-pub fn seeds(short: u64, long: u64) -> Range<u64> {
-    let first = first_seed();
-    let long = (long * percent()).div_ceil(100).max(short);
-    first..first + number("PARAMCHECK_SYSTEMS").unwrap_or(count(short, long))
+/// The largest fixed seed.
+const MAX_FIXED_SEED: u64 = 100_000;
+
+/// The seeds 1 to `fixed`, and in the long mode `fresh` more, starting at `PARAMCHECK_SEED`.
+///
+/// `PARAMCHECK_SYSTEMS` sets the number of fresh seeds in either mode. No switch removes a fixed seed.
+pub fn seeds(fixed: u64, fresh: u64) -> impl Iterator<Item = u64> + Clone {
+    assert!((1..=MAX_FIXED_SEED).contains(&fixed), "a random test needs fixed seeds");
+
+    let first = number("PARAMCHECK_SEED").unwrap_or(MAX_FIXED_SEED + 1);
+    let fresh = number("PARAMCHECK_SYSTEMS").unwrap_or(count(0, fresh));
+    (1..=fixed).chain(first..first + fresh)
+}
+
+/// Whether `seed` is too large to be a fixed seed.
+pub fn is_fresh(seed: u64) -> bool {
+    seed > MAX_FIXED_SEED
 }
 
 /// Every `short`th item, or in the long mode every `long`th. `PARAMCHECK_SEED` selects the first.
@@ -45,30 +51,16 @@ pub fn every<T>(short: u64, long: u64, items: impl IntoIterator<Item = T>) -> im
     items.into_iter().skip(first as usize).step_by(step as usize)
 }
 
-/// `PARAMCHECK_PERCENT` percent of the items in the long mode, and otherwise all. For slow tests over the corpus.
-pub fn share<T>(items: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
-    every(1, 100_u64.div_ceil(percent().max(1)), items)
-}
-
 /// Like `assert!`, for the claim that a random test has seen enough cases of each kind to mean something.
 ///
-/// Choose thresholds for the short mode, and enough cases in the long mode to meet them with any seed. Nothing is
-/// asserted if `PARAMCHECK_SYSTEMS` or `PARAMCHECK_PERCENT` is set, since they may select few cases.
+/// It is checked in every mode, so the fixed cases alone must satisfy it.
 #[macro_export]
 macro_rules! assert_enough {
     ($is_enough:expr, $($counts:tt)+) => {
-        if ["PARAMCHECK_SYSTEMS", "PARAMCHECK_PERCENT"].iter().all(|name| std::env::var_os(name).is_none()) {
-            assert!($is_enough, "too few cases to mean much: {}", format_args!($($counts)+));
-        }
+        assert!($is_enough, "too few cases to mean much: {}", format_args!($($counts)+))
     };
 }
 pub use assert_enough;
-
-/// The seeds 1 to `fixed`, and in a long run `fresh` more from [`seeds`]. The fixed seeds alone must satisfy a
-/// test's lower bounds on counts, which then hold for every `PARAMCHECK_SEED`.
-pub fn fixed_and_fresh_seeds(fixed: u64, fresh: u64) -> impl Iterator<Item = u64> {
-    (1..=fixed).chain(seeds(0, fresh).filter(move |seed| !(1..=fixed).contains(seed)))
-}
 
 /// Whether to test the case with this name: a short run takes about one case in `one_in`, a long run all. Adding
 /// a case does not change which of the others are taken.

@@ -1,6 +1,5 @@
 //! Compares the symbolic engines with explicit search.
 
-use std::ops::Range;
 use std::sync::Arc;
 
 use itertools::Itertools;
@@ -124,18 +123,18 @@ impl Confirmed {
         }
     }
 
-    /// Compares the engines on random texts, of which some are checked under round-robin or weak fairness. A long
-    /// run compares one property of each system.
+    /// Compares the engines on random texts, of which some are checked under round-robin or weak fairness. For a
+    /// fresh seed, it compares only one property.
     pub fn on_random(
         languages: &[&dyn Language],
         name: &str,
         has_schedules: bool,
-        seeds: Range<u64>,
+        seeds: impl Iterator<Item = u64>,
         text: impl Fn(u64) -> String,
     ) {
         let mut confirmed = Confirmed::default();
         for seed in seeds {
-            confirmed.only = scale::is_long().then_some(seed as usize / 3 % 60);
+            confirmed.only = scale::is_fresh(seed).then_some(seed as usize / 3 % 60);
             let mut settings = Settings::default();
             match seed % 3 {
                 0 if has_schedules => settings.schedule = Schedule::RoundRobin,

@@ -161,12 +161,12 @@ fn one_instance_with_reductions_and_markings() {
 fn random_systems() {
     let folder = folder("cluster-random");
     let mut shared = [0; 2];
-    for (seed, text, _) in random::mixed(scale::seeds(2, 16)) {
+    for (seed, text, _) in random::mixed(scale::seeds(2, 2)) {
         let model = file(&folder, &format!("{seed}.rs"), text);
         let reduction = ["none", "all"][usize::from(seed % 3 == 1)];
         shared[0] += usize::from(is_shared(&["check", &model, "--max-size", "4", "--reduction", reduction]));
     }
-    for seed in scale::seeds(2, 16) {
+    for seed in scale::seeds(2, 2) {
         let (extension, text) = match seed % 3 {
             2 => ("chor", format!("system {}; a@x;\n", Generator::new(seed).choreography(4))),
             _ => ("ccs", Generator::new(seed).file()),

@@ -17,7 +17,7 @@ use paramcheck_emulation::replay::replay;
 use paramcheck_reference::Schedule;
 use paramcheck_test_support::dialogue::{holds, said};
 use paramcheck_test_support::root;
-use paramcheck_test_support::scale::{count, every, fixed_and_fresh_seeds, is_sampled};
+use paramcheck_test_support::scale::{count, every, is_sampled, seeds};
 use paramcheck_text::limits::Budget;
 
 use crate::suite::processes::random::Generator;
@@ -169,7 +169,7 @@ fn all_agree_where_nothing_can_happen() {
 fn all_agree_on_random_systems() {
     let backends: [&dyn Backend; 2] = [&spin::Spin, &nusmv::NuSmv];
     let mut count = 0;
-    for seed in fixed_and_fresh_seeds(4, 10) {
+    for seed in seeds(4, 4) {
         let mut random = Generator::new(seed);
         let (text, language, action) = match seed % 3 {
             2 => (format!("system {}; a@x;\n", random.choreography(3)), Chor, "a"),

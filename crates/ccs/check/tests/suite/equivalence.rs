@@ -116,7 +116,7 @@ fn a_graph_that_is_too_large_is_reported_with_its_size() {
 fn the_engines_agree_on_random_comparisons() {
     let mut proofs = 0;
     let options = Options { max_states: Some(2_000), ..Options::default() };
-    for seed in seeds(60, 1_500) {
+    for seed in seeds(60, 75) {
         let relation = RELATIONS[seed as usize / 4 % 6];
         let is_ccs = seed % 4 != 3;
         let text = super::processes::triples::random(seed).1.replacen("system", "Whole =", 1);

@@ -10,7 +10,7 @@ use crate::suite::support::ALL;
 
 #[test]
 fn the_engines_agree_on_random_processes() {
-    Confirmed::on_random(ALL, "random.ccs", true, seeds(25, 10_000), |seed| {
+    Confirmed::on_random(ALL, "random.ccs", true, seeds(25, 500), |seed| {
         let system = super::processes::triples::random(4 * seed).1;
         system + "check deadlock; check safe = always !(did tau & can 'b); check live = eventually did a;"
     });
@@ -18,7 +18,7 @@ fn the_engines_agree_on_random_processes() {
 
 #[test]
 fn the_engines_agree_on_random_choreographies() {
-    Confirmed::on_random(ALL, "random.chor", true, seeds(25, 10_000), |seed| {
+    Confirmed::on_random(ALL, "random.chor", true, seeds(25, 500), |seed| {
         let system = super::processes::triples::random(4 * seed + 3).1;
         system + "check deadlock; check safe = always !did a; check live = eventually did a;"
     });

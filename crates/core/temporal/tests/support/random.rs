@@ -42,11 +42,11 @@ pub(crate) fn formula(random: &mut Random, depth: u64) -> Formula<Atom> {
     }
 }
 
-/// Returns the seeds that a test should use. `PARAMCHECK_SYSTEMS` sets their number, and `PARAMCHECK_SEED`
-/// the first seed.
-pub(crate) fn seeds(usual: u64) -> std::ops::Range<u64> {
+/// Returns `fixed` seeds, and three times as many fresh ones in the long mode. The switches are those of
+/// `tests/support/src/scale.rs`, whose crate depends on this one.
+pub(crate) fn seeds(fixed: u64) -> impl Iterator<Item = u64> {
     let number = |name| std::env::var(name).ok().and_then(|text| text.parse().ok());
-    let first = number("PARAMCHECK_SEED").unwrap_or(0);
-    let long = if std::env::var_os("PARAMCHECK_LONG").is_some() { 4 } else { 1 };
-    first..first + number("PARAMCHECK_SYSTEMS").unwrap_or(usual * long)
+    let first = number("PARAMCHECK_SEED").unwrap_or(fixed);
+    let fresh = if std::env::var_os("PARAMCHECK_LONG").is_some() { 3 * fixed } else { 0 };
+    (0..fixed).chain(first..first + number("PARAMCHECK_SYSTEMS").unwrap_or(fresh))
 }

@@ -103,7 +103,7 @@ impl Naive<'_> {
 #[test]
 fn every_relation_agrees_with_its_definition() {
     let mut outcomes = Vec::new();
-    for seed in seeds(400, 10_000) {
+    for seed in seeds(400, 500) {
         let mut sides = pair(&mut Random::new(seed), 5);
         let mut both = Lts::default();
         // The variant has all weak traces of the original, so the order must vary.
@@ -127,7 +127,7 @@ fn every_relation_agrees_with_its_definition() {
 fn the_checker_rejects_every_coarser_partition() {
     let budget = &Budget::unlimited();
     let kinds = [Bisimulation::Strong, Bisimulation::Branching, Bisimulation::Divbranching];
-    for (seed, kind) in iproduct!(seeds(200, 2_000), kinds) {
+    for (seed, kind) in iproduct!(seeds(200, 200), kinds) {
         let [_, lts] = &pair(&mut Random::new(seed), 8);
         let blocks = classes(lts, &vec![0; lts.states()], kind, budget).unwrap();
         let last = *blocks.iter().max().unwrap();

@@ -58,7 +58,7 @@ fn engine_and_rules_agree_on_random_systems() {
     let mut faults = 0;
     let mut symmetric = 0;
     let mut nearby = 0;
-    let seeds = seeds(60, 600);
+    let seeds = seeds(60, 60);
     for seed in seeds.clone() {
         let text = random::system(seed);
         let what = format!("seed {seed}, {:?}\n{text}", rules(seed));
@@ -137,7 +137,7 @@ fn engine_and_rules_agree_on_random_systems() {
         }
         assert_simulates(&what, &system, &engine, rules, seed);
     }
-    assert_enough!(compared * 3 > seeds.end - seeds.start, "{compared} compared");
+    assert_enough!(compared * 3 > seeds.count(), "{compared} compared");
     assert_enough!(faults > 0 && violated > compared && held > compared, "{faults} {violated} {held}");
     assert_enough!(symmetric * 10 > compared, "{symmetric} of {compared}");
     assert_enough!(nearby * 4 > compared, "{nearby} paths into closed sets");

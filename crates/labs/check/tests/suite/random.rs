@@ -56,7 +56,7 @@ fn no_result_is_at_odds_with_its_recheck() {
     let mut proved = 0;
     let mut values = 0;
     let mut closed = 0;
-    for seed in seeds(10, 80) {
+    for seed in seeds(10, 10) {
         let text = random::system(seed);
         let what = format!("seed {seed}, {:?}\n{text}", rules(seed));
         let system = load(&text, &Parameters::new()).system.expect("it has a meaning");
@@ -116,7 +116,7 @@ fn with_pairs(seed: u64) -> String {
 #[test]
 fn temporal_formulas_agree_with_other_modalities_and_the_rules() {
     let mut agreed = [0, 0];
-    for seed in seeds(15, 100) {
+    for seed in seeds(15, 15) {
         let text = with_pairs(seed);
         let what = format!("seed {seed}, {:?}\n{text}", rules(seed));
         let loaded = |text: &str| load(text, &Parameters::new()).system.expect(&what);

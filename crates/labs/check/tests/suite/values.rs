@@ -61,7 +61,7 @@ fn assert_rejected_without_values(
 fn values_are_inductive_and_wrong_ones_are_rejected() {
     let mut accepted = 0;
     let mut rejected = 0;
-    for seed in seeds(100, 1_000) {
+    for seed in seeds(100, 100) {
         let text = random::system(seed);
         let what = format!("seed {seed}, {:?}\n{text}", rules(seed));
         let system = load(&text, &Parameters::new()).system.expect("the model is valid");

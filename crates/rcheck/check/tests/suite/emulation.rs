@@ -68,13 +68,13 @@ fn programs_agree_with_the_engine() {
     let names = ["broadcast", "counter", "fair", "labels", "library", "mobile", "multicast", "quantifiers"];
     let texts = names.iter().map(|name| case(&format!("models/{name}"))).chain([case("bad/range")]);
     let known = texts.flat_map(|text| FAIRNESS.map(|fairness| (text.clone(), fairness)));
-    let random = seeds(60, 400).map(|seed| (random::Systems::new(seed).text(4), FAIRNESS[seed as usize % 3]));
+    let random = seeds(60, 60).map(|seed| (random::Systems::new(seed).text(4), FAIRNESS[seed as usize % 3]));
     assert_programs_agree(known.chain(random), false);
 }
 
 #[test]
 fn programs_agree_with_the_engine_as_rcheck() {
-    let random = seeds(50, 600).map(|seed| (random::Systems::sensitive(seed), FAIRNESS[seed as usize % 3]));
+    let random = seeds(50, 50).map(|seed| (random::Systems::sensitive(seed), FAIRNESS[seed as usize % 3]));
     assert_programs_agree(random, true);
 }
 
@@ -114,7 +114,7 @@ fn assert_programs_agree(cases: impl Iterator<Item = (String, Fairness)>, as_rch
 #[test]
 fn exactly_the_verdicts_that_change_as_rcheck_have_a_warning() {
     let mut counts = [0, 0];
-    for text in seeds(60, 400).map(random::Systems::sensitive) {
+    for text in seeds(60, 60).map(random::Systems::sensitive) {
         let systems = [false, true].map(|as_rcheck| loaded(&text, as_rcheck));
         if !has_at_most(&systems[0], 100) || !has_at_most(&systems[1], 100) {
             continue;

@@ -199,7 +199,7 @@ fn random_systems_agree_as_rcheck() {
 
 fn assert_random_systems_agree(text: fn(u64) -> String, as_rcheck: bool) {
     let mut counts = BTreeMap::new();
-    for seed in seeds(60, 300) {
+    for seed in seeds(60, 60) {
         let text = text(seed);
         let what = format!("seed {seed}:\n{text}");
         let system = system(&text, as_rcheck);
@@ -241,7 +241,7 @@ fn searches_up_to_symmetry_agree_as_rcheck() {
 fn assert_reduced_searches_agree(text: fn(u64) -> String, as_rcheck: bool) {
     let mut reduced_systems = 0;
     let budget = Budget::unlimited();
-    for seed in seeds(60, 300) {
+    for seed in seeds(60, 60) {
         let mut text = text(seed) + QUANTIFIED;
         text = text.replace("One(w, n = ", "One(x, true) || One(y, true) || One(w, true | n = ");
         // The other models keep using the identity of instances, which must then not be permuted.

@@ -14,7 +14,7 @@ use paramcheck_rcheck_model::parser::Options;
 use paramcheck_rcheck_model::semantics::check::{Fairness, ReferenceResult, check};
 use paramcheck_rcheck_model::semantics::explore::explore;
 use paramcheck_test_support::root;
-use paramcheck_test_support::scale::{every, fixed_and_fresh_seeds, is_sampled};
+use paramcheck_test_support::scale::{every, is_sampled, seeds};
 use paramcheck_test_support::tools::Session;
 use paramcheck_text::limits::Budget;
 
@@ -79,7 +79,7 @@ fn nusmv_agrees_on_the_corpus() {
 fn nusmv_agrees_with_the_reference_on_random_systems() {
     let mut verdicts = [0, 0];
     let mut disabled = 0;
-    for seed in fixed_and_fresh_seeds(12, 12) {
+    for seed in seeds(12, 12) {
         let text = random::Systems::sensitive(seed);
         let mut leaves_range = false;
         for as_rcheck in [false, true] {

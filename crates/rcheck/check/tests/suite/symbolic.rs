@@ -8,5 +8,5 @@ use crate::suite::support::random::Systems;
 
 #[test]
 fn the_engines_agree_on_random_rcheck_systems() {
-    Confirmed::on_random(ALL, "random.rcp", false, seeds(25, 10_000), |seed| Systems::new(seed).text(3));
+    Confirmed::on_random(ALL, "random.rcp", false, seeds(25, 500), |seed| Systems::new(seed).text(3));
 }

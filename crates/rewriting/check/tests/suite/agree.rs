@@ -26,7 +26,7 @@ fn choices() -> Vec<Vec<InvariantKind>> {
 fn engine_agrees_with_its_naive_reference() {
     let choices = choices();
     let mut compared = 0;
-    for seed in seeds(30, 400) {
+    for seed in seeds(30, 30) {
         let Some((text, system)) = random::system(seed) else { continue };
         let errors = support::errors(&system);
         let kinds = &choices[seed as usize % choices.len()];
@@ -57,7 +57,7 @@ fn engine_agrees_with_its_naive_reference() {
 #[test]
 fn dead_interactions_agree_with_the_naive_reference() {
     let mut compared = 0;
-    for seed in seeds(40, 300) {
+    for seed in seeds(40, 40) {
         let Some((text, system)) = random::system(seed) else { continue };
         // Using all kinds together is slow, and one kind can hide a bug in another.
         let kinds = if seed % 8 == 0 {
@@ -93,7 +93,7 @@ fn dead_interactions_agree_with_the_naive_reference() {
 fn verdicts_survive_exploration() {
     let mut proved = 0;
     let mut violated = 0;
-    for seed in seeds(50, 500) {
+    for seed in seeds(50, 50) {
         let Some((text, system)) = random::system(seed) else { continue };
         for error in support::errors(&system) {
             let case = format!("seed {seed}, {}\n{text}", error.name);

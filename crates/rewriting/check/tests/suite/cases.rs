@@ -180,7 +180,7 @@ fn quantified(random: &mut Random, depth: usize, bound: usize, relation: &str) -
 #[test]
 fn the_disjuncts_of_a_quantified_formula_are_equivalent_to_it() {
     let mut split = 0;
-    for (seed, relation) in scale::seeds(150, 1_500).cartesian_product(["=", "left"]) {
+    for (seed, relation) in scale::seeds(150, 150).cartesian_product(["=", "left"]) {
         let text = format!("wsks {{ {} }}", quantified(&mut Random::new(seed), 4, 0, relation));
         let (system, error) = with_error(RING, &text);
         let net = unfold(&system, &trees(&system, 3).next().unwrap());
@@ -219,7 +219,7 @@ fn boolean(random: &mut Random, depth: usize, truth: bool) -> String {
 fn random_errors_are_proved_if_and_only_if_exploration_agrees() {
     let mut by_cases = 0;
     let mut reached = 0;
-    for seed in scale::seeds(40, 400) {
+    for seed in scale::seeds(40, 40) {
         let text = boolean(&mut Random::new(seed), 3, true);
         let (system, error) = with_error(RING, &text);
         let net = unfold(&system, &trees(&system, 3).next().unwrap());

@@ -516,7 +516,7 @@ fn the_checker_alone_can_prove() {
 
 /// Tries to prove the errors of random systems, and asserts that the explorer reaches no proved error.
 /// Returns the numbers of proofs and of reachable errors.
-fn prove_random_systems(seeds: std::ops::Range<u64>, limits: Limits) -> (usize, usize) {
+fn prove_random_systems(seeds: impl Iterator<Item = u64>, limits: Limits) -> (usize, usize) {
     let mut proved = 0;
     let mut reached = 0;
     for seed in seeds {
@@ -542,6 +542,6 @@ fn prove_random_systems(seeds: std::ops::Range<u64>, limits: Limits) -> (usize, 
 
 #[test]
 fn certified_errors_are_unreachable() {
-    let (proved, reached) = prove_random_systems(seeds(12, 100), Limits { sets: 50, steps: 50 });
+    let (proved, reached) = prove_random_systems(seeds(12, 12), Limits { sets: 50, steps: 50 });
     assert_enough!(proved >= 10 && reached >= 5, "{proved} proofs, {reached} errors reached");
 }

@@ -26,7 +26,7 @@ use super::support::{case, plain, system, with_quantified_interactions};
 /// Calls `each` with small instances of the cases and of random systems.
 fn each_instance(mut each: impl FnMut(&str, &System, &RewritingTree, &Net)) {
     let mut count = 0;
-    for (name, system) in with_quantified_interactions(seeds(30, 300)) {
+    for (name, system) in with_quantified_interactions(seeds(30, 30)) {
         let smallest = smallest_size(&system) as usize;
         for tree in (smallest..smallest + 4).filter_map(|size| trees(&system, size).take(7).last()) {
             each(&name, &system, &tree, &unfold(&system, &tree));

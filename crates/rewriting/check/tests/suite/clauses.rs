@@ -141,7 +141,7 @@ pub(super) fn grouped(random: &mut Random) -> String {
 #[test]
 fn an_embedding_has_the_states_and_the_errors_of_its_system() {
     let mut compared = [0, 0];
-    for seed in seeds(25, 600) {
+    for seed in seeds(25, 30) {
         let texts = [Some(grouped(&mut Random::new(seed))), random::system(seed).map(|(text, _)| text)];
         for text in texts.into_iter().flatten() {
             let more = compare(&support::system(&text), &format!("seed {seed}\n{text}"));
@@ -158,7 +158,7 @@ fn an_embedding_has_the_states_and_the_errors_of_its_system() {
 fn no_proof_for_groups_has_a_counterexample() {
     let mut proofs = 0;
     let clauses = paramcheck_rewriting_strategy::parse_invariants("clauses").unwrap();
-    for seed in seeds(20, 600) {
+    for seed in seeds(20, 30) {
         let text = grouped(&mut Random::new(seed));
         let system = support::system(&text);
         let what = format!("seed {seed}\n{text}");

@@ -90,7 +90,7 @@ fn random_formulas_agree_with_brute_force() {
     let mut held = 0;
     let mut failed = 0;
     let mut changing = 0;
-    for seed in seeds(40, 800) {
+    for seed in seeds(40, 40) {
         let mut rng = SmallRng::seed_from_u64(seed);
         let (text, set_quantifiers) = random::formula(&mut rng);
         let most = [6, 5, 4, 3][set_quantifiers.min(3)];

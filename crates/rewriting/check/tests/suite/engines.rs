@@ -270,7 +270,7 @@ fn engines_agree_on_all_models() {
 
 #[test]
 fn engines_agree_on_random_systems() {
-    let systems = random_systems(8, 100);
+    let systems = random_systems(8, 8);
     let choices = choices();
     // Each query uses one choice of kinds. The choices rotate over systems and errors.
     let mut queries = Vec::new();
@@ -294,14 +294,14 @@ fn engines_agree_on_random_systems() {
 #[test]
 fn engines_agree_on_quantified_interactions() {
     let mut systems = every(13, 3, super::formulas::models(&["quantified"])).collect::<Vec<_>>();
-    systems.extend(random_quantified_interactions(2, 20));
+    systems.extend(random_quantified_interactions(2, 2));
     compare_small(systems, support::errors);
 }
 
 #[test]
 fn engines_agree_on_structure() {
     let mut systems = every(7, 1, super::formulas::models(&["structure"])).collect::<Vec<_>>();
-    for seed in seeds(3, 25) {
+    for seed in seeds(3, 3) {
         let (text, system) = random::structure::system(seed);
         systems.push((format!("seed {seed}\n{text}"), system));
     }
@@ -325,7 +325,7 @@ fn compare_small(mut systems: Vec<(String, System)>, errors: fn(&System) -> Vec<
 
 #[test]
 fn engines_agree_on_dead_quantified_interactions() {
-    let mut jobs = random_quantified_interactions(10, 50);
+    let mut jobs = random_quantified_interactions(10, 10);
     // Each combination and choice needs its own formula, which is cheap only on words (κ ≤ 1).
     jobs.retain(|(_, system)| system.kappa() <= 1 && support::is_small(system));
     let trap = [InvariantKind::TRAP];
@@ -335,8 +335,8 @@ fn engines_agree_on_dead_quantified_interactions() {
 }
 
 /// Random systems with quantified interactions. Each name includes the model's text.
-fn random_quantified_interactions(short: u64, long: u64) -> Vec<(String, System)> {
-    let systems = seeds(short, long).map(|seed| (seed, random::quantified_interaction::system(seed)));
+fn random_quantified_interactions(fixed: u64, fresh: u64) -> Vec<(String, System)> {
+    let systems = seeds(fixed, fresh).map(|seed| (seed, random::quantified_interaction::system(seed)));
     systems.map(|(seed, (text, system))| (format!("seed {seed}\n{text}"), system)).collect()
 }
 
@@ -345,7 +345,7 @@ fn engines_agree_on_random_formulas_over_components() {
     let system = components::system();
     let kinds = [vec![InvariantKind::TRAP, InvariantKind::MUTEX], vec![InvariantKind::TRAP]];
     let mut queries = Vec::new();
-    for seed in seeds(25, 200) {
+    for seed in seeds(25, 25) {
         let (text, sets) = components::random::formula(&mut SmallRng::seed_from_u64(3_000_000 + seed));
         let (_, error) = components::read(&system, &text);
         if sets <= 2 {
@@ -362,9 +362,9 @@ fn engines_agree_on_random_formulas_over_components() {
 }
 
 /// Random systems. Each name includes the model's text.
-fn random_systems(short: u64, long: u64) -> Vec<(String, System)> {
+fn random_systems(fixed: u64, fresh: u64) -> Vec<(String, System)> {
     let named = |seed| random::system(seed).map(|(text, system)| (format!("seed {seed}\n{text}"), system));
-    seeds(short, long).filter_map(named).collect()
+    seeds(fixed, fresh).filter_map(named).collect()
 }
 
 /// Compares the engines on a system's errors with dead interactions dropped. `allowance` applies per engine

@@ -391,7 +391,7 @@ fn explanations_of_random_systems_are_true() {
     ];
     let mut proofs = 0;
     let mut evaluated = 0;
-    for seed in seeds(12, 100) {
+    for seed in seeds(12, 12) {
         let Some((text, system)) = random::system(seed) else { continue };
         for error in support::errors(&system) {
             let choice = &choices[seed as usize % choices.len()];

@@ -275,7 +275,7 @@ fn engine_agrees_with_the_reference_on_the_corpus() {
 #[test]
 fn engine_agrees_with_the_reference_on_random_systems() {
     let mut compared = 0;
-    for seed in seeds(80, 800) {
+    for seed in seeds(80, 80) {
         let Some((text, system)) = random::system(seed) else { continue };
         compared += compare_sizes(&system, 4, 2, &format!("seed {seed}:\n{text}\n"));
     }
@@ -286,7 +286,7 @@ fn engine_agrees_with_the_reference_on_random_systems() {
 fn directed_search_finds_what_breadth_first_search_finds_in_larger_instances() {
     let mut reached = 0;
     let mut unreached = 0;
-    for seed in seeds(60, 500) {
+    for seed in seeds(60, 60) {
         let Some((text, system)) = random::system(seed) else { continue };
         for tree in [6, 9, 12].into_iter().filter_map(|size| trees(&system, size).take(10).last()) {
             let net = unfold(&system, &tree);
@@ -436,7 +436,7 @@ fn reductions_keep_the_results_on_the_corpus() {
 fn reductions_keep_the_results_on_random_systems() {
     let mut compared = 0;
     let mut symmetric = 0;
-    for seed in seeds(80, 800) {
+    for seed in seeds(80, 80) {
         let Some((text, system)) = random::system(seed) else { continue };
         let (more, with) = compare_reduced_sizes(&system, 5, 2, &format!("seed {seed}:\n{text}\n"));
         compared += more;
@@ -462,7 +462,7 @@ fn reductions_keep_the_results_where_interchangeable_groups_cross() {
 fn quantified_interactions_are_explored_as_by_the_naive_reference() {
     let mut compared = 0;
     let mut symmetric = 0;
-    for (name, system) in with_quantified_interactions(seeds(60, 400)) {
+    for (name, system) in with_quantified_interactions(seeds(60, 60)) {
         for tree in (1..=5).filter_map(|size| trees(&system, size).take(5).last()) {
             let net = unfold(&system, &tree);
             let name = format!("{name}, size {}", tree.size());

@@ -109,7 +109,7 @@ impl Case {
 fn search_and_reference_agree() {
     // Indexed by the number of fairness levels under which a property holds.
     let mut counts = [0; 4];
-    for case in seeds(120, 1_500).filter_map(Case::new) {
+    for case in seeds(120, 120).filter_map(Case::new) {
         for NamedLiveness { form, .. } in &case.lives {
             let fairness_levels = [Strength::Progress, Strength::Weak, Strength::Strong]
                 .map(|most| case.fairness.at_most(most));
@@ -156,7 +156,7 @@ fn search_and_check_agree_on_random_walks() {
     let mut rejected = 0;
     let mut random = Random::new(1);
     let budget = Budget::unlimited();
-    for case in seeds(100, 2000).filter_map(Case::new) {
+    for case in seeds(100, 100).filter_map(Case::new) {
         let exact = Exact::new(&case.system);
         let instance = exact.instance(&case.net, &budget).unwrap();
         let interpreter = Interpreter::new(&instance, &budget);

@@ -55,7 +55,7 @@ fn safe_cases(folder: &str, step: u64) -> Vec<Safe> {
 }
 
 /// The proofs that the engine finds for random systems.
-fn safe_random(seeds: std::ops::Range<u64>) -> Vec<Safe> {
+fn safe_random(seeds: impl Iterator<Item = u64>) -> Vec<Safe> {
     let mut safe = Vec::new();
     for seed in seeds {
         let Some((_, system)) = random::system(seed) else { continue };
@@ -203,7 +203,7 @@ fn classic() {
 fn random_systems() {
     let mut proved = 0;
     let mut broken = 0;
-    for safe in safe_random(seeds(16, 120)) {
+    for safe in safe_random(seeds(16, 16)) {
         proved += 1;
         check_that_configurations_are_needed(&safe);
         broken += check_that_broken_systems_are_not_proved(&safe, 6, 10);

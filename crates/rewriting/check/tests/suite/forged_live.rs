@@ -351,7 +351,7 @@ fn neighbors(offer: &Offer, seed: u64) -> Vec<Offer> {
 fn checker_and_fair_cycles_agree_on_proofs_of_other_queries() {
     let mut accepted = 0;
     let mut rejected = 0;
-    for seed in seeds(20, 160) {
+    for seed in seeds(20, 20) {
         let (text, mut system) = random::system(seed);
         let (fairness, lives) = random::queries(&system, seed);
         system.fairness = fairness;

@@ -19,7 +19,7 @@ use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_model::tree::RewritingTree;
 use paramcheck_test_support::root;
-use paramcheck_test_support::scale::{every, fixed_and_fresh_seeds, is_sampled, seeds};
+use paramcheck_test_support::scale::{every, is_sampled, seeds};
 use paramcheck_text::limits::Budget;
 
 use super::backends as triples;
@@ -166,7 +166,7 @@ fn spin_and_nusmv_agree_on_the_corpus() {
 #[ignore = "runs Spin and NuSMV"]
 fn all_agree_on_random_systems() {
     let mut count = 0;
-    for seed in fixed_and_fresh_seeds(3, 8) {
+    for seed in seeds(3, 3) {
         let Some((text, system)) = random::system(seed) else { continue };
         for explored in instances_of(&format!("seed {seed}\n{text}"), &system).iter().take(2) {
             check_all(explored);
@@ -194,13 +194,13 @@ fn all_agree_on_structure() {
     let cases =
         ["structure/flip-two.rws", "structure/two-servers.rws"].map(|name| (name.to_owned(), case(name)));
     let mut count = 0;
-    for (name, system) in cases.into_iter().chain(seeds(0, 0).map(random::structure::system)) {
+    for (name, system) in cases.into_iter().chain(seeds(1, 1).map(random::structure::system)) {
         let Some(tree) = (4..=5).find_map(|size| trees(&system, size).next()) else { continue };
         let Some(explored) = Explored::new(&name, &system, tree) else { continue };
         check_with_solvers(&explored);
         count += 1;
     }
-    assert!(count >= 2);
+    assert!(count > 2);
 }
 
 #[test]
@@ -216,17 +216,16 @@ fn tables_of_thousands_of_cases_are_read() {
     nusmv::check(&explored);
 }
 
-/// The cases to try unless `PARAMCHECK_SYSTEMS` is set. They cover multiple outcomes, `some` with a
+/// The cases to try besides random ones. They cover multiple outcomes, `some` with a
 /// broadcast, and regions.
 const QUANTIFIED_INTERACTIONS: [&str; 3] = ["coin-toss.rws", "illinois-blind.rws", "clusters.rws"];
 
 #[test]
 #[ignore = "runs Spin, NuSMV, Z3 and ESBMC"]
 fn all_agree_on_quantified_interactions() {
-    let seeds = seeds(0, 0);
     let mut count = 0;
-    for (name, system) in with_quantified_interactions(seeds.clone()) {
-        if seeds.is_empty() && !QUANTIFIED_INTERACTIONS.iter().any(|case| name.ends_with(case)) {
+    for (name, system) in with_quantified_interactions(seeds(1, 1)) {
+        if !name.starts_with("seed") && !QUANTIFIED_INTERACTIONS.iter().any(|case| name.ends_with(case)) {
             continue;
         }
         let Some(tree) = (3..=5).find_map(|size| trees(&system, size).take(size).last()) else { continue };
@@ -234,5 +233,5 @@ fn all_agree_on_quantified_interactions() {
         check_with_solvers(&explored);
         count += 1;
     }
-    assert!(count >= QUANTIFIED_INTERACTIONS.len());
+    assert!(count > QUANTIFIED_INTERACTIONS.len());
 }

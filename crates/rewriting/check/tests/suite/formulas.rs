@@ -333,7 +333,7 @@ fn formulas_over_components_are_what_is_evaluated() {
     let trees = small_trees(&normal.system, 4, 3);
     let mut counts = [0, 0];
     let mut open = 0;
-    for seed in seeds(15, 120) {
+    for seed in seeds(15, 15) {
         let mut rng = SmallRng::seed_from_u64(4_000_000 + seed);
         let (text, _) = components::random::formula(&mut rng);
         let (_, error) = components::read(&system, &text);

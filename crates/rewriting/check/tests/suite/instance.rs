@@ -110,7 +110,7 @@ fn initial_states_are_chosen_per_instance() {
 
 #[test]
 fn trees_of_random_systems_are_valid_and_unique() {
-    for seed in seeds(300, 2_000) {
+    for seed in seeds(300, 300) {
         let Some((text, system)) = random::system(seed) else { continue };
         let mut smallest = None;
         for size in 1..=5 {

@@ -77,7 +77,7 @@ fn random_protocols_keep_their_meaning() {
     for fragment in
         [Fragment::Relational, Fragment::Whole, Fragment::Notation, Fragment::Thresholds, Fragment::Progress]
     {
-        let texts = seeds(15, 1_000).map(|seed| (seed, random::protocol::text(seed, fragment)));
+        let texts = seeds(15, 50).map(|seed| (seed, random::protocol::text(seed, fragment)));
         let compared = texts.filter(|(seed, text)| validate(&format!("seed {seed}"), text)).count();
         assert_enough!(compared >= 10, "{fragment:?}: {compared}");
     }
@@ -85,14 +85,14 @@ fn random_protocols_keep_their_meaning() {
 
 #[test]
 fn random_combinations_of_constructs_keep_their_meaning() {
-    let texts = seeds(120, 5_000).map(|seed| (seed, random::combination::text(seed)));
+    let texts = seeds(120, 250).map(|seed| (seed, random::combination::text(seed)));
     let compared = texts.filter(|(seed, text)| validate(&format!("seed {seed}"), text)).count();
     assert_enough!(compared >= 50, "{compared}");
 }
 
 #[test]
 fn random_numbers_and_sequences_keep_their_meaning() {
-    let texts = seeds(20, 3_000).map(|seed| (seed, random::unbounded::text(seed)));
+    let texts = seeds(20, 150).map(|seed| (seed, random::unbounded::text(seed)));
     let compared = texts.filter(|(seed, text)| validate(&format!("seed {seed}"), text)).count();
     assert_enough!(compared >= 10, "{compared}");
 }
@@ -177,14 +177,14 @@ fn rare_uses_of_numbers_and_sequences_keep_their_meaning() {
 /// Lowering must reject a name unless its values beyond the bound affect neither a result nor a runtime error.
 #[test]
 fn random_unbounded_names_are_rejected_or_keep_their_meaning() {
-    let texts = seeds(70, 6_000).map(|seed| (seed, random::ranges::unbounded_name(seed)));
+    let texts = seeds(70, 300).map(|seed| (seed, random::ranges::unbounded_name(seed)));
     let compared = texts.filter(|(seed, text)| validate(&format!("seed {seed}"), text)).count();
     assert_enough!(compared >= 8, "{compared}");
 }
 
 #[test]
 fn random_idioms_keep_their_meaning() {
-    let texts = seeds(20, 1_000).map(|seed| (seed, random::idioms::text(seed)));
+    let texts = seeds(20, 50).map(|seed| (seed, random::idioms::text(seed)));
     let compared = texts.filter(|(seed, text)| validate(&format!("seed {seed}"), text)).count();
     assert_enough!(compared >= 10, "{compared}");
 }
@@ -207,7 +207,7 @@ fn a_mismatch_beyond_the_bounds_is_found() {
 #[test]
 fn random_systems_keep_their_meaning_with_and_without_variables() {
     let mut compared = 0;
-    for seed in seeds(15, 1_000) {
+    for seed in seeds(15, 50) {
         let generators =
             [random::structure::system, random::quantified_interaction::system, random::live::system];
         let texts = generators.map(|generate| generate(seed).0).into_iter().chain([random::text(seed)]);

@@ -60,7 +60,7 @@ fn markings(net: &Net) -> impl Iterator<Item = Marking> {
 fn the_engine_finds_weights_exactly_where_there_are_some() {
     let mut proved = 0;
     let mut open = 0;
-    for seed in seeds(30, 200) {
+    for seed in seeds(30, 30) {
         let Some((text, system)) = random::system(seed) else { continue };
         for (kind, error) in [LINEAR, InvariantKind::Modulo(3)]
             .into_iter()
@@ -114,7 +114,7 @@ fn the_last_resort_only_adds_proofs() {
     let without = InvariantChoice { last_resort: vec![], clauses: false, ..with.clone() };
     let mut proved = 0;
     let mut more = 0;
-    for seed in seeds(30, 200) {
+    for seed in seeds(30, 30) {
         let Some((text, system)) = random::system(seed) else { continue };
         for error in support::errors(&system) {
             let case = format!("seed {seed}, {}\n{text}", error.name);
@@ -171,7 +171,7 @@ fn a_proof_that_needs_weights() {
 fn clauses_only_add_proofs() {
     let mut proved = 0;
     let mut more = 0;
-    for seed in seeds(25, 200) {
+    for seed in seeds(25, 25) {
         let Some((text, system)) = random::system(seed) else { continue };
         for error in support::errors(&system) {
             let case = format!("seed {seed}, {}\n{text}", error.name);

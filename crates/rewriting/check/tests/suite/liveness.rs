@@ -83,7 +83,7 @@ struct Tally {
 #[test]
 fn proofs_and_fair_cycles_agree() {
     let mut tally = Tally::default();
-    for seed in seeds(30, 15_000) {
+    for seed in seeds(30, 750) {
         let is_quantified = seed % 7 < 3;
         let (text, system) =
             if is_quantified { quantified_interaction::system(seed) } else { random::system(seed) };
@@ -170,7 +170,7 @@ fn false_proofs(seed: u64, mistake: Option<Mistake>) -> usize {
 
 #[test]
 fn the_naive_rule_proves_nothing_false() {
-    seeds(60, 1_000).for_each(|seed| assert_eq!(false_proofs(seed, None), 0, "seed {seed}"));
+    seeds(60, 60).for_each(|seed| assert_eq!(false_proofs(seed, None), 0, "seed {seed}"));
 }
 
 /// Each unsound variant proves a false property of some random net. The engine does not.
@@ -200,7 +200,7 @@ fn arguments_and_fair_cycles_agree() {
     let mut broken = 0;
     let mut rejected = 0;
     let budget = Budget::unlimited();
-    for seed in seeds(40, 400) {
+    for seed in seeds(40, 40) {
         let (text, system) = random::net(seed);
         let (fairness, lives) = queries(&system, seed);
         let net = small_nets(&system).remove(0);

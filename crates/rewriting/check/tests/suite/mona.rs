@@ -13,7 +13,7 @@ use paramcheck_rewriting_wsks::mona::{
     Decision, Means, MonaResult, Query, Undecided, Value, Witness, Worker, decide,
 };
 use paramcheck_test_support::process::Watched;
-use paramcheck_test_support::scale::fixed_and_fresh_seeds;
+use paramcheck_test_support::scale::seeds;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::support::standalone;
@@ -384,7 +384,7 @@ fn is_satisfiable(program: &str) -> bool {
 #[ignore = "runs the program mona"]
 fn random_formulas_are_decided_as_the_stand_alone_program_does() {
     let mut satisfiable = [0, 0];
-    for seed in fixed_and_fresh_seeds(60, 200) {
+    for seed in seeds(60, 60) {
         let mut random = Random(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15));
         let successors = 1 + (seed % 2) as u8;
         let mut store = Store::new();

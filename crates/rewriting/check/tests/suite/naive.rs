@@ -125,7 +125,7 @@ fn a_second_token_is_outside_of_some_invariant() {
 
 #[test]
 fn reachable_markings_are_in_all_invariants() {
-    for seed in seeds(60, 400) {
+    for seed in seeds(60, 60) {
         let Some((text, system)) = random::system(seed) else { continue };
         for size in 1..=4 {
             for tree in trees(&system, size).take(3) {
@@ -143,7 +143,7 @@ fn reachable_markings_are_in_all_invariants() {
 #[test]
 fn agrees_with_all_subsets_of_places() {
     let mut decided = [0, 0];
-    for seed in seeds(20, 200) {
+    for seed in seeds(20, 20) {
         let Some((text, system)) = random::system(seed) else { continue };
         let kinds = some_kinds(&mut Random::new(seed));
         let errors = errors(&system);
@@ -170,7 +170,7 @@ fn agrees_with_all_subsets_of_places() {
 #[test]
 fn proved_errors_are_unreachable() {
     let mut proved = 0;
-    for seed in seeds(20, 150) {
+    for seed in seeds(20, 20) {
         let Some((text, system)) = random::system(seed) else { continue };
         let kinds = some_kinds(&mut Random::new(seed));
         let errors = errors(&system);
@@ -212,7 +212,7 @@ fn dead_interactions_are_found_and_help() {
 #[test]
 fn dead_interactions_never_fire() {
     let mut found = 0;
-    for seed in seeds(20, 150) {
+    for seed in seeds(20, 20) {
         let Some((text, system)) = random::system(seed) else { continue };
         let Some(dead) = dead_interactions(&system, &PAPER) else { continue };
         found += usize::from(!dead.is_empty());

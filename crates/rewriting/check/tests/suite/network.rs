@@ -79,7 +79,7 @@ fn a_certificate_without_one_of_its_parts_is_rejected() {
 fn no_network_invariant_proves_a_violated_property() {
     let mut proofs = 0;
     let mut violations = 0;
-    for seed in seeds(60, 500) {
+    for seed in seeds(60, 60) {
         let Some((text, system)) = &random::system(seed) else { continue };
         for error in system.errors.iter().chain([&System::deadlock()]) {
             let tuning = Tuning { budget: Budget::unlimited().with_work(20_000), ..Tuning::default() };
@@ -96,7 +96,7 @@ fn no_network_invariant_proves_a_violated_property() {
 fn a_certificate_is_rejected_for_a_similar_system_that_reaches_the_error() {
     let budget = Budget::unlimited();
     let mut rejected = 0;
-    for seed in seeds(20, 500) {
+    for seed in seeds(20, 25) {
         let Some((text, system)) = &random::system(seed) else { continue };
         for error in system.errors.iter().chain([&System::deadlock()]) {
             let Ok(Some(network)) = search(system, &error.formula, &budget.with_work(500)) else { continue };

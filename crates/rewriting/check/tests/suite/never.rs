@@ -66,7 +66,7 @@ fn happens(system: &System, net: &Net) -> Option<(Named, Named)> {
 fn warnings_about_dead_states_and_ports_are_sound() {
     let mut with_states = 0;
     let mut with_ports = 0;
-    for (seed, text, system) in random::mixed(seeds(500, 4_000)) {
+    for (seed, text, system) in random::mixed(seeds(500, 500)) {
         let (states, ports) = warned(&text);
         with_states += usize::from(!states.is_empty());
         with_ports += usize::from(!ports.is_empty());
@@ -90,7 +90,7 @@ fn warnings_about_dead_states_and_ports_are_sound() {
 #[test]
 fn warnings_about_empty_regions_are_sound() {
     let mut checked = 0;
-    for seed in seeds(100, 500) {
+    for seed in seeds(100, 100) {
         let (text, system) = random::quantified_interaction::system(seed);
         // Each rule is on one line, where identical quantified participants may exclude different named
         // components.

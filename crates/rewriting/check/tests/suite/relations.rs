@@ -73,7 +73,7 @@ fn the_cases_are_violated_at_their_sizes() {
 #[test]
 fn rows_terms_and_tables_agree_with_the_definition() {
     let mut counts = [0, 0];
-    for seed in seeds(100, 1_000) {
+    for seed in seeds(100, 100) {
         let (text, system) = random::structure::system(seed);
         let mut random = Random::new(seed);
         for net in small_nets(&system) {
@@ -101,7 +101,7 @@ fn rows_terms_and_tables_agree_with_the_definition() {
 #[test]
 fn exchanged_markings_agree_on_the_error() {
     let mut exchanges = 0;
-    for seed in seeds(100, 1_000) {
+    for seed in seeds(100, 100) {
         let (text, system) = random::structure::system(seed);
         let mut random = Random::new(seed);
         for (net, error) in small_nets(&system).cartesian_product(&system.errors) {

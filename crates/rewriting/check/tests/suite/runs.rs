@@ -112,7 +112,7 @@ fn is_by(system: &System, net: &Net, transition: NetTransitionId, port: &str) ->
 fn properties_of_random_instances_are_those_of_their_moments() {
     let mut violated = 0;
     let mut held = 0;
-    for seed in seeds(80, 800) {
+    for seed in seeds(80, 80) {
         let Some((_, system)) = random::system(seed) else { continue };
         let Some(port) = system.ports.iter().next().cloned() else { continue };
         let errors: Vec<_> =

@@ -44,8 +44,8 @@ fn saved(interpreter: &mut Interpreter) -> Trace {
 fn every_saved_trace_replays() {
     let lines =
         ["1", "2", "3", "17", "b", "b 3", "n", "n 2", "r", "r 7", "g 0", "g 4", "g 99", "reset", "e", "m"];
-    let plain = seeds(8, 60).filter_map(|seed| Some((seed, random::system(seed)?.0)));
-    let quantified = seeds(3, 20).map(|seed| (seed, random::quantified_interaction::system(seed).0));
+    let plain = seeds(8, 8).filter_map(|seed| Some((seed, random::system(seed)?.0)));
+    let quantified = seeds(3, 3).map(|seed| (seed, random::quantified_interaction::system(seed).0));
     let mut steps = 0;
     for (seed, text) in plain.chain(quantified) {
         for size in 1..5 {

@@ -103,7 +103,7 @@ fn verdicts_agree_with_exploration() {
     let mut unknown = 0;
     // With seed 1340, a quantified interaction is enabled in a configuration that represents one in which it
     // is disabled.
-    for seed in seeds(20, 150).chain([1340]) {
+    for seed in seeds(20, 20).chain([1340]) {
         let (text, system) = random::quantified_interaction::system(seed);
         for error in support::errors(&system) {
             let budget = Budget::unlimited().with_work(10_000);

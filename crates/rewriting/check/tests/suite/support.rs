@@ -36,7 +36,7 @@ pub(super) const ALONE: usize = 209;
 /// The cases with quantified interactions, followed by random systems with them. Each has a label for
 /// messages.
 pub(super) fn with_quantified_interactions(
-    seeds: std::ops::Range<u64>,
+    seeds: impl Iterator<Item = u64>,
 ) -> impl Iterator<Item = (String, System)> {
     let mut models: Vec<String> = expected("quantified").into_iter().map(|entry| entry.0).collect();
     models.dedup();

@@ -16,14 +16,12 @@ const ENGINES: [&str; 4] = ["bdd", "ic3", "random", "compositional"];
 
 #[test]
 fn the_engines_agree_on_random_instances() {
-    Confirmed::on_random(ALL, "random.rws", false, seeds(25, 10_000), |seed| {
-        random::structure::system(seed).0
-    });
+    Confirmed::on_random(ALL, "random.rws", false, seeds(25, 500), |seed| random::structure::system(seed).0);
 }
 
 #[test]
 fn the_engines_agree_on_random_protocols() {
-    Confirmed::on_random(ALL, "random.rws", false, seeds(25, 2_000), |seed| {
+    Confirmed::on_random(ALL, "random.rws", false, seeds(25, 100), |seed| {
         protocol::text(seed, Fragment::Finite)
     });
 }

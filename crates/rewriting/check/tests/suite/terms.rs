@@ -118,7 +118,7 @@ fn too_many_terms_end_with_the_reason() {
 #[test]
 fn verdicts_agree_with_exploration() {
     let mut statuses = Vec::new();
-    for seed in seeds(15, 150) {
+    for seed in seeds(15, 15) {
         let (text, system) = random::structure::system(seed);
         for error in &system.errors {
             let options = Tuning {

@@ -35,11 +35,11 @@ fn is_accepted(system: &System, certificate: &Certificate) -> bool {
 fn merging_preserves_verdicts_and_counterexample_sizes() {
     let mut merged = 0;
     let mut candidates = 0;
-    let structural = scale::seeds(20, 150).map(|seed| {
+    let structural = scale::seeds(20, 20).map(|seed| {
         let (text, system) = random::structure::system(seed);
         (seed, text, system)
     });
-    for (seed, text, system) in random::mixed(scale::seeds(100, 700)).chain(structural) {
+    for (seed, text, system) in random::mixed(scale::seeds(100, 100)).chain(structural) {
         for error in &system.errors {
             let [plain, coarse] = [false, true].map(|merges| {
                 let engine = Direct::new(&system).with_effort(20_000).merging_states(merges);

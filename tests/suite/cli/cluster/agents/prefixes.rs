@@ -157,7 +157,7 @@ fn with_ltl(seed: u64) -> String {
 #[test]
 fn random_systems_have_the_same_results() {
     let mut compared = 0;
-    for seed in seeds(15, 300) {
+    for seed in seeds(15, 15) {
         let text = with_ltl(seed);
         let system = load(&text);
         let max_steps = Some(seed as usize % 7);

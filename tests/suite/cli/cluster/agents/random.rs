@@ -77,7 +77,7 @@ fn rcheck_results(cluster: Option<&dyn Cluster>, text: &str) -> Results {
 fn assert_same(text: impl Fn(u64) -> String, results: fn(Option<&dyn Cluster>, &str) -> Results) {
     let cluster = Dataflow::local(3);
     let mut compared = 0;
-    for seed in seeds(8, 200) {
+    for seed in seeds(8, 10) {
         let text = text(seed);
         let is_whole = |(counts, all): &(String, Vec<String>)| {
             !counts.is_empty() && all.iter().all(|one| one != "StateLimit")

@@ -88,7 +88,7 @@ fn accepted_triples_are_bisimilar_to_the_process() {
     let budget = Budget::unlimited();
     let mut rejected = 0;
     let mut accepted = 0;
-    for seed in seeds(300, 1_500) {
+    for seed in seeds(300, 300) {
         let (system, text) = random(seed);
         let reference = explore(&system, MAX_STATES, &budget).lts;
         if reference.incomplete.is_some() {

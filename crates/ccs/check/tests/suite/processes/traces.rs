@@ -25,7 +25,7 @@ fn runs_are_judged_as_the_engine_does() {
     let options = Options { max_states: Some(300), ..Options::default() };
     let mut replayed = 0;
     let mut walked = 0;
-    for seed in seeds(100, 1_000) {
+    for seed in seeds(100, 100) {
         let (name, action) = if seed % 4 == 3 { ("random.chor", "a") } else { ("random.ccs", "'b") };
         let text = random(seed).1 + &CHECKS.replace("ACTION", action);
         let settings = match Fairness::ALL.get((seed / 4 % 4) as usize) {

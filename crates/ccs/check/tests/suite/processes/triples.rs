@@ -431,8 +431,8 @@ pub(crate) fn random(seed: u64) -> (System, String) {
 
 #[test]
 fn triples_of_random_systems_are_bisimilar() {
-    let seeds = seeds(400, 4_000);
-    let systems = seeds.end - seeds.start;
+    let seeds = seeds(400, 400);
+    let systems = seeds.clone().count() as u64;
     let compared = seeds.filter(|seed| {
         let (system, text) = random(*seed);
         agree(&system, MAX_STATES, &text)

@@ -244,7 +244,7 @@ fn random_rules(seed: u64) -> Rules {
 #[test]
 fn programs_and_rules_agree_on_random_systems() {
     let mut count = Count::default();
-    for seed in seeds(30, 200) {
+    for seed in seeds(30, 30) {
         let text = random::system(seed);
         let rules = random_rules(seed);
         let what = format!("seed {seed}, {rules:?}\n{text}");

@@ -118,7 +118,7 @@ fn an_error_without_markings_is_reported() {
 fn skipped_instances_have_no_error_marking() {
     let mut errors = 0;
     let mut without = 0;
-    for seed in seeds(20, 120) {
+    for seed in seeds(20, 20) {
         let Some((text, system)) = random::system(seed) else { continue };
         for error in support::errors(&system) {
             let Some(found) = explained_briefly(&system, &error, &InvariantChoice::default(), &text) else {

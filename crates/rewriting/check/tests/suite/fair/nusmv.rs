@@ -4,7 +4,7 @@
 use itertools::Itertools;
 use paramcheck_rewriting_instance::net::{ComponentId, Net, NetTransitionId};
 use paramcheck_rewriting_model::live::{Liveness, Places, Strength};
-use paramcheck_test_support::scale::fixed_and_fresh_seeds;
+use paramcheck_test_support::scale::seeds;
 use paramcheck_test_support::tools::Session;
 use paramcheck_text::index::Idx;
 
@@ -76,7 +76,7 @@ fn nusmv_gives_the_same_verdicts() {
     let checks = (0..5).map(|number| format!("check_ltlspec -n {number}\n")).join("");
     let script = format!("set on_failure_script_quits\ngo\n{checks}quit\n");
     let mut by_fairness = 0;
-    for case in fixed_and_fresh_seeds(40, 80).filter_map(Case::new) {
+    for case in seeds(40, 40).filter_map(Case::new) {
         let mut text = model(&Semantics::new(&case.system, &case.listed, &case.fairness));
         let mut own = Vec::new();
         for live in case.lives.iter().map(|live| &live.form) {

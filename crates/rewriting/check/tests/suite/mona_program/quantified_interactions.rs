@@ -16,7 +16,7 @@ use paramcheck_rewriting_wsks::formula::{FormulaId, Store};
 use paramcheck_rewriting_wsks::normalize::{Normalized, normalize};
 use paramcheck_rewriting_wsks::print;
 use paramcheck_rewriting_wsks::tracks::Places;
-use paramcheck_test_support::scale::{count, fixed_and_fresh_seeds, is_sampled};
+use paramcheck_test_support::scale::{count, is_sampled, seeds};
 use paramcheck_test_support::tools::Limits;
 use paramcheck_text::index::Idx;
 
@@ -209,7 +209,7 @@ fn compare(text: &str, system: &System, seed: u64) -> usize {
 #[ignore = "runs the program mona"]
 fn formulas_agree_with_expanded_nets() {
     let mut compared = 0;
-    for seed in fixed_and_fresh_seeds(3, 6) {
+    for seed in seeds(3, 3) {
         let (text, system) = random::quantified_interaction::system(seed);
         compared += compare(&text, &system, seed);
     }

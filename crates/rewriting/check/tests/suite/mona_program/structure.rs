@@ -8,7 +8,7 @@ use paramcheck_rewriting_model::component::StateId;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_wsks::encoding::Encoder;
 use paramcheck_rewriting_wsks::normalize::normalize;
-use paramcheck_test_support::scale::{count, fixed_and_fresh_seeds, is_sampled};
+use paramcheck_test_support::scale::{count, is_sampled, seeds};
 use paramcheck_text::index::Idx;
 
 use super::quantified_interactions::Instance;
@@ -70,7 +70,7 @@ fn compare(text: &str, system: &System, seed: u64) -> usize {
 #[ignore = "runs the program mona"]
 fn formulas_agree_with_the_definition() {
     let mut compared = 0;
-    for seed in fixed_and_fresh_seeds(3, 10) {
+    for seed in seeds(3, 3) {
         let (text, system) = random::structure::system(seed);
         compared += compare(&text, &system, seed);
     }

@@ -154,7 +154,7 @@ fn finite_model(random: &mut Random) -> String {
     text
 }
 
-fn compare_with_ranges(seeds: std::ops::Range<u64>) {
+fn compare_with_ranges(seeds: impl Iterator<Item = u64>) {
     const PROPERTIES: [&str; 8] = [
         "deadlock",
         "live ends = terminates",

@@ -138,23 +138,23 @@ fn compare_random(fragment: Fragment, seeds: impl Iterator<Item = u64>) {
 
 #[test]
 fn no_proof_in_the_finite_fragment_has_a_counterexample() {
-    compare_random(Fragment::Finite, seeds(60, 7_000));
+    compare_random(Fragment::Finite, seeds(60, 350));
 }
 
 #[test]
 fn no_proof_in_the_relational_fragment_has_a_counterexample() {
-    compare_random(Fragment::Relational, seeds(50, 3_000));
+    compare_random(Fragment::Relational, seeds(50, 150));
 }
 
 #[test]
 fn no_proof_in_the_whole_language_has_a_counterexample() {
-    compare_random(Fragment::Whole, seeds(45, 2_000));
+    compare_random(Fragment::Whole, seeds(45, 100));
 }
 
 #[test]
 #[ignore = "few of these models have a proof, so it needs many"]
 fn slow_no_proof_with_sets_and_counts_has_a_counterexample() {
-    compare_random(Fragment::Notation, seeds(130, 2_000));
+    compare_random(Fragment::Notation, seeds(130, 130));
 }
 
 /// Returns the texts that differ from `text` in one line: it is missing, or it has one other operator or constant.

@@ -167,7 +167,7 @@ fn the_theory_of_a_sum_over_several_types_is_valid() {
 #[test]
 fn random_reductions_agree_with_the_reference_semantics() {
     let mut validated = 0;
-    for seed in seeds(12, 600) {
+    for seed in seeds(12, 30) {
         let (text, _) = protocol(seed, Fragment::Progress);
         let equation = if text.contains("var pins") {
             "forall p in P: p.pins == count(t in T: t.page == p)"

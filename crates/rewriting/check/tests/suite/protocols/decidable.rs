@@ -229,7 +229,7 @@ fn ask_z3(invariants: &[Text], actions: &[Text]) -> Vec<String> {
 fn slow_invariants_are_proved_if_and_only_if_z3_finds_them_inductive() {
     let mut missed = Vec::new();
     let mut all_answers = Vec::new();
-    for seed in seeds(100, 1_000) {
+    for seed in seeds(100, 100) {
         let mut generator = Generator { random: Random::new(seed), scope: Vec::new() };
         let invariants = (0..INVARIANTS).map(|number| generator.formula(3, 2 + number % 3)).collect_vec();
         let actions = (0..ACTIONS).map(|number| generator.action(number)).collect_vec();

@@ -246,17 +246,17 @@ fn engine_agrees_with_interpreter(fragment: Fragment, seeds: impl Iterator<Item 
 
 #[test]
 fn the_engine_agrees_with_the_interpreter_in_the_finite_fragment() {
-    engine_agrees_with_interpreter(Fragment::Finite, seeds(100, 3_000));
+    engine_agrees_with_interpreter(Fragment::Finite, seeds(100, 150));
 }
 
 #[test]
 fn the_engine_agrees_with_the_interpreter_in_the_relational_fragment() {
-    engine_agrees_with_interpreter(Fragment::Relational, seeds(200, 7_000));
+    engine_agrees_with_interpreter(Fragment::Relational, seeds(200, 350));
 }
 
 #[test]
 fn the_engine_agrees_with_the_interpreter_on_counts_and_sets() {
-    engine_agrees_with_interpreter(Fragment::Notation, seeds(100, 3_000));
+    engine_agrees_with_interpreter(Fragment::Notation, seeds(100, 150));
 }
 
 #[test]
@@ -274,7 +274,7 @@ fn nearly_all_random_texts_are_valid() {
 fn counterexamples_of_random_protocols_replay_from_json() {
     let mut steps = 0;
     let mut faults = 0;
-    for seed in seeds(100, 1_500) {
+    for seed in seeds(100, 100) {
         let (text, _) = random::protocol(seed, Fragment::Relational);
         let _context = Context(seed, &text);
         let source = source(&text);
@@ -295,9 +295,9 @@ fn counterexamples_of_random_protocols_replay_from_json() {
 /// interpreter share.
 #[test]
 fn a_protocol_without_variables_has_the_results_of_its_system() {
-    let structural = seeds(40, 600).map(|seed| (seed, structure::system(seed).0));
+    let structural = seeds(40, 40).map(|seed| (seed, structure::system(seed).0));
     let mut verdicts = Vec::new();
-    for (seed, text) in mixed(seeds(120, 2_000)).map(|(seed, text, _)| (seed, text)).chain(structural) {
+    for (seed, text) in mixed(seeds(120, 120)).map(|(seed, text, _)| (seed, text)).chain(structural) {
         let _context = Context(seed, &text);
         let outcomes = |text: &str| {
             let results = check(&mut *sized(&*load(&source(text)), 1..=4).ok()?, None).unwrap();

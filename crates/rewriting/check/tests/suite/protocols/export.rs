@@ -180,7 +180,7 @@ fn the_triples_agree_with_the_engine_on_random_protocols() {
     let mut compared = 0;
     let mut with_sorts = 0;
     let mut states = 0;
-    let seeds = seeds(50, 1_000);
+    let seeds = seeds(50, 50);
     for seed in seeds.clone() {
         let (text, protocol) = random::protocol(seed, Fragment::Relational);
         let Some(net) = nets(&protocol.architecture, 2 + seed as usize % 2).last() else { continue };

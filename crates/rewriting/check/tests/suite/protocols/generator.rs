@@ -228,7 +228,7 @@ fn valid_models_have_every_kind_of_node_and_exceed_every_limit() {
 #[test]
 fn the_translations_of_idioms_and_unbounded_types_are_valid() {
     let mut validated = 0;
-    for seed in seeds(6, 500) {
+    for seed in seeds(6, 25) {
         for text in [idioms::text(seed), unbounded::text(seed)] {
             let Some(protocol) = load(&text).protocol else { continue };
             let _context = Context(seed, &text);

@@ -11,7 +11,7 @@ use crate::suite::support::random::{self, Random};
 #[test]
 fn the_theory_includes_every_choice_of_a_set() {
     let mut compared = 0;
-    for seed in seeds(12, 1_000) {
+    for seed in seeds(12, 50) {
         let protocol = lower::load(&random::ranges::chosen_sets(seed)).protocol.unwrap();
         compared +=
             usize::from(validate(&protocol, &mut Random::new(seed), 1).translations.contains("the theory"));

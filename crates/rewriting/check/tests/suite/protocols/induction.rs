@@ -311,7 +311,7 @@ fn no_certificate_is_accepted_for_a_mutant_with_a_counterexample() {
 fn no_proof_with_counts_has_a_counterexample_with_seven_nodes() {
     let mut proofs = 0;
     let mut with_splits = 0;
-    for seed in seeds(4, 3_000) {
+    for seed in seeds(4, 150) {
         let (text, _) = protocol(seed, Fragment::Thresholds);
         let _context = Context(seed, &text);
         let model = load(&source(&text));
@@ -343,7 +343,7 @@ fn no_proof_with_counts_has_a_counterexample_with_seven_nodes() {
 fn no_proof_without_samples_has_a_counterexample_with_seven_nodes() {
     let mut proofs = 0;
     let mut with_splits = 0;
-    for seed in seeds(6, 3_000) {
+    for seed in seeds(6, 150) {
         let text = with_candidate_lemmas(&protocol(seed, Fragment::Thresholds).0);
         let _context = Context(seed, &text);
         let mut certificates = prove_without_samples(&text);

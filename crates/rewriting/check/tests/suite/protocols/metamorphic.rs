@@ -32,7 +32,7 @@ fn are_opposite(one: Verdict, other: Verdict) -> bool {
 #[test]
 fn no_spelling_changes_a_verdict() {
     let mut compared = Vec::new();
-    for seed in seeds(40, 1_000) {
+    for seed in seeds(40, 50) {
         let (template, _) = valid_template(seed, Fragment::Whole);
         let original = Spelling::Original.of(&template);
         let _context = Context(seed, &original);
@@ -57,7 +57,7 @@ fn no_spelling_changes_a_verdict() {
 fn an_invariant_has_the_verdict_of_its_ltl_formula() {
     let properties = ["i0", "ltl a = G always0", "ltl b = G i0", "ltl c = !F !always0", "error d = !i0"];
     let mut compared = Vec::new();
-    for seed in seeds(40, 1_000) {
+    for seed in seeds(40, 50) {
         let (text, _) = protocol(seed, Fragment::Whole);
         let _context = Context(seed, &text);
         let Some(found) = verdicts(&text, 2, &properties) else { continue };

@@ -152,7 +152,7 @@ fn the_bounds_are_hidden_only_by_name() {
 
 #[test]
 fn the_nets_of_random_protocols_have_their_states_and_steps() {
-    let seeds = seeds(20, 300);
+    let seeds = seeds(20, 20);
     let mut compared = 0;
     for seed in seeds.clone() {
         let (text, _) = random::protocol(seed, Fragment::Relational);

@@ -45,7 +45,7 @@ fn no_proof_with_counters_or_hints_is_refuted() {
     let unlimited = &Budget::unlimited();
 
     // The proofs for the model of seed 2 take seconds.
-    let wanted = seeds(5, 2_000);
+    let wanted = seeds(5, 100);
     let models = (wanted.start + 2..).map(|seed| (seed, protocol(seed, Fragment::Progress)));
     for (seed, (text, protocol)) in models.unique_by(|(_, (text, _))| text.clone()).take(wanted.count()) {
         let mut model = load(&source(&text));

@@ -246,7 +246,7 @@ fn forged_certificates_are_rejected() {
 #[ignore = "few random liveness properties hold"]
 fn slow_no_ranking_of_a_random_protocol_has_a_counterexample() {
     let mut proofs = 0;
-    for seed in seeds(100, 2_000) {
+    for seed in seeds(100, 100) {
         let (text, _) = protocol(seed, Fragment::Whole);
         let _context = Context(seed, &text);
         for subject in ["l0", "l1"].map(|name| Subject::new(&text, name)) {

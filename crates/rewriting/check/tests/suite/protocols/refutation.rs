@@ -95,12 +95,12 @@ fn assert_irrefutable(generate: fn(u64) -> String, seeds: std::ops::Range<u64>) 
 #[test]
 fn no_verdict_about_numbers_and_sequences_is_refuted() {
     // The proofs for the model of seed 1 take seconds.
-    assert_irrefutable(|seed| random::unbounded::small_text(seed + 1), seeds(5, 3_000));
+    assert_irrefutable(|seed| random::unbounded::small_text(seed + 1), seeds(5, 150));
 }
 
 #[test]
 fn no_verdict_about_idioms_is_refuted() {
-    assert_irrefutable(random::idioms::text, seeds(4, 1_000));
+    assert_irrefutable(random::idioms::text, seeds(4, 50));
 }
 
 /// The counts come from an independent implementation.

@@ -137,7 +137,7 @@ fn slow_a_hard_liveness_proof_ends_at_its_work_limit() {
 fn slow_an_unused_declaration_changes_no_result_of_an_example() {
     let models = corpus::folders("examples").into_iter().flat_map(|folder| corpus::entries(&folder));
     let paths = models.map(|entry| entry.source.name.clone()).unique();
-    for path in scale::share(paths.filter(|path| path.ends_with(".rws"))) {
+    for path in scale::every(1, 20, paths.filter(|path| path.ends_with(".rws"))) {
         assert_unused_declarations_change_nothing(&path);
     }
 }

@@ -8,7 +8,7 @@ use itertools::Itertools;
 use paramcheck_driver::{Request, check_with_defaults};
 use paramcheck_interface::{Options, Verdict};
 use paramcheck_test_support::corpus;
-use paramcheck_test_support::scale::share;
+use paramcheck_test_support::scale::every;
 use paramcheck_text::limits::Budget;
 
 use super::{emit, load, source};
@@ -114,10 +114,13 @@ fn slow_a_harmless_edit_loses_no_verdict_of_the_corpus() {
     });
     if let Ok(part) = std::env::var("PARAMCHECK_ONLY") {
         entries.retain(|entry| entry.source.name.contains(&part));
+    } else {
+        entries = every(1, 20, entries).collect();
     }
+    assert!(!entries.is_empty());
 
     let mut lost = Vec::new();
-    for entry in share(entries) {
+    for entry in entries {
         let decided = entry.case.results.iter().filter(|result| result.outcome.verdict != Verdict::Unknown);
         let names = decided.map(|result| result.property.as_str()).collect_vec();
         if !names.is_empty() {

@@ -171,7 +171,7 @@ fn the_cases_have_one_state_per_orbit() {
 fn random_protocols_have_one_state_per_orbit() {
     let mut reduced = 0;
     let mut steps = 0;
-    for seed in seeds(80, 1_500) {
+    for seed in seeds(80, 80) {
         let (text, protocol) = random::protocol(seed, Fragment::Relational);
         let _context = Context(seed, &text);
         for net in

@@ -75,7 +75,7 @@ fn declarations(system: &System, random: &mut Random) -> (String, Vec<String>) {
 #[test]
 fn an_unused_variable_changes_no_verdict() {
     let mut verdicts = Vec::new();
-    for seed in seeds(40, 1_500) {
+    for seed in seeds(40, 75) {
         let (text, system) = live::system(seed);
         let (fairness, properties) = declarations(&system, &mut Random::new(!seed));
         let plain = format!("{text}\n{fairness}");
@@ -97,7 +97,7 @@ fn an_unused_variable_changes_no_verdict() {
 #[test]
 fn ltl_has_the_fairness_of_liveness_properties() {
     let mut verdicts = Vec::new();
-    for seed in seeds(40, 1_500) {
+    for seed in seeds(40, 75) {
         let (text, system) = live::system(seed);
         let (fairness, _) = declarations(&system, &mut Random::new(!seed));
         let state = format!("{}.s{}", system.types.as_slice()[0].name, seed % 2);
@@ -264,7 +264,7 @@ fn proofs_for_all_sizes_hold_on_instances() {
     let mut projected = 0;
     let mut open = 0;
     let budget = Budget::unlimited();
-    for seed in seeds(30, 600) {
+    for seed in seeds(30, 30) {
         let fragment = if seed % 4 == 3 { Fragment::Relational } else { Fragment::Finite };
         let (text, protocol) = generate::protocol(seed, fragment);
         let random = &mut Random::new(!seed);

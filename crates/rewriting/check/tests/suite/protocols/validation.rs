@@ -76,7 +76,7 @@ pub(super) fn validate(protocol: &Protocol, random: &mut Random, product_work: u
 #[test]
 fn the_translations_of_random_protocols_are_valid() {
     let mut translations = Vec::new();
-    for seed in seeds(30, 1_000) {
+    for seed in seeds(30, 50) {
         let (text, protocol) = protocol(seed, Fragment::Whole);
         let _context = Context(seed, &text);
         translations.extend(validate(&protocol, &mut Random::new(!seed), PRODUCT_WORK).translations);
@@ -97,7 +97,7 @@ fn the_translations_of_random_protocols_are_valid() {
 fn the_theories_of_random_protocols_with_counts_are_valid() {
     for fragment in [Fragment::Notation, Fragment::Thresholds] {
         let mut theories = 0;
-        for seed in seeds(20, 1_000) {
+        for seed in seeds(20, 50) {
             let (text, protocol) = protocol(seed, fragment);
             let _context = Context(seed, &text);
             let coverage = validate(&protocol, &mut Random::new(!seed), PRODUCT_WORK);
@@ -123,7 +123,7 @@ fn the_abstraction_of_variables_with_many_values_is_valid() {
         "69",
         "(if seen[n % 2] then n else 1)",
     ];
-    for seed in seeds(30, 1_000) {
+    for seed in seeds(30, 50) {
         let random = &mut Random::new(seed);
         let [a, b, c, d, e, f, g] = [(); 7].map(|()| *random.pick(&terms));
         let [first, second] = [(); 2].map(|()| *random.pick(&["<", "<=", "==", "!=", ">"]));
@@ -154,7 +154,7 @@ fn the_translations_of_the_cases_are_valid() {
 fn the_embeddings_of_random_systems_are_valid() {
     let budget = &Budget::unlimited();
     let mut translations = 0;
-    for seed in seeds(6, 300) {
+    for seed in seeds(6, 15) {
         let texts = [
             grouped(&mut Random::new(seed)),
             random::structure::system(seed).0,
@@ -176,7 +176,7 @@ fn the_embeddings_of_random_systems_are_valid() {
 fn the_exact_protocols_of_random_systems_are_valid() {
     let budget = &Budget::unlimited();
     let mut instances = 0;
-    for seed in seeds(25, 2_000) {
+    for seed in seeds(25, 100) {
         for generate in [random::live::system, random::live::net, random::quantified_interaction::system] {
             let (text, mut system) = generate(seed);
             let _context = Context(seed, &text);

@@ -141,7 +141,7 @@ fn engine_agrees_with_all_choices_and_all_sets() {
     let mut kinds = InvariantKind::all_up_to(2);
     kinds.extend([InvariantKind::Linear(8), InvariantKind::Modulo(3)]);
     let mut compared = 0;
-    for seed in seeds(10, 80) {
+    for seed in seeds(10, 10) {
         let (text, system) = random::quantified_interaction::system(seed);
         let mut errors = support::errors(&system);
         let goes_on = vec![

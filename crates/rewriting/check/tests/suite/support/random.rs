@@ -94,7 +94,7 @@ pub(crate) fn system(seed: u64) -> Option<(String, System)> {
 
 /// The seed, text and system for each seed. Every eighth seed also yields a system with quantified
 /// interactions.
-pub(crate) fn mixed(seeds: std::ops::Range<u64>) -> impl Iterator<Item = (u64, String, System)> {
+pub(crate) fn mixed(seeds: impl Iterator<Item = u64>) -> impl Iterator<Item = (u64, String, System)> {
     seeds.flat_map(|seed| {
         let both =
             system(seed).into_iter().chain((seed % 8 == 0).then(|| quantified_interaction::system(seed)));

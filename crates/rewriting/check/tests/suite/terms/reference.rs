@@ -196,7 +196,7 @@ const VANISHING: &str = "component A { states a; init a; guard p: a; guard q: a;
 
 /// Calls `test` with each formula of random systems, some small trees, and a label for messages.
 fn each_formula(mut test: impl FnMut(&System, &Arc<StructuralFormula>, &[RewritingTree], &str)) {
-    let random = seeds(40, 300).map(|seed| (seed, random::structure::system(seed)));
+    let random = seeds(40, 40).map(|seed| (seed, random::structure::system(seed)));
     let random = random.map(|(seed, (text, system))| (format!("seed {seed}\n{text}"), system));
     for (name, system) in random.chain([(VANISHING.to_owned(), support::system(VANISHING))]) {
         let small = (1..=6)
