@@ -219,11 +219,11 @@ fn assert_valid(model: &dyn Model, text: &str) {
 #[test]
 fn translations_of_random_systems_have_the_same_runs() {
     let mut validated = 0;
-    for (model, text) in seeds(1, 5).filter_map(random_family) {
+    for (model, text) in seeds(10, 10).filter_map(random_family) {
         assert_valid(&*model, &text);
         validated += 1;
     }
-    assert_enough!(validated >= 1, "{validated} systems");
+    assert_enough!(validated >= 6, "{validated} systems");
 }
 
 /// A system with short finite and infinite runs, all kinds of communication, and a choice between receives.
@@ -268,7 +268,7 @@ fn random_formula(depth: usize, random: &mut Random) -> String {
 
 #[test]
 fn monitors_of_random_formulas_accept_the_violating_runs() {
-    for seed in seeds(1, 5) {
+    for seed in seeds(10, 10) {
         let random = &mut Random::new(seed);
         let specs =
             (0..5).map(|_| format!("SPEC {};", varied(&random_formula(2, random), random))).join("\n");

@@ -200,7 +200,7 @@ fn a_hard_property_does_not_starve_the_others_of_its_group() {
     let calls = [
         [
             "tests/cases/rewriting/variables/mcs.rws",
-            "--size=9",
+            "--size=14",
             "--engine=ic3",
             "-pcritical",
             "-peasy = false",

@@ -13,7 +13,7 @@ use crate::suite::support::ALL;
 
 #[test]
 fn the_engines_agree_on_random_labs_systems() {
-    Confirmed::on_random(ALL, "random.labs", true, seeds(10, 500), crate::suite::support::random::system);
+    Confirmed::on_random(ALL, "random.labs", true, seeds(25, 500), crate::suite::support::random::system);
 }
 
 /// With 40 agents, no engine can test all 2⁴⁰ valuations.

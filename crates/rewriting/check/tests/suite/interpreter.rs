@@ -92,7 +92,7 @@ fn random_combinations_of_constructs_keep_their_meaning() {
 
 #[test]
 fn random_numbers_and_sequences_keep_their_meaning() {
-    let texts = seeds(20, 150).map(|seed| (seed, random::unbounded::text(seed)));
+    let texts = seeds(30, 150).map(|seed| (seed, random::unbounded::text(seed)));
     let compared = texts.filter(|(seed, text)| validate(&format!("seed {seed}"), text)).count();
     assert_enough!(compared >= 10, "{compared}");
 }
@@ -184,7 +184,7 @@ fn random_unbounded_names_are_rejected_or_keep_their_meaning() {
 
 #[test]
 fn random_idioms_keep_their_meaning() {
-    let texts = seeds(20, 50).map(|seed| (seed, random::idioms::text(seed)));
+    let texts = seeds(25, 100).map(|seed| (seed, random::idioms::text(seed)));
     let compared = texts.filter(|(seed, text)| validate(&format!("seed {seed}"), text)).count();
     assert_enough!(compared >= 10, "{compared}");
 }

@@ -196,7 +196,7 @@ fn verdicts_within_any_bound_agree_with_those_for_ranges() {
 #[test]
 #[ignore = "slow"]
 fn slow_verdicts_within_any_bound_agree_with_those_for_ranges() {
-    compare_with_ranges(25..300);
+    compare_with_ranges(25..1_500);
 }
 
 #[test]

@@ -133,7 +133,7 @@ fn compare_random(fragment: Fragment, seeds: impl Iterator<Item = u64>) {
         let [proved, violated] = compare(&text);
         (proofs, traces) = (proofs + proved, traces + violated);
     }
-    assert_enough!(proofs >= 12 && traces >= 12, "{proofs} proofs, {traces} traces");
+    assert_enough!(proofs >= 30 && traces >= 30, "{proofs} proofs, {traces} traces");
 }
 
 #[test]
@@ -143,12 +143,12 @@ fn no_proof_in_the_finite_fragment_has_a_counterexample() {
 
 #[test]
 fn no_proof_in_the_relational_fragment_has_a_counterexample() {
-    compare_random(Fragment::Relational, seeds(50, 150));
+    compare_random(Fragment::Relational, seeds(100, 150));
 }
 
 #[test]
 fn no_proof_in_the_whole_language_has_a_counterexample() {
-    compare_random(Fragment::Whole, seeds(45, 100));
+    compare_random(Fragment::Whole, seeds(90, 100));
 }
 
 #[test]

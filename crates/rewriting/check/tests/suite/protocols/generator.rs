@@ -232,7 +232,7 @@ fn the_translations_of_idioms_and_unbounded_types_are_valid() {
         for text in [idioms::text(seed), unbounded::text(seed)] {
             let Some(protocol) = load(&text).protocol else { continue };
             let _context = Context(seed, &text);
-            validate(&protocol, &mut Random::new(seed), 8);
+            validate(&protocol, &mut Random::new(seed), 2_000);
             validated += 1;
         }
     }

@@ -311,7 +311,7 @@ fn no_certificate_is_accepted_for_a_mutant_with_a_counterexample() {
 fn no_proof_with_counts_has_a_counterexample_with_seven_nodes() {
     let mut proofs = 0;
     let mut with_splits = 0;
-    for seed in seeds(4, 150) {
+    for seed in seeds(25, 150) {
         let (text, _) = protocol(seed, Fragment::Thresholds);
         let _context = Context(seed, &text);
         let model = load(&source(&text));
@@ -333,7 +333,7 @@ fn no_proof_with_counts_has_a_counterexample_with_seven_nodes() {
         proofs += proved.len();
     }
     println!("{proofs} proofs, of which {with_splits} have a split");
-    assert_enough!(with_splits >= 2, "{with_splits}");
+    assert_enough!(with_splits >= 8, "{with_splits}");
 }
 
 /// Samples would drop a false invariant before an unsound rule could prove it. Here the prover has none, and gets its
@@ -343,7 +343,7 @@ fn no_proof_with_counts_has_a_counterexample_with_seven_nodes() {
 fn no_proof_without_samples_has_a_counterexample_with_seven_nodes() {
     let mut proofs = 0;
     let mut with_splits = 0;
-    for seed in seeds(6, 150) {
+    for seed in seeds(25, 150) {
         let text = with_candidate_lemmas(&protocol(seed, Fragment::Thresholds).0);
         let _context = Context(seed, &text);
         let mut certificates = prove_without_samples(&text);
@@ -360,7 +360,7 @@ fn no_proof_without_samples_has_a_counterexample_with_seven_nodes() {
         }
     }
     println!("{proofs} proofs, of which {with_splits} have a split");
-    assert_enough!(with_splits >= 2, "{with_splits}");
+    assert_enough!(with_splits >= 8, "{with_splits}");
 }
 
 /// Adds the lemmas that a user would try for a random voting protocol. Any of them may be false.

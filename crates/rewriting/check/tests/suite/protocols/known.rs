@@ -17,7 +17,7 @@ use super::{check, count_states, load, sized};
 const FOLDER: &str = "tests/cases/rewriting/variables";
 
 /// The maximum number of states of a size that the short run counts.
-const MAX_SHORT_STATES: u64 = 20_000;
+const MAX_SHORT_STATES: u64 = 60_000;
 
 /// A model with its entries in `expected.toml`.
 pub(super) struct Case {

@@ -44,10 +44,8 @@ fn no_proof_with_counters_or_hints_is_refuted() {
     let mut tally: BTreeMap<&str, usize> = BTreeMap::new();
     let unlimited = &Budget::unlimited();
 
-    // The proofs for the model of seed 2 take seconds.
-    let wanted = seeds(5, 100);
-    let models = (wanted.start + 2..).map(|seed| (seed, protocol(seed, Fragment::Progress)));
-    for (seed, (text, protocol)) in models.unique_by(|(_, (text, _))| text.clone()).take(wanted.count()) {
+    let models = seeds(60, 150).map(|seed| (seed, protocol(seed, Fragment::Progress)));
+    for (seed, (text, protocol)) in models.unique_by(|(_, (text, _))| text.clone()) {
         let mut model = load(&source(&text));
 
         // These instances have up to three components of each type.
@@ -81,5 +79,10 @@ fn no_proof_with_counters_or_hints_is_refuted() {
     }
 
     println!("{tally:?}");
-    assert_enough!(["proved", "false", "history"].iter().all(|kind| tally.get(kind) > Some(&0)), "{tally:?}");
+    for verdict in ["proved", "false"] {
+        assert_enough!(tally.get(verdict) >= Some(&10), "{tally:?}");
+    }
+    for (rule, _) in RULES {
+        assert_enough!(tally.get(rule) >= Some(&2), "{tally:?}");
+    }
 }

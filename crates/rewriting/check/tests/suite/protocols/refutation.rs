@@ -20,17 +20,17 @@ use crate::suite::support::random;
 const SEARCHES: &str = "instances,exhaustive,suspects,sizes,ic3";
 
 /// The maximum number of states that the interpreter evaluates in one instance.
-const MAX_STATES: usize = 100;
+const MAX_STATES: usize = 150;
 
 /// The work for all properties of one model, in budget checks.
-const MAX_WORK: u64 = 50;
+const MAX_WORK: u64 = 20_000;
 
-/// The numbers of verdicts that were compared, by their kind.
+/// The numbers of models, and of the verdicts of each kind, that were compared.
 type Tally = BTreeMap<&'static str, usize>;
 
 fn results(model: &mut dyn Model, skip: Option<&str>) -> Vec<CheckResult> {
     let properties = paramcheck_driver::select(model, &[]).properties;
-    let options = Options { skip, max_states: Some(500), ..Options::default() };
+    let options = Options { skip, max_states: Some(2_000), ..Options::default() };
     check_with_defaults(model, &properties, &options, &Budget::unlimited().with_work(MAX_WORK)).unwrap()
 }
 
@@ -47,6 +47,8 @@ fn violations(lowering: &Lowering<'_>, size: usize, bound: usize) -> BTreeSet<St
 
 /// Compares the verdicts for one instance and for all sizes.
 fn compare(lowering: &Lowering<'_>, text: &str, label: &str, tally: &mut Tally) {
+    *tally.entry("models").or_default() += 1;
+
     let mut model = load(&source(text));
     let mut in_instance = violations(lowering, 1, DEFAULT_BOUND);
     let anywhere = &(&in_instance | &violations(lowering, 1, 6)) | &violations(lowering, 2, DEFAULT_BOUND);
@@ -77,30 +79,32 @@ fn compare(lowering: &Lowering<'_>, text: &str, label: &str, tally: &mut Tally) 
     }
 }
 
-/// Compares as many valid models as there are `seeds`, from the first of these on.
-fn assert_irrefutable(generate: fn(u64) -> String, seeds: std::ops::Range<u64>) {
+/// Compares the valid models of `seeds`, which must have `minimum` verdicts of each kind.
+fn assert_irrefutable(generate: fn(u64) -> String, seeds: impl Iterator<Item = u64>, minimum: usize) {
     let mut tally = Tally::new();
-    let wanted = seeds.clone().count();
-    let valid = (seeds.start..).take(20 * wanted).filter_map(|seed| {
+    for seed in seeds {
         let text = generate(seed);
-        with_lowering(&text, &text, |lowering| compare(lowering, &text, &format!("seed {seed}"), &mut tally))
-    });
-    assert_eq!(valid.take(wanted).count(), wanted);
+        with_lowering(&text, &text, |lowering| compare(lowering, &text, &format!("seed {seed}"), &mut tally));
+    }
 
-    for kind in ["proofs", "bounded proofs", "counterexamples"] {
-        assert_enough!(tally.get(kind) >= Some(&(wanted / 4)), "{tally:?}");
+    for kind in ["models", "proofs", "bounded proofs", "counterexamples"] {
+        assert_enough!(tally.get(kind) >= Some(&minimum), "{tally:?}");
     }
 }
 
 #[test]
 fn no_verdict_about_numbers_and_sequences_is_refuted() {
-    // The proofs for the model of seed 1 take seconds.
-    assert_irrefutable(|seed| random::unbounded::small_text(seed + 1), seeds(5, 150));
+    assert_irrefutable(random::unbounded::small_text, seeds(30, 200), 10);
+}
+
+#[test]
+fn no_verdict_about_larger_models_with_numbers_is_refuted() {
+    assert_irrefutable(random::unbounded::text, seeds(10, 10), 6);
 }
 
 #[test]
 fn no_verdict_about_idioms_is_refuted() {
-    assert_irrefutable(random::idioms::text, seeds(4, 50));
+    assert_irrefutable(random::idioms::text, seeds(25, 70), 10);
 }
 
 /// The counts come from an independent implementation.

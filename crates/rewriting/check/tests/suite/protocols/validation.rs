@@ -76,7 +76,7 @@ pub(super) fn validate(protocol: &Protocol, random: &mut Random, product_work: u
 #[test]
 fn the_translations_of_random_protocols_are_valid() {
     let mut translations = Vec::new();
-    for seed in seeds(30, 50) {
+    for seed in seeds(60, 60) {
         let (text, protocol) = protocol(seed, Fragment::Whole);
         let _context = Context(seed, &text);
         translations.extend(validate(&protocol, &mut Random::new(!seed), PRODUCT_WORK).translations);
@@ -89,7 +89,7 @@ fn the_translations_of_random_protocols_are_valid() {
         "the product for `l0`",
         "the monitor for `l0`",
     ] {
-        assert_enough!(counts.get(name) >= Some(&4), "{counts:?}");
+        assert_enough!(counts.get(name) >= Some(&10), "{counts:?}");
     }
 }
 
