@@ -43,6 +43,14 @@ pub fn models(folder: &str) -> Vec<String> {
     names(folder).filter(|name| EXTENSIONS.iter().any(|it| name.ends_with(&format!(".{it}")))).collect()
 }
 
+/// The models on which a random test once failed, from a folder of `tests/regressions`.
+pub fn regressions(folder: &str) -> Vec<SourceFile> {
+    let folder = format!("tests/regressions/{folder}");
+    let sources = models(&folder).iter().map(|name| read(&format!("{folder}/{name}"))).collect_vec();
+    assert!(!sources.is_empty(), "{folder} has no models");
+    sources
+}
+
 /// The folders at or below `top` that have models or an `expected.toml`.
 pub fn folders(top: &str) -> Vec<String> {
     let is_used = names(top).contains(expected::FILE_NAME) || !models(top).is_empty();

@@ -8,6 +8,7 @@ use paramcheck_labs_model::model::{Modality, Property, System};
 use paramcheck_labs_model::number::Width;
 use paramcheck_labs_model::semantics::step::{Fairness, Rules, Schedule, Semantics};
 use paramcheck_labs_model::{Parameters, load};
+use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, count, seeds};
 use paramcheck_text::limits::Budget;
 
@@ -113,35 +114,55 @@ fn with_pairs(seed: u64) -> String {
     format!("{system}check {{\n{}}}\n", lines.collect::<String>())
 }
 
+/// Compares the verdicts of each pair of properties. `agreed` counts the pairs that are false, and those that are true.
+fn compare_pairs(label: &str, text: &str, rules: Rules, reduction: &str, agreed: &mut [usize; 2]) {
+    let what = format!("{label}, {rules:?}\n{text}");
+    let loaded = |text: &str| load(text, &Parameters::new()).system.expect(&what);
+    let system = loaded(text);
+    let printed = loaded(&format(text).expect(&what));
+    assert!(
+        system.properties.iter().zip(&printed.properties).all(|(a, b)| a.modality == b.modality),
+        "{what}"
+    );
+
+    let options = Options { max_states: Some(5_000), reduction: Some(reduction), ..Options::default() };
+    let Ok(decision) = decide(&system, &system.properties, rules, &options) else { return };
+    for (number, pair) in decision.results.chunks(2).enumerate() {
+        let holds = [&pair[0], &pair[1]].map(|result| {
+            match result.status.as_ref().unwrap_or_else(|bug| panic!("{what}pair {number}: {bug:?}")) {
+                Status::Proved(_) => Some(true),
+                Status::Violated(_) => Some(false),
+                Status::Unknown(_) => None,
+            }
+        });
+        if let [Some(one), Some(other)] = holds {
+            assert_eq!(one, other, "{what}pair {number}");
+            agreed[usize::from(one)] += 1;
+        }
+    }
+}
+
 #[test]
 fn temporal_formulas_agree_with_other_modalities_and_the_rules() {
     let mut agreed = [0, 0];
     for seed in seeds(15, 15) {
-        let text = with_pairs(seed);
-        let what = format!("seed {seed}, {:?}\n{text}", rules(seed));
-        let loaded = |text: &str| load(text, &Parameters::new()).system.expect(&what);
-        let system = loaded(&text);
-        let printed = loaded(&format(&text).expect(&what));
-        assert!(
-            system.properties.iter().zip(&printed.properties).all(|(a, b)| a.modality == b.modality),
-            "{what}"
-        );
-        let reduction = Some(if seed % 2 == 0 { "all" } else { "messages" });
-        let options = Options { max_states: Some(5_000), reduction, ..Options::default() };
-        let Ok(decision) = decide(&system, &system.properties, rules(seed), &options) else { continue };
-        for (number, pair) in decision.results.chunks(2).enumerate() {
-            let holds = [&pair[0], &pair[1]].map(|result| {
-                match result.status.as_ref().unwrap_or_else(|bug| panic!("{what}pair {number}: {bug:?}")) {
-                    Status::Proved(_) => Some(true),
-                    Status::Violated(_) => Some(false),
-                    Status::Unknown(_) => None,
-                }
-            });
-            if let [Some(one), Some(other)] = holds {
-                assert_eq!(one, other, "{what}pair {number}");
-                agreed[usize::from(one)] += 1;
-            }
-        }
+        let reduction = if seed % 2 == 0 { "all" } else { "messages" };
+        compare_pairs(&format!("seed {seed}"), &with_pairs(seed), rules(seed), reduction, &mut agreed);
     }
     assert_enough!(agreed.iter().all(|count| *count > 10), "{agreed:?}");
+}
+
+#[test]
+fn temporal_formulas_of_past_failures_agree_with_other_modalities() {
+    let width = Width::new(8).expect("a width");
+    for model in corpus::regressions("labs-temporal") {
+        let mut agreed = [0, 0];
+        for schedule in [Schedule::Free, Schedule::RoundRobin, Schedule::StrictTurns] {
+            for semantics in [Semantics::Paper, Semantics::Sliver] {
+                let rules = Rules { semantics, schedule, width, ..Rules::default() };
+                compare_pairs(&model.name, &model.text, rules, "messages", &mut agreed);
+            }
+        }
+        assert_ne!(agreed, [0, 0], "{}", model.name);
+    }
 }

@@ -84,6 +84,13 @@ fn random_protocols_keep_their_meaning() {
 }
 
 #[test]
+fn past_failures_keep_their_meaning() {
+    for model in corpus::regressions("lowering") {
+        assert!(validate(&model.name, &model.text), "{}", model.name);
+    }
+}
+
+#[test]
 fn random_combinations_of_constructs_keep_their_meaning() {
     let texts = seeds(120, 250).map(|seed| (seed, random::combination::text(seed)));
     let compared = texts.filter(|(seed, text)| validate(&format!("seed {seed}"), text)).count();

@@ -16,6 +16,7 @@ use paramcheck_rewriting_instance::net::Net;
 use paramcheck_rewriting_instance::unfold::unfold;
 use paramcheck_rewriting_model::live::{Fairness, NamedLiveness};
 use paramcheck_rewriting_model::system::System;
+use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, is_long, seeds};
 use paramcheck_text::limits::Budget;
 use rule::{Mistake, Rule};
@@ -109,6 +110,23 @@ fn proofs_and_fair_cycles_agree() {
     assert_enough!(tally.with_quantifiers > 10, "{tally:?}");
     // Few random properties need more than the cycles.
     assert_enough!(!is_long() || tally.with_lemmas > 10 && tally.with_witness > 10, "{tally:?}");
+}
+
+#[test]
+fn proofs_and_fair_cycles_agree_on_past_failures() {
+    for model in corpus::regressions("liveness") {
+        let system = system(&model.text);
+        let nets = small_nets(&system);
+        let mut proofs = 0;
+        for live in system.lives.iter() {
+            let name = format!("{}: {}", model.name, live.name);
+            if prove(&system, live, &system.fairness, EFFORT, &name).is_some() {
+                assert!(!nets.iter().any(|net| is_violated(&system, net, live, &system.fairness)), "{name}");
+                proofs += 1;
+            }
+        }
+        assert!(proofs > 0, "{}", model.name);
+    }
 }
 
 #[test]

@@ -13,6 +13,7 @@ use paramcheck_rewriting_engine::nets::sweep::Sweep;
 use paramcheck_rewriting_model::error::NamedError;
 use paramcheck_rewriting_model::system::System;
 use paramcheck_rewriting_strategy::{InvariantChoice, Status, Tuning, decide};
+use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::limits::Budget;
 
@@ -101,19 +102,19 @@ fn verdicts_agree_with_exploration() {
     let mut proved = 0;
     let mut violated = 0;
     let mut unknown = 0;
-    // With seed 1340, a quantified interaction is enabled in a configuration that represents one in which it
-    // is disabled.
-    for seed in seeds(20, 20).chain([1340]) {
-        let (text, system) = random::quantified_interaction::system(seed);
+    let texts =
+        seeds(20, 20).map(|seed| (format!("seed {seed}"), random::quantified_interaction::system(seed).0));
+    let past = corpus::regressions("summaries").into_iter().map(|model| (model.name, model.text));
+    for (label, text) in texts.chain(past) {
+        let system = support::system(&text);
         for error in support::errors(&system) {
             let budget = Budget::unlimited().with_work(10_000);
             let verdict = decide(&system, &error, &Tuning { max_states: 2_000, budget, ..Tuning::default() });
-            match verdict.unwrap_or_else(|bug| panic!("seed {seed}, {}: {bug:?}\n{text}", error.name)).status
-            {
+            match verdict.unwrap_or_else(|bug| panic!("{label}, {}: {bug:?}\n{text}", error.name)).status {
                 Status::Proved(_) => {
                     assert!(
                         !is_reached(&system, &error),
-                        "seed {seed}, {}: proved, but reached\n{text}",
+                        "{label}, {}: proved, but reached\n{text}",
                         error.name
                     );
                     proved += 1;

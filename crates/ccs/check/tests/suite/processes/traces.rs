@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use paramcheck_driver::{Plan, check_all, language_of, load, replay_on, select, with_simulator};
 use paramcheck_interface::{Fairness, Options, Schedule, Settings, Trace, Truth, Verdict};
+use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_text::limits::Budget;
 use paramcheck_text::random::Random;
@@ -19,48 +20,75 @@ const CHECKS: &str = "check deadlock;
     check often = ltl G F did ACTION;
     check next = ltl G [[ACTION]] (can tau | X did ACTION);";
 
-#[test]
-fn runs_are_judged_as_the_engine_does() {
+/// The numbers of counterexamples that were replayed, and of proofs that were compared with a random run.
+#[derive(Debug, Default)]
+struct Tally {
+    replayed: usize,
+    walked: usize,
+}
+
+/// The settings with each fairness level, and with a round-robin schedule.
+fn all_settings() -> Vec<Settings> {
+    let fair =
+        Fairness::ALL.iter().map(|&fairness| Settings { fairness: Some(fairness), ..Settings::default() });
+    fair.chain([Settings { schedule: Schedule::RoundRobin, ..Settings::default() }]).collect()
+}
+
+/// Compares the results of one model, unless it is invalid. `seed` selects the random runs.
+fn compare(name: &str, text: &str, settings: &Settings, seed: u64, tally: &mut Tally) {
     let budget = &Budget::unlimited();
     let options = Options { max_states: Some(300), ..Options::default() };
-    let mut replayed = 0;
-    let mut walked = 0;
+    let language = language_of(ALL, name, None).unwrap();
+    let source = Arc::new(SourceFile::new(name, text));
+    let Some(mut model) = load(ALL, language, source, settings, budget).model else { return };
+    let ids = select(&mut *model, &[]).properties;
+    let results = check_all(&*model, &ids, &Plan::default(), &options, budget).unwrap();
+
+    for (id, result) in ids.into_iter().zip(results.into_iter().map(Result::unwrap)) {
+        let context = format!("{}, {settings:?}:\n{text}", result.property.name);
+        if let Some(trace) = result.trace() {
+            let trace: Trace = serde_json::from_str(&serde_json::to_string(trace).unwrap()).unwrap();
+            assert_eq!(
+                replay_on(&*model, &trace, budget).map(|it| it.truth),
+                Ok(Some(Truth::Violated)),
+                "{context}"
+            );
+            tally.replayed += 1;
+        } else if result.verdict() == Verdict::Proved {
+            let mut random = Random::new(seed);
+            with_simulator(&*model, budget, |simulator| {
+                for _ in 0..12 {
+                    assert_ne!(simulator.judge(id, budget).unwrap(), Truth::Violated, "{context}");
+                    assert!(!simulator.violates(id).unwrap(), "{context}");
+                    let count @ 1.. = simulator.enabled(0..0).unwrap().count else { break };
+                    simulator.take(random.below(count)).unwrap();
+                }
+            })
+            .unwrap();
+            tally.walked += 1;
+        }
+    }
+}
+
+#[test]
+fn runs_are_judged_as_the_engine_does() {
+    let settings = all_settings();
+    let mut tally = Tally::default();
     for seed in seeds(100, 100) {
         let (name, action) = if seed % 4 == 3 { ("random.chor", "a") } else { ("random.ccs", "'b") };
         let text = random(seed).1 + &CHECKS.replace("ACTION", action);
-        let settings = match Fairness::ALL.get((seed / 4 % 4) as usize) {
-            Some(&fairness) => Settings { fairness: Some(fairness), ..Settings::default() },
-            None => Settings { schedule: Schedule::RoundRobin, ..Settings::default() },
-        };
-        let language = language_of(ALL, name, None).unwrap();
-        let source = Arc::new(SourceFile::new(name, &text));
-        let Some(mut model) = load(ALL, language, source, &settings, budget).model else { continue };
-        let ids = select(&mut *model, &[]).properties;
-        let results = check_all(&*model, &ids, &Plan::default(), &options, budget).unwrap();
-        for (id, result) in ids.into_iter().zip(results.into_iter().map(Result::unwrap)) {
-            let context = format!("{}, {settings:?}:\n{text}", result.property.name);
-            if let Some(trace) = result.trace() {
-                let trace: Trace = serde_json::from_str(&serde_json::to_string(trace).unwrap()).unwrap();
-                assert_eq!(
-                    replay_on(&*model, &trace, budget).map(|it| it.truth),
-                    Ok(Some(Truth::Violated)),
-                    "{context}"
-                );
-                replayed += 1;
-            } else if result.verdict() == Verdict::Proved {
-                let mut random = Random::new(seed);
-                with_simulator(&*model, budget, |simulator| {
-                    for _ in 0..12 {
-                        assert_ne!(simulator.judge(id, budget).unwrap(), Truth::Violated, "{context}");
-                        assert!(!simulator.violates(id).unwrap(), "{context}");
-                        let count @ 1.. = simulator.enabled(0..0).unwrap().count else { break };
-                        simulator.take(random.below(count)).unwrap();
-                    }
-                })
-                .unwrap();
-                walked += 1;
-            }
-        }
+        compare(name, &text, &settings[seed as usize / 4 % settings.len()], seed, &mut tally);
     }
-    assert_enough!(replayed > 100 && walked > 100, "{replayed} {walked}");
+    assert_enough!(tally.replayed > 100 && tally.walked > 100, "{tally:?}");
+}
+
+#[test]
+fn runs_of_past_failures_are_judged_as_the_engine_does() {
+    for model in corpus::regressions("process-runs") {
+        let mut tally = Tally::default();
+        for settings in all_settings() {
+            compare(&model.name, &model.text, &settings, 1, &mut tally);
+        }
+        assert!(tally.replayed > 0, "{}", model.name);
+    }
 }

@@ -43,8 +43,8 @@ fn invariants_of_classic_systems_hold() {
 
 #[test]
 fn invariants_of_random_systems_hold() {
-    // Few systems have a proof that needs invariants. That of seed 11 does.
-    let systems = seeds(8, 8).chain([11]).map(random::quantified_interaction::system);
+    // Few systems have a proof that needs invariants.
+    let systems = seeds(12, 8).map(random::quantified_interaction::system);
     let sets: usize = systems.map(|(text, system)| evaluated(&system, &text)).sum();
     assert_enough!(sets > 10, "{sets} sets");
 }

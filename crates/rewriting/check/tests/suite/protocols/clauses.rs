@@ -137,6 +137,15 @@ fn compare_random(fragment: Fragment, seeds: impl Iterator<Item = u64>) {
 }
 
 #[test]
+fn no_proof_of_a_past_failure_has_a_counterexample() {
+    for model in corpus::regressions("clauses") {
+        let _context = Context(0, &model.text);
+        let [proofs, _] = compare(&model.text);
+        assert!(proofs > 0, "{}", model.name);
+    }
+}
+
+#[test]
 fn no_proof_in_the_finite_fragment_has_a_counterexample() {
     compare_random(Fragment::Finite, seeds(60, 350));
 }

@@ -18,6 +18,7 @@ use paramcheck_rewriting_protocol::model::{Expr, ExprKind, Protocol};
 use paramcheck_rewriting_protocol::semantics::{Interpreter, Origin, Step};
 use paramcheck_rewriting_strategy::Status;
 use paramcheck_rewriting_strategy::protocol::{Violation, search};
+use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, seeds};
 use paramcheck_test_support::traces::replay;
 use paramcheck_text::limits::Budget;
@@ -296,8 +297,11 @@ fn counterexamples_of_random_protocols_replay_from_json() {
 #[test]
 fn a_protocol_without_variables_has_the_results_of_its_system() {
     let structural = seeds(40, 40).map(|seed| (seed, structure::system(seed).0));
+    let past = corpus::regressions("unused-variable-safety").into_iter().map(|model| (0, model.text));
     let mut verdicts = Vec::new();
-    for (seed, text) in mixed(seeds(120, 120)).map(|(seed, text, _)| (seed, text)).chain(structural) {
+    for (seed, text) in
+        mixed(seeds(120, 120)).map(|(seed, text, _)| (seed, text)).chain(structural).chain(past)
+    {
         let _context = Context(seed, &text);
         let outcomes = |text: &str| {
             let results = check(&mut *sized(&*load(&source(text)), 1..=4).ok()?, None).unwrap();

@@ -12,6 +12,7 @@ use paramcheck_rewriting_protocol::model::{Protocol, Type};
 use paramcheck_rewriting_strategy::InvariantChoice;
 use paramcheck_rewriting_strategy::live::prove_claim;
 use paramcheck_rewriting_translation::product::LiveProduct;
+use paramcheck_test_support::corpus;
 use paramcheck_test_support::scale::{assert_enough, is_long, seeds};
 use paramcheck_test_support::traces::replay;
 use paramcheck_text::limits::Budget;
@@ -72,6 +73,31 @@ fn declarations(system: &System, random: &mut Random) -> (String, Vec<String>) {
     (text, forms.into_iter().chain(steps).collect())
 }
 
+/// Returns the verdicts of `properties`, which must be the same if the model also has an unused variable.
+fn verdicts_with_padding(plain: &str, properties: &[String]) -> Vec<Verdict> {
+    let padded = format!("{plain}var padding: bool = any; def is_padded = padding;\n");
+    let Some(expected) = check(plain, 3, properties) else { return Vec::new() };
+
+    let mut verdicts = Vec::new();
+    for (expected, found) in expected.iter().zip_eq(check(&padded, 3, properties).unwrap()) {
+        assert_eq!(found.verdict(), expected.verdict(), "{}", found.property.formula);
+        found.trace().map(|trace| replay(ALL, &source(&padded), trace));
+        expected.trace().map(|trace| replay(ALL, &source(plain), trace));
+        verdicts.push(found.verdict());
+    }
+    verdicts
+}
+
+#[test]
+fn an_unused_variable_changes_no_verdict_of_a_past_failure() {
+    for model in corpus::regressions("unused-variable-liveness") {
+        let _context = Context(0, &model.text);
+        let properties = model.text.lines().filter_map(|line| line.strip_prefix("// Property: "));
+        let properties = properties.map(str::to_owned).collect_vec();
+        assert_eq!(verdicts_with_padding(&model.text, &properties).len(), properties.len());
+    }
+}
+
 #[test]
 fn an_unused_variable_changes_no_verdict() {
     let mut verdicts = Vec::new();
@@ -79,15 +105,8 @@ fn an_unused_variable_changes_no_verdict() {
         let (text, system) = live::system(seed);
         let (fairness, properties) = declarations(&system, &mut Random::new(!seed));
         let plain = format!("{text}\n{fairness}");
-        let padded = format!("{text}\n{fairness}var padding: bool = any; def is_padded = padding;\n");
-        let _context = Context(seed, &padded);
-        let Some(expected) = check(&plain, 3, &properties) else { continue };
-        for (expected, found) in expected.iter().zip_eq(check(&padded, 3, &properties).unwrap()) {
-            assert_eq!(found.verdict(), expected.verdict(), "{}", found.property.formula);
-            found.trace().map(|trace| replay(ALL, &source(&padded), trace));
-            expected.trace().map(|trace| replay(ALL, &source(&plain), trace));
-            verdicts.push(found.verdict());
-        }
+        let _context = Context(seed, &plain);
+        verdicts.extend(verdicts_with_padding(&plain, &properties));
     }
     let counts = [Verdict::Proved, Verdict::Violated]
         .map(|wanted| verdicts.iter().filter(|own| **own == wanted).count());
