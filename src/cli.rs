@@ -49,10 +49,12 @@ mod watch;
 
 use std::ffi::OsString;
 use std::io::{self, Write};
+use std::{panic, thread};
 
 use clap::FromArgMatches;
 use clap::error::ErrorKind;
 use paramcheck_interface::Language;
+use paramcheck_text::limits::STACK_BYTES;
 
 pub use self::command::definition;
 use self::command::{Command, Invocation};
@@ -122,8 +124,20 @@ pub fn run(languages: Languages, arguments: Vec<OsString>) -> Exit {
 
 /// Runs a command under the supervisor.
 fn execute(invocation: &Invocation, matches: &clap::ArgMatches) -> Result<Exit, Error> {
-    let GlobalOptions { deny, color } = GlobalOptions::from_arg_matches(matches)?;
     supervisor::start()?;
+
+    // The stack of the main thread depends on the platform, and can be too small for the deepest valid model.
+    thread::scope(|scope| {
+        let builder = thread::Builder::new().stack_size(STACK_BYTES);
+        let spawned = builder.spawn_scoped(scope, || run_session(invocation, matches));
+        let worker = spawned.map_err(|error| Error::usage(format!("cannot start a thread: {error}")))?;
+        worker.join().unwrap_or_else(|payload| panic::resume_unwind(payload))
+    })
+}
+
+/// Runs a command in a new session, and returns the exit code for its results.
+fn run_session(invocation: &Invocation, matches: &clap::ArgMatches) -> Result<Exit, Error> {
+    let GlobalOptions { deny, color } = GlobalOptions::from_arg_matches(matches)?;
     let mut session = Session::new(invocation.languages, invocation.command.name, Console::new(color), deny);
     session.arguments = matches.clone();
     let result = (invocation.command.run)(matches, &mut session);

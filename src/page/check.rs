@@ -17,7 +17,7 @@ use paramcheck_interface::{
     Settings, Status, Verdict,
 };
 use paramcheck_text::index::Idx;
-use paramcheck_text::limits::{Budget, Progress};
+use paramcheck_text::limits::{Budget, Progress, STACK_BYTES};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -33,8 +33,6 @@ const ATTEMPT: Duration = Duration::from_millis(400);
 const MAX_ATTEMPTS: usize = 12;
 /// The number of threads that prepare evidence. With two, one slow explanation does not delay the others.
 const EVIDENCE_THREADS: usize = 2;
-/// The stack size of each thread, in bytes. Formulas and terms are traversed recursively.
-const STACK_BYTES: usize = 16 << 20;
 
 /// The request of the call `check`.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]

@@ -16,6 +16,10 @@ use std::time::Duration;
 /// The clock of the standard library, or that of the browser in WebAssembly, where the former panics.
 pub use web_time::Instant;
 
+/// The stack size of a thread that loads or checks a model, in bytes. Formulas and terms are traversed recursively,
+/// and the deepest valid ones must fit in an unoptimized build too.
+pub const STACK_BYTES: usize = 64 << 20;
+
 /// The reason why a computation stopped without a result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Stop {

@@ -7,16 +7,12 @@ use paramcheck_interface::{
     Assumption, Bug, CheckResult, Checker, Decided, EngineRun, Failure, Inclusion, Model, Options,
     PropertyId, Reason, Status, Unknown, Verdict,
 };
-use paramcheck_text::limits::{Budget, Instant};
+use paramcheck_text::limits::{Budget, Instant, STACK_BYTES};
 
 use super::Report;
 use super::{ALL_ENGINES, strategy};
 use crate::load::no_such_value;
 use crate::select::property;
-
-/// The stack size of an engine's thread, in bytes. It is large because formulas and terms are traversed
-/// recursively.
-const STACK_BYTES: usize = 64 << 20;
 
 /// The engines selected for one call to `check`.
 pub(super) struct Engines<'a> {

@@ -14,7 +14,7 @@ use paramcheck_labs_model::semantics::run::{Ending, NoRun, Run, replay_all};
 use paramcheck_labs_model::semantics::step::{Rules, Stepper};
 use paramcheck_reference::Incomplete;
 use paramcheck_test_support::{corpus, load};
-use paramcheck_text::limits::{Budget, Stop};
+use paramcheck_text::limits::{Budget, STACK_BYTES, Stop};
 
 use crate::suite::support::ALL;
 
@@ -110,8 +110,7 @@ fn deeply_nested_calls_overflow_no_stack() {
         let state = stepper.initial(first_values(&system));
         assert!(stepper.successors(&state).is_empty() && stepper.is_cut());
     };
-    // The stack of a main thread.
-    let thread = std::thread::Builder::new().stack_size(8 << 20);
+    let thread = std::thread::Builder::new().stack_size(STACK_BYTES);
     std::thread::scope(|scope| thread.spawn_scoped(scope, check).unwrap().join().unwrap());
 }
 
